@@ -1,6 +1,6 @@
-// The actor program of the torture test's accounts (see accounts.hpp). Each handler checks a
-// guarantee of durable actors, such as the order of messages. On a violation, it rejects the
-// message. That creates a dead letter, which the test finds later.
+// The actor program of the torture test's accounts (see accounts.hpp). A "turn" is one run of a
+// handler. Each handler checks a guarantee of durable actors, such as the order of messages. On a
+// violation, it rejects the message. That creates a dead letter, which the test finds later.
 #include <csignal>
 #include <cstdint>
 #include <string>
@@ -18,6 +18,7 @@ constexpr Millis account_timer_after{500};
 // a crash in the middle of a turn.
 constexpr Millis account_worker_lives{15'000};
 
+// Adds `more` to a counter in the actor's state, and returns the new value.
 std::int64_t add_to(actor::Turn& turn, const std::string& field, std::int64_t more) {
   turn.state.set(field, turn.state.integer(field, 0) + more);
   return turn.state.integer(field);
@@ -34,6 +35,10 @@ void book_or_free_dock(actor::Turn& turn) {
     turn.remove(account_kind, bookings.begin()->first);
 }
 
+// Debits the account, sends the amount to another account, and replies with the number of this
+// call. The messages to each receiver are numbered, so that the receiver can detect a gap. Each
+// call sets its own "tick" timer, which must fire once. It also replaces or cancels the single
+// "idle" timer, which may therefore fire only for the latest call.
 void on_transfer(actor::Turn& turn) {
   const std::string to = turn.body.text("to");
   const std::int64_t amount = turn.body.integer("amount"), number = add_to(turn, "calls", 1);

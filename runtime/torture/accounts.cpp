@@ -18,8 +18,10 @@ namespace mainstay::torture {
 namespace {
 
 constexpr Millis account_call_patience{2'000};
+// The time limit for a reply, and for the accounts to process their last messages and timers.
 constexpr Millis accounts_rest_within{60'000};
-// A call causes up to four commits, so a caller uses only every fourth step.
+// The load calls step() at a fixed pace. A transfer causes up to four commits, so a caller sends
+// one only in every fourth step.
 constexpr std::uint64_t steps_per_account_call = 4;
 
 std::string account_path(std::size_t account) {
@@ -36,10 +38,12 @@ class AccountCaller final : public Worker {
 
   void step() override {
     if (++steps_ % steps_per_account_call != 0) return;
+    // The caller waits until the actor kind responds for the first time.
     has_started_ =
         has_started_ || courier_.ask_quietly({http::Method::get, account_path(0)}).good();
     if (!has_started_) return;
-    // In one case of five, the last call is repeated to test its deduplication.
+    // After a reply, the caller usually starts a new call. In one case of five, it repeats the last
+    // call to test its deduplication. A call without a reply is always repeated.
     if (reply_ && random_.between(0, 4) != 0) call_.reset();
     if (!call_) choose();
     attempt(account_call_patience);
@@ -52,6 +56,7 @@ class AccountCaller final : public Worker {
   }
 
  private:
+  // Prepares a new random transfer with a new idempotency key.
   void choose() {
     const std::size_t from = random_.between(0, accounts_count - 1);
     transfer_ = {from, random_.between(0, accounts_count - 1),
@@ -67,6 +72,7 @@ class AccountCaller final : public Worker {
   void attempt(Millis patience) {
     const Answer answer = courier_.ask_quietly(*call_, patience);
     if (answer.status == 0 || answer.status >= 500) return;
+    // A repeated call must get the same reply as the first time.
     if (!answer.good() || (reply_ && answer.body != *reply_))
       evidence_.wrong(check::turns, fmt::format("{} got {} instead of {}", call_->operation,
                                                 answer.body, reply_.value_or("a number")));
@@ -82,6 +88,7 @@ class AccountCaller final : public Worker {
   std::uint64_t steps_ = 0;
   bool has_started_ = false;
   AccountBook::Transfer transfer_;
+  // The current call. `reply_` is its reply, once that has arrived.
   std::optional<Ask> call_;
   MonotonicTime began_;
   std::optional<std::string> reply_;
@@ -120,6 +127,7 @@ std::string AccountBook::difference(std::size_t account, const json::Value& acto
   const std::int64_t last = last_number(account);
   const std::lock_guard guard{mutex_};
   const std::int64_t calls = std::ssize(numbers_.at(account));
+  // The numbers are unique, so they have no gap if the highest number equals their count.
   if (last != calls) return fmt::format("{} calls got numbers up to {}", calls, last);
   for (const auto& [field, expected] : {std::pair{"/calls", calls}, std::pair{"/ticks", calls},
                                         std::pair{"/balance", balances_.at(account)}}) {
@@ -128,6 +136,8 @@ std::string AccountBook::difference(std::size_t account, const json::Value& acto
         found != expected)
       return fmt::format("{} is {} instead of {}", field, found, expected);
   }
+  // Each call changes the state twice, in its own turn and in that of its "tick" timer. Each
+  // received credit changes it once.
   const std::uint64_t turns = 2 * numbers_.at(account).size() + number_at(*state, "credits");
   if (const std::uint64_t versions = number_at(actor, "version"); versions != turns)
     return fmt::format("{} turns changed its state, which has {} versions", turns, versions);

@@ -31,11 +31,13 @@ class AccountBook {
  public:
   explicit AccountBook(Evidence& evidence) : evidence_{evidence} {}
 
+  // One call that moves `amount` from one account to another.
   struct Transfer {
     std::size_t from = 0, to = 0;
     std::int64_t amount = 0;
     std::int64_t after = 0;  // The value of last_number(from) before the call began.
   };
+  // Returns the highest call number that the account has acknowledged, or 0.
   std::int64_t last_number(std::size_t account) const;
   // Records a transfer that the account acknowledged as its call `number`. The calls are
   // linearizable if their numbers are unique, have no gap, and exceed `transfer.after`.
@@ -49,8 +51,10 @@ class AccountBook {
  private:
   Evidence& evidence_;
   mutable std::mutex mutex_;
+  // The call numbers that each account has acknowledged.
   std::array<std::set<std::int64_t>, accounts_count> numbers_;
   std::array<std::int64_t, accounts_count> balances_{};
+  // The longest time that a call took.
   Millis longest_{0};
 };
 
@@ -58,6 +62,7 @@ class AccountBook {
 // `io_error`.
 Result<void> define_accounts(const std::filesystem::path& services,
                              const std::filesystem::path& tool);
+// Returns a client that sends random transfers to the accounts, and records the replies in `book`.
 std::unique_ptr<Worker> account_caller(Courier& courier, Evidence& evidence, AccountBook& book,
                                        const std::string& name, std::uint64_t seed);
 // Runs the worker program, and returns its exit code.

@@ -17,9 +17,11 @@ constexpr Millis attempt_max{350};
 client::Options options_of(std::vector<config::Endpoint> endpoints, std::size_t home) {
   client::Options options{std::move(endpoints)};
   options.home = home;
+  // Return to the home node soon after a failover.
   options.away_max = Millis{1500};
   options.answer_slack = Millis{0};
   options.pause_max = Millis{10};
+  // Retry server-side errors, such as a full disk, instead of returning them.
   options.outlast_trouble = true;
   return options;
 }
@@ -32,6 +34,8 @@ std::uint64_t nanos(MonotonicTime time) {
   return static_cast<std::uint64_t>(time.time_since_epoch().count());
 }
 
+// Parses the first run of digits, so that the quotes of an ETag are skipped. Returns 0 if there is
+// none.
 std::uint64_t number_in(std::string_view text) {
   std::uint64_t value = 0;
   const auto first = text.find_first_of("0123456789");

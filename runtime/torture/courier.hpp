@@ -55,9 +55,10 @@ class Courier {
   Answer ask_quietly(const Ask& ask, Millis patience = Millis{10'000});
   // Records a request in the timeline that was sent with ask_quietly().
   void count(const Ask& ask, const Answer& answer);
-  // Sends the request once to one node, without retries.
+  // Sends the request once to one node, without retries. Nodes are numbered from 1.
   Answer ask_node(std::uint32_t node, const Ask& ask, Millis wait = Millis{1000});
 
+  // The outcome of a write. `never` means that it was not applied and no longer can be.
   enum class Fate : std::uint8_t { committed, refused, never, unknown };
   // Determines the outcome of a write that got no response. It fences the write, so that it cannot
   // be applied later. It waits at most `patience` for the cluster to have a quorum.

@@ -1,3 +1,7 @@
+// The simulated disk keeps durable and unsynced state apart. The durable contents of each file are
+// in the work directory, in a file named after its ID. Unsynced writes wait in `File::pending`, and
+// unsynced directory operations wait in `namings_`, until a recorded sync makes them durable.
+// build() copies the durable state, and then applies a part of the unsynced changes to the copy.
 #include "runtime/torture/crash_image.hpp"
 
 #include <algorithm>
@@ -47,6 +51,7 @@ void rename_in(Names& names, const std::string& from, const std::string& to) {
   for (auto& [name, file] : moved) names[name] = file;
 }
 
+// A directory tree, with the file ID of each file's path and the paths of all directories.
 struct Tree {
   Names names;
   std::set<std::string> directories;
@@ -147,6 +152,7 @@ Result<void> CrashImages::carry_out(const RecordHeader& header, const std::strin
     case RecordKind::write:
       files_[header.file].pending.push_back({false, header.offset, body, position_});
       return {};
+    // A write with O_DSYNC is durable at once.
     case RecordKind::write_through: {
       TRY_ASSIGN(sys::File file, sys::File::open(content(header.file), sys::File::Mode::write));
       return file.write_at(header.offset, body);
@@ -155,6 +161,7 @@ Result<void> CrashImages::carry_out(const RecordHeader& header, const std::strin
       files_[header.file].pending.push_back({true, header.offset, {}, position_});
       return {};
     case RecordKind::sync_begin:
+      // For a sync, `header.offset` holds the number that identifies the sync.
       files_[header.file].syncs[header.offset] = position_;
       return {};
     case RecordKind::sync_end:
@@ -163,6 +170,7 @@ Result<void> CrashImages::carry_out(const RecordHeader& header, const std::strin
       finish_directory_sync(relative(body));
       return {};
     case RecordKind::rename: {
+      // The body is the old path, a NUL byte and the new path.
       const auto end = body.find('\0');
       if (end == std::string::npos)
         return fail(Errc::corrupt,
@@ -193,6 +201,7 @@ Result<void> CrashImages::see_file(const RecordHeader& header, const std::string
   files_[header.file];
   std::error_code error;
   if (const auto at = live_names_.find(name); at != live_names_.end()) {
+    // The file already has an ID, such as a provisional one, so switch it to the recorded ID.
     const std::uint32_t old = at->second;
     fs::rename(content(old), content(header.file), error);
     for (Names* names : {&names_, &live_names_})
@@ -205,6 +214,7 @@ Result<void> CrashImages::see_file(const RecordHeader& header, const std::string
   // The path may depend on renames that are not durable yet. The file is stored under this path
   // whether or not they survive.
   names_[name] = header.file;
+  // For this operation, `header.offset` holds the size of the file.
   return resize(content(header.file), header.offset);
 }
 
@@ -238,6 +248,7 @@ void CrashImages::finish_directory_sync(const std::string& directory) {
                (naming.kind == RecordKind::rename && parent_of(naming.to) == wanted);
       });
   Tree tree{names_, {directories_.begin(), directories_.end()}};
+  // `last.base()` points just after the last match, or to the beginning if there is no match.
   for (auto at = namings_.begin(); at != last.base(); ++at) tree.apply(at->kind, at->from, at->to);
   namings_.erase(namings_.begin(), last.base());
   names_ = std::move(tree.names);
@@ -273,6 +284,7 @@ class Fates {
     return fate.torn && fate.seen == fate.kept + 1 && random_.between(0, 1) == 1;
   }
 
+  // Announces the next unsynced write. The fate of a block is drawn when it is first written.
   void next_write(std::uint64_t offset, std::uint64_t bytes) {
     for (std::uint64_t block = offset / image_block_bytes;
          block <= (offset + bytes - 1) / image_block_bytes; ++block) {
@@ -295,6 +307,7 @@ class Fates {
   std::map<std::uint64_t, BlockFate> blocks_;
 };
 
+// Writes `data` sector by sector, and skips the sectors that `fates` declares lost.
 Result<void> write_part(sys::File& file, std::uint64_t offset, const std::string& data,
                         Fates& fates) {
   if (data.empty()) return {};
@@ -313,6 +326,7 @@ Result<void> write_part(sys::File& file, std::uint64_t offset, const std::string
 
 Result<void> CrashImages::build(const fs::path& directory, Kept kept, Random& random) const {
   Tree tree{names_, {directories_.begin(), directories_.end()}};
+  // The number of unsynced directory operations that survive: all, none, or a random prefix.
   const std::size_t changes = kept == Kept::everything ? namings_.size()
                               : kept == Kept::nothing  ? 0
                                                        : random.between(0, namings_.size());

@@ -61,9 +61,11 @@ class CrashImages {
     bool resize = false;
     std::uint64_t offset = 0;  // For a resize, this is the new size.
     std::string data;
+    // The position of this operation in the recording.
     std::uint64_t record = 0;
   };
   struct File {
+    // The changes that are not synced yet, oldest first.
     std::vector<Change> pending;
     // The syncs in progress. Each sync's number maps to the position in the recording at which it
     // began.
@@ -74,14 +76,19 @@ class CrashImages {
     std::string from, to;
   };
   CrashImages() = default;
+  // Replays one recorded operation on the simulated disk.
   Result<void> carry_out(const RecordHeader& header, const std::string& body);
   Result<void> see_file(const RecordHeader& header, const std::string& body);
+  // Makes the file's changes durable that were recorded before the sync with this number began.
   Result<void> finish_sync(std::uint32_t file, std::uint64_t number);
   void finish_directory_sync(const std::string& directory);
+  // Returns the path in `work_` that holds the durable contents of the file with this ID.
   std::filesystem::path content(std::uint32_t file) const;
   std::string relative(const std::string& path) const;
 
   std::filesystem::path recording_, root_, work_;
+  // `position_` counts the replayed operations. `offset_` is the byte offset of the next one, and
+  // `size_` is the size of the recording.
   std::uint64_t position_ = 0, offset_ = 0, size_ = 0;
   std::map<std::uint32_t, File> files_;
   std::map<std::string, std::uint32_t> names_;  // The file ID of each path, as stored durably.

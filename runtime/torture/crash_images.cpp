@@ -1,6 +1,10 @@
 // The fault "crash images". It records a node's disk writes, and notes which log entries the node
-// has acknowledged at each point. It then builds data directories as power failures would have left
-// them, and opens each with the real store. No acknowledged data may be missing.
+// has acknowledged at each point. Such a note is called a "promise". The fault then builds data
+// directories ("images") as power failures would have left them, and opens each with the real
+// store. No acknowledged data may be missing.
+//
+// `struck` is the record of the injected fault. Setting its field `left_out` marks the fault as
+// skipped, and gives the reason.
 #include <algorithm>
 #include <fstream>
 #include <system_error>
@@ -21,7 +25,7 @@ namespace {
 
 constexpr Millis open_within{60'000};
 constexpr Millis ready_within{20'000};
-// The size of a tmpfs, which uses memory only as it fills.
+// The size of the tmpfs that holds the images. It uses memory only as it fills.
 constexpr std::uint64_t images_bytes_max = 6ULL << 30U;
 
 // Opens an image in a child process of this tool, because the store ends its process if it finds
@@ -46,6 +50,8 @@ Result<Opened> open_elsewhere(const fs::path& tool, const fs::path& image, std::
 
 }  // namespace
 
+// Stops the node and copies its data directory as the base of the images. It then runs the node
+// with recording turned on, restarts it without recording, and checks the images.
 void Nemesis::crash_images(InjectedFault& struck) {
   const std::uint32_t node = struck.node;
   const auto seen = view(node);
@@ -101,10 +107,11 @@ std::vector<Nemesis::Promise> Nemesis::watch_promises(std::uint32_t node, Millis
         if (number_at(member, "id") != node) continue;
         promise.index = std::min(number_at(member, "match"), number_at(*seen, "commit"));
       }
-      // A leader may commit entries before its own log has them.
+      // A leader may commit entries before its own log has them, so it promises only its term.
       if (other == node) promise.index = 0;
       if (promise.index > 0 || other == node) promise.term = number_at(*seen, "term");
-      // Read after the response, so it includes all writes that preceded the acknowledgement.
+      // `recorded` counts the node's recorded disk operations. It is read after the response, so it
+      // includes all writes that preceded the acknowledgement.
       promise.position = control->recorded;
       if (promise.term > 0) promises.push_back(promise);
     }
@@ -113,6 +120,8 @@ std::vector<Nemesis::Promise> Nemesis::watch_promises(std::uint32_t node, Millis
   return promises;
 }
 
+// Reports a violation if the image could not be opened, lacks the `promised` entry or term, or has
+// lost the term or vote of `before`. `where` describes the image in messages.
 void Nemesis::judge_image(const std::string& where, const Result<Opened>& opened,
                           const Promise& promised, const Opened& before) {
   if (!opened) {
@@ -135,6 +144,9 @@ void Nemesis::judge_image(const std::string& where, const Result<Opened>& opened
             where, opened->term, opened->vote, before.term, before.vote));
 }
 
+// Replays the recording up to several random positions. At each position, it builds one image
+// without any unsynced data and two with a random part of it. Each image must keep all promises
+// made up to that position.
 void Nemesis::check_images(InjectedFault& struck, const std::vector<Promise>& promises,
                            const fs::path& base, const fs::path& recording) {
   const fs::path work = options_.directory / "images";
@@ -169,7 +181,8 @@ void Nemesis::check_images(InjectedFault& struck, const std::vector<Promise>& pr
       std::error_code error;
       fs::remove_all(image, error);
       if (const auto made = images->build(image, kept, random_); !made) {
-        // There is no room for the image.
+        // The build failed, usually for lack of space. The fault counts as skipped if no image was
+        // built.
         (built == 0 ? struck.left_out : struck.note) = fmt::format(
             "the test could simulate only {} power failures: {}", built, made.error().message);
         return;

@@ -19,6 +19,7 @@ struct Check {
   std::string unit;  // The kind of item that is examined, such as "calls" or "records".
   // The number of items that were examined.
   std::uint64_t examined = 0;
+  // The number of violations. `findings` has the texts of the first ones.
   std::uint64_t wrong = 0;
   std::string note;  // One line of additional information.
   std::vector<std::string> findings;

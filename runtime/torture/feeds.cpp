@@ -25,6 +25,8 @@ class FeedReader final : public Worker {
 
   void step() override { read(UINT64_MAX); }
 
+  // Reads the feed up to `revision`, and compares the result with the records. It then stores a
+  // summary in `sums_`, so that the test can compare all readers.
   void finish(std::uint64_t revision) override {
     MonotonicTime moved = sys::monotonic_now();
     while (next_ < revision && !interrupted_) {
@@ -96,6 +98,9 @@ class FeedReader final : public Worker {
     return true;
   }
 
+  // Checks and counts one change, unless it is after revision `last`. A commit has one revision and
+  // may have several changes. `position` is the change's index in its commit, and `of` is their
+  // total number.
   void take(const json::Value& change, std::uint64_t last, std::uint32_t node) {
     const std::uint64_t revision = number_at(change, "revision");
     const std::uint64_t position = number_at(change, "position");
@@ -137,11 +142,16 @@ class FeedReader final : public Worker {
   const std::string name_;
   const std::atomic<bool>& interrupted_;
   const Millis stuck_max_;
+  // The revision after which the next request continues.
   std::uint64_t next_ = 0;
+  // The revision and position of the last change, and the number of changes that its commit still
+  // has.
   std::uint64_t revision_ = 0, position_ = 0, left_ = 0;
+  // The number of all changes seen, and of those in the collection "torture-set".
   std::uint64_t changes_ = 0, set_changes_ = 0;
   // The latest version seen of each record.
   std::unordered_map<std::string, std::uint64_t> versions_;
+  // A hash of all changes seen, which must be equal for all readers.
   Hash128Stream hash_;
 };
 

@@ -14,10 +14,14 @@ namespace fs = std::filesystem;
 
 namespace {
 
+// How long the final check waits for the last orders to arrive.
 constexpr Millis settle_max{90'000};
 constexpr int files_poll_ms = 50;
 
-// These definitions follow the sample plant (config/examples/plant), but handle only orders.
+// These definitions follow the sample plant (config/examples/plant), but handle only orders. The
+// ERP adapter imports each order file as a record. The warehouse (WMS) adapter exports each such
+// record as a file. In these definitions, an "effect" is an outbound operation and a "subject" is
+// its ordering key.
 constexpr const char* erp_definition = R"(kind = "file"
 [settings]
 directory = "../erp"
@@ -98,6 +102,7 @@ class PlantFiles final : public Worker {
   }
 
  private:
+  // Puts the next order file into the ERP's folder. The rename makes the file appear complete.
   void sell() {
     const std::string name = fmt::format("order-{:07}.json", sold_ + 1);
     const fs::path beside = directory_ / "erp/in" / (name + ".tmp");
@@ -116,6 +121,7 @@ class PlantFiles final : public Worker {
     for (const auto& entry : fs::directory_iterator{directory_ / "wms/out", error}) {
       const std::string name = entry.path().filename().string();
       if (!name.ends_with(".json")) continue;
+      // The file name contains the order number, as in "order_O-12.json".
       const auto at = name.find("O-");
       const auto number = static_cast<std::uint64_t>(
           at == std::string::npos ? 0 : signed_in(std::string_view{name}.substr(at + 2)));
@@ -128,7 +134,9 @@ class PlantFiles final : public Worker {
   }
 
   const fs::path directory_;
+  // `sold_` counts the orders that were sent. They are numbered from 1.
   std::uint64_t steps_ = 0, sold_ = 0;
+  // The numbers of the orders that the warehouse has received.
   std::set<std::uint64_t> taken_;
 };
 

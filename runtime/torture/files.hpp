@@ -28,6 +28,8 @@ settle = "200ms"
 // the definitions, for the setting `adapters.directory`. Fails with `io_error`.
 Result<std::filesystem::path> make_plant(const std::filesystem::path& directory);
 
+// Returns a worker that plays both external systems in `directory`, which make_plant() has
+// prepared. It reports each order that is lost or delivered twice.
 std::unique_ptr<Worker> plant_files(Courier& courier, Evidence& evidence,
                                     const std::filesystem::path& directory);
 

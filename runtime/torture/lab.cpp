@@ -26,12 +26,14 @@ namespace {
 
 constexpr const char* cluster_name = "torture";
 constexpr std::uint16_t api_port = 7400, peer_port = 7401;  // The same on every simulated host.
-// The size of a tmpfs, which uses memory only as it fills.
+// The size of the small disk. It is a tmpfs, which uses memory only as it fills.
 constexpr std::uint64_t small_disk_bytes = 2ULL << 30U;
 // The free space that a "full" disk still has.
 constexpr std::uint64_t small_disk_rest = 64ULL << 10U;
+// The nodes' setting `storage.free_min`.
 constexpr std::uint64_t free_bytes_min = 16ULL << 20U;
 
+// The last byte of the IP address of this process, in which the clients run.
 constexpr std::uint32_t clients_host = 100;
 
 Address address_of_host(std::uint32_t node) {
@@ -41,6 +43,7 @@ Address address_of_host(std::uint32_t node) {
 // Returns loopback ports that are free at the moment.
 Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
   std::vector<std::uint16_t> ports;
+  // All sockets stay open until the end, so that the kernel cannot return a port twice.
   std::vector<int> held;
   for (std::size_t i = 0; i < count; ++i) {
     const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -60,6 +63,8 @@ Result<std::vector<std::uint16_t>> free_ports(std::size_t count) {
   return ports;
 }
 
+// Creates a file for a Control structure, and maps it as shared memory. The node's hook maps the
+// same file, and reads from it which faults to inject.
 Result<Control*> map_page(const fs::path& path) {
   const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   if (fd < 0) return Failure{sys::system_error("make", path, errno)};
@@ -81,6 +86,7 @@ Result<std::unique_ptr<Lab>> Lab::make(const LabOptions& options) {
     fs::create_directories(lab->data(node), error);
     if (error) return fail(Errc::io_error, lab->data(node).string() + ": " + error.message());
   }
+  // Without simulated hosts, the lab still works on loopback, but cannot inject network faults.
   const auto hosts =
       options.loopback ? fail(Errc::unavailable, "--loopback was specified") : lab->make_hosts();
   if (!hosts) lab->abilities_.no_network = hosts.error().message;
@@ -121,6 +127,7 @@ Result<void> Lab::choose_ports() {
     peer_ports_.assign(options_.nodes, peer_port);
     return {};
   }
+  // Discard any hosts that a failed make_hosts() has left.
   hosts_.clear();
   TRY_ASSIGN(const auto ports, free_ports(2 * std::size_t{options_.nodes}));
   api_ports_.assign(ports.begin(), ports.begin() + options_.nodes);
@@ -285,6 +292,7 @@ Result<void> Lab::fill_disk() {
   if (::statvfs(data(small_disk_).c_str(), &status) != 0)
     return Failure{sys::system_error("get the status of", data(small_disk_), errno)};
   const std::uint64_t used = (status.f_blocks - status.f_bfree) * status.f_frsize;
+  // The disk is "filled" by shrinking the tmpfs to little more than its contents.
   return resize_memory(data(small_disk_).string(), used + small_disk_rest);
 }
 

@@ -63,6 +63,7 @@ class Lab {
   std::vector<config::Endpoint> endpoints(const std::vector<std::uint32_t>& nodes) const;
   // Returns the IP address at which the nodes can reach this process.
   std::string clients_address() const;
+  // Returns the directory with the node's configuration, log file and data directory.
   std::filesystem::path home(std::uint32_t node) const;
   std::filesystem::path data(std::uint32_t node) const { return home(node) / "data"; }
   std::filesystem::path configuration(std::uint32_t node) const {
@@ -89,6 +90,7 @@ class Lab {
   PacketSwitch* network() { return switch_.get(); }
   // Returns the node whose disk can be filled, or 0 if there is none.
   std::uint32_t small_disk() const { return small_disk_; }
+  // Fill the small disk almost completely, and restore its free space.
   Result<void> fill_disk();
   Result<void> free_disk();
   // Copies the small disk's contents to `data.kept` for later inspection, because that disk

@@ -9,6 +9,7 @@ namespace mainstay::torture {
 namespace {
 
 constexpr Millis final_patience{30'000};
+// The number of clients per node that test linearizability on a few shared records ("registers").
 constexpr int registers_a_node = 2;
 
 }  // namespace
@@ -62,7 +63,8 @@ void Load::start() {
 }
 
 void Load::run(Worker& worker, std::size_t number) {
-  // The workers' first steps are staggered.
+  // The workers' first steps are staggered. At the default `pace`, worker n first waits n ms,
+  // modulo the pace. A slower `pace_` stretches these waits in proportion.
   Millis wait{static_cast<std::int64_t>(number) * (pace_ / pace) % pace_.count()};
   std::unique_lock lock{mutex_};
   for (; !stopped_.wait_for(lock, wait, [this] { return stopping_; }); wait = pace_) {
@@ -93,8 +95,10 @@ void Load::stop() {
 }
 
 void ClusterLoad::check() {
+  // Check the remaining linearizability history.
   registers_.judge_rest();
   Courier& courier = *couriers_.front();
+  // This last write gives a revision that is later than all writes of the load.
   const Answer last = courier.ask_quietly(
       {http::Method::put, "/v1/collections/torture-registers/records/last", "1", "last"},
       final_patience);
@@ -107,6 +111,8 @@ void ClusterLoad::check() {
   }
   if (accounts_) accounts_->compare(courier, interrupted_);
   compare_sums(courier, evidence_, sums_);
+  // Each record of "torture-set" is written once, so every feed reader must have seen one change
+  // for each of them. All readers must also have seen the same changes.
   const Answer set =
       courier.ask_quietly({http::Method::get, "/v1/collections/torture-set"}, final_patience);
   const std::uint64_t members = number_at(object_in(set.body), "records");

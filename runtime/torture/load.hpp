@@ -24,6 +24,7 @@ namespace mainstay::torture {
 // Runs the workers' threads. A subclass adds the workers, and must call stop() in its destructor.
 class Load {
  public:
+  // `client_pace` is the pause between two steps of each worker.
   explicit Load(Millis client_pace) : pace_{client_pace} {}
   virtual ~Load() = default;
   Load(const Load&) = delete;
@@ -59,8 +60,9 @@ class Load {
 // The load for a test of a single cluster, as opposed to a pair of regions.
 class ClusterLoad final : public Load {
  public:
-  // `plant` is the directory for plant_files(). `mes` must outlive this object. Setting
-  // `interrupted` ends check() early.
+  // `plant` is the directory with the folders of the simulated ERP and warehouse. `mes` is the
+  // simulated manufacturing execution system, and must outlive this object. Setting `interrupted`
+  // ends check() early.
   ClusterLoad(const std::vector<config::Endpoint>& endpoints, Timeline& timeline,
               Evidence& evidence, std::uint64_t seed, const std::filesystem::path& plant,
               const Mes& mes, const std::atomic<bool>& interrupted);

@@ -17,7 +17,8 @@ constexpr Millis jobs_settle_max{90'000};
 constexpr int jobs_poll_ms = 100;
 
 // This definition follows the sample plant (config/examples/plant/http). The reports have
-// increasing numbers, and each poll reads the last hundred again.
+// increasing numbers, and each poll reads the last hundred again (`overlap`). In these definitions,
+// an "effect" is an outbound operation and a "subject" is its ordering key.
 constexpr const char* mes_definition = R"(kind = "http"
 [settings]
 url = "http://{}:{}"
@@ -123,6 +124,10 @@ Result<void> Mes::define(const std::filesystem::path& adapters) const {
   return sys::write_file_durably(adapters / "mes-job.json", mes_job_mapping);
 }
 
+// Serves the two requests of the MES:
+//
+//   POST /jobs/KEY        creates a job, which finishes at once. A known KEY changes nothing.
+//   GET /reports?after=N  lists one report for each job after the first N jobs.
 http::Response Mes::answer(const http::Request& request) {
   const std::lock_guard lock{mutex_};
   if (request.method == http::Method::post) {

@@ -29,6 +29,7 @@ namespace {
 constexpr int packet_bytes = 9000;
 constexpr const char* device_name = "mainstay0";
 
+// Returns an error that describes the failed system call, using errno.
 Failure refused(const std::string& what) {
   return fail(Errc::unavailable, what + ": " + std::strerror(errno));
 }
@@ -55,6 +56,8 @@ bool write_text(const char* path, const std::string& text) {
          ::write(file.get(), text.data(), text.size()) == static_cast<ssize_t>(text.size());
 }
 
+// Moves this process into a new user namespace in which its user is root. That permits an
+// unprivileged user to create the other namespaces.
 Result<void> become_root_of_a_user_namespace() {
   const auto user = ::geteuid();
   const auto group = ::getegid();

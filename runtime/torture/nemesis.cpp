@@ -1,3 +1,9 @@
+// In this file, `struck` is the record of the fault that is being injected. Setting
+// `struck.left_out` marks the fault as skipped. The cluster is "well" when all nodes are ready
+// voters that have caught up. evidence_.wrong() reports a violation of a check.
+//
+// A run may use two releases. The "other" release is the earlier one. It may be unable to read data
+// of a cluster version above 1, so the nodes in `later_data_` never start with it.
 #include "runtime/torture/nemesis.hpp"
 
 #include <algorithm>
@@ -33,6 +39,8 @@ std::vector<std::uint32_t> all_nodes(const Lab& lab) {
   return nodes;
 }
 
+// Returns true if the plan restarts this node with the other release. Node n is bit n - 1 of the
+// mask.
 bool comes_back_as_other(const Fault& fault, std::uint32_t node) {
   return ((fault.others >> (node - 1)) & 1U) != 0;
 }
@@ -119,6 +127,7 @@ std::uint32_t Nemesis::leader(Millis patience) {
     std::uint64_t term = 0;
     for (const std::uint32_t node : leading_cluster()) {
       const auto seen = view(node);
+      // A deposed leader may still claim to lead, so the highest term wins.
       if (!seen || text_of(*seen, "role") != "leader" || number_at(*seen, "term") < term) continue;
       term = number_at(*seen, "term");
       found = node;
@@ -145,6 +154,8 @@ bool Nemesis::make_well(Millis patience) {
     else if (!start_again_.contains(node))
       start(node);
   }
+  // One Recovery tracks each cluster, which is identified by its nodes. Two regions are two
+  // clusters.
   std::map<std::vector<std::uint32_t>, Recovery> clusters;
   for (const std::uint32_t node : all_nodes(lab_))
     clusters.try_emplace(lab_.sites().cluster_of(node));
@@ -168,6 +179,8 @@ bool Nemesis::make_well(Millis patience) {
 
 bool Nemesis::agreed(Millis patience) {
   return wait_until(patience, [this] {
+    // For each cluster, the log index at which its nodes have compared their hashes. All nodes of
+    // the cluster must report the same index. The key is the cluster's first node.
     std::map<std::uint32_t, std::uint64_t> checked_by_cluster;
     for (std::uint32_t node = 1; node <= lab_.nodes(); ++node) {
       std::uint64_t& checked = checked_by_cluster[lab_.sites().cluster_of(node).front()];
@@ -233,6 +246,7 @@ bool Nemesis::strike(const Fault& fault) {
   struck.left_out = obstacle(fault);
   struck.from = timeline_.since_begin(sys::monotonic_now());
   if (struck.happened()) {
+    // Node 0 in the plan means the current leader.
     struck.node = fault.node != 0 ? fault.node : leader(Millis{5000});
     if (fault.kind == FaultKind::disk_full) struck.node = lab_.small_disk();
     if (struck.node == 0) struck.node = 1;
@@ -315,6 +329,8 @@ void Nemesis::kill_all(InjectedFault& struck) {
 void Nemesis::drain(std::uint32_t node, InjectedFault& struck) {
   Process* process = lab_.process(node);
   if (process == nullptr) return;
+  // If the node has no data of a later cluster version left, it may use the other release after a
+  // clean exit.
   const auto seen = later_data_.contains(node) ? view(node) : std::nullopt;
   const auto began = sys::monotonic_now();
   process->signal(SIGTERM);
@@ -351,6 +367,7 @@ bool Nemesis::drain_in_turn(const std::vector<std::uint32_t>& nodes, InjectedFau
 
 void Nemesis::membership(InjectedFault& struck) {
   const std::uint32_t leading = leader(Millis{5000});
+  // This fault needs a follower, so the node after the leader replaces the leader as its target.
   if (struck.node == leading || struck.fault.node == 0) struck.node = leading % lab_.nodes() + 1;
   const auto seen = view(struck.node);
   const json::Value* members = seen ? seen->find("members") : nullptr;
@@ -434,6 +451,7 @@ bool Nemesis::go_to_version(std::uint64_t to) {
 }
 
 void Nemesis::finalize(InjectedFault& struck) {
+  // The nodes that still run the earlier release. They are restarted with the later one first.
   std::vector<std::uint32_t> earlier;
   for (const std::uint32_t node : all_nodes(lab_)) {
     lab_.choose_other(node, false);
@@ -522,6 +540,7 @@ void Nemesis::act_on_disk(InjectedFault& struck) {
     default:
       break;
   }
+  // The remaining kind is FaultKind::disk_full.
   faulty_disk_ = struck.node;
   if (const auto filled = lab_.fill_disk(); !filled) {
     struck.left_out = filled.error().message;

@@ -24,6 +24,7 @@
 
 namespace mainstay::torture {
 
+// The names of the checks that the Nemesis reports to the Evidence.
 namespace check {
 inline constexpr const char* ends = "no node ends for another reason";
 inline constexpr const char* recovers = "nodes are well after each fault";
@@ -69,6 +70,7 @@ struct NemesisOptions {
   // The number of positions in a recording at which crash images are built. Each position gets
   // three images.
   std::uint32_t images = 8;
+  // True if the nodes may switch between the executables of two releases.
   bool two_programs = false;
   // Pauses or resumes the client load. With true, it returns when no request is in flight.
   std::function<void(bool)> pause_load = [](bool) {};
@@ -111,13 +113,18 @@ class Nemesis {
   // `io_error`.
   Result<void> pair_regions();
 
+  // Returns the records of all faults so far, including the skipped ones.
   const std::vector<InjectedFault>& struck() const { return struck_; }
 
  private:
   using Act = std::function<void(InjectedFault&)>;
   // Returns the reason why the fault must be skipped, or "" if it can be injected.
   std::string obstacle(const Fault& fault) const;
+  // Chooses the release with which each node restarts that this fault stops.
   void choose_programs(const InjectedFault& struck);
+  // act() injects the fault by calling the function for its kind. Each of these functions returns
+  // when the fault has lasted its time. It notes the outcome in `struck`, and make_well() then
+  // undoes the fault.
   void act(InjectedFault& struck);
   void act_on_process(InjectedFault& struck);
   void act_on_network(InjectedFault& struck);
@@ -128,11 +135,14 @@ class Nemesis {
   // Drains and restarts the nodes one by one, waiting for recovery after each. Returns false if the
   // cluster did not recover, and then skips the remaining nodes.
   bool drain_in_turn(const std::vector<std::uint32_t>& nodes, InjectedFault& struck);
+  // Removes a follower from the cluster, and adds it again.
   void membership(InjectedFault& struck);
+  // Repeatedly cuts a node off from the others, and reconnects it.
   void flap(InjectedFault& struck);
   void sync_error(InjectedFault& struck);
 
-  // Faults that change the cluster version.
+  // Faults that change the cluster version. finalize() moves all nodes to the later release and
+  // raises the version. downgrade() lowers it to 1, and moves some nodes to the other release.
   void finalize(InjectedFault& struck);
   void downgrade(InjectedFault& struck);
   bool go_to_version(std::uint64_t to);
@@ -158,12 +168,14 @@ class Nemesis {
   // Faults that shift clocks by days or years (time_faults.cpp).
   void clock_jump(InjectedFault& struck);
   void skip_time(InjectedFault& struck);
+  // Removes any clock error, so that each node's clock is ahead by exactly `skipped_`.
   void set_true_clocks();
   // For the duration `time`, checks the timestamps of new writes. It then checks the retries of
   // earlier writes.
   void probe_for(Millis time);
 
-  // Rolling a node back to an earlier disk image (rollback.cpp).
+  // Rolling a node back to an earlier disk image (rollback.cpp). rollback() is the whole fault. It
+  // calls take_disk_image(), and then roll_back() to restart the node from that image.
   void rollback(InjectedFault& struck);
   // Copies the node's data to `image`. Returns the reason for a failure, or "" on success.
   std::string take_disk_image(std::uint32_t node, const std::filesystem::path& image);
@@ -203,16 +215,23 @@ class Nemesis {
   // Repeats the command until it succeeds or times out. Returns the error of the last attempt.
   Result<void> insist(std::uint32_t region, const std::vector<std::string>& words);
 
+  // Returns the node's response to GET /v1/cluster, or nullopt if that request fails.
   std::optional<json::Value> view(std::uint32_t node);
   std::uint32_t leader(Millis patience);  // Returns 0 if no leader is found in time.
   bool ready(std::uint32_t node);
   bool all_voters();  // Returns true if every node reports that all members are voters.
   void start(std::uint32_t node, const std::filesystem::path& recording = {});
+  // Restarts the nodes that have exited, and reports each unexpected exit as a violation.
   void supervise();
+  // Both functions keep calling supervise() while they wait. wait_until() returns false on a
+  // timeout.
   bool wait_until(Millis patience, const std::function<bool()>& done);
   void idle(Millis time);
+  // Apply the network faults in `link` between all nodes, or between two nodes, in both directions.
   void link_all(const Link& link);
   void link_pair(std::uint32_t a, std::uint32_t b, const Link& link);
+  // Drops the packets from the other nodes to `node` if `in` is true, and those from `node` to the
+  // other nodes if `out` is true.
   void cut_from_others(std::uint32_t node, bool in, bool out);
 
   Lab& lab_;
@@ -234,6 +253,7 @@ class Nemesis {
   std::uint32_t primary_ = north;  // The region that should currently be the primary.
   Millis skipped_{0};  // How far the simulated time of all nodes is ahead of this machine's clock.
   const std::unique_ptr<TimeProbe> probe_;
+  // The time at which each exited node is to be restarted.
   std::map<std::uint32_t, MonotonicTime> start_again_;
 };
 

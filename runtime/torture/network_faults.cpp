@@ -1,5 +1,6 @@
 // The part of Nemesis that injects network faults between nodes, such as partitions, packet loss
-// and delays.
+// and delays. A Link holds the faults of one direction between two hosts. Nodes are numbered from
+// 1, and the hosts of the simulated network from 0.
 #include "runtime/sys/clock.hpp"
 #include "runtime/torture/nemesis.hpp"
 
@@ -26,6 +27,8 @@ void Nemesis::link_all(const Link& link) {
         link_pair(a, b, link);
 }
 
+// Drops the packets from the other nodes to `node` if `in` is true, and those from `node` to the
+// other nodes if `out` is true.
 void Nemesis::cut_from_others(std::uint32_t node, bool in, bool out) {
   Link cut;
   cut.cut = true;
@@ -36,6 +39,7 @@ void Nemesis::cut_from_others(std::uint32_t node, bool in, bool out) {
   }
 }
 
+// Alternately cuts the node off from the other nodes and reconnects it, until the fault ends.
 void Nemesis::flap(InjectedFault& struck) {
   const auto until = sys::monotonic_now() + struck.fault.lasts;
   for (bool apart = true; sys::monotonic_now() < until && !interrupted_; apart = !apart) {
@@ -47,6 +51,8 @@ void Nemesis::flap(InjectedFault& struck) {
   }
 }
 
+// Sets up the fault and waits for its duration. The caller repairs the network afterwards. Setting
+// `struck.node` to 0 records that the fault affects all nodes.
 void Nemesis::act_on_network(InjectedFault& struck) {
   const Fault& fault = struck.fault;
   const auto amount = fault.amount;
@@ -58,6 +64,7 @@ void Nemesis::act_on_network(InjectedFault& struck) {
       cut_from_others(struck.node, true, true);
       Link cut;
       cut.cut = true;
+      // The host after the last node is that of the clients.
       link_pair(struck.node, lab_.nodes() + 1, cut);
       break;
     }
@@ -65,6 +72,7 @@ void Nemesis::act_on_network(InjectedFault& struck) {
       cut_from_others(struck.node, true, true);
       break;
     case FaultKind::one_way:
+      // A "deaf" node receives no packets, but can still send. Otherwise, only its sending fails.
       cut_from_others(struck.node, fault.deaf, !fault.deaf);
       break;
     case FaultKind::bridge: {
@@ -90,6 +98,7 @@ void Nemesis::act_on_network(InjectedFault& struck) {
       link_all(link);
       break;
     default:
+      // The remaining kind is FaultKind::reset, which resets all TCP connections between the nodes.
       struck.node = 0;
       link.reset = true;
       link_all(link);

@@ -17,20 +17,26 @@ std::string Numbered::next() {
   return name(++tried_);
 }
 
+// Records that the last write was not applied, and never will be. Its name must not be listed.
 void Numbered::drop_last() {
   dropped_.insert(tried_);
 }
 
+// Records that the outcome of the last write is unknown. Its name may or may not be listed.
 void Numbered::doubt_last() {
   doubted_.insert(tried_);
 }
 
+// The cluster's list has skipped the numbers from `next_` to just before `number`. Each of them
+// counts as missing, unless its write failed or has an unknown outcome.
 void Numbered::Comparison::skip_to(std::uint64_t number) {
   for (; next_ < number; ++next_)
     if (!made_.dropped_.contains(next_) && !made_.doubted_.contains(next_))
       missing_.push_back(made_.name(next_));
 }
 
+// Checks the next name that the cluster lists. The names must arrive in ascending order. `made_` is
+// the generator of the names, and `foreign_` collects the unexpected ones.
 void Numbered::Comparison::see(const std::string& name) {
   ++seen_;
   std::uint64_t number = 0;

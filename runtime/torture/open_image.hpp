@@ -1,7 +1,7 @@
-// Verifies a crash image with the real store. It opens the data directory as a starting node would.
-// It then checks every log entry against its checksum and hash chain, and all records against the
-// state hash. Call it in a separate process, because the store ends the process when it finds
-// corruption.
+// Verifies a crash image, which is a data directory as a power failure could have left it. The
+// check opens the directory with the real store, as a starting node would. It then checks every log
+// entry against its checksum and hash chain, and all records against the state hash. Call it in a
+// separate process, because the store ends the process when it finds corruption.
 #pragma once
 
 #include <cstdint>

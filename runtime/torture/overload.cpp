@@ -16,6 +16,7 @@ constexpr int flood_batch_writes = 250;
 constexpr Millis flood_step{50};
 constexpr Millis flood_answer_within{10'000};
 
+// Returns one batch of small writes with a deadline of two seconds.
 http::Call flood_batch() {
   std::string body = R"({"operations":[)";
   for (int i = 0; i < flood_batch_writes; ++i)
@@ -28,8 +29,10 @@ http::Call flood_batch() {
           true};
 }
 
-// Counts the outcomes of the batches. The HTTP client's thread writes the counters, and the Nemesis
-// reads them.
+// Counts the outcomes of the batches. A batch is `written` if all its writes succeeded, and
+// `rejected` if the node asked the client to retry later. Any other failure of the whole request is
+// `wrong`. `ended` counts all batches. The HTTP client's thread writes the counters, and the
+// Nemesis reads them.
 struct FloodTally {
   std::atomic<std::uint64_t> written{0}, rejected{0}, wrong{0}, ended{0};
 
@@ -46,8 +49,9 @@ struct FloodTally {
 
 }  // namespace
 
-// Sends one new batch for each batch that succeeds, and one more per node at every step. The load
-// therefore grows until it exceeds any machine's capacity.
+// Sends one new batch for each batch that succeeds, and one more per node after every `flood_step`.
+// The load therefore grows until it exceeds any machine's capacity. The cluster must write some
+// batches, reject others with a request to retry, and keep its leader.
 void Nemesis::overload(InjectedFault& struck) {
   const auto term = [this, node = struck.node] {
     std::optional<json::Value> seen;
@@ -75,7 +79,9 @@ void Nemesis::overload(InjectedFault& struck) {
                     fmt::format("{} batches got neither their outcomes nor a request to retry",
                                 tally.wrong.load()));
   if (!options_.judges_timing || interrupted_) return;
+  // If nothing was written, the cluster collapsed. If nothing was rejected, it never shed load.
   if (tally.written == 0 || tally.rejected == 0) evidence_.wrong(check::overload, struck.note);
+  // A change of the Raft term shows that an election took place.
   if (term() != term_before)
     evidence_.wrong(check::overload, "the load caused an election: " + to_string(struck.fault));
 }

@@ -6,6 +6,7 @@ namespace {
 
 constexpr std::size_t ip_header_bytes = 20;
 constexpr std::size_t tcp_header_bytes = 20;
+// The IP protocol number of TCP.
 constexpr std::uint8_t tcp = 6;
 constexpr std::uint8_t flag_syn = 0x02, flag_rst = 0x04, flag_ack = 0x10;
 
@@ -13,12 +14,14 @@ std::uint8_t byte_at(std::string_view bytes, std::size_t at) {
   return static_cast<std::uint8_t>(bytes[at]);
 }
 
+// Reads a big-endian number of `size` bytes at offset `at`.
 std::uint32_t number_at(std::string_view bytes, std::size_t at, std::size_t size) {
   std::uint32_t value = 0;
   for (std::size_t i = 0; i < size; ++i) value = (value << 8) | byte_at(bytes, at + i);
   return value;
 }
 
+// Writes a big-endian number of `size` bytes at offset `at`.
 void set(std::string& bytes, std::size_t at, std::size_t size, std::uint32_t value) {
   for (std::size_t i = 0; i < size; ++i)
     bytes[at + i] = static_cast<char>(value >> (8 * (size - 1 - i)));
@@ -33,7 +36,9 @@ struct Segment {
 
 std::optional<Segment> segment_of(std::string_view packet) {
   const auto route = route_of(packet);
+  // Byte 9 of the IPv4 header is the protocol.
   if (!route || byte_at(packet, 9) != tcp) return std::nullopt;
+  // The low four bits of byte 0 are the length of the IPv4 header in 32-bit words.
   const std::size_t at = std::size_t{byte_at(packet, 0) & 0x0FU} * 4;
   if (packet.size() < at + tcp_header_bytes) return std::nullopt;
   return Segment{*route,
@@ -44,7 +49,12 @@ std::optional<Segment> segment_of(std::string_view packet) {
                  byte_at(packet, at + 13)};
 }
 
-// Builds an IPv4 packet with an empty TCP segment that has the RST flag.
+// Builds an IPv4 packet with an empty TCP segment that has the RST flag. The byte offsets are:
+//
+//   IPv4:  0 version and header length, 2 total length, 8 time to live, 9 protocol,
+//          10 checksum, 12 source, 16 destination
+//   TCP:   20 source port, 22 destination port, 24 sequence number, 32 header length,
+//          33 flags, 36 checksum
 std::string reset(Route route, std::uint32_t from_port, std::uint32_t to_port,
                   std::uint32_t sequence) {
   std::string packet(ip_header_bytes + tcp_header_bytes, '\0');
@@ -70,6 +80,7 @@ std::string reset(Route route, std::uint32_t from_port, std::uint32_t to_port,
 }  // namespace
 
 std::optional<Route> route_of(std::string_view packet) {
+  // The high four bits of byte 0 are the IP version.
   if (packet.size() < ip_header_bytes || (byte_at(packet, 0) >> 4U) != 4) return std::nullopt;
   return Route{number_at(packet, 12, 4), number_at(packet, 16, 4)};
 }

@@ -89,6 +89,7 @@ class PacketSwitch::Core {
     }
   }
 
+  // Reads a batch of packets from the device of host `from`, and forwards them.
   void take(std::size_t from) {
     for (std::size_t n = 0; n < batch_packets_max; ++n) {
       const ssize_t size = ::read(ports_[from].device, buffer_.data(), buffer_.size());
@@ -97,6 +98,7 @@ class PacketSwitch::Core {
     }
   }
 
+  // Applies the link's faults to one packet, which is dropped, reset, delayed or delivered at once.
   void pass(std::size_t from, std::string_view packet) {
     const auto to = receiver_of(packet);
     if (!to) return;  // For example, the kernel's own multicast packets.
@@ -118,6 +120,8 @@ class PacketSwitch::Core {
     keep(*to, packet, link);
   }
 
+  // Sends a TCP reset to both ends instead of the packet. Returns false if the packet is not
+  // suitable for that, such as a SYN.
   bool reset(std::size_t from, std::size_t to, std::string_view packet) {
     const Resets resets = resets_of(packet);
     if (resets.forward.empty()) return false;
@@ -127,6 +131,7 @@ class PacketSwitch::Core {
     return true;
   }
 
+  // Queues the packet until the link's delay and a random jitter have passed.
   void keep(std::size_t to, std::string_view packet, const Link& link) {
     if (waiting_bytes_ + packet.size() > waiting_bytes_max) {
       ++counts_.lost;
@@ -176,6 +181,7 @@ class PacketSwitch::Core {
   std::vector<Millis> distances_;  // Indexed like `links_`.
   SwitchCounts counts_;
   SeededRandom random_;
+  // An eventfd with which the destructor wakes the thread from poll().
   const int wake_;
   std::atomic<bool> ending_{false};
   // Only the switch's thread uses the following members.

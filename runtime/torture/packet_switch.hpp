@@ -32,6 +32,8 @@ struct Link {
   bool operator==(const Link&) const = default;
 };
 
+// Packet counts since the start. `passed` counts only the packets that were forwarded without
+// delay.
 struct SwitchCounts {
   std::uint64_t passed = 0, lost = 0, delayed = 0, resets = 0;
 };

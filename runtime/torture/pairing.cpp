@@ -32,6 +32,7 @@ Result<void> make_directory(const std::filesystem::path& directory) {
   return {};
 }
 
+// Writes the definition of the region's replication service, which connects to the other region.
 Result<void> define_link(const Lab& lab, std::uint32_t region) {
   TRY(make_directory(lab.services(region)));
   return sys::write_file_durably(
@@ -40,6 +41,7 @@ Result<void> define_link(const Lab& lab, std::uint32_t region) {
                   fmt::join(endpoint_texts(lab, peer_of(region)), "\", \"")));
 }
 
+// Writes the definition of the backup service of region north.
 Result<void> define_backup(const Lab& lab, const std::filesystem::path& repository,
                            std::string_view keygen_output) {
   TRY(make_directory(repository));
@@ -54,6 +56,8 @@ Result<void> define_backup(const Lab& lab, const std::filesystem::path& reposito
 
 }  // namespace
 
+// Starts region north, announces region south to it, and takes a backup. The first node of south is
+// then restored from that backup, and its other nodes join with empty data directories.
 Result<void> Nemesis::pair_regions() {
   const std::filesystem::path directory = lab_.services(north).parent_path();
   const std::string repository = (directory / "repository").string();
@@ -86,6 +90,7 @@ Result<void> Nemesis::start_region(std::uint32_t region) {
                           region_name(region), options_.directory.string()));
 }
 
+// Runs the `mainstay` tool with the arguments `words` against a region, and returns its output.
 Result<std::string> Nemesis::run_tool(std::uint32_t region, const std::vector<std::string>& words) {
   const std::filesystem::path output = lab_.services(north).parent_path() / "command.txt";
   std::error_code ignored;  // Before the first command, the file does not exist.
@@ -105,6 +110,8 @@ Result<std::string> Nemesis::run_tool(std::uint32_t region, const std::vector<st
                                              fmt::join(words, " "), region_name(region), printed));
 }
 
+// Repeats a `mainstay` command until it succeeds or `command_within` has passed. Returns the error
+// of the last attempt.
 Result<void> Nemesis::insist(std::uint32_t region, const std::vector<std::string>& words) {
   Result<void> last;
   wait_until(command_within, [&] {

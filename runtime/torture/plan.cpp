@@ -13,6 +13,8 @@ namespace mainstay::torture {
 
 namespace {
 
+// The properties of one kind of fault. `ends` says which nodes' processes it stops, and `majority`
+// is true if a quorum keeps running.
 struct Row {
   std::string_view name;
   Need need;
@@ -93,6 +95,8 @@ class Deck {
   std::vector<FaultKind> cards_;
 };
 
+// Returns a random Fault::amount. It is a loss rate per mille for `loss`, and otherwise
+// milliseconds.
 std::int64_t draw_amount(FaultKind kind, Random& random) {
   switch (kind) {
     case FaultKind::loss:
@@ -159,12 +163,14 @@ Millis draw_length(FaultKind kind, Random& random) {
   }
 }
 
+// Returns a random Fault::others, the bit mask of the nodes that restart with the other release.
 std::uint32_t draw_others(const Fault& fault, std::uint32_t nodes, Random& random) {
   const auto drawn = static_cast<std::uint32_t>(random.between(0, (1U << nodes) - 1));
   switch (ends_of(fault.kind)) {
     case Ends::nobody:
       return 0;
     case Ends::one:
+      // If the target is the leader (0), its node is not known yet, so all bits are kept.
       return fault.node == 0 ? drawn : drawn & (1U << (fault.node - 1));
     case Ends::everybody:
       return drawn;
@@ -182,6 +188,7 @@ std::vector<FaultKind> kinds_planned(const PlanOptions& options) {
   return options.versions ? kinds_drawn(true) : kinds_of(options.layout);
 }
 
+// Describes the fault's target for to_string(). Returns "" for a fault without a single target.
 std::string target_text(const Fault& fault) {
   const FaultKind kind = fault.kind;
   if (need_of(kind) == Need::version || kind == FaultKind::long_stop ||
@@ -203,6 +210,8 @@ std::vector<FaultKind> kinds_drawn(bool versions) {
   std::vector<FaultKind> kinds;
   for (std::size_t i = 0; i < fault_kinds; ++i) {
     const auto kind = static_cast<FaultKind>(i);
+    // An exercise omits the faults that earlier releases do not survive. An ordinary run omits the
+    // faults that change the cluster version.
     const bool is_left_out = versions ? needs_one_release(kind) : need_of(kind) == Need::version;
     if (!is_left_out && !is_site_fault(kind) && kind != FaultKind::other_release &&
         kind != FaultKind::replace)
@@ -226,6 +235,7 @@ std::vector<FaultKind> kinds_of(Layout layout) {
 }
 
 bool is_site_fault(FaultKind kind) {
+  // The faults of zones and regions come last in FaultKind.
   return kind >= FaultKind::zone_kill;
 }
 
@@ -288,6 +298,7 @@ std::vector<Fault> make_plan(const PlanOptions& options) {
   for (;;) {
     Fault fault;
     fault.kind = deck.draw();
+    // The version faults alternate, starting with `finalize`, whichever of the two was drawn.
     if (need_of(fault.kind) == Need::version)
       fault.kind =
           std::exchange(finalized, !finalized) ? FaultKind::downgrade : FaultKind::finalize;
@@ -299,8 +310,8 @@ std::vector<Fault> make_plan(const PlanOptions& options) {
     fault.lasts = draw_length(fault.kind, random);
     if (has_direction(fault.kind)) fault.deaf = random.between(0, 1) == 1;
     if (options.two_programs) fault.others = draw_others(fault, options.nodes, programs);
-    // Restarts of the whole cluster are too rare to reach every mix of releases by chance, so the
-    // mixes are used in turn.
+    // `kill_all` is too rare to reach every combination of releases by chance. The counter `mix`
+    // therefore steps through all bit masks in turn.
     if (options.two_programs && fault.kind == FaultKind::kill_all)
       fault.others = static_cast<std::uint32_t>(mix++ % (1U << options.nodes));
     fault.at = at;

@@ -39,12 +39,12 @@ enum class FaultKind : std::uint8_t {
   clock_step,    // Shifts a node's wall clock.
   membership,    // Removes a follower from the cluster, and adds it again when the fault ends.
   crash_images,  // Records disk writes, and checks the disks that power failures would leave.
-  // Only an exercise uses the following faults. It alternates between the first two.
+  // Only an exercise uses the next three faults. It alternates between `finalize` and `downgrade`.
   finalize,   // Moves all nodes to the later release, and raises the cluster version.
   downgrade,  // Lowers the cluster version to 1, and moves nodes to the other release.
   // Drains a node and restarts it with the other release. It is never chosen at random.
   other_release,
-  // An exercise does not use the following faults, because earlier releases do not survive them.
+  // An exercise does not use the next five faults, because earlier releases do not survive them.
   clock_jump,  // Sets the clocks of a minority wrong by days or years.
   long_stop,   // Stops all nodes while days of simulated time pass.
   long_idle,   // Pauses all clients while days of simulated time pass.
@@ -65,6 +65,8 @@ enum class FaultKind : std::uint8_t {
   hand_over,      // Makes the primary hand its write rights (homes) over to its peer.
   take_over,      // Cuts off and kills the primary, which returns after its peer has taken over.
 };
+// The number of all kinds, of the kinds that a single-site run chooses at random, and of the kinds
+// that an exercise chooses at random.
 inline constexpr std::size_t fault_kinds = 38, drawn_kinds = 24, exercise_kinds = 21;
 std::string_view to_string(FaultKind kind);
 // Returns the kinds of fault that are chosen at random in a run, or in an exercise if `versions` is
@@ -79,14 +81,15 @@ bool needs_one_release(FaultKind kind);
 // Returns true if timestamps and retries are checked during the fault.
 bool is_time_fault(FaultKind kind);
 
-// The capability that a fault requires. `network`, `hook` and `mount` depend on the machine.
-// `version` requires that one release supports a higher cluster version than the other.
+// The capability that a fault requires. `network` is a simulated network, `hook` is the preloaded
+// library that injects disk and clock faults, and `mount` is a tmpfs. These three depend on the
+// machine. `version` requires that one release supports a higher cluster version than the other.
 enum class Need : std::uint8_t { nothing, network, hook, mount, version };
 Need need_of(FaultKind kind);
 
-// Returns true if a quorum keeps running during the fault, so that clients must still be served. A
-// cluster of three nodes tolerates no further fault while one node is removed. Faults therefore
-// never overlap.
+// Returns true if a quorum keeps running during the fault, so that clients must still be served.
+// This assumes that faults never overlap. A cluster of three nodes could not tolerate a second
+// fault while one node is down or removed.
 bool leaves_majority(FaultKind kind);
 
 // Returns true if the fault is a step of an upgrade, which no client may notice.

@@ -41,8 +41,8 @@ std::vector<std::string> variables_of(const Command& command) {
   return found;
 }
 
-// Returns true if the thread is stopped or dead, according to the state letter in its /proc stat
-// file.
+// Returns true if the thread is stopped or dead. Its /proc stat file has the form "ID (NAME) STATE
+// ...". The states T and t mean stopped, Z means zombie, and X means dead.
 bool stopped(const std::filesystem::path& task) {
   std::ifstream file{task / "stat"};
   const std::string text{std::istreambuf_iterator<char>{file}, {}};

@@ -8,6 +8,8 @@ namespace mainstay::torture {
 
 namespace {
 
+// Returns true if `view` comes from a leader that reports `takes_part` for every member. That field
+// means that the member is a voter that responds, has caught up and is not draining.
 bool replicates_to_all(const json::Value& view) {
   const json::Value* members = view.find("members");
   if (json::text_of(view, "role") != "leader" || members == nullptr) return false;
@@ -24,6 +26,8 @@ bool Recovery::is_complete(const std::vector<json::Value>& views) {
   const auto follows = [&leader](const json::Value& view) {
     return json::number_at(view, "term") == json::number_at(*leader, "term");
   };
+  // Without such a leader, or while a node is in another term, the wait starts again with a new
+  // target.
   if (leader == views.end() || !std::ranges::all_of(views, follows)) {
     target_index_.reset();
     return false;

@@ -87,6 +87,7 @@ void RegionHistory::judge(const std::array<RegionContents, 2>& regions) const {
   }
 }
 
+// Checks that both regions have the same current versions and the same losers of conflicts.
 void RegionHistory::judge_equality(const RegionContents& one, const RegionContents& other) const {
   for (const std::string& key : keys_in(one.current, other.current)) {
     evidence_.count_examined(check::equal);
@@ -104,6 +105,8 @@ void RegionHistory::judge_equality(const RegionContents& one, const RegionConten
                                 one.losers.size(), other.losers.size()));
 }
 
+// Checks that no acknowledged version has vanished. It must be current, replaced by a client, or
+// the loser of a conflict. Each current version must also have been acknowledged.
 void RegionHistory::judge_traces(const RegionContents& contents) const {
   const std::set<std::string> losers(contents.losers.begin(), contents.losers.end());
   evidence_.count_examined(check::traced, versions_.size());
@@ -120,6 +123,8 @@ void RegionHistory::judge_traces(const RegionContents& contents) const {
                       fmt::format("{} has version {}, which was never acknowledged", key, id));
 }
 
+// Checks that a replaced version never becomes current again. If one region replaced the same
+// version twice, that version must have returned in between.
 void RegionHistory::judge_returns(const RegionContents& contents) const {
   evidence_.count_examined(check::replaced, replaced_in_.size());
   std::set<std::pair<std::string, std::uint32_t>> once;
@@ -136,6 +141,8 @@ void RegionHistory::judge_returns(const RegionContents& contents) const {
           fmt::format("{} ends with version {}, which a client had replaced or deleted", key, id));
 }
 
+// Checks that only concurrent writes lost a conflict. If the other region replaced a version, that
+// version had arrived there and become current, so it must not be a loser.
 void RegionHistory::judge_conflicts(const RegionContents& contents) const {
   evidence_.count_examined(check::concurrent, contents.losers.size());
   if (contents.losers.empty()) evidence_.waive(check::concurrent);
@@ -173,6 +180,8 @@ void RegionHistory::judge_homes(const RegionContents& contents) const {
                       fmt::format("the writes {} and {} both raised the counter to {}, without a "
                                   "take-over between them",
                                   earlier->second, id, write.count));
+    // True if the write's region failed at the end of that era, so that the write may not have been
+    // replicated in time.
     const bool left_behind = write.era < lost_.size() && lost_[write.era] == write.region;
     if (losers.contains(id) && !left_behind)
       evidence_.wrong(check::homes,
@@ -182,6 +191,8 @@ void RegionHistory::judge_homes(const RegionContents& contents) const {
   }
 }
 
+// Checks that `region` has applied each transaction of the region `origin` once and in order. Each
+// transaction created one of the `rows`.
 void RegionHistory::judge_rows(std::uint32_t region, std::uint32_t origin,
                                const std::vector<RegionContents::Row>& rows) const {
   const std::uint64_t acknowledged = transactions_.at(origin);
@@ -198,6 +209,7 @@ void RegionHistory::judge_rows(std::uint32_t region, std::uint32_t origin,
       ++found;
     else
       wrong(", which was never acknowledged");
+    // A record that was written once has version 1, plus some multiple of `version_range_step`.
     if (row.version % record::version_range_step != 1) wrong(" more than once");
     if (row.revision <= std::exchange(revision, row.revision)) wrong(" out of order");
   }

@@ -1,8 +1,9 @@
 // Records the writes that two regions acknowledged to their clients, and checks this history
 // against the regions' final records. It does no I/O, and is thread-safe.
 //
-// A record with a "home" may be written by only one region at a time. An "era" is the period
-// between two take-overs.
+// A record with a "home" may be written by only one region at a time. In a "take-over", the
+// surviving region assumes that right after its peer has failed. An "era" is the period between two
+// take-overs.
 #pragma once
 
 #include <array>
@@ -16,6 +17,7 @@
 
 namespace mainstay::torture {
 
+// The names of the checks, as they appear in the test's report.
 namespace check {
 inline constexpr const char* equal = "regions hold the same records";
 inline constexpr const char* traced = "no version vanishes without a trace";
@@ -57,8 +59,10 @@ class RegionHistory {
  public:
   explicit RegionHistory(Evidence& evidence) : evidence_{evidence} {}
 
+  // Records a write or deletion that a region has acknowledged.
   void add(RegionWrite write);
-  // Records that the region acknowledged its next transaction. Transactions are numbered from 1.
+  // Records that the region acknowledged its next transaction, which moved `quantity` between two
+  // ledger accounts. Transactions are numbered from 1.
   void add_transaction(std::uint32_t region, const std::string& from, const std::string& to,
                        std::int64_t quantity);
   // Each transaction stores its number in two records. This checks the two numbers that a client of
@@ -70,6 +74,7 @@ class RegionHistory {
   void lose(std::uint32_t region);
   std::uint64_t era() const;
 
+  // Runs all checks on the final contents of both regions, and reports violations to the Evidence.
   void judge(const std::array<RegionContents, 2>& regions) const;
 
  private:
@@ -87,6 +92,8 @@ class RegionHistory {
   std::map<std::string, RegionWrite> versions_;  // The acknowledged writes, by ID.
   // For each version's ID, the regions that replaced it.
   std::multimap<std::string, std::uint32_t> replaced_in_;
+  // For each region, the number of its acknowledged transactions, and the number of the peer's
+  // transaction that it has shown last.
   std::array<std::uint64_t, 2> transactions_{}, pair_seen_{};
   std::map<std::string, std::int64_t> balances_;
   std::vector<std::uint32_t> lost_;  // For each past era, the region whose loss ended it.

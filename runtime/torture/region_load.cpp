@@ -12,11 +12,12 @@ namespace mainstay::torture {
 namespace {
 
 constexpr std::uint64_t shared_keys = 12;
+// How often a write without a response is retried at the end of the run.
 constexpr int last_attempts = 20;
 
 // A client that retries each write with the same idempotency key until the region gives a definite
-// response, even across a restart of the region. Fencing the write is not an option, because the
-// fence would not reach the other region in time.
+// response, even across a restart of the region. It does not cancel such a write with a fence
+// request, because the fence would not reach the other region in time.
 class RegionWriter : public Worker {
  public:
   RegionWriter(RegionPair& regions, std::uint32_t region, Evidence& evidence, std::string_view kind)
@@ -41,6 +42,7 @@ class RegionWriter : public Worker {
  protected:
   // Returns the next write, or nullopt if the client could not read the data that it depends on.
   virtual std::optional<Ask> next_write(const std::string& id) = 0;
+  // Records the pending write in the history, after the region has acknowledged it.
   virtual void acknowledged() = 0;
   // Returns true if the write should always be possible, and therefore counts towards availability.
   virtual bool is_counted() const { return true; }
@@ -103,6 +105,8 @@ class ReplacingWriter : public RegionWriter {
   json::Value read_;
 };
 
+// Replaces records that both regions write, which provokes conflicts. In one case of five, it
+// deletes an existing record instead.
 class SharedWriter final : public ReplacingWriter {
  public:
   SharedWriter(RegionPair& regions, std::uint32_t region, Evidence& evidence, std::uint64_t seed)
@@ -122,7 +126,8 @@ class SharedWriter final : public ReplacingWriter {
     return write;
   }
 
-  // A write from the other region may arrive between the read and the write.
+  // A write from the other region may arrive between the read and the write. The version condition
+  // then fails (412), or the record is gone (404).
   bool expects(const Answer& refusal) const override {
     return refusal.status == 412 || refusal.status == 404;
   }
@@ -152,13 +157,15 @@ class HomeWriter final : public ReplacingWriter {
   }
 };
 
-// Each transaction creates a numbered row, stores its number in two records, and posts an entry.
+// Each transaction creates a numbered row, stores its number in two records (the "pair"), and posts
+// a ledger entry between two random accounts.
 class TransactionWriter final : public RegionWriter {
  public:
   TransactionWriter(RegionPair& regions, std::uint32_t region, Evidence& evidence,
                     std::uint64_t seed)
       : RegionWriter{regions, region, evidence, "transaction"}, random_{seed} {}
 
+  // Counts a transaction that was never sent, to prove that the checks detect a lost write.
   void plant_lost_write() override { acknowledged(); }
 
  private:

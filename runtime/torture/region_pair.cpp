@@ -47,6 +47,7 @@ void RegionPair::set_down(std::uint32_t region, bool down) {
 Answer RegionPair::ask(std::uint32_t region, const Ask& request, bool counted) {
   const std::uint64_t before = changes_.at(region);
   Answer answer = courier(region).ask_quietly(request, region_patience);
+  // An even count that has not changed means that the region was up during the whole request.
   if (counted && before % 2 == 0 && changes_.at(region) == before)
     courier(region).count(request, answer);
   return answer;
@@ -75,8 +76,10 @@ bool RegionPair::writes_to_home(std::uint32_t region) {
 }
 
 Result<void> RegionPair::catch_up(const std::atomic<bool>& interrupted) {
-  // Each region writes a marker after it has received the other's marker. A marker therefore
-  // arrives after the conflicts that were detected with the other region's earlier writes.
+  // A marker is a record with a unique value. Writes are replicated in order, so a region that has
+  // received a marker also has all earlier writes of its peer. Applying those writes may create
+  // conflicts, which must be replicated too. The second and third marker follow these conflicts,
+  // because each is written only after the previous marker has arrived.
   for (const std::uint32_t from : {north, south, north}) {
     const std::string marker = std::to_string(sys::monotonic_now().time_since_epoch().count());
     const Answer answer = courier(from).ask_quietly(
@@ -120,6 +123,7 @@ Result<void> RegionPair::list(std::uint32_t region, const std::string& target,
 
 Result<void> RegionPair::read_versions(std::uint32_t region, std::string_view collection,
                                        RegionContents& into) {
+  // The test's clients store a unique version ID in each value that they write.
   const auto id_in = [](const json::Value* holder) {
     const json::Value* value = holder != nullptr ? holder->find("value") : nullptr;
     return value != nullptr ? std::string{text_of(*value, "id")} : std::string{};
@@ -128,6 +132,8 @@ Result<void> RegionPair::read_versions(std::uint32_t region, std::string_view co
            [&](const json::Value& row) {
              into.current[fmt::format("{}/{}", collection, text_of(row, "key"))] = id_in(&row);
            }));
+  // The IDs of the conflicts. A deletion has no version ID, so conflicts that a deletion lost are
+  // skipped. Each conflict is then read separately to get its losing value.
   std::vector<std::string> conflicts;
   TRY(list(region, fmt::format("/v1/conflicts?collection={}", collection), "conflicts",
            [&](const json::Value& row) {

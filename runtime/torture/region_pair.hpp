@@ -17,10 +17,12 @@
 
 namespace mainstay::torture {
 
-// Uses the conflict rule keep_both.
+// Both regions write to this collection. Its conflict rule keep_both keeps the losing versions.
 inline constexpr std::string_view shared_collection = "torture-shared";
-// Uses the conflict rule home_region.
+// Only one region at a time may write to this collection (conflict rule home_region).
 inline constexpr std::string_view home_collection = "torture-home";
+// Each test transaction writes to the next three collections. It creates one numbered row, updates
+// a pair of records, and posts a ledger entry.
 inline constexpr std::string_view rows_collection = "torture-set";
 inline constexpr std::string_view pairs_collection = "torture-pairs";
 inline constexpr std::string_view ledger_collection = "torture-ledger";
@@ -43,6 +45,8 @@ class RegionPair {
   // While the test keeps a region down, its clients wait, and their requests are not counted.
   void set_down(std::uint32_t region, bool down);
   bool is_down(std::uint32_t region) const { return changes_.at(region) % 2 == 1; }
+  // Sends a request to the region. If `counted` is true, the request is recorded in the timeline,
+  // unless the region was down at any time during the request.
   Answer ask(std::uint32_t region, const Ask& request, bool counted);
 
   // Declares the collections of the test. Fails with `unavailable`.
@@ -56,10 +60,14 @@ class RegionPair {
   Result<RegionContents> contents(std::uint32_t region);
 
  private:
+  // Waits until the other region shows the value `marker`, which region `from` has written.
   Result<void> await_marker(std::uint32_t from, const std::string& marker,
                             const std::atomic<bool>& interrupted);
+  // Adds the IDs of the collection's current versions and of its conflicts' losing versions to
+  // `into`.
   Result<void> read_versions(std::uint32_t region, std::string_view collection,
                              RegionContents& into);
+  // Calls `take` for each item of the JSON array `member`, on all pages of a list.
   Result<void> list(std::uint32_t region, const std::string& target, std::string_view member,
                     const std::function<void(const json::Value&)>& take);
 

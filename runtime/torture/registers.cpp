@@ -11,6 +11,7 @@ namespace {
 using linearizability::Call;
 using linearizability::Judgement;
 
+// The search limit of one check. A history that needs more steps is reported as inconclusive.
 constexpr std::uint64_t judge_steps_max = 500'000;
 
 std::string key_of(std::uint64_t window, std::size_t record) {
@@ -32,6 +33,7 @@ class RegisterClient final : public Worker {
     const std::size_t record = random_.between(0, registers_count - 1);
     const auto begun =
         history_.begin(timeline_.since_begin(sys::system_clock().monotonic()), record);
+    // Each window has its own records, so the known versions no longer apply.
     if (begun.window != window_) {
       window_ = begun.window;
       versions_.fill(0);
@@ -44,6 +46,8 @@ class RegisterClient final : public Worker {
   }
 
  private:
+  // Returns a random call: 45% reads (the default kind), 45% puts and 10% deletions. Up to half of
+  // the puts have a condition, which the code calls a `demand`.
   Call draw(std::size_t record) {
     Call call;
     call.label = name_;
@@ -66,6 +70,7 @@ class RegisterClient final : public Worker {
     return call;
   }
 
+  // Converts a call to its HTTP request. Each write gets a unique idempotency key.
   Ask ask_of(const Call& call, const std::string& key) {
     Ask ask;
     ask.target = "/v1/collections/torture-registers/records/" + key;
@@ -95,6 +100,7 @@ class RegisterClient final : public Worker {
   const std::uint64_t seed_;
   SeededRandom random_;
   std::uint64_t written_ = 0, operations_ = 0, window_ = 0;
+  // The version of each record that this client saw last, or 0 if it is unknown.
   std::array<std::uint64_t, registers_count> versions_{};
 };
 
@@ -107,6 +113,7 @@ Call seen(Call call, const Answer& answer) {
   call.answered = answer.ended;
   if (call.kind == Call::Kind::read) {
     call.answer = Call::Answer::done;
+    // The value 0 stands for a record that does not exist.
     call.value = answer.good() ? static_cast<std::uint64_t>(signed_in(answer.body)) : 0;
     return call;
   }

@@ -34,6 +34,8 @@ class RegisterHistory {
     std::uint64_t window = 0;
     std::size_t record = 0;
   };
+  // Starts a call on the register with the index `record`. `since_start` is the time since the
+  // start of the run, and selects the window.
   Begun begin(Millis since_start, std::size_t record);
   // Records the call with its result. It then checks the past windows that have no open calls left.
   void end(const Begun& begun, linearizability::Call call);
@@ -42,17 +44,21 @@ class RegisterHistory {
 
  private:
   struct Window {
+    // The number of calls that have begun but not ended.
     std::size_t open = 0;
     std::array<std::vector<linearizability::Call>, registers_count> calls;
   };
+  // Checks each record's calls in this window, and reports violations to the Evidence.
   void judge(std::uint64_t number, const Window& window);
 
   Evidence& evidence_;
   std::mutex mutex_;
   std::map<std::uint64_t, Window> windows_;
+  // The number of the current window.
   std::uint64_t newest_ = 0;
 };
 
+// Returns a client that makes random calls on the registers, and records them in `history`.
 std::unique_ptr<Worker> register_client(Courier& courier, Evidence& evidence,
                                         RegisterHistory& history, const Timeline& timeline,
                                         const std::string& name, std::uint64_t seed);

@@ -13,8 +13,8 @@ namespace {
 constexpr Millis replaced_within{30'000};
 // A node with services or actors keeps its whole log for this long after it starts.
 constexpr Millis log_held_for{60'000};
-// These filler records are together larger than the recent entries that a leader can send from
-// memory.
+// These filler records are together larger than the recent log entries that a leader keeps in
+// memory. The leader therefore cannot bring the empty node up to date from that memory.
 constexpr int ballast_records = 20;
 constexpr std::size_t ballast_bytes = 250'000;
 
@@ -30,6 +30,8 @@ std::int64_t Nemesis::metric_of(std::uint32_t node, std::string_view name) {
   return signed_in(rest.substr(0, rest.find_first_not_of("0123456789")));
 }
 
+// Writes the filler records, and waits until every node has discarded the start of its log. An
+// empty node can then catch up only from a snapshot. Returns false on a failure or a timeout.
 bool Nemesis::cut_logs() {
   for (int number = 0; number < ballast_records; ++number) {
     const std::string key = fmt::format("ballast-{}", number);
@@ -48,6 +50,7 @@ void Nemesis::replace(InjectedFault& struck) {
   if (!cut_logs())
     return evidence_.wrong(check::transfers, "the nodes did not discard their old log entries");
   const std::uint32_t leading = leader(replaced_within);
+  // The target is the node after the leader.
   std::uint32_t node = leading % lab_.nodes() + 1;
   // The small disk is skipped, because its mount point cannot be removed.
   if (node == lab_.small_disk()) node = node % lab_.nodes() + 1;

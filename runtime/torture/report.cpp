@@ -35,6 +35,7 @@ json::Value texts(const std::vector<std::string>& values) {
   return json::Value::array(std::move(found));
 }
 
+// Formats the strength of a fault. A packet loss is stored per mille, and shown as a percentage.
 std::string amount_text(const Fault& fault) {
   if (fault.amount == 0) return {};
   return fault.kind == FaultKind::loss
@@ -51,7 +52,8 @@ std::string_view word_of(const Outcome& outcome) {
   return outcome.passed() ? "PASS" : (outcome.interrupted ? "INTERRUPTED" : "FAIL");
 }
 
-// Lists the skipped faults. Those that this machine cannot inject come first.
+// Lists the skipped faults, with one line for each distinct reason. The faults that this machine
+// cannot inject come first.
 std::string left_out_lines(const Outcome& outcome) {
   std::string lines;
   std::set<std::string> listed;
@@ -69,7 +71,8 @@ std::string left_out_lines(const Outcome& outcome) {
 }
 
 // Returns a table with one row for each kind of fault. It shows how often the fault occurred, and
-// its worst effects.
+// its worst effects. A "gap" is a time without an acknowledged write. "Well again" is the time from
+// the end of the fault until all nodes had recovered.
 std::string fault_lines(const Outcome& outcome) {
   std::string lines = "FAULT          TIMES  LEFT OUT  LONGEST GAP  SLOWEST REQUEST  WELL AGAIN\n";
   for (std::size_t kind = 0; kind < fault_kinds; ++kind) {
@@ -144,6 +147,7 @@ constexpr std::pair<std::string_view, std::string_view> check_meanings[] = {
      "A counter with a home is exact, except for writes that a take-over left behind."},
 };
 
+// Explains each check that did not pass. Returns "" if all passed.
 std::string meaning_lines(const Outcome& outcome) {
   std::string lines;
   for (const Check& check : outcome.checks)
@@ -153,6 +157,7 @@ std::string meaning_lines(const Outcome& outcome) {
   return lines.empty() ? lines : "\nThe checks that did not pass require the following:\n" + lines;
 }
 
+// Lists each check with its result and its first three violations.
 std::string check_lines(const Outcome& outcome) {
   std::string lines;
   for (const Check& check : outcome.checks) {
@@ -308,6 +313,8 @@ FaultCounts count_faults(const json::Value& verdict) {
   return counts;
 }
 
+// Returns the table row of one cluster. A run that ended without a verdict has only a seed and an
+// error.
 std::string cluster_row(const json::Value& verdict) {
   if (verdict.find("error") != nullptr)
     return fmt::format("| seed {} | | | | | | | {} |\n", figure(verdict, "seed"),

@@ -28,15 +28,18 @@ struct Outcome {
   std::string replay;     // The command that runs the same plan again.
   std::string directory;  // The directory of the logs and the report.
   Abilities abilities;
+  // The record of each injected or skipped fault.
   std::vector<InjectedFault> struck;
   // The number of planned faults that were skipped because earlier ones took too long.
   std::size_t no_time = 0;
   std::vector<Check> checks;
+  // The request statistics for each second of the run.
   std::vector<Timeline::Second> seconds;
   // The counts for the whole run. A request is late if it has no definite response within a second.
   std::uint64_t requests = 0, late = 0;
   // The same counts for only the times when a quorum was running.
   std::uint64_t served_requests = 0, served_late = 0;
+  // A histogram of the latencies of all requests.
   Bands latency;
   // The longest time without an acknowledged write while a quorum was running.
   Millis longest_gap{};
@@ -57,11 +60,13 @@ struct Outcome {
   bool passed() const;
 };
 
+// Returns the percentage of the requests that were not late, or 0 if there were none.
 double percent_in_time(std::uint64_t requests, std::uint64_t late);
 
 // Returns a sentence that explains what the named check verifies, or "" for an unknown name.
 std::string_view check_meaning(std::string_view name);
 
+// Return the result as text for the terminal, and as JSON.
 std::string verdict_text(const Outcome& outcome);
 json::Value verdict_document(const Outcome& outcome);
 // The parts of the text and of the JSON that compare two releases (report_releases.cpp).

@@ -11,6 +11,7 @@ namespace mainstay::torture {
 
 namespace {
 
+// Sizes in pixels. `left` and `right` are the margins of a plot.
 constexpr double width = 1100, left = 60, right = 10;
 constexpr double plot_height = 160, row_height = 16;
 
@@ -36,12 +37,15 @@ std::string escaped(std::string_view text) {
   return out;
 }
 
+// Draws the SVG elements of a plot whose horizontal axis is the time of the run. `outcome.struck`
+// lists the injected faults, each of which lasted from `from` to `healed`.
 class Plot {
  public:
   explicit Plot(const Outcome& outcome)
       : outcome_{outcome},
         seconds_{std::max<double>(1, static_cast<double>(outcome.seconds.size()))} {}
 
+  // Converts a time of the run to a horizontal position.
   double x(double second) const { return left + (width - left - right) * second / seconds_; }
   double x(Millis time) const { return x(static_cast<double>(time.count()) / 1000); }
 
@@ -70,6 +74,7 @@ class Plot {
                        points, stroke);
   }
 
+  // Draws a labelled horizontal grid line, `at` pixels above the bottom of the plot.
   std::string axis(double at, const std::string& label) const {
     return fmt::format(R"(<line x1="{0}" x2="{1}" y1="{2:.1f}" y2="{2:.1f}" stroke="#ddd"/>)"
                        R"(<text x="{3}" y="{4:.1f}" text-anchor="end">{5}</text>)",
@@ -77,6 +82,7 @@ class Plot {
                        label);
   }
 
+  // Draws up to twelve labels on the time axis.
   std::string times() const {
     std::string out;
     const double step = std::max(1.0, std::ceil(seconds_ / 12));
@@ -86,6 +92,7 @@ class Plot {
     return out;
   }
 
+  // Gives each kind of fault its own hue.
   static std::string colour(FaultKind kind) {
     return fmt::format("hsl({} 65% 42%)",
                        static_cast<int>(kind) * 360 / static_cast<int>(fault_kinds));
@@ -141,6 +148,7 @@ std::string latency(const Plot& plot) {
   return out + plot.times() + "</svg>";
 }
 
+// Draws the faults over time, with one row for each kind and one bar for each occurrence.
 std::string fault_rows(const Outcome& outcome, const Plot& plot) {
   std::string rows;
   double y = 0;

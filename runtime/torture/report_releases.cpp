@@ -1,5 +1,7 @@
-// The extra sections in the report of an upgrade exercise. They list the upgrade's steps, and
-// compare the speed of the two releases.
+// The extra sections in the report of an upgrade exercise, which switches the nodes between two
+// releases under load. They list the upgrade's steps, and compare the speed of the two releases. A
+// "step" restarts a node with the other release, or changes the cluster version. A Speed is one
+// measurement with all nodes on one release, and Bands is a latency histogram.
 #include <algorithm>
 #include <array>
 
@@ -11,6 +13,7 @@ namespace mainstay::torture {
 
 namespace {
 
+// Returns the requests per second.
 double rate_of(const Bands& bands, const Speed& speed) {
   return static_cast<double>(bands.total()) * 1000 /
          static_cast<double>(std::max<std::int64_t>(1, speed.lasted.count()));
@@ -20,6 +23,8 @@ double millis_of(Micros time) {
   return static_cast<double>(time.count()) / 1000;
 }
 
+// Formats a time without responses. Times below `gap_min` are not recorded, so only that limit is
+// shown.
 std::string gap_text(Millis gap) {
   return gap < gap_min ? fmt::format("< {} ms", gap_min.count())
                        : fmt::format("{} ms", gap.count());
@@ -46,6 +51,7 @@ std::string step_lines(const Outcome& outcome) {
   return lines;
 }
 
+// Returns a table row with one column for each speed measurement. `cell` supplies its text.
 template <class Cell>
 std::string row(const Outcome& outcome, const char* title, const Cell& cell) {
   std::string line = fmt::format("{:<24}", title);
@@ -60,6 +66,8 @@ std::string number_row(const Outcome& outcome, const char* title, const Value& v
 }
 
 std::string speed_lines(const Outcome& outcome) {
+  // Returns three rows for either writes or reads. The first three arguments are the titles for the
+  // rate, the median latency and the 99th percentile.
   const auto rows = [&](const char* rate, const char* half, const char* most, Bands Speed::*bands) {
     return number_row(outcome, rate, [&](const Speed& s) { return rate_of(s.*bands, s); }) +
            number_row(outcome, half,
@@ -72,9 +80,9 @@ std::string speed_lines(const Outcome& outcome) {
          rows("reads/s", "  half within, ms", "  99% within, ms", &Speed::reads);
 }
 
-// Compares the releases' speeds. The measurements alternate between the releases, starting with the
-// earlier one. The later release counts as slower or faster only if each of its measurements
-// differs in that direction, by 10%, from each measurement of the earlier one.
+// Compares the releases' request rates. The measurements alternate between the releases, starting
+// with the earlier one. A release counts as faster only if its slowest measurement exceeds the
+// other release's fastest measurement by more than 10%. The result describes the later release.
 std::string judged(const Outcome& outcome, Bands Speed::*bands) {
   std::array<std::vector<double>, 2> rates;
   for (std::size_t turn = 0; turn < outcome.speeds.size(); ++turn)

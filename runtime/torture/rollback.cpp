@@ -31,6 +31,8 @@ std::error_code replace_content(const fs::path& directory, const fs::path& image
 
 }  // namespace
 
+// Copies the node's data directory to `image`, while the node is suspended so that the copy is
+// consistent. Returns the reason for a failure, or "" on success.
 std::string Nemesis::take_disk_image(std::uint32_t node, const fs::path& image) {
   Process* process = lab_.process(node);
   if (process == nullptr) return "the node was not running";
@@ -42,13 +44,15 @@ std::string Nemesis::take_disk_image(std::uint32_t node, const fs::path& image) 
   return error ? "the data directory could not be copied: " + error.message() : "";
 }
 
+// Returns the index of the last log entry that the node has applied, or 0 if it does not respond.
 std::uint64_t Nemesis::applied_by(std::uint32_t node) {
   const auto seen = view(node);
   return seen ? number_at(*seen, "applied") : 0;
 }
 
-// Commits a barrier write while the node is down. The barrier follows every entry that the node
-// helped to commit, so a node that has applied it has all of those entries.
+// Commits a barrier write while the node `absent` is down, and waits until all other nodes have
+// applied it. The barrier follows every entry that `absent` helped to commit, so the other nodes
+// then have all of those entries. Returns a log index at or after the barrier, or 0 on failure.
 std::uint64_t Nemesis::replicate_without(std::uint32_t absent) {
   const Ask barrier{http::Method::put, "/v1/collections/torture-times/records/barrier", "1",
                     fmt::format("barrier-{}", struck_.size())};
@@ -65,6 +69,8 @@ std::uint64_t Nemesis::replicate_without(std::uint32_t absent) {
   return everywhere ? index : 0;
 }
 
+// Lets the node run on for the duration of the fault, so that `image` becomes outdated. It then
+// restarts the node from `image`, and checks that the node catches up.
 void Nemesis::roll_back(InjectedFault& struck, const fs::path& image) {
   const std::uint32_t node = struck.node;
   idle(struck.fault.lasts);
@@ -80,6 +86,7 @@ void Nemesis::roll_back(InjectedFault& struck, const fs::path& image) {
     evidence_.wrong(check::recovers, "the test could not restore a disk image: " + error.message());
     return;
   }
+  // The node may exit once to set its outdated data aside. That exit must not count as a violation.
   rolled_back_ = node;
   start(node);
   const bool caught_up =
@@ -89,14 +96,16 @@ void Nemesis::roll_back(InjectedFault& struck, const fs::path& image) {
                     fmt::format("node {} did not catch up within {} s after it was rolled back",
                                 node, rejoins_within.count() / 1000));
   if (!caught_up || !make_well(rejoins_within)) return;
-  // Deletes the data that the node has set aside, as an operator would. It would otherwise block
-  // the next automatic recovery.
+  // A node that detects the rollback moves its outdated data into the directory `evidence`. The
+  // test deletes that directory, as an operator would. It would otherwise block the next automatic
+  // recovery.
   std::error_code ignored;
   const bool was_set_aside = fs::remove_all(lab_.data(node) / "evidence", ignored) > 0;
   struck.note = was_set_aside ? "the node moved its outdated data away and rejoined the cluster"
                               : "the node caught up";
 }
 
+// Runs the whole fault. `struck` is its record, and a non-empty `left_out` marks it as skipped.
 void Nemesis::rollback(InjectedFault& struck) {
   const fs::path image = lab_.home(struck.node) / "image";
   struck.left_out = take_disk_image(struck.node, image);

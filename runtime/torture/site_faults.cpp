@@ -1,5 +1,9 @@
 // The part of Nemesis that injects faults into a whole zone, a whole region, or a link between
-// them. A "site" is a zone or a region.
+// them. A "site" is a zone or a region. `struck` is the record of the fault that is being injected.
+//
+// A "home" is a region's right to write to certain collections, and the "primary" is the region
+// that holds the homes. They move to the other region in a planned "hand-over", or in a "take-over"
+// after the primary has failed.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -17,9 +21,11 @@ constexpr Millis zones_serve_within{20'000};
 constexpr Millis preferred_within{120'000};
 constexpr Millis primary_within{60'000};
 constexpr Millis site_poll_interval{250};
-// For this long before it is killed, the lost region acknowledges writes that it cannot replicate.
+// In a take-over, the primary is first cut off from its peer, and is killed after this time. It
+// meanwhile acknowledges writes that it cannot replicate.
 constexpr Millis unsent_for{2000};
-// A take-over must wait until the lost region's lease has expired.
+// The pause between killing the primary and the take-over. The failed region's lease, which is its
+// time-limited permission to use its homes, must have expired by then.
 constexpr Millis stopped_for{8000};
 
 constexpr Link cut_link{.cut = true};
@@ -45,6 +51,7 @@ void Nemesis::act_on_site(InjectedFault& struck) {
       break;
     case FaultKind::zone_one_way:
     case FaultKind::link_one_way:
+      // A "deaf" site receives no packets, but can still send. Otherwise, only its sending fails.
       cut_site(site, fault.deaf, !fault.deaf);
       break;
     case FaultKind::link_firewall:
@@ -60,12 +67,15 @@ void Nemesis::act_on_site(InjectedFault& struck) {
   idle(fault.lasts);
 }
 
+// Applies the network faults in `link` to all packets from one site to another.
 void Nemesis::link_sites(std::uint32_t from, std::uint32_t to, const Link& link) {
   for (const std::uint32_t sender : lab_.sites().nodes_of(from))
     for (const std::uint32_t receiver : lab_.sites().nodes_of(to))
       lab_.network()->set_link(sender - 1, receiver - 1, link);
 }
 
+// Drops the packets from the other sites to `site` if `in` is true, and those from `site` to the
+// other sites if `out` is true.
 void Nemesis::cut_site(std::uint32_t site, bool in, bool out) {
   for (std::uint32_t other = 0; other < lab_.sites().count(); ++other) {
     if (other == site) continue;
@@ -81,6 +91,8 @@ void Nemesis::kill_site(std::uint32_t site) {
 
 // --- Zones ---
 
+// Cuts the link between `zone` and the next zone. Both still reach the third zone, so every node
+// must accept writes again while the link is cut.
 void Nemesis::cut_zone_link(InjectedFault& struck, std::uint32_t zone) {
   const Sites sites = lab_.sites();
   const std::uint32_t other = (zone + 1) % sites.count();
@@ -154,6 +166,7 @@ void Nemesis::take_over(InjectedFault& struck) {
   idle_until(struck.from + struck.fault.lasts);
 }
 
+// Records `region` as the new primary, and waits until it accepts a write to a home.
 void Nemesis::await_primary(InjectedFault& struck, std::uint32_t region) {
   primary_ = region;
   const bool moved = wait_until(primary_within, [&] {
@@ -173,6 +186,8 @@ void Nemesis::await_primary(InjectedFault& struck, std::uint32_t region) {
                     region_name(region), primary_within.count() / 1000, to_string(struck.fault)));
 }
 
+// Checks after a fault that both regions catch up, and that the primary accepts writes to its
+// homes.
 void Nemesis::await_regions(const InjectedFault& struck) {
   RegionPair& regions = *options_.regions;
   for (const std::uint32_t region : {north, south}) regions.set_down(region, false);

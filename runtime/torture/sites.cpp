@@ -30,6 +30,8 @@ std::uint32_t Sites::count() const {
 }
 
 std::uint32_t Sites::site_of(std::uint32_t node) const {
+  // With six nodes, the regions have the nodes 1-3 and 4-6. The zones have 1 and 4, 2 and 5, 3 and
+  // 6.
   return layout == Layout::regions ? (node - 1) / (nodes / 2) : (node - 1) % count();
 }
 

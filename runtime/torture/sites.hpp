@@ -16,7 +16,9 @@ enum class Layout : std::uint8_t {
   regions,  // Two clusters of equal size replicate to each other.
 };
 
+// The site numbers of the two regions.
 inline constexpr std::uint32_t north = 0, south = 1;
+// The zone whose nodes have the highest priority to become the leader.
 inline constexpr std::uint32_t preferred_zone = 0;
 
 constexpr std::uint32_t peer_of(std::uint32_t region) {

@@ -15,6 +15,7 @@ namespace mainstay::torture {
 struct Speed {
   std::string release;  // The release that all nodes ran.
   Millis lasted{};
+  // The latency histograms of the successful writes and reads.
   Bands writes, reads;
 };
 
@@ -38,7 +39,7 @@ class Sprint {
   const std::string name_;
   const MonotonicTime began_;
   std::atomic<bool> stopping_{false};
-  Timeline unused_;                                 // Required by Courier, but never used.
+  Timeline unused_;  // A Courier needs a Timeline, but a sprint records no requests in it.
   std::vector<std::unique_ptr<Courier>> couriers_;  // One for each node.
   std::vector<Speed> speeds_;                       // One for each client.
   std::vector<std::thread> threads_;

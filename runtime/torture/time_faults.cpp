@@ -1,5 +1,10 @@
-// The part of Nemesis that injects the faults "clock jump", "long stop" and "long idle". It
-// simulates the passing of days by moving every node's clock forward.
+// The part of Nemesis that injects the faults "clock jump", "long stop" and "long idle". A clock
+// jump makes the clocks of some nodes wrong. The other two faults simulate the passing of days by
+// moving every node's clock forward, while the nodes are stopped or idle.
+//
+// `skipped_` is the total time that has been skipped, so the "true" time is this machine's clock
+// plus `skipped_`. The probe (TimeProbe) makes test writes, and checks that they carry the true
+// time.
 #include <fmt/format.h>
 
 #include "runtime/sys/clock.hpp"
@@ -14,12 +19,15 @@ constexpr Millis probe_every{100};
 
 }  // namespace
 
+// Sets every node's clock to the true time.
 void Nemesis::set_true_clocks() {
   for (std::uint32_t node = 1; node <= lab_.nodes(); ++node)
     if (Control* control = lab_.control(node); control != nullptr)
       control->clock_ahead_ms = skipped_.count();
 }
 
+// Makes test writes for the duration `time`. It then resends earlier test writes, which must be
+// recognized as retries.
 void Nemesis::probe_for(Millis time) {
   const auto until = sys::monotonic_now() + time;
   do {
@@ -29,8 +37,8 @@ void Nemesis::probe_for(Millis time) {
   probe_->retry();
 }
 
-// Shifts the clocks of the largest possible minority. All of them move by the same amount, so that
-// they agree with each other.
+// Shifts the clocks of the largest possible minority of the nodes, starting with `struck.node`. All
+// of them move by the same amount, so that they agree with each other.
 void Nemesis::clock_jump(InjectedFault& struck) {
   probe_->write(skipped_);
   const std::uint32_t minority = (lab_.nodes() - 1) / 2;

@@ -13,8 +13,10 @@ constexpr Millis probe_patience{30'000};  // Long enough for all nodes to start.
 // The nodes estimate each other's clocks over the network, so small errors are expected. The
 // injected errors are days or more.
 constexpr Millis probe_tolerance{5'000};
+// The maximum number of writes that retry() sends again.
 constexpr std::size_t probes_kept = 64;
 
+// Returns the timestamp of the newest version in a response of GET .../history, or "".
 std::string newest_time_in(const std::string& history) {
   const json::Value document = object_in(history);
   const json::Value* versions = document.find("versions");

@@ -19,8 +19,9 @@ class TimeProbe {
  public:
   TimeProbe(Courier& courier, Evidence& evidence) : courier_{courier}, evidence_{evidence} {}
 
-  // Writes a record, and compares its timestamp with this machine's clock plus `skipped`, the time
-  // that all nodes have skipped together.
+  // Writes a record, and checks that its timestamp is this machine's clock plus `skipped`.
+  // `skipped` is the time by which the test has moved all nodes' clocks forward to simulate the
+  // passing of days.
   void write(Millis skipped);
   // Sends the first write and the most recent writes again. Each must get its original response.
   void retry();

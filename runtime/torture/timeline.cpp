@@ -7,6 +7,7 @@ namespace mainstay::torture {
 
 namespace {
 
+// Bucket i of a Bands histogram holds the latencies up to smallest_us * growth^i microseconds.
 constexpr double smallest_us = 100;
 constexpr double growth = 1.2;
 
@@ -81,7 +82,9 @@ Timeline::Second& Timeline::second_of(MonotonicTime time) {
   return seconds_[at];
 }
 
+// Notes a response at `now`, and records the time since the previous response if it is long enough.
 void Timeline::end_gap(Answers& answers, MonotonicTime now) const {
+  // Threads may report their responses out of order.
   if (now < answers.last) return;
   const auto gap = std::chrono::duration_cast<Millis>(now - answers.last);
   if (gap >= gap_min && answers.gaps.size() < gaps_max)

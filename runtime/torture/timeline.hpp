@@ -74,14 +74,17 @@ class Timeline {
     std::uint64_t requests() const { return latency.total() + unsent; }
   };
 
+  // Records a request that began at `began` and has just ended.
   void ended(MonotonicTime began, MonotonicTime now, RequestEnd end);
   // Marks the end of the load, which closes any open gap.
   void stop(MonotonicTime now);
 
   Millis since_begin(MonotonicTime time) const;
+  // Returns the statistics of each second since the start of the run.
   std::vector<Second> seconds() const;
   std::uint64_t requests() const;
   std::uint64_t late() const;
+  // Returns the latency histogram of the whole run.
   Bands overall() const;
   // Returns the longest interval without an acknowledged write that overlaps [from, to].
   Millis longest_gap(Millis from, Millis to) const;
@@ -90,6 +93,7 @@ class Timeline {
   std::uint64_t errors(Millis from, Millis to) const;
   // Returns the highest latency in the seconds that overlap [from, to].
   Millis longest_request(Millis from, Millis to) const;
+  // Returns the intervals of at least `gap_min` without an acknowledged write.
   std::vector<Gap> gaps() const;
 
  private:

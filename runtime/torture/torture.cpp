@@ -1,3 +1,10 @@
+// Torture::run() is the main sequence. A Lab runs the nodes, a Load sends requests, the Nemesis
+// injects the faults, and the Evidence collects the results of all checks. `struck` lists the
+// injected faults.
+//
+// A run may use two releases. The "other" release is `options.other_daemon`. An "exercise" is a run
+// that first switches all nodes between the two. A "step" is an action outside the random plan,
+// such as restarting one node with another release.
 #include "runtime/torture/torture.hpp"
 
 #include <algorithm>
@@ -77,6 +84,8 @@ std::string replay_of(const TortureOptions& options) {
   return command;
 }
 
+// Registers the checks of a run, each with the kind of item that it counts. A registered check that
+// examines nothing fails, unless it is waived.
 void expect_checks(Evidence& evidence, Layout layout) {
   const bool one_cluster = layout != Layout::regions;
   if (one_cluster) evidence.expect(check::linearizable, "calls");
@@ -158,6 +167,8 @@ bool without_majority(const std::vector<InjectedFault>& struck, Millis from, Mil
   });
 }
 
+// Computes the statistics of `outcome` from the timeline. The `served_` counts and `longest_gap`
+// leave out the times without a quorum. A gap is a time without an acknowledged write.
 void measure(Outcome& outcome, const Timeline& timeline) {
   outcome.seconds = timeline.seconds();
   outcome.requests = timeline.requests();
@@ -198,6 +209,7 @@ void judge_steps(const Outcome& outcome, Evidence& evidence) {
   if (!any) evidence.waive(check::errors);
 }
 
+// Checks that enough requests got a timely response, and that writes never stalled for too long.
 void judge_service(const Outcome& outcome, const TortureOptions& options, Evidence& evidence) {
   const double percent = percent_in_time(outcome.served_requests, outcome.served_late);
   evidence.count_examined(check::availability, outcome.served_requests);
@@ -281,6 +293,7 @@ class Torture {
  private:
   bool two_programs() const { return !options_.other_daemon.empty(); }
   bool one_site() const { return options_.layout == Layout::one_site; }
+  // A run with one site, one release and all fault kinds ends by replacing a node's disk.
   bool replaces_node() const { return one_site() && !two_programs() && options_.only.empty(); }
 
   // Injects the planned faults. In an exercise, their times count from this call.
@@ -332,6 +345,8 @@ class Torture {
     nemesis.idle_until(now_in(timeline) + effect_after);
   }
 
+  // Restarts the nodes one by one, with the other release if `other` is true, and else with this
+  // one.
   bool change_releases(Nemesis& nemesis, const Timeline& timeline, bool other) {
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)
       if (!change_release(nemesis, timeline, node, other)) return false;

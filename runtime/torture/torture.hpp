@@ -21,6 +21,8 @@ struct TortureOptions {
   // The directory must not exist yet. The report and the logs are always kept there, and the nodes'
   // data only if the test fails.
   std::filesystem::path directory;
+  // The paths of the `mainstay` program, of mainstayd, and of the library that is preloaded into
+  // the nodes to inject disk and clock faults.
   std::filesystem::path tool, daemon, hook;
   // The mainstayd of another release, or empty. A node that a fault ends may restart with it. At
   // the end, all nodes run `daemon`.
@@ -32,7 +34,9 @@ struct TortureOptions {
   bool exercise = false;
   std::vector<FaultKind> only;       // The kinds of fault to inject. If empty, all are used.
   Layout layout = Layout::one_site;  // With regions, `nodes` is the total of both.
+  // The release of this program, for the report.
   std::string version;
+  // Use the loopback interface instead of simulated hosts. Network faults are then skipped.
   bool loopback = false;
   // Count a write that was never sent as acknowledged, to prove that the test can fail.
   bool plant_lost_write = false;

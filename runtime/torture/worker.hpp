@@ -20,6 +20,7 @@
 
 namespace mainstay::torture {
 
+// The names of the checks, as they appear in the test's report.
 namespace check {
 inline constexpr const char* linearizable = "linearizability";
 inline constexpr const char* acknowledged = "no acknowledged write missing";
@@ -40,6 +41,7 @@ class Worker {
   Worker(const Worker&) = delete;
   Worker& operator=(const Worker&) = delete;
 
+  // Performs the client's next operation. The load calls it repeatedly, with a pause in between.
   virtual void step() = 0;
   // Checks the cluster's data after the load has stopped and all nodes are healthy. `revision` is
   // that of a commit after all of the load's writes.
@@ -55,8 +57,8 @@ class Worker {
 // --- Numbered rows (numbered.cpp) ---
 
 // Generates the names of the rows that one client writes in sequence, such as "<prefix>-000000001".
-// It also tracks which rows must exist. A row must exist unless its write was rejected or fenced,
-// or has an unknown outcome.
+// It also tracks which rows must exist. A row must exist unless its write was rejected or
+// cancelled, or has an unknown outcome.
 class Numbered {
  public:
   explicit Numbered(std::string prefix) : prefix_{std::move(prefix)} {}
@@ -83,6 +85,7 @@ class Numbered {
   };
 
   const std::string& prefix() const { return prefix_; }
+  // The number of names generated so far.
   std::uint64_t tried() const { return tried_; }
 
  private:
@@ -98,10 +101,9 @@ class Numbered {
 // a condition. A write that is applied twice therefore shows as version 2.
 std::unique_ptr<Worker> set_writer(Courier& courier, Evidence& evidence, const std::string& name);
 
-// Sums holds the expected balances and counter values. All workers add their acknowledged writes to
-// it.
 inline constexpr std::size_t accounts_count = 10;
 inline constexpr std::size_t counters_count = 4;
+// The expected account balances and counter values. All workers add their acknowledged writes.
 struct Sums {
   std::array<std::atomic<std::int64_t>, accounts_count> accounts{};
   std::array<std::atomic<std::int64_t>, counters_count> counters{};

@@ -36,6 +36,7 @@ bool each_row(Courier& courier, std::uint32_t node, const std::string& target,
   return for_each_listed(ask, target, member, take);
 }
 
+// Reports the `rows` as one violation of `check`, unless there are none.
 void report_rows(Evidence& evidence, const char* check, const std::string& what, std::uint32_t node,
                  const std::vector<std::string>& rows) {
   if (rows.empty()) return;
@@ -45,16 +46,18 @@ void report_rows(Evidence& evidence, const char* check, const std::string& what,
   evidence.wrong(check, std::move(text));
 }
 
-// The base of the workers that write numbered rows. It determines a definite outcome for each
-// write. At the end, compare() checks the rows on every node.
+// The base of the workers whose writes have consecutive names, which `made_` generates. A "row" is
+// the record or ledger entry with such a name. The class determines a definite outcome for each
+// write, so it knows exactly which rows must exist at the end.
 class NumberedWriter : public Worker {
  public:
   NumberedWriter(Courier& courier, Evidence& evidence, const std::string& name)
       : Worker{courier, evidence}, made_{name} {}
 
  protected:
-  // Sends a write, and returns true if it was applied. If there is no response, it fences the write
-  // to learn the outcome. The request must be for the row that `made_` generated last.
+  // Sends a write, and returns true if it was applied. If there is no response, settle() sends a
+  // fence request, which returns the outcome and cancels the write if it is still pending. The
+  // request must be for the row that `made_` generated last.
   bool write(const Ask& ask) {
     const Answer answer = courier_.ask(ask);
     evidence_.count_examined(check::outcome);
@@ -68,6 +71,7 @@ class NumberedWriter : public Worker {
                                           ask.operation + " was applied");
     } else {
       made_.drop_last();
+      // A failed condition (412) and a conflict (409) are normal outcomes.
       if (answer.status != 0 && answer.status != 412 && answer.status != 409)
         evidence_.wrong(
             check::outcome,
@@ -77,6 +81,8 @@ class NumberedWriter : public Worker {
     return false;
   }
 
+  // Checks that every node lists exactly the expected rows at the URL `target`. `member` is the
+  // JSON array of the rows, and `key` is the field with a row's name.
   void compare(const std::string& target, const std::string& member, const std::string& key) {
     for (std::uint32_t node = 1; node <= courier_.nodes(); ++node)
       compare_at(node, target, member, key);
@@ -106,6 +112,7 @@ class NumberedWriter : public Worker {
   }
 };
 
+// Creates one new record in each step.
 class SetWriter final : public NumberedWriter {
  public:
   using NumberedWriter::NumberedWriter;
@@ -119,9 +126,11 @@ class SetWriter final : public NumberedWriter {
     compare("/v1/collections/torture-set/records", "records", "key");
   }
 
+  // Skips a name, so that its row is expected but never written.
   void plant_lost_write() override { made_.next(); }
 };
 
+// A random ledger entry between two different accounts.
 struct Transfer {
   std::size_t from = 0, to = 0;
   std::int64_t quantity = 0;
@@ -134,6 +143,7 @@ struct Transfer {
     return transfer;
   }
 
+  // Returns the entry's JSON fields, without the enclosing braces.
   std::string members() const {
     return fmt::format(R"("quantity":"{}","from":{{"account":"A{}"}},"to":{{"account":"A{}"}})",
                        quantity, from, to);
@@ -171,6 +181,9 @@ class LedgerWriter final : public NumberedWriter {
   SeededRandom random_;
 };
 
+// Tests that transactions are atomic. Each transaction writes the same value to the two records of
+// a pair, such as "3-a" and "3-b", and posts a ledger entry. One step in three checks the pairs
+// instead.
 class PairWriter final : public NumberedWriter {
  public:
   PairWriter(Courier& courier, Evidence& evidence, Sums& sums, const std::string& name,
@@ -234,6 +247,8 @@ class PairWriter final : public NumberedWriter {
   SeededRandom random_;
 };
 
+// Increments a random counter with a read and a conditional write. It uses the generated names only
+// as idempotency keys.
 class CounterWriter final : public NumberedWriter {
  public:
   CounterWriter(Courier& courier, Evidence& evidence, Sums& sums, const std::string& name,
@@ -289,6 +304,8 @@ void compare_sums(Courier& courier, Evidence& evidence, const Sums& sums) {
       const std::int64_t found = answer.good() ? signed_in(answer.body) : 0;
       evidence.count_examined(check::doubled);
       if (found != sums.counters[i])
+        // A counter that is too high shows a duplicate write, and one that is too low shows a lost
+        // write.
         evidence.wrong(
             found > sums.counters[i] ? check::doubled : check::acknowledged,
             fmt::format("counter C{} is {} on node {}, but {} increments were acknowledged", i,

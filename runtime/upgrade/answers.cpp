@@ -22,9 +22,10 @@ std::optional<record::Commit> commit_at(const record::StateReader& view,
   return found;
 }
 
-// Appends each leaf value to the text for its path. Array elements share one path and stay in
-// order. A record's value counts as a single part, because its field names are user data too. The
-// field `next` is skipped, because it depends on other records that exist at the time.
+// Appends each leaf of a JSON response to the text for its path. Array elements share one path, so
+// {"a":[{"b":1},{"b":2}]} gives the path "/a/b" two lines, 1 and 2. A record's value counts as a
+// single part, because its field names are user data and must not appear in paths. The paging
+// cursor `next` is skipped, because it depends on other records that exist at the time.
 void gather_parts(Parts& texts, const std::string& path, const json::Value& value) {
   if (value.is(json::Type::array)) {
     for (const json::Value& item : value.items()) gather_parts(texts, path, item);
@@ -44,8 +45,9 @@ const Parts& parts_in(const Answers& answers, const std::string& read) {
 
 }  // namespace
 
-// A restore makes revisions jump, so a random revision may not exist. The range is then halved
-// towards the newest commit.
+// Draws among the `newest` most recent revisions, starting with all that are retained (those above
+// `floor`). A restore makes revisions jump, so the drawn revision may not exist. The range is then
+// halved towards the latest commit.
 record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance) {
   const record::Counters counters = view.counters();
   for (std::uint64_t newest = counters.revision - counters.floor; newest > 0; newest /= 2)
@@ -58,7 +60,7 @@ std::vector<ShadowRead> shadow_reads(const record::StateReader& view, record::Re
   const auto commit = commit_at(view, revision);
   if (!commit) return {};
   const record::Change& change = commit->changes.front();
-  // Release 0.5 does not know these collections.
+  // Release 0.5 does not know these collections, so its responses could not be compared.
   namespace system = record::system_collection;
   for (const char* added : {system::time, system::regions, system::homes, system::conflicts})
     if (change.collection == added) return {};
@@ -91,6 +93,7 @@ Parts parts_of(const ShadowRead& read, std::string_view etag, std::string_view b
   // Parsing fails if a record's value is nested too deeply.
   else if (const auto value = json::parse(body))
     gather_parts(parts, "", *value);
+  // Replace each text with the first 64 bits of its salted hash.
   for (auto& [path, text] : parts)
     text = fmt::format("{:016x}", xxh3_128(text.insert(0, read.salt))[0]);
   return parts;

@@ -16,6 +16,7 @@
 
 namespace mainstay::upgrade {
 
+// One GET request. `name` identifies it, such as "history", and `target` is its URL.
 struct ShadowRead {
   std::string name;
   std::string target;
@@ -29,9 +30,9 @@ struct ShadowRead {
 // if none is found.
 record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance);
 
-// Returns the reads for the first record that a commit changed. Later writes cannot make the
-// response to any of them change and then change back. Returns no reads if the commit is no longer
-// retained.
+// Returns the reads for the first record that a commit changed. They are chosen so that later
+// writes cannot change a response and then change it back, which first_difference() would not
+// notice. Returns no reads if the commit is no longer retained.
 std::vector<ShadowRead> shadow_reads(const record::StateReader& view, record::Revision revision);
 
 // The checksums of one response, keyed by the path of the JSON field, such as "/versions/time".
@@ -43,9 +44,10 @@ using Answers = std::map<std::string, Parts>;
 json::Value to_value(const Answers& answers);
 Answers answers_of(const json::Value& value);
 
-// Compares another node's responses (`other`) with this node's responses from `before` and `after`
-// them. Reads whose response changed between `before` and `after` are skipped. Returns the first
-// read and part that `other` lacks or that differs, or "" if there is none.
+// Compares another node's responses (`other`) with this node's. This node has read twice, `before`
+// and `after` the other node. A read whose response changed in between is skipped, because a write
+// has affected it. Returns the first read and part that `other` lacks or that differs, or "" if
+// there is none.
 std::string first_difference(const Answers& before, const Answers& other, const Answers& after);
 
 }  // namespace mainstay::upgrade

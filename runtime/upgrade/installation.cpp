@@ -35,12 +35,13 @@ std::vector<std::string> arguments_of_process() {
   return words;
 }
 
-// A configuration check logs its findings and then prints them again. Returns the printed ones as
-// one line, or the whole output if there are none.
+// The output of a configuration check has each finding twice, as a log line and as plain text.
+// Returns the plain lines joined into one, or the whole output if there are none.
 std::string findings_in(const std::string& output) {
   std::string findings;
   std::istringstream lines{output};
   for (std::string line; std::getline(lines, line);) {
+    // A log line is a JSON object, or starts with a timestamp such as 2036-05-04T13:05:00.
     const bool is_logged =
         line.starts_with('{') || (line.size() > 10 && line[4] == '-' && line[10] == 'T');
     if (!line.empty() && !is_logged) findings += (findings.empty() ? "" : "; ") + line;
@@ -139,6 +140,8 @@ Result<std::string> Installation::rehearse(const std::string& release, Millis mo
 
 Result<void> Installation::choose(const std::string& release) {
   return change([&](Choice& choice) {
+    // If this abandons a trial, the records that the trial wrote must be rebuilt, starting from the
+    // last log entry before the trial. end_trial() clears `recompute`, so it is set afterwards.
     const bool goes_back = choice.trial == release_ && release != release_;
     const std::uint64_t recompute = goes_back ? choice.applied : choice.recompute;
     choice.settled = release;
@@ -166,6 +169,8 @@ Result<void> Installation::forget_failure() {
 }
 
 Result<void> Installation::record_ready() {
+  // A time of 0 cancels the timeout with which the starter ends a release that does not become
+  // ready.
   sys::end_after(Millis{0});
   return change([this](Choice& choice) {
     if (choice.trial == release_)

@@ -1,6 +1,10 @@
 // Lets the daemon inspect the releases that are installed on its host, and choose which one starts
-// next. The starter (runtime/starter) launches the chosen release, and passes its settings in
-// environment variables. All functions are thread-safe. The slow ones are marked.
+// next. The starter (runtime/starter) is the program that launches the chosen release, and passes
+// its settings in environment variables.
+//
+// The Choice is stored in a file in the data directory. It names the permanent release, and
+// possibly a release "on trial". If a release on trial fails, the starter returns to the permanent
+// one. All functions are thread-safe. The comments say which ones are slow.
 #pragma once
 
 #include <functional>
@@ -36,8 +40,9 @@ class Installation {
   // error message.
   Result<void> check(const std::string& release) const;
   // Runs another release on the copy of the data that was prepared for it (see
-  // runtime/store/rehearsal.hpp), and returns its output. This takes minutes. Fails with the errors
-  // of sys::run_program(), or with `invalid_argument` and that release's error message.
+  // runtime/store/rehearsal.hpp), and returns its output. This takes minutes. The run is killed
+  // after the time `most`, or when `go_on` returns false. Fails with the errors of
+  // sys::run_program(), or with `invalid_argument` and that release's error message.
   Result<std::string> rehearse(const std::string& release, Millis most,
                                const std::function<bool()>& go_on) const;
 
@@ -45,7 +50,9 @@ class Installation {
   Result<void> choose(const std::string& release);
   // Makes `release` start next, on trial. `applied` is the index of the last applied log entry.
   Result<void> choose_for_trial(const std::string& release, std::uint64_t applied);
+  // Clears the note about the last trial that was rolled back.
   Result<void> forget_failure();
+  // Notes that the records which an abandoned trial may have corrupted have been rebuilt.
   Result<void> record_recomputed();
   // Reports that this release is ready, which cancels the starter's timeout. Unless the release is
   // on trial, it becomes the permanent choice.
@@ -65,6 +72,7 @@ class Installation {
  private:
   Installation(std::string release, const sys::Path& data_directory, sys::Path starter,
                sys::Path releases);
+  // Reads the Choice file, applies `change` to it, and writes it back if it has changed.
   template <class Change>
   Result<void> change(Change&& change);
 
@@ -84,6 +92,7 @@ Result<void> write_choice(const sys::Path& file, const Choice& choice);
 // `program`.
 Result<bool> check_start(const sys::Path& program, const sys::Path& other,
                          const std::vector<std::string>& arguments);
+// Returns the kernel's boot ID, which changes at every reboot, or "" if it cannot be read.
 std::string boot_of_host();
 
 }  // namespace mainstay::upgrade

@@ -1,3 +1,7 @@
+// Latencies are compared as logarithms of ratios, so that a factor becomes a difference. Each
+// window of the node gives one value, which is its latency relative to the other nodes. A rank test
+// then compares the values from before the switch to the new release with those from after it. A
+// "chance" is a p-value of that test.
 #include "runtime/upgrade/judge.hpp"
 
 #include <algorithm>
@@ -14,17 +18,20 @@ namespace mainstay::upgrade {
 namespace {
 
 using json::Value;
+// Selects a field of a Window, either `read_us` or `write_us`.
 using Figure = std::uint64_t Window::*;
 
-// An upgrade makes up to 24 tests: three nodes, reads and writes, and four comparisons each. This
-// significance level keeps false rollbacks below one in fifty upgrades.
+// An upgrade makes up to 24 tests: three nodes, reads and writes, and four comparisons each. The
+// significance level of 2% is divided among them, which keeps false rollbacks below one in fifty
+// upgrades.
 constexpr double slower_chance = 0.02 / 24;
 constexpr double as_good_chance = 0.05;
 // Two processes of the same release may differ by this factor, so a smaller slowdown is ignored.
 constexpr double slower_from = 1.2;
+// To pass, a node must be shown to be less than 25% slower. This is that margin as a logarithm.
 const double as_good_by = std::log(1.25);
-// A leak needs this factor in each of the last `leaking_windows` windows, because a process may use
-// much memory for a moment.
+// A node counts as leaking if it uses twice the normal memory in each of its last `leaking_windows`
+// windows. One window is not enough, because a process may use much memory for a moment.
 constexpr double leaking_from = 2;
 constexpr std::ptrdiff_t leaking_windows = 3;
 
@@ -48,6 +55,8 @@ std::optional<double> beside_others(const Window& window,
   return std::log(static_cast<double>(window.*figure)) - median(std::move(theirs));
 }
 
+// A node's relative latencies before and after the switch. `times` is the factor by which their
+// median has grown.
 struct Series {
   std::vector<double> before, after;
   double times = 1;
@@ -60,6 +69,7 @@ Series series_of(const std::vector<Window>& node, const std::vector<std::vector<
     const auto value = window.leads ? std::nullopt : beside_others(window, others, figure);
     if (value) (window.release == release ? series.after : series.before).push_back(*value);
   }
+  // Only complete groups of windows count, so that the test is repeated once per group.
   series.after.resize(series.after.size() / windows_needed * windows_needed);
   if (series.before.empty() || series.after.empty()) return series;
   series.times = std::exp(median(series.after) - median(series.before));
@@ -94,9 +104,9 @@ Judgement compare_speeds(const std::vector<Window>& node,
 }
 
 // Returns the node's recent memory use relative to the highest use of any other node or of its own
-// old release, or 0 if unknown. A process starts small and grows for half an hour. A healthy node
-// may therefore use several times as much as another at the same moment, so only the peak is a fair
-// limit.
+// old release, or 0 if unknown. The recent use is the lowest of the last `leaking_windows` windows.
+// The highest use is the reference, because a process starts small and grows for half an hour. At
+// any one moment, a healthy node may therefore use several times as much as another.
 double compare_memory(const std::vector<Window>& node,
                       const std::vector<std::vector<Window>>& others, const std::string& release) {
   std::uint64_t needed = 0;
@@ -161,6 +171,8 @@ Window window_of(const Value& value) {
 // This is the Wilcoxon rank-sum test with the normal approximation, which is accurate from about a
 // dozen values on.
 double rank_chance(const std::vector<double>& before, const std::vector<double>& after) {
+  // The Mann-Whitney statistic counts the pairs in which the later value is larger. Ties count
+  // half.
   double above = 0;
   for (const double later : after)
     for (const double earlier : before) above += later > earlier ? 1 : later == earlier ? 0.5 : 0;

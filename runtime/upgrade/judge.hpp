@@ -13,8 +13,9 @@
 
 namespace mainstay::upgrade {
 
-// The measurements of one node's own probes in one time window. The windows start at the same times
-// on all nodes.
+// The measurements of one node in one time window. The node measures the latencies with its own
+// test requests. The windows start at the same times on all nodes, so windows with the same
+// `number` can be compared.
 struct Window {
   std::uint64_t number = 0;
   std::string release;

@@ -10,6 +10,7 @@ namespace mainstay::upgrade {
 std::vector<cluster::CodedText> older_release_warnings(const std::string& from,
                                                        const std::string& to,
                                                        record::ClusterVersion peer_version) {
+  // The first release that leaves the declarations of the standard collections unchanged.
   const std::string first_to_keep_settings = "0.7.0";
   std::vector<cluster::CodedText> warnings;
   if (is_older(to, first_to_keep_settings) && !is_older(from, first_to_keep_settings))
@@ -22,6 +23,7 @@ std::vector<cluster::CodedText> older_release_warnings(const std::string& from,
              "periods, conflict rules and minimum balances. Save the declarations with `mainstay "
              "collection list --json`, and declare them again after each start",
              to)});
+  // version_known_by() returns the highest cluster version that a release supports.
   if (version_known_by(to) < record::authors_version &&
       version_known_by(from) >= record::authors_version)
     warnings.push_back({"forgets_authors",

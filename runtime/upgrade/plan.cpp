@@ -1,3 +1,9 @@
+// Each state has one function, which next() calls. The function returns the changed plan, or
+// nullopt if the plan must wait. Times are Unix times in milliseconds.
+//
+// A node "moves" when it switches to the new release. The first `plan.moved` nodes of `plan.order`
+// have been told to move. The node at index `moved - 1` is therefore being monitored, and the node
+// at index `moved` is next. A Host is the status that a node reports about itself.
 #include "runtime/upgrade/plan.hpp"
 
 #include <algorithm>
@@ -16,14 +22,15 @@ namespace {
 constexpr const char* first_to_know = "0.5.1";
 // The time that each node has to report whether the new release would start.
 constexpr Millis answer_max{30'000};
-// If the latency comparison is inconclusive, a node is monitored for up to this many periods.
+// If the latency comparison is inconclusive, a node is monitored for up to this many times `watch`.
 constexpr int watch_periods_max = 4;
 // The time limit for one node's switch. It exceeds the time limit of a trial (releases.hpp), and
 // the time that a node needs to rebuild its records.
 constexpr Millis step_max{180'000};
+// A rehearsal that takes longer than this raises an alert.
 constexpr Millis rehearses_max{3'600'000};
-// A wait for a node's snapshot raises an alert after the first time, and ends the upgrade after the
-// second.
+// A node needs a snapshot before it switches, so that it can roll back. Waiting for that snapshot
+// raises an alert after 15 minutes, and ends the upgrade after two hours.
 constexpr Millis snapshot_alert_after{15 * 60'000}, snapshot_wait_max{2 * 3'600'000};
 constexpr const char* snapshot_wait = "waiting for the snapshot that a rollback would need on ";
 // An upgrade that is not finalized raises an alert after `soaks_max`. A rollback is reported only
@@ -58,6 +65,7 @@ Plan with(Plan plan, State state, std::uint64_t now, std::string why,
   return plan;
 }
 
+// Returns true if `time` has passed since the plan's last step.
 bool is_over(const Plan& plan, Millis time, std::uint64_t now) {
   return now >= plan.since + static_cast<std::uint64_t>(time.count());
 }
@@ -67,8 +75,7 @@ bool serves(const Facts& facts, std::uint64_t node) {
   return host != nullptr && host->ready_since != 0 && !has(facts.silent, node);
 }
 
-// Returns true if every voter that can be expected to return is serving again, as the next upgrade
-// requires.
+// Returns true if every voter is serving again, except for those that are lost or stay unready.
 bool has_recovered(const Facts& facts) {
   return std::all_of(facts.voters.begin(), facts.voters.end(), [&facts](std::uint64_t node) {
     return serves(facts, node) || has(facts.lost, node) || has(facts.unready, node);
@@ -120,6 +127,7 @@ std::optional<Plan> await_node(const Plan& plan, const Host& host, std::uint64_t
   if (!host.problem.empty() || (waits && is_over(plan, snapshot_wait_max, now)))
     return with(plan, plan.state == State::moving ? State::returning : State::ended, now,
                 why_not_moved(host.node, &host));
+  // A wait that has already begun keeps its start time, so that its time limit can expire.
   Plan waiting = with(plan, plan.state, waits ? plan.since : now, snapshot_wait + named(host.node),
                       Plan::Cause::snapshot);
   return waiting == plan ? std::nullopt : std::optional{std::move(waiting)};
@@ -130,6 +138,8 @@ std::optional<Plan> end_snapshot_wait(const Plan& plan) {
   return with(plan, plan.state, plan.since, "");
 }
 
+// Tells the next node to switch, unless the plan is paused, a node is unprepared, or stopping the
+// next node is unsafe.
 std::optional<Plan> next_node(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (const Host* host = find_unprepared(plan, facts)) return await_node(plan, *host, now);
   if (plan.paused || !can_stop_safely(plan, facts, plan.order[plan.moved]))
@@ -143,6 +153,8 @@ std::optional<Plan> next_node(const Plan& plan, const Facts& facts, std::uint64_
 std::string fault(const Plan& plan, const Facts& facts) {
   if (!facts.hashes_agree) return "the nodes' records have diverged";
   for (const Host& host : facts.hosts)
+    // The last node still runs the old release, and reports if a switched node responds
+    // differently.
     if (host.node == plan.order.back() && !host.differs.empty()) return host.differs;
   for (std::uint64_t i = 0; i < plan.moved; ++i) {
     const Host* host = find_host(facts, plan.order[i]);
@@ -155,6 +167,8 @@ std::string fault(const Plan& plan, const Facts& facts) {
   return "";
 }
 
+// The state `lowering` waits until all stored data is readable by the older release. After
+// `step_max`, it keeps waiting but sets `why`, which alerts the operator.
 std::optional<Plan> lower(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (!version_needed_by(plan.to, facts)) return next_node(plan, facts, now);
   if (!plan.why.empty() || !is_over(plan, step_max, now)) return std::nullopt;
@@ -162,6 +176,7 @@ std::optional<Plan> lower(const Plan& plan, const Facts& facts, std::uint64_t no
               "the downgrade is waiting for a node to convert its data to the older format");
 }
 
+// The state `checking` waits until every node has confirmed that the new release would start.
 std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t now) {
   for (const std::uint64_t node : plan.order) {
     const Host* host = find_host(facts, node);
@@ -181,7 +196,8 @@ std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t no
   return next_node(plan, facts, now);
 }
 
-// This state has no timeout here, because the rehearsing node enforces its own.
+// The state `rehearsing` waits for the result of the rehearsal on the node that is to switch next.
+// It has no timeout here, because the rehearsing node enforces its own.
 std::optional<Plan> rehearse(const Plan& plan, const Facts& facts, std::uint64_t now) {
   const std::uint64_t node = plan.order[plan.moved];
   if (!has(facts.voters, node))
@@ -211,6 +227,8 @@ std::optional<Plan> held(const Plan& plan, std::uint64_t node, const Judgement& 
   return waits;
 }
 
+// The state `moving` monitors the node that switched last. If that node is healthy for the period
+// `watch`, the next node switches. Otherwise, the rollback begins.
 std::optional<Plan> move(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (std::string why = fault(plan, facts); !why.empty())
     return with(plan, State::returning, now, std::move(why));
@@ -260,6 +278,7 @@ std::optional<Plan> finalize(const Plan& plan, const Facts& facts, std::uint64_t
 // back does not block the others. It follows the plan later, when it can.
 std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (plan.moved < plan.order.size()) {
+    // This node was told last to roll back. Wait until it has done so.
     const std::uint64_t node = plan.order[plan.moved];
     const Host* host = find_host(facts, node);
     const bool back = host == nullptr || host->release == plan.from || has(facts.lost, node);
@@ -323,7 +342,9 @@ Facts facts_of(const cluster::ClusterView& view, std::vector<Host> hosts) {
 std::optional<record::ClusterVersion> version_needed_by(const std::string& release,
                                                         const Facts& facts) {
   const record::ClusterVersion known = version_known_by(release);
-  // A tool that is older than the cluster does not know the versions of newer releases.
+  // A tool that is older than the cluster does not know the versions of newer releases, so `known`
+  // may be too low. In that case, it only checks whether `release` is older than the release of
+  // some node. If not, no lowering is needed.
   if (facts.version > record::newest_version() &&
       std::none_of(facts.hosts.begin(), facts.hosts.end(),
                    [&release](const Host& host) { return is_older(release, host.release); }))
@@ -338,6 +359,7 @@ std::optional<record::ClusterVersion> next_version(const Plan& plan, const Facts
   const auto needed = plan.state == State::lowering     ? version_needed_by(plan.to, facts)
                       : plan.state == State::finalizing ? std::optional{facts.version_max}
                                                         : std::nullopt;
+  // A `version_max` of 0 means that a member does not respond, so the target is unknown.
   return needed == 0U || needed == facts.version ? std::nullopt : needed;
 }
 
@@ -374,6 +396,7 @@ Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint
   plan.watch = wish.watch;
   plan.accept_gap = wish.accept_gap;
   plan.accept_loss = wish.accept_loss;
+  // The nodes that must switch, except for the leader.
   std::vector<std::uint64_t> others;
   for (const std::uint64_t node : facts.voters) {
     const Host* host = find_host(facts, node);
@@ -409,6 +432,7 @@ Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint
   const bool is_later = is_older(plan.from, to) && !version_needed_by(to, facts);
   plan.rehearse = is_later && !wish.skip_rehearsal;
   plan.shadow_reads = is_later && !wish.skip_shadow_reads;
+  // The nodes that already run release `to` come first and count as moved. The leader comes last.
   plan.moved = plan.order.size();
   plan.order.insert(plan.order.end(), others.begin(), others.end());
   if (has(facts.voters, leader) && !has(plan.order, leader)) plan.order.push_back(leader);
@@ -452,6 +476,8 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
 
 std::string question_of(const Plan& plan, std::uint64_t now) {
   if (plan.state == State::ended)
+    // An upgrade that a fault has ended is reported for a day. A requested rollback is not
+    // reported.
     return plan.why.empty() || plan.cause == Plan::Cause::requested ||
                    is_over(plan, reported_for, now)
                ? ""

@@ -58,7 +58,8 @@ struct Plan {
   std::uint64_t moved = 0;           // The first `moved` nodes in `order` must run release `to`.
   Millis watch{};  // How long each node is monitored before the next one switches.
   bool paused = false;
-  // Whether the first node to switch first lets release `to` replay its log as a trial.
+  // True if the upgrade starts with a rehearsal. One node then lets release `to` replay its log on
+  // a copy of its data, before any node switches.
   bool rehearse = false;
   // Whether switched nodes must give the same responses as the last node in `order`.
   bool shadow_reads = false;
@@ -89,7 +90,8 @@ Result<Plan> plan_of(const json::Value& value);
 struct Host {
   std::uint64_t node = 0;
   std::string release = {};
-  std::vector<std::string> installed = {};  // Empty if the node runs without the starter.
+  // Empty if the node runs without the starter program, and therefore cannot switch releases.
+  std::vector<std::string> installed = {};
   std::uint64_t ready_since = 0;  // Unix time in milliseconds, or 0 if the node is not ready.
   std::uint64_t stored = 1;       // The highest cluster version of the node's stored data.
   std::uint64_t lost_starts = 0;  // How often the release on trial has exited unexpectedly.

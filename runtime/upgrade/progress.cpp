@@ -15,10 +15,13 @@ namespace {
 using cluster::CodedText;
 using json::Value;
 
+// Returns true during a rollback, and after an upgrade has ended without success.
 bool is_rolling_back(const Plan& plan) {
   return plan.state == State::returning || (plan.state == State::ended && !plan.why.empty());
 }
 
+// Returns the step of a node during or after a rollback. A node counts as "failed" if the new
+// release failed on it, or if it is stuck on the new release.
 std::string_view rollback_step(const Plan& plan, const Host& host) {
   if (host.release != plan.to) return host.failed == plan.to ? "failed" : "returned";
   return plan.is_open() && host.problem.empty() ? "returning" : "failed";
@@ -32,10 +35,13 @@ std::uint64_t median_figure(const std::vector<Window>& windows, std::uint64_t Wi
   return values.empty() ? 0 : values[values.size() / 2];
 }
 
+// Returns a message with the machine-readable `code`, and with `reason` as its parameter.
 CodedText with_reason(const char* code, const std::string& reason, std::string text) {
   return {code, {{"reason", Value::string(reason)}}, std::move(text)};
 }
 
+// Returns the decision that an operator must make about an upgrade in progress, if any. `question`
+// is the result of question_of(). It equals `plan.why` if the upgrade has paused itself.
 std::optional<CodedText> question_of_open(const Plan& plan, const std::string& question) {
   if (plan.paused && question == plan.why)
     return with_reason("inconclusive", plan.why,
@@ -57,6 +63,8 @@ std::string_view step_of(const std::optional<Plan>& plan, const Host& host, bool
   if (!plan || plan->release_for(host.node).empty()) return "idle";
   if (is_rolling_back(*plan)) return rollback_step(*plan, host);
   if (!plan->is_open()) return host.release == plan->to ? "done" : "idle";
+  // The nodes before index `moved` in `order` have been told to switch. The last of them is being
+  // monitored, and the node at index `moved` is next.
   const auto position = static_cast<std::uint64_t>(
       std::find(plan->order.begin(), plan->order.end(), host.node) - plan->order.begin());
   if (position >= plan->moved)
@@ -77,7 +85,8 @@ std::optional<ReleaseFigures> figures_of(const Host& host, const std::string& re
                         median_figure(windows, &Window::memory_kib), windows.size()};
 }
 
-// A rollback stops waiting for such a node after a while, so a plan that has ended is checked too.
+// A rollback waits only a limited time for a node that cannot roll back. That node may therefore
+// still run the new release after the plan has ended, so an ended plan is checked too.
 std::vector<CodedText> blocked_rollbacks(const Plan& plan, const std::vector<Host>& hosts) {
   std::vector<CodedText> blocked;
   for (const Host& host : hosts)
@@ -135,6 +144,7 @@ std::optional<CodedText> obstacle_to(Ask ask, const std::optional<Plan>& plan) {
   if (!plan || !plan->is_open()) return CodedText{"no_upgrade", {}, "no upgrade is in progress"};
   if (plan->state == State::returning)
     return CodedText{"rolling_back", {}, "the upgrade is being rolled back"};
+  // steer() only returns a changed copy of the plan, so it serves as a dry run of the command.
   if (const auto steered = steer(*plan, ask, "", 0); !steered)
     return CodedText{plan->state == State::finalizing ? "finalizing" : "not_finished",
                      {},
@@ -205,6 +215,7 @@ SteeringPlan describe_steering(const Plan& plan, Ask ask) {
       break;
   }
   if (auto obstacle = obstacle_to(ask, plan)) result.warnings.push_back(*std::move(obstacle));
+  // Resuming after an inconclusive comparison turns the comparison off, which needs a warning.
   if (const auto after = steer(plan, ask, "", 0); after && plan.compare && !after->compare)
     result.warnings.push_back(with_reason(
         "stops_comparing", plan.why,

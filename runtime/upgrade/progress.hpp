@@ -33,7 +33,8 @@ struct Health {
   std::string cause = "none";                  // "none", "stale", or the code of `question`.
   std::optional<std::uint64_t> report_age_ms;  // The time since the plan's last step.
   std::optional<cluster::CodedText> question;  // The decision that an operator must make, if any.
-  // Set only when the decision is overdue. For finalizing, that is after a week.
+  // Describes what needs an operator's attention, or is empty. A pending finalization appears in
+  // `question` at once, but here only after a week.
   std::string problem;
   std::optional<record::ClusterVersion> version_to_finalize;
 };

@@ -34,11 +34,13 @@ bool contains(const std::vector<std::string>& all, const std::string& one) {
 }  // namespace
 
 bool is_older(const std::string& release, const std::string& than) {
+  // If the numbers are equal, as in 0.5.0 and 0.5.0-rc1, the whole names are compared as text.
   return std::make_pair(numbers_of(release), release) < std::make_pair(numbers_of(than), than);
 }
 
 record::ClusterVersion version_known_by(const std::string& release) {
   record::ClusterVersion version = 1;
+  // The list has the first release that supports each cluster version, starting with version 2.
   for (const std::string_view first : record::version_releases())
     if (!is_older(release, std::string{first})) version += 1;
   return version;
@@ -105,7 +107,9 @@ std::string next_start(Choice& choice, const std::vector<std::string>& installed
                        const std::string& boot) {
   if (!choice.trial.empty() && !contains(installed, choice.trial))
     take_back(choice, "the release is not installed on this host");
+  // The boot ID has changed, so the last run ended with a reboot and does not count.
   if (!choice.trial.empty() && choice.starts > 0 && choice.boot != boot) choice.starts -= 1;
+  // The trial was started before, but never became ready.
   if (!choice.trial.empty() && choice.starts > 0 && !choice.ready)
     take_back(choice, "the release stopped or did not become ready in time");
   if (choice.starts > trial_ends_max)

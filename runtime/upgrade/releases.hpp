@@ -29,7 +29,7 @@ sys::Path program_of(const sys::Path& directory, const std::string& release);
 
 // A release on trial must become ready within this time at its first start.
 inline constexpr Millis trial_ready_max{45'000};
-// A trial that has been ready is abandoned when it has exited unexpectedly more often than this.
+// A release on trial that has been ready is abandoned after more than this many unexpected exits.
 inline constexpr std::uint64_t trial_ends_max = 2;
 
 // The contents of the file `release.json` in the data directory.
@@ -54,13 +54,17 @@ inline constexpr const char* choice_file = "release.json";
 json::Value to_value(const Choice& choice);
 Choice choice_of(const json::Value& value);
 
+// Puts `release` on trial. `applied` is the index of the last log entry applied before the trial.
 void begin_trial(Choice& choice, const std::string& release, std::uint64_t applied);
+// Clears the trial, without marking it as failed.
 void end_trial(Choice& choice);
+// Abandons the trial as failed, so that the permanent release starts next. If the trial has run, it
+// also sets `recompute`.
 void take_back(Choice& choice, const std::string& why);
 
-// Returns the release to start, and updates `choice`, which the caller must save. Each start of a
-// trial is counted. A run that ended with a reboot of the host is not, because that is not the
-// release's fault. `installed` must not be empty.
+// Returns the release to start, and updates `choice`, which the caller must save. `boot` is the
+// host's current boot ID. Each start of a trial is counted. A run that ended with a reboot of the
+// host is not, because that is not the release's fault. `installed` must not be empty.
 std::string next_start(Choice& choice, const std::vector<std::string>& installed,
                        const std::string& boot);
 

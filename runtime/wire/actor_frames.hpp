@@ -1,5 +1,5 @@
-// A client's call of a durable actor, and its reply. The call travels from the API through the
-// routers to the runner of the actor's shard.
+// A client's call of a durable actor, and its reply. The actors of one kind are divided into
+// shards, and each shard runs on one node. A router on each node forwards the call to that node.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,8 @@ struct ActorCall {
   std::string body;       // JSON text.
   // If true, the reply is sent once the message is stored, before the actor handles it.
   bool is_async = false;
-  // The router sets the remaining fields, except for `caller`.
+  // The router sets the next three fields. `within_ms` is the time left until the call's deadline,
+  // and `id` matches the reply to the call.
   std::uint32_t within_ms = 0;
   std::uint32_t shard = 0;
   std::uint64_t id = 0;
@@ -36,9 +37,11 @@ struct ActorReply {
   std::string text;  // The reply as JSON, or the error's message.
   // True if the error is a failure of the handler, not a deliberate rejection.
   bool has_failed = false;
+  // True if the call was a retry, and this is the stored reply to the original call.
   bool is_replayed = false;
   // The revision at which the result was stored, or 0 if it was not stored.
   std::uint64_t revision = 0;
+  // The `id` of the call.
   std::uint64_t id = 0;
 
   bool operator==(const ActorReply&) const = default;

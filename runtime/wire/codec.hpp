@@ -16,8 +16,10 @@
 
 namespace mainstay::wire {
 
-// The payloads of log entries. A LogBatch embeds the encoded Batches exactly as they came from the
-// nodes that accepted the writes.
+// The payloads of log entries. A Batch holds the write commands that one node has accepted. A
+// LogBatch is the payload of one entry. It has the leader's time, and embeds the encoded Batches
+// exactly as they came from the nodes. `proof` is the leader's evidence that its time can be
+// trusted.
 std::string encode(const record::Batch& batch);
 Result<record::Batch> decode_batch(Bytes bytes);  // The values in the result point into `bytes`.
 std::string encode_log_batch(std::uint64_t wall_millis, const std::vector<Bytes>& encoded_batches);

@@ -1,6 +1,15 @@
 // Encodes and decodes batches of commands, for both the network and the log. The schema is
 // schemas/record.capnp. To "seal" a message is to add its checksum header (see seal.hpp). Each
 // *_words function returns an encoded size in Cap'n Proto words of 8 bytes.
+//
+// A batch has one of three schemas, each of which extends the previous one:
+//
+//   Batch          the original format
+//   AuthoredBatch  adds each command's author (cluster version 4)
+//   SteppedBatch   adds range checks and steps (cluster version 5)
+//
+// The decoder reads all three as a SteppedBatch. A "range check" requires that the result of a list
+// query is unchanged. "Steps" split a command's actions into several commits.
 #include <algorithm>
 #include <type_traits>
 
@@ -216,6 +225,7 @@ std::size_t command_words(const record::Command& command) {
          list_words<schema::BalanceCheck>(command.balances, balance_words) +
          list_words<schema::Action>(command.actions, action_words) +
          list_words<schema::RangeCheck>(command.ranges, range_words) +
+         // A step is a 32-bit number, so two steps fit into one word.
          (command.steps.size() + 1) / 2;
 }
 
@@ -296,6 +306,7 @@ std::string seal_batch(const record::Batch& batch) {
   });
 }
 
+// Encodes a batch without range checks and steps, in the format of the batch's cluster version.
 std::string seal_without_steps(const record::Batch& batch) {
   return batch.version >= record::authors_version
              ? seal_batch<schema::AuthoredBatch, schema::AuthoredCommand>(batch)
@@ -314,6 +325,7 @@ std::string seal_with_steps(const record::Batch& batch) {
   record::Batch lowered = batch;
   for (record::Command& command : lowered.commands) {
     if (!has_ranges_or_steps(command)) continue;
+    // One action is enough to name a record for the impossible condition.
     command.actions.resize(1);
     command.checks = {{command.actions[0].collection, command.actions[0].key, never}};
   }
@@ -325,6 +337,7 @@ Result<record::Batch> read_batch(schema::SteppedBatch::Reader in, const Bytes& m
   batch.origin = NodeId{in.getOrigin()};
   batch.origin_boot = BootId{in.getOriginBoot()};
   batch.sequence = in.getSequence();
+  // The seal's format field holds the batch's cluster version.
   batch.version = format_of(message.view());
   TRY_ASSIGN(batch.commands,
              read_list<record::Command>(
@@ -344,6 +357,8 @@ Result<record::LogBatch> read_log_batch(schema::ProvenLogBatch::Reader in, const
   return log_batch;
 }
 
+// Encodes the payload of a log entry, which is the leader's time and a list of encoded batches.
+// `write_more` sets any further fields of `Schema`.
 template <class Schema, class WriteMore>
 std::string seal_log_batch(std::uint64_t wall_millis, const std::vector<Bytes>& encoded_batches,
                            WriteMore write_more) {
@@ -364,6 +379,7 @@ std::string encode(const record::Batch& batch) {
   std::string sealed = std::ranges::any_of(batch.commands, record::has_ranges_or_steps)
                            ? seal_with_steps(batch)
                            : seal_without_steps(batch);
+  // The seal was written with the default format. Write it again with the batch's cluster version.
   if (batch.version != seal_format) close_seal(SealKind::batch, sealed, batch.version);
   return sealed;
 }
@@ -381,6 +397,8 @@ std::string encode_log_batch(std::uint64_t wall_millis, const std::vector<Bytes>
 
 std::string encode_log_batch(std::uint64_t wall_millis, const std::vector<Bytes>& encoded_batches,
                              const record::TimeProof& proof) {
+  // A proof is the leader's evidence that its time can be trusted. Without one, the entry keeps the
+  // older LogBatch format.
   if (proof == record::TimeProof{}) return encode_log_batch(wall_millis, encoded_batches);
   return seal_log_batch<schema::ProvenLogBatch>(wall_millis, encoded_batches,
                                                 [&proof](schema::ProvenLogBatch::Builder out) {

@@ -18,6 +18,9 @@ Errc known_refusal(capnp::Text::Reader name) {
 }
 
 // --- The estimated size of each body, in Cap'n Proto words of 8 bytes ---
+// words_below() returns the size of a nested value. An added 1 is the tag word of a list, and an
+// added 4 is room for the name of an error code. An estimate that is too low only costs a second
+// pass.
 
 std::size_t body_words(const Hello& hello) {
   return words_of<schema::Hello> + text_words(hello.release) + text_words(hello.peer_address) +
@@ -474,9 +477,11 @@ Result<Frame> read_frame(schema::Frame::Reader in, const Bytes& bytes) {
 }  // namespace
 
 bool is_understood(const Body& body, const Hello& peer) {
+  // Hello has no flag for Isolate. A node that has a zone label is new enough to understand it.
   if (std::holds_alternative<Isolate>(body)) return !peer.zone.empty();
   if (std::holds_alternative<ActorCall>(body) || std::holds_alternative<ActorReply>(body))
     return peer.routes_actors;
+  // The remaining bodies that an older node may not know are StatusReport and `end_drain`.
   if (peer.shares_status) return true;
   if (const auto* request = std::get_if<AdminRequest>(&body))
     return request->kind != AdminRequest::Kind::end_drain;

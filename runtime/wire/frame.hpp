@@ -69,6 +69,7 @@ struct ProposeReply {
   std::uint64_t id = 0;
   // True if the leader has appended the batch at `term` and `index`. It is not committed yet.
   bool accepted = false;
+  // Why the batch was rejected. It is valid only if `accepted` is false.
   Errc refused = Errc::not_leader;
   std::uint64_t term = 0;
   std::uint64_t index = 0;
@@ -89,7 +90,8 @@ struct SnapshotChunk {
   bool refused = false;
 };
 
-// The sender's state hash after it applied the check entry at `index`.
+// The hash of all the sender's records, taken after it applied the log entry at `index`. That entry
+// is a "check" entry, at which all nodes compare their hashes to detect diverged replicas.
 struct StateHashReport {
   std::uint64_t index = 0;
   Hash128 hash{};
@@ -117,6 +119,7 @@ struct AdminRequest {
 struct AdminReply {
   std::uint64_t id = 0;
   bool done = false;
+  // Why the request failed. It is valid only if `done` is false.
   Errc refused = Errc::not_leader;
   std::string message;
 };
@@ -133,8 +136,8 @@ struct ClockReport {
   std::uint64_t echo_micros = 0;
 };
 
-// Starts a zone drill. The receiver drops its links to the nodes of other zones for this many
-// seconds.
+// Starts a zone drill, which simulates the loss of a zone. The receiver drops its links to the
+// nodes of other zones for this many seconds.
 struct Isolate {
   std::uint32_t seconds = 0;
 };
@@ -158,6 +161,7 @@ struct Frame {
   ClusterId cluster;  // Zero until the cluster has formed.
   GroupId group = first_group;
   NodeId from;
+  // The random ID of the sender's data directory, and the ID of its current process start.
   Incarnation from_incarnation;
   BootId from_boot;
   // The receiver. In the first Hello of the connecting node, `to_incarnation` is zero if that node

@@ -1,4 +1,6 @@
-// Encodes and decodes the values of the log store. The schema is schemas/log.capnp.
+// Encodes and decodes the values of the log store. The schema is schemas/log.capnp. A "sealed"
+// message has a checksum header (see seal.hpp). words_below() returns a value's encoded size in
+// Cap'n Proto words of 8 bytes.
 #include "runtime/wire/log_codec.hpp"
 
 #include "runtime/base/limits.hpp"
@@ -8,8 +10,8 @@ namespace mainstay::wire {
 
 namespace {
 
-// The size limit for memberships, snapshot descriptions and hard states. An entry also has a
-// payload.
+// The size limit for encoded memberships, snapshot descriptions and hard states (term and vote). A
+// log entry may be larger by the size of its payload.
 constexpr std::size_t small_bytes_max = 64 * limits::kib;
 constexpr std::size_t entry_bytes_max = limits::frame_bytes_max + small_bytes_max;
 

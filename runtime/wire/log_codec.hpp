@@ -8,7 +8,8 @@
 
 namespace mainstay::wire {
 
-// These functions return the encoded size in Cap'n Proto words, including the struct itself.
+// These functions return the encoded size in Cap'n Proto words of 8 bytes. They count the value's
+// own struct and everything that it points to.
 std::size_t words_below(const consensus::Member& member);
 std::size_t words_below(const consensus::Membership& membership);
 std::size_t words_below(const consensus::Entry& entry);

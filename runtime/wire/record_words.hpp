@@ -8,6 +8,8 @@
 
 namespace mainstay::wire {
 
+// A Decimal is a signed 128-bit integer (`units`) and a number of decimal places (`scale`). The
+// integer is stored as two 64-bit halves.
 inline void write_decimal(schema::Decimal::Builder out, const Decimal& value) {
   const auto bits = static_cast<unsigned __int128>(value.units());
   out.setHigh(static_cast<std::int64_t>(bits >> 64));
@@ -17,6 +19,7 @@ inline void write_decimal(schema::Decimal::Builder out, const Decimal& value) {
 
 // Fails with `corrupt` if the number has more digits than a Decimal can hold.
 inline Result<Decimal> read_decimal(schema::Decimal::Reader in) {
+  // 10 to the power of `digits_max`, which is the first number with too many digits.
   constexpr auto units_end = [] {
     Decimal::Units end = 1;
     for (unsigned i = 0; i < Decimal::digits_max; ++i) end *= 10;

@@ -1,4 +1,10 @@
-// Encodes and decodes the rows of the record store. The schema is schemas/record.capnp.
+// Encodes and decodes the rows of the record store. The schema is schemas/record.capnp. Each row is
+// "sealed", which means that it has a checksum header (see seal.hpp). A `words` value estimates the
+// encoded size in Cap'n Proto words of 8 bytes.
+//
+// An Operation row is the stored outcome of a write, with which retries are answered. The schemas
+// AuthoredRecord and NotedOperation extend Record and Operation by one field. They are written only
+// if that field is needed, and the decoder reads the older schemas through them.
 #include "runtime/base/limits.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/refusal_note.hpp"
@@ -23,7 +29,8 @@ constexpr std::size_t collection_indexes_max = 16 * limits::indexes_max;
 template <class Schema, class Row, class Read>
 Result<Row> decode_row(SealKind kind, std::string_view bytes, std::string_view key, Read read) {
   std::string copy{bytes};
-  // This undoes the encoder's tie(), so the checksum matches only for the right key.
+  // tie() mixes a checksum of the key into the header, and a second call undoes that. The row's
+  // checksum therefore matches only if `key` is the key that the row was encoded with.
   tie(copy, key);
   const Bytes message{std::move(copy)};
   return decode_sealed<Schema, Row>(
@@ -82,6 +89,7 @@ Result<std::optional<Errc>> read_refusal(capnp::Text::Reader name) {
   return code;
 }
 
+// Converts the field that says which part of a request caused its rejection.
 Result<record::Part> read_part(schema::Part part) {
   if (part > schema::Part::ACTION)
     return fail(Errc::wrong_version,
@@ -115,6 +123,8 @@ Result<record::Operation> read_operation(schema::NotedOperation::Reader in, cons
   row.request_hash = read_hash(in.getRequestHash());
   row.recorded_millis = in.getRecordedMillis();
   TRY_ASSIGN(row.outcome, read_outcome(in));
+  // From cluster version 4 on, the text of a rejection is stored in the field `note`, which the
+  // state hash leaves out. In memory, it is kept in `detail` and marked as a note.
   if (in.hasNote()) {
     TRY_ASSIGN(row.outcome.detail, read_text(in.getNote(), limits::refusal_bytes_max, "note"));
     record::make_detail_a_note(row);
@@ -279,6 +289,7 @@ Result<record::Record> decode_record(std::string_view bytes, std::string_view ke
 
 std::string encode(const record::Operation& row, std::string_view key) {
   const std::size_t words =
+      // The 4 words are room for the name of an error code.
       words_of<schema::NotedOperation> + 4 + text_words(row.outcome.detail) +
       list_words<schema::ActionResult>(row.outcome.results, [](const auto&) { return 0U; });
   const std::string& detail = row.outcome.detail;

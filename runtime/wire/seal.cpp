@@ -80,6 +80,7 @@ void tie(std::string& sealed, std::string_view key) {
 
 bool is_tied(std::string_view sealed, std::string_view key) {
   if (sealed.size() < seal_bytes) return false;
+  // With the right key, the XOR restores a valid format and a known kind.
   const std::uint32_t untied = get_little_endian(sealed, 4, 4) ^ crc32c(key);
   return untied >> 16 == seal_format &&
          to_string(static_cast<SealKind>(untied & 0xffffu)) != unknown_kind;
@@ -94,10 +95,12 @@ Result<void> check_seal(SealKind kind, std::string_view sealed, std::size_t byte
     return fail(Errc::too_large, std::string{to_string(kind)} + ": " +
                                      std::to_string(sealed.size()) + " bytes exceed the limit of " +
                                      std::to_string(bytes_max) + " bytes");
+  // MUTANT() is false, except in tests that disable this check on purpose.
   if (!MUTANT(crc_not_checked) && get_little_endian(sealed, 0, 4) != crc32c(sealed.substr(4)))
     return corrupt(kind, "the checksum does not match");
   const std::uint32_t format = format_of(sealed);
-  // A batch's format is its cluster version. That is checked later, when the batch is applied.
+  // For a batch, the format field holds the cluster version, so any value except 0 is accepted
+  // here. The version is checked later, when the batch is applied.
   if (format != seal_format && (kind != SealKind::batch || format == 0))
     return fail(Errc::wrong_version, std::string{to_string(kind)} + ": format " +
                                          std::to_string(format) +

@@ -6,6 +6,8 @@
 namespace mainstay::wire {
 
 kj::ArrayPtr<capnp::word> StringBuilder::allocateSegment(unsigned minimum) {
+  // The first segment is the string itself. Any further segment means that the estimate was too
+  // small.
   if (!started_ && minimum <= words_) {
     started_ = true;
     return {reinterpret_cast<capnp::word*>(bytes_.data() + message_offset), words_};
@@ -18,8 +20,8 @@ kj::ArrayPtr<capnp::word> StringBuilder::allocateSegment(unsigned minimum) {
 std::size_t StringBuilder::words_needed() {
   std::size_t words = 0;
   for (const auto& segment : getSegmentsForOutput()) words += segment.size();
-  // The sum is enough for a single segment. The unused end of the first segment is not counted, and
-  // pointers between segments take extra words that a single segment does not need.
+  // The used words of all segments are enough for a single segment. They even include the extra
+  // words for pointers between segments, which a single segment does not need.
   return words + 1;
 }
 
@@ -49,6 +51,8 @@ Result<kj::ArrayPtr<const capnp::word>> open_segment(SealKind kind, std::string_
   for (unsigned i = 0; i < 8; ++i)
     table |= static_cast<std::uint64_t>(static_cast<unsigned char>(sealed[seal_bytes + i]))
              << (8 * i);
+  // The table's low 32 bits are the number of segments minus one, which must be 0. Its high 32 bits
+  // are the segment's size in words.
   if (table != expected << 32)
     return refuse(
         "the message is corrupted: the size in its header does not match its actual size");

@@ -1,7 +1,7 @@
 // Builds and opens Cap'n Proto messages that are preceded by a seal (the checksum header in
-// seal.hpp). All messages pass through here, and kj exceptions are converted to errors here. Only
-// the .cpp files of this directory may include this header, so that no other code depends on Cap'n
-// Proto.
+// seal.hpp). All messages pass through here, and the exceptions of Cap'n Proto (kj::Exception) are
+// converted to errors here. Only the .cpp files of this directory may include this header, so that
+// no other code depends on Cap'n Proto.
 #pragma once
 
 #include <string>

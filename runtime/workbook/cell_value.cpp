@@ -1,3 +1,8 @@
+// Excel stores a date as a "serial number" of days since the workbook's epoch, with the time of day
+// as the fraction. A "format code" such as 0.00 or dd.mm.yyyy says how to display a number. In it,
+// 0, # and ? stand for digits, @ for the cell's text, and y, m, d, h and s for parts of a date or
+// time. This file uses the format code to decide whether a number is an amount, a date, a time or
+// an identifier with leading zeros.
 #include "runtime/workbook/cell_value.hpp"
 
 #include <algorithm>
@@ -39,12 +44,16 @@ struct FormatSection {
   // The format characters in lower case, without literal text, colors and conditions.
   std::string symbols;
   std::string mask;  // See NumberFormat::mask.
+  // The quoted and escaped text.
   std::string literals;
+  // True for a duration format such as [h]:mm.
   bool is_elapsed = false;
 
   explicit FormatSection(std::string_view code) {
     for (std::size_t at = 0; at < code.size() && code[at] != ';'; ++at) {
       const char c = code[at];
+      // Quotes enclose literal text. Brackets enclose a color, a condition or a unit of elapsed
+      // time.
       if (c == '"' || c == '[') {
         const std::size_t end = std::min(code.find(c == '"' ? '"' : ']', at + 1), code.size());
         const std::string_view inner = code.substr(at + 1, end - at - 1);
@@ -52,6 +61,8 @@ struct FormatSection {
         is_elapsed |= c == '[' && !inner.empty() && inner.find_first_not_of("hHmMsS") == inner.npos;
         at = end;
       } else if (c == '\\' || c == '_' || c == '*') {
+        // A backslash makes the next character literal. After '_' or '*', that character is only
+        // padding.
         if (++at < code.size() && c == '\\') add_literal(code.substr(at, 1));
       } else {
         symbols += lower(c);
@@ -63,8 +74,10 @@ struct FormatSection {
     mask += text;
     literals += text;
   }
+  // Returns true if the format has at least one of the symbols in `any`.
   bool has(std::string_view any) const { return symbols.find_first_of(any) != symbols.npos; }
 
+  // Returns true if the literal text has a letter, a digit or a non-ASCII character.
   bool has_label() const {
     return std::ranges::any_of(literals, [](char c) {
       return is_alphanumeric(c) || static_cast<unsigned char>(c) >= 0x80;
@@ -78,8 +91,8 @@ struct FormatSection {
            (mask[point - 1] == '\0' || mask[point - 1] == '#') && point + 1 < mask.size() &&
            mask[point + 1] == '\0';
   }
-  // Returns true for the format of a code, such as 00"."000. Unlike an amount, a code has a fixed
-  // number of digits before any point.
+  // Returns true for the format of an identifier, such as 00000 or 00"."000. Such a format has only
+  // zeros and separators, with at least two zeros before any literal point.
   bool is_code() const {
     const std::size_t end = has_false_point() ? mask.find('.') : mask.size();
     return symbols.find_first_not_of("0-/ ()") == symbols.npos &&
@@ -92,6 +105,7 @@ struct FormatSection {
     if (has("%") || has_false_point() || symbols.find(",.") != symbols.npos ||
         symbols.find(',', symbols.find_last_of("0#?")) != symbols.npos)
       return {.is_scaled = true};
+    // Scientific notation, fractions and text formats have no fixed number of decimal places.
     if (has("e/@")) return {};
     const auto places = std::count_if(std::ranges::find(symbols, '.'), symbols.end(),
                                       [](char c) { return c == '0' || c == '#' || c == '?'; });
@@ -103,6 +117,8 @@ struct FormatSection {
 // example, 0.1 + 0.2 becomes 0.3.
 std::string plain_decimal(double value) {
   if (value == 0) return "0";
+  // `scientific` has the form "d.dddddddddddddde+XX". Its digits are extracted and padded with
+  // zeros, and the decimal point is then inserted where the exponent says.
   const std::string scientific = fmt::format("{:.{}e}", std::abs(value), spreadsheet_digits - 1);
   std::string digits = scientific[0] + scientific.substr(2, spreadsheet_digits - 1);
   const int exponent = std::stoi(scientific.substr(spreadsheet_digits + 2));
@@ -113,9 +129,10 @@ std::string plain_decimal(double value) {
   return value < 0 ? "-" + digits : digits;
 }
 
-// Returns true if the file has all digits of an integer that is longer than 15 digits. Only other
-// programs write such numbers. A spreadsheet pads them with zeros, and writes up to 17 digits of
-// which the last may be rounding noise.
+// Returns true if an integer of more than 15 digits is stored exactly. A spreadsheet keeps only 15
+// digits and pads the rest with zeros, so more significant digits show that another program wrote
+// the number. From 2^53 on, a spreadsheet may also write up to 17 digits that end in rounding
+// noise, so more than 17 are needed there.
 bool is_stored_in_full(std::string_view stored, double value) {
   constexpr double exact_integers_end = 9'007'199'254'740'992.0;
   if (stored.starts_with('-')) stored.remove_prefix(1);
@@ -125,7 +142,7 @@ bool is_stored_in_full(std::string_view stored, double value) {
 }
 
 // Fills the digit positions of `mask` from the right, and pads with zeros. The first position takes
-// all remaining digits.
+// all remaining digits. For example, the format 000-000 turns 12345 into 012-345.
 std::string masked_digits(std::string digits, std::string mask) {
   for (std::size_t at = mask.rfind('\0'); at != mask.npos; at = mask.rfind('\0')) {
     const bool is_first = mask.find('\0') == at;
@@ -170,11 +187,14 @@ SheetCell serial_cell(double serial, const NumberFormat& format, bool is_1904,
   const std::int64_t steps_per_day = day_ms / step;
   const std::int64_t ms = std::llround(serial * static_cast<double>(steps_per_day)) * step;
   std::int64_t days = ms / day_ms;
+  // The number is shown without a date if it is a duration, a time of day with no real date (at
+  // most day 60), or a fraction of a day in a format that may mean either.
   if (format.kind == FormatKind::duration ||
       (format.kind == FormatKind::time && days <= missing_leap_day) ||
       (format.kind == FormatKind::date_or_time && days == 0))
     return {.text = (ms < 0 ? "-" : "") + clock_text(std::abs(ms)), .is_date = true};
   if (ms < 0 || (!is_1904 && (days == 0 || days == missing_leap_day))) return invalid();
+  // The epoch below assumes that 29 February 1900 existed, so the days before it need a correction.
   if (!is_1904 && days < missing_leap_day) ++days;
   const chrono::sys_days epoch =
       is_1904 ? chrono::year{1904} / 1 / 1 : chrono::year{1899} / 12 / 30;
@@ -198,6 +218,8 @@ std::uint32_t escaped_unit(std::string_view text) {
   return std::from_chars(&text[2], &text[6], unit, 16).ptr == &text[6] ? unit : 0;
 }
 
+// Replaces each escape such as _x000D_ with its character in UTF-8. Two escapes may form a UTF-16
+// surrogate pair. An unpaired surrogate stays as it is.
 std::string without_escapes(std::string_view text) {
   constexpr std::size_t escape_bytes = 7;
   const auto is_high = [](std::uint32_t unit) { return unit >= 0xD800 && unit < 0xDC00; };
@@ -218,6 +240,7 @@ std::string without_escapes(std::string_view text) {
   return out;
 }
 
+// Returns the text in Unicode normalization form NFC.
 std::string composed(const std::string& text) {
   const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> normal{
       utf8proc_NFC(reinterpret_cast<const utf8proc_uint8_t*>(text.c_str())), &std::free};
@@ -229,6 +252,8 @@ std::string composed(const std::string& text) {
 NumberFormat NumberFormat::of_code(std::string_view code) {
   FormatSection section{code};
   NumberFormat format;
+  // The zeros in "ss.000" are fractions of a second. They are removed, so that the next test does
+  // not take them for the digits of a number.
   if (const std::size_t at = section.symbols.find("s.0"); at != std::string::npos) {
     format.has_milliseconds = true;
     section.symbols.erase(at + 1, section.symbols.find_first_not_of('0', at + 2) - at - 1);
@@ -243,6 +268,7 @@ NumberFormat NumberFormat::of_code(std::string_view code) {
   if (section.symbols.find("general") != std::string::npos)
     return {.display = {.has_label = section.has_label()}};
   const bool has_time = section.has("hs");
+  // An "m" means minutes next to hours or seconds, and otherwise the month.
   const bool has_date = section.has("yd") || (section.has("m") && !has_time);
   if (has_time) format.kind = Kind::time;
   if (has_date) format.kind = has_time ? Kind::date_and_time : Kind::date;
@@ -256,6 +282,7 @@ NumberFormat NumberFormat::built_in(std::uint64_t id) {
   const auto in = [id](std::uint64_t first, std::uint64_t last) {
     return id >= first && id <= last;
   };
+  // IDs 9 and 10 are percentages. The next two groups have 0 and 2 decimal places.
   if (in(9, 10)) return {.display = {.is_scaled = true}};
   if (id == 1 || id == 3 || in(37, 38)) return {.display = {0}};
   if (id == 2 || id == 4 || in(39, 40)) return {.display = {2}};
@@ -263,6 +290,7 @@ NumberFormat NumberFormat::built_in(std::uint64_t id) {
   if (in(14, 17) || in(27, 31) || id == 36 || in(50, 58) || in(71, 74) || id == 81)
     return {Kind::date};
   if (in(18, 21) || in(32, 33) || id == 45 || in(75, 76) || id == 78) return {Kind::time};
+  // These times have fractions of a second.
   if (id == 47 || id == 80) return {Kind::time, true};
   if (id == 22 || id == 77) return {Kind::date_and_time};
   return {id == 46 || id == 79 ? Kind::duration : Kind::number};
@@ -286,6 +314,8 @@ SheetCell number_cell(std::string_view stored, const NumberFormat& format, bool 
                                    "spreadsheets keep only 15 digits. Format the column as text "
                                    "and enter the number again",
                                    plain_decimal(value)));
+  // An integer without leading zeros is used as it is stored. Other numbers are rounded to 15
+  // digits.
   const bool is_plain = is_long || (is_whole_number(stored) && stored.front() != '0');
   std::string text = is_plain ? std::string{stored} : plain_decimal(value);
   if (format.kind == FormatKind::digits && all_digits(text))
@@ -297,8 +327,10 @@ SheetCell number_cell(std::string_view stored, const NumberFormat& format, bool 
 
 SheetCell iso_date_cell(std::string_view stored, const NumberFormat& format, const CellForm& form) {
   constexpr std::size_t day_bytes = 10;
+  // Text that does not start with YYYY-MM-DD is returned unchanged.
   if (stored.size() < day_bytes || stored[4] != '-') return {.text = std::string{stored}};
   std::string_view time = stored.substr(std::min(day_bytes + 1, stored.size()));
+  // A plain time of day is stored with a placeholder date before 1901, which is dropped.
   if (format.kind == FormatKind::time && !time.empty() && stored < "1901")
     return {.text = std::string{time}};
   const bool hides_time =

@@ -18,6 +18,7 @@ struct CellForm {
   bool keep_spaces = false;      // Keep leading, trailing and no-break spaces.
 };
 
+// How a cell's number is meant, according to its number format.
 struct NumberFormat {
   enum class Kind : std::uint8_t {
     number,
@@ -32,10 +33,13 @@ struct NumberFormat {
   bool has_milliseconds = false;
   // For the kind `digits`, the format's literal text, with a zero byte in place of each digit.
   std::string mask = {};
+  // The decimal places, scaling and label with which a spreadsheet shows the number.
   text::NumberDisplay display = {};
   bool labels_text = false;  // True if the format adds a label to text, as "SN"@ does.
 
+  // Parses a custom format code such as "dd.mm.yyyy" or "0.00".
   static NumberFormat of_code(std::string_view code);
+  // Returns the format with one of Excel's built-in IDs.
   static NumberFormat built_in(std::uint64_t id);
 };
 

@@ -21,6 +21,7 @@ Result<void> check_signature(const Bytes& bytes) {
   TRY_ASSIGN(const std::string beginning, bytes.read_at(0, 4));
   if (beginning.starts_with("PK")) return {};
   if (beginning.empty()) return fail(Errc::invalid_argument, "the file is empty");
+  // This is the signature of Microsoft's compound file format.
   if (beginning == "\xD0\xCF\x11\xE0")
     return fail(Errc::invalid_argument,
                 "the file is a password-protected workbook or has the old .xls format. Save it as "
@@ -65,6 +66,7 @@ struct Package::Input {
     return sizeof(zip_stat_t);
   }
 
+  // The callback through which libzip sends all commands to this source.
   static zip_int64_t call(void* self, void* data, zip_uint64_t size, zip_source_cmd_t command) {
     Input& input = *static_cast<Input*>(self);
     switch (command) {
@@ -183,6 +185,8 @@ Result<PartReader> Package::read(const std::string& part) {
     return failure("the part " + part + " is missing");
   zip_file_t* opened = zip_fopen_index(archive_, status.index, 0);
   if (opened == nullptr) return failure(part + ": " + zip_strerror(archive_));
+  // The deleter holds a reference to the package, so the archive stays open while the reader
+  // exists.
   const std::shared_ptr<zip_file_t> file{
       opened, [package = shared_from_this()](zip_file_t* each) { zip_fclose(each); }};
   return PartReader{[this, file, part, left = status.size]() mutable -> Result<std::string> {

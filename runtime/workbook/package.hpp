@@ -50,6 +50,7 @@ class Package : public std::enable_shared_from_this<Package> {
 
   // Returns a negative number if there is no such part.
   std::int64_t index_of(const std::string& part) const;
+  // Returns the original error if reading the file has failed, and otherwise damaged(cause).
   Failure failure(const std::string& cause) const;
   Result<void> check_size(std::uint64_t unpacked_bytes_max) const;
 

@@ -12,6 +12,7 @@ namespace mainstay::workbook {
 
 namespace {
 
+// The offset and the size of one shared string.
 using StringExtent = std::array<std::uint64_t, 2>;
 
 // Limits the memory that the lists of one part can use. The limit leaves room for the 65,490 styles
@@ -38,6 +39,8 @@ class Relationships final : public XmlStream {
     std::string part;
   };
 
+  // Reads the relationships of the part `of`. For "xl/workbook.xml", they are in
+  // "xl/_rels/workbook.xml.rels". An empty `of` selects those of the whole archive.
   Result<void> read(Package& package, const std::filesystem::path& of) {
     folder_ = of.parent_path();
     return parse_all(package, (folder_ / "_rels" / of.filename()).string() + ".rels");
@@ -70,6 +73,8 @@ class Relationships final : public XmlStream {
   ListBudget budget_;
 };
 
+// Parses the workbook's main part, which lists the sheets and has the date and calculation
+// settings.
 class WorkbookPart final : public XmlStream {
  public:
   WorkbookPart(const Relationships& links, SharedParts& parts) : links_{links}, parts_{parts} {}
@@ -95,6 +100,9 @@ class WorkbookPart final : public XmlStream {
   ListBudget budget_;
 };
 
+// Parses the styles into one number format for each cell style. The list `numFmts` defines the
+// custom formats. Each `xf` element in the list `cellXfs` is a cell style, and names a custom or
+// built-in format by its ID.
 class StylesPart final : public XmlStream {
  public:
   explicit StylesPart(std::vector<NumberFormat>& formats) : formats_{formats} {}
@@ -124,6 +132,7 @@ class StylesPart final : public XmlStream {
   ListBudget budget_;
 };
 
+// Parses the table of shared strings. Each `si` element is one string.
 class StringsPart final : public XmlStream {
  public:
   explicit StringsPart(SharedStrings& strings) : strings_{strings} {}
@@ -148,6 +157,8 @@ class StringsPart final : public XmlStream {
   std::string text_;
 };
 
+// Returns the name of the workbook's main part. Word and PowerPoint files have the same archive
+// format, and are rejected.
 Result<std::string> workbook_part_of(Package& package) {
   std::string part;
   if (package.has("_rels/.rels")) {
@@ -165,6 +176,7 @@ Result<std::string> workbook_part_of(Package& package) {
 }  // namespace
 
 void RichText::start(std::string_view element) {
+  // A `t` element holds text, and an `rPh` element holds a phonetic hint.
   if (element == "t") is_in_text_ = true;
   if (element == "rPh") is_phonetic_ = true;
 }

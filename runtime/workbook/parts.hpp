@@ -1,5 +1,6 @@
-// Reads the parts of a workbook that all sheets share. These are the list of sheets, the number
-// formats and the shared strings (ECMA-376 part 1, chapter 18). Not thread-safe.
+// Reads the parts of a workbook that all sheets share. A "part" is a file in the workbook's ZIP
+// archive. The shared parts are the list of sheets, the number formats and the shared strings
+// (ECMA-376 part 1, chapter 18). Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -46,6 +47,7 @@ class SharedStrings {
 
 struct SheetEntry {
   std::string name;
+  // The name of the sheet's XML file in the archive.
   std::string part;
   bool is_hidden = false;
 };

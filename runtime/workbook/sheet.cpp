@@ -1,3 +1,14 @@
+// Rows pass through three stages. StoredRows parses the sheet's XML into raw values, SheetReader
+// converts them to text, and Unmerger fills in merged cells.
+//
+// In the XML, a cell is a `c` element. Its attributes are `r` (reference, such as "C5"), `s` (style
+// index) and `t` (type). It may contain `v` (value), `f` (formula) and `is` (inline string). The
+// types are:
+//
+//   n or none  number               s    index of a shared string
+//   inlineStr  inline string        str  string result of a formula
+//   b          boolean              e    error, such as #DIV/0!
+//   d          date in ISO 8601
 #include "runtime/workbook/sheet.hpp"
 
 #include <algorithm>
@@ -59,8 +70,9 @@ class MergedRangeList final : public XmlStream {
   std::vector<MergedRange> ranges_;
 };
 
-// A quick search of the raw bytes, which is several times faster than parsing. A zero byte
-// indicates UTF-16, which this search cannot handle, so it also returns true.
+// Returns false if the sheet certainly has no merged ranges. It searches the raw bytes, which is
+// several times faster than parsing. A zero byte indicates UTF-16, which this search cannot handle,
+// so it then returns true.
 Result<bool> may_have_merged_ranges(Package& package, const std::string& part) {
   constexpr std::string_view element = "mergeCell";
   TRY_ASSIGN(const PartReader read, package.read(part));
@@ -68,6 +80,7 @@ Result<bool> may_have_merged_ranges(Package& package, const std::string& part) {
   while (true) {
     TRY_ASSIGN(const std::string piece, read());
     if (piece.empty()) return false;
+    // The end of the previous piece is kept, because the name may span two pieces.
     text.erase(0, text.size() - std::min(text.size(), element.size()));
     text += piece;
     if (text.find(element) != text.npos || text.find('\0') != text.npos) return true;
@@ -81,6 +94,7 @@ class Unmerger {
   explicit Unmerger(MergedRanges ranges) : ranges_{std::move(ranges)} {}
 
   void apply(SheetRow& row) {
+    // Drop the ranges that have ended above this row, and add those that have begun.
     std::erase_if(open_,
                   [&row](const auto& each) { return each.second.range.bottom < row.number; });
     for (; next_ < ranges_->size() && (*ranges_)[next_].top <= row.number; ++next_)
@@ -92,6 +106,7 @@ class Unmerger {
       const Open* open = covering(cell.column);
       return open != nullptr && (open->range.top != row.number || open->range.left != cell.column);
     });
+    // A range's top left cell supplies the value for its later rows.
     for (const SheetCell& cell : row.cells)
       if (const auto open = open_.find(cell.column); open != open_.end()) open->second.value = cell;
     if (row.cells.empty()) return;  // An otherwise empty row only makes the row above it taller.
@@ -110,6 +125,7 @@ class Unmerger {
     std::optional<SheetCell> value;
   };
 
+  // Returns the current range that includes this column, or null.
   const Open* covering(std::uint32_t column) const {
     auto open = open_.upper_bound(column);
     if (open == open_.begin()) return nullptr;
@@ -270,6 +286,8 @@ class SheetReader {
     return cell.style < parts_->formats.size() ? parts_->formats[cell.style] : general_;
   }
 
+  // Returns true for a formula whose result is not stored. If the workbook requests a
+  // recalculation, a stored 0 is taken as a placeholder. Only a string result may be empty.
   bool lacks_result(const StoredCell& cell) const {
     if (!cell.has_formula) return false;
     if (parts_->needs_calculation && cell.value == "0" && (cell.type.empty() || cell.type == "n"))

@@ -29,6 +29,7 @@ class Spool {
     std::string bytes;
   };
 
+  // Moves the complete blocks of `tail_` to the file, and creates the file if necessary.
   Result<void> flush();
   // Returns at least one byte, starting at `offset`, which must be less than size().
   Result<std::string_view> bytes_at(std::uint64_t offset);

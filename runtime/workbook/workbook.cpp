@@ -22,8 +22,9 @@ std::string sheet_names(const std::vector<SheetEntry>& sheets) {
   return text::quoted_names(names);
 }
 
-// Ranks how well a sheet matches the expected table. All sheets that have most of the expected
-// columns rank equally. A sheet with a single column is assumed to contain notes.
+// Ranks how well a sheet matches the expected table. The fields are compared in their order. All
+// sheets that have more than half of the expected columns rank equally. A sheet with a single
+// column is assumed to contain notes, unless the caller requires certain columns.
 struct SheetFit {
   std::size_t expected_columns = 0;
   bool is_table = false;
@@ -42,6 +43,8 @@ Result<SheetFit> fit_of(text::Table& table, const text::TableForm& form) {
   return fit;
 }
 
+// Returns true if the sheet is empty (`not_found`) or lacks the required columns
+// (`precondition_failed`).
 bool lacks_header(const Error& error) {
   return error.code == Errc::not_found || error.code == Errc::precondition_failed;
 }
@@ -62,6 +65,8 @@ Result<void> Workbook::select(const SheetEntry& sheet) {
   return {};
 }
 
+// Tries the exact name, then the name without regard to case and outer spaces, and then the
+// position among the visible sheets.
 Result<void> Workbook::select_named() {
   const std::vector<SheetEntry>& sheets = parts_->sheets;
   for (const SheetEntry& sheet : sheets)
@@ -89,11 +94,15 @@ Result<void> Workbook::select_best() {
     const bool has_rows = rows.has_value();
     auto opened =
         has_rows ? text::Table::open_sheet(*std::move(rows), table_) : Failure{rows.error()};
+    // Every sheet that is not empty is listed. The chosen sheet is removed from the list at the
+    // end.
     if (opened || opened.error().code != Errc::not_found) other_sheets_.push_back(sheet.name);
     if (!opened) {
       const std::string& message = opened.error().message;
       if (!has_rows || !lacks_header(opened.error()))
         return fail(opened.error().code, fmt::format("sheet '{}': {}", sheet.name, message));
+      // Keep an error for the case that no sheet matches. Missing columns say more than an empty
+      // sheet.
       if (!no_header || no_header->code == Errc::not_found) no_header = opened.error();
       continue;
     }
@@ -112,6 +121,7 @@ Result<void> Workbook::select_best() {
                                    sheet_names(parts_->sheets), sheet_advice);
     return Failure{error};
   }
+  // A tie is an error only if the sheets have data rows.
   if (best.size() > 1 && best_fit.has_rows)
     return fail(Errc::invalid_argument, fmt::format("several sheets contain a table: {}. {}",
                                                     sheet_names(best), sheet_advice));

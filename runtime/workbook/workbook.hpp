@@ -13,10 +13,12 @@
 
 namespace mainstay::workbook {
 
+// The options for reading a workbook.
 struct WorkbookForm {
   // The sheet's name, or its position counted from 1. If empty, the only visible sheet with a
   // matching table is used.
   std::string sheet = {};
+  // The limit for the unpacked size of the file, and for the total text of its cells.
   std::uint64_t unpacked_bytes_max = std::uint64_t{1} << 30;
   CellForm cells = {};
 };
@@ -45,6 +47,8 @@ class Workbook {
   Workbook(std::shared_ptr<SharedParts> parts, WorkbookForm form, text::TableForm table)
       : parts_{std::move(parts)}, form_{std::move(form)}, table_{std::move(table)} {}
 
+  // select() makes a sheet the current one. select_named() chooses the sheet that the options name,
+  // and select_best() the sheet that matches the expected table best.
   Result<void> select(const SheetEntry& sheet);
   Result<void> select_named();
   Result<void> select_best();

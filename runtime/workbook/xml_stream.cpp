@@ -8,8 +8,8 @@ namespace mainstay::workbook {
 
 namespace {
 
-// These limits bound Expat's memory, which holds each open element and the whole of an unfinished
-// tag.
+// These limits bound the memory of the Expat parser, which keeps each open element and the whole of
+// an unfinished tag.
 constexpr std::size_t xml_depth_max = 64;
 constexpr std::size_t xml_tag_bytes_max = 4U << 20;
 
@@ -27,6 +27,7 @@ std::optional<std::uint64_t> unsigned_of(std::string_view text) {
 }
 
 std::string_view Attributes::text(std::string_view name) const {
+  // Expat passes the attributes as a null-terminated array in which names and values alternate.
   for (const char** pair = pairs_; *pair != nullptr; pair += 2)
     if (without_prefix(pair[0]) == name && !std::string_view{pair[0]}.starts_with("xmlns"))
       return pair[1];
@@ -71,6 +72,7 @@ Failure XmlStream::malformed(const std::string& cause) const {
   return damaged(part_ + ": " + cause);
 }
 
+// Is called after every parser event. It stores the first error and stops the parser.
 void XmlStream::stop_at_error(const Result<void>& outcome) {
   bytes_without_event_ = 0;
   if (outcome || error_) return;

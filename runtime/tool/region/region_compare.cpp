@@ -1,3 +1,14 @@
+// The command `mainstay region compare` checks that two regions hold the same data while both keep
+// accepting writes. An "item" is a collection's declaration, a record, a ledger entry or a ledger
+// balance. The command works in two phases:
+//
+//   1. It lists all items in both regions. Each item that differs becomes a "candidate".
+//   2. It rechecks the candidates in "rounds". A round waits until replication has caught up, and
+//      then reads each candidate again in both regions.
+//
+// A candidate that agrees in some round is dropped. A candidate that stays different and unchanged
+// is reported as a difference. A candidate that is left after the last round is reported as
+// "changing".
 #include "runtime/tool/region/region_compare.hpp"
 
 #include <algorithm>
@@ -19,16 +30,18 @@ namespace mainstay::tool {
 namespace {
 
 constexpr int recheck_rounds_max = 8;
-// A round is quiet if the item has changed in neither region. One quiet round is not enough,
-// because the item could have been created and be about to be deleted.
+// A round is "quiet" for a candidate if the item has not changed in either region since it was last
+// read. A difference is reported after this many quiet rounds in a row. One is not enough, because
+// a short-lived item could have been created and be about to be deleted.
 constexpr int quiet_rounds_needed = 2;
 // Rechecking takes two requests for each item, so it proceeds in batches. It stops after the batch
 // in which the number of differences reaches `listed_differences_max`.
 constexpr std::size_t recheck_batch_size = 2'000;
 constexpr std::size_t listed_differences_max = 1'000;
 
-// Describes one kind of list in the API by the names of its JSON fields. Balances have no key
-// field.
+// Describes the API's list of one kind of item. `name` is the kind's name in the output. `list` is
+// the JSON array of the items, and the last two members name fields of an item. Balances have no
+// key field.
 struct ListedKind {
   std::string_view name, list, key_field, value_field;
 };
@@ -50,6 +63,7 @@ struct ItemState {
 // the region lacks the item.
 using ItemStates = std::array<std::optional<ItemState>, 2>;
 
+// Returns true if both regions have the same value, or if both lack the item.
 bool item_states_agree(const ItemStates& seen) {
   return seen[0] && seen[1] ? seen[0]->value == seen[1]->value : !seen[0] && !seen[1];
 }
@@ -61,6 +75,8 @@ ItemState item_state_of(const ListedKind& kind, const json::Value& item) {
           &kind == &listed_declarations && value != nullptr && text_of(*value, "kind") == "ledger"};
 }
 
+// Returns the key that identifies the item in both regions. For a balance, the key is the JSON text
+// of its dimensions, such as its account.
 std::string listed_key_of(const ListedKind& kind, const json::Value& item) {
   if (!kind.key_field.empty()) return text_of(item, kind.key_field);
   json::Value dimensions = item;
@@ -118,8 +134,9 @@ Result<std::optional<ItemState>> look_up_again(const Side& side, const Candidate
   return std::optional<ItemState>{};
 }
 
-// Returns true if the record's history in region `own` shows that, after it was observed there, it
-// took the value that was observed in the other region.
+// Returns true if the region `side` was only lagging. That is the case if, after the observation in
+// `item.seen`, its record took the value that was observed in the other region. `own` is the index
+// of `side` in `item.seen`.
 Result<bool> has_followed(const Side& side, const Candidate& item, std::size_t own) {
   const std::optional<ItemState>& wanted = item.seen.at(1 - own);
   const std::uint64_t since = item.seen.at(own).value_or(ItemState{}).revision;
@@ -129,6 +146,7 @@ Result<bool> has_followed(const Side& side, const Candidate& item, std::size_t o
     for (const json::Value& version : items_at(page, "versions")) {
       const ItemState seen = item_state_of(listed_records, version);
       if (seen.revision <= since) return false;
+      // An empty `wanted` means that the other region lacked the record, so a deletion matches it.
       if (wanted ? seen.value == wanted->value : text_of(version, "type") == "delete") return true;
     }
     if (number_at(page, "next") == 0) return false;
@@ -136,14 +154,16 @@ Result<bool> has_followed(const Side& side, const Candidate& item, std::size_t o
   }
 }
 
-// Returns true if a balance equals the sum of its entries at one of the revisions that were current
-// while the balance was read.
+// Returns true if a balance equals the sum of its ledger entries in the region `side`. The balance
+// is read at some unknown revision between `first` and `last`, so the sum at any of these revisions
+// counts as a match.
 Result<bool> matches_its_entries(const Side& side, const Candidate& item) {
   TRY_ASSIGN(const std::string filter, balance_filter(item));
   TRY_ASSIGN(const std::uint64_t first, newest_revision(*side.run));
   TRY_ASSIGN(const auto seen, look_up_again(side, item));
   TRY_ASSIGN(const std::uint64_t last, newest_revision(*side.run));
-  // The sum of the entries at each revision.
+  // The total change of the balance in each revision. All entries up to revision `first` are added
+  // to the element `first`.
   std::map<std::uint64_t, Decimal> changes{{first, {}}};
   const auto add = [&changes, first](const json::Value& entry) -> Result<void> {
     Decimal& total = changes[std::max(first, number_at(entry, "revision"))];
@@ -200,12 +220,12 @@ Result<void> check_lists_all_collections(const Side& side) {
                           text_of(identity, "name"), side.name));
 }
 
+// Returns true if the collection exists in both regions, and is a ledger in both or in neither.
 bool have_comparable_contents(const ItemStates& declared) {
   return declared[0] && declared[1] && declared[0]->is_ledger == declared[1]->is_ledger;
 }
 
-// Compares two regions in two phases. It first lists all items in both regions and collects those
-// that differ. It then reads these candidates again, each time after replication has caught up.
+// Runs the two phases of one comparison. Side 0 is the local region, and side 1 is its peer.
 class RegionComparer {
  public:
   explicit RegionComparer(const RegionPair& pair)
@@ -261,9 +281,11 @@ class RegionComparer {
   // kept in memory.
   Result<void> list_both(const ListedKind& kind, const std::string& collection) {
     std::map<std::string, ItemStates> unmatched;
+    // The paging cursor of each region. It is "" before the first page, and nullopt after the last.
     std::array<std::optional<std::string>, 2> after{std::string{}, std::string{}};
     std::array<std::uint64_t, 2> counts{};
     while (after[0] || after[1]) {
+      // Of the regions that have more pages, read the one that has delivered fewer items.
       const std::size_t side = after[0] && (!after[1] || counts[0] <= counts[1]) ? 0 : 1;
       std::optional<std::string>& cursor = after.at(side);
       std::string target = listing_target(kind, collection) + "?limit=1000";
@@ -312,9 +334,13 @@ class RegionComparer {
     return {};
   }
 
-  // Returns true if the history of a frequently written item proves that the regions agree. Such an
-  // item may never be observed with the same value in both regions. For a balance, the proof reads
-  // the whole ledger again, so it is tried only in the last round.
+  // Returns true if the regions agree about a frequently written item, although its values differ
+  // in every observation. `now` is the latest observation.
+  //
+  // A record agrees if it has changed in both regions, and one region has since taken the value
+  // that the other had. A balance agrees if it equals the sum of its entries in each region,
+  // because the entries are compared separately. That test reads the ledger's entries again, so it
+  // is made only in the last round.
   Result<bool> changes_in_step(const Candidate& item, const ItemStates& now, int round) const {
     if (item.kind == &listed_balances && round == recheck_rounds_max - 1) {
       TRY_ASSIGN(const bool matches_here, matches_its_entries(*sides_[0], item));
@@ -329,6 +355,8 @@ class RegionComparer {
   RegionDifference difference_of(const Candidate& item) const {
     const bool both = item.seen[0] && item.seen[1];
     return {std::string{item.kind->name}, item.collection, item.key,
+            // The last field, `only_in`, names the only region that has the item. It is "" if both
+            // do.
             both ? "" : sides_.at(item.seen[0] ? 0 : 1)->name};
   }
 

@@ -9,9 +9,13 @@ namespace mainstay::tool {
 
 namespace {
 
-// Returns the connection settings for the other region. Its token and CA default to the tool's own,
-// because tokens are replicated. With --peer-context, only a missing token is taken from the tool's
-// own settings, because the other settings belong to the local region.
+// Returns the connection settings for the other region. They start as a copy of the tool's own
+// settings, and the --peer-* options override them. The same token works there, because tokens are
+// replicated.
+//
+// With --peer-context, the settings come from that section of the context file instead. The tool's
+// own flags and variables describe the local region, so they are ignored. Only the token is still
+// used, if that section has none.
 Result<Context> peer_context_of(const Run& run, const PeerOptions& options) {
   if (options.endpoints.empty() && options.context.empty())
     return fail(Errc::invalid_argument,
@@ -44,6 +48,7 @@ Failure peer_failure(const std::string& peer, const Error& error) {
                               "--peer-context");
 }
 
+// Fails unless each of the two clusters names the other as its peer.
 Result<void> check_are_peers(const RegionStatus& here, const RegionStatus& there) {
   if (there.paired && there.cluster == here.peer_cluster && there.peer_cluster == here.cluster)
     return {};

@@ -10,9 +10,11 @@
 
 namespace mainstay::tool {
 
+// The command-line options that say how to reach the other region, which is called the peer.
 struct PeerOptions {
   std::vector<std::string> endpoints;
   std::string context, ca, token_file;
+  // The value of --wait-max, which limits each wait for a region.
   std::string wait_max = "2m";
 };
 void add_peer_options(CLI::App* command, PeerOptions& options);
@@ -31,6 +33,7 @@ class RegionPair {
   // `conflict` if the two clusters are not paired with each other.
   static Result<RegionPair> open(Run& run, const PeerOptions& options);
 
+  // here() is the local region, which the tool's ordinary options select. there() is its peer.
   const Side& here() const { return here_; }
   const Side& there() const { return there_; }
 

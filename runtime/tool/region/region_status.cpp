@@ -16,6 +16,7 @@ const json::Value& region_part(const json::Value& document, std::string_view nam
   return part == nullptr ? none : *part;
 }
 
+// Formats a field that holds a duration in milliseconds. Returns "unknown" if it is missing.
 std::string region_span(const json::Value& object, std::string_view field) {
   if (json::find(object, field, json::Type::number) == nullptr) return "unknown";
   const std::uint64_t millis = number_at(object, field);
@@ -34,6 +35,7 @@ std::string region_headline(const RegionStatus& status) {
                      status.is_primary ? "" : " (primary)");
 }
 
+// Formats each problem as its severity and text, followed by a line with the fix (field `mend`).
 std::string region_problem_lines(const json::Value& document) {
   std::string lines;
   for (const json::Value& problem : items_at(document, "problems"))
@@ -49,6 +51,13 @@ std::string region_conflicts_text(const json::Value& conflicts) {
                      number_at(conflicts, "undecided"));
 }
 
+// Returns the label and value of each status line. The less obvious labels mean the following:
+//
+//   merged        how far this region has applied the peer's writes
+//   acknowledged  how far the peer has applied this region's writes
+//   hold          how much longer this region keeps the changes that it could not send
+//   arbiter       the state of the cluster at a third site that makes take-overs automatic
+//   take-over     when a region assumed its peer's homes after a failure
 std::vector<Row> region_facts(const json::Value& document) {
   const json::Value& link = region_part(document, "link");
   const json::Value& lease = region_part(document, "lease");

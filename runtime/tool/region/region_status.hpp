@@ -18,12 +18,18 @@ struct RegionStatus {
     std::string home, holder;
   };
 
+  // True if the cluster is one of two regions that replicate to each other.
   bool paired = false;
+  // The primary is the region that holds the default home.
   bool is_primary = false;
+  // A region may use its homes only while it has a valid lease, which it must renew regularly.
   bool has_lease = false;
+  // This region's name and its cluster ID.
   std::string name, cluster;
   std::string peer, peer_cluster;  // `peer_cluster` is empty until the peer has joined.
+  // The state of the replication link between the regions, and the reason for that state, if any.
   std::string link, link_reason;
+  // This region's latest revision.
   std::uint64_t revision = 0;
   std::uint64_t merged = 0;  // The peer's latest revision that this region has merged.
   std::vector<Home> homes;

@@ -1,5 +1,6 @@
-// The commands `mainstay restore cluster` and `restore plan`, which create a new cluster from a
-// backup. They do not need a running cluster.
+// The commands `mainstay restore cluster` and `restore plan` create a new cluster from a backup. A
+// RestorePlan is the file with which several nodes restore the same state. In contrast, `run.plan`
+// means a dry run, and `rebuild.plan()` lists the backup files to read.
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -216,10 +217,9 @@ backup::Clusters successors_of(backup::Storage& repository, ClusterId origin) {
   return later;
 }
 
-// Reads the archived log after the restore point, and returns the rows of the outbound operations
-// that were sent in that period. It also warns about revoked tokens that become valid again. It
+// Reads the archived log after the restore point, up to entry `last`. Returns writes that list the
+// outbound operations sent in that period. Warns about revoked tokens that become valid again, but
 // does not revoke them, because their replacements are lost and the operator could be locked out.
-//
 // Delayed writes of the other region are added to `loss`. They need no --accept-loss, because the
 // state at the restore point is intact and the backups still contain them.
 Result<std::vector<record::Action>> review_undone_log(const Run& run, const OpenedSource& source,
@@ -230,7 +230,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   TRY_ASSIGN(const auto keys, backup::read_key_file(options.selection.identity));
   const ClusterId origin = source.rebuild.plan().set.cluster;
   backup::Clusters later = successors_of(*source.repository, origin);
-  // A plan does not fix where the later clusters' logs end, so its nodes could read different rows.
+  // `later` could grow between the restores of two nodes, which would then write different rows.
   if (!is_alone && !later.empty()) {
     later.clear();
     print_notice(run,
@@ -276,6 +276,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   return rows;
 }
 
+// Imports the backup, checks for data loss and pauses the adapters. `offered` is the archive's end.
 Result<RestoredCluster> write_directory(const Run& run, const config::Config& config,
                                         OpenedSource& source, const RestoreSource* options,
                                         const RestorePlan* plan) {
@@ -283,7 +284,8 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   const backup::Position offered =
       plan != nullptr ? plan->offered : backup::archived_position(*source.repository, origin);
   TRY_ASSIGN(const backup::Rebuilt rebuilt, read_records(run, config, source.rebuild));
-  // A drill replaces no data and has no --accept-loss, so it ignores the warning about a clone.
+  // A drill, which is a trial restore with null `options`, replaces no data and has no
+  // --accept-loss. It therefore ignores the warning that the backup may come from a clone.
   if (options == nullptr) source.rival.clear();
   // The loss is checked again, because a corrupted file is detected only when it is read.
   std::string loss = cluster_loss(source, rebuilt.hole);
@@ -297,6 +299,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   TRY_ASSIGN(const record::StateReader* saved, rebuilt.import->view());
   record::Pairing pairing = record::read_pairing(*saved);
   if (!pairing.is_paired()) pairing = {};
+  // With --as-region, the new cluster joins the backup's cluster as its second region.
   const bool joins = options != nullptr && !options->as_region.empty();
   std::vector<record::Action> undone;
   if (options != nullptr && !joins) {
@@ -305,11 +308,13 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   }
   if (joins) TRY(rebuilt.import->join_as(options->as_region, origin));
   std::uint64_t user_records = 0;
+  // Returns the final writes to the restored records, which are made before the node starts.
   const auto rest = [&](const record::StateReader& view) {
     user_records = user_records_in(view);
     if (joins) return forget_peer_state(view);
     std::vector<record::Action> actions = pause_actions(run, config, view, plan);
     if (plan != nullptr && plan->format == 1) return actions;
+    // The rows are added only if their collection exists, or if one of `actions` declares it.
     if (!undone.empty() &&
         (view.find_collection(undone[0].collection) ||
          std::ranges::count(actions, undone[0].collection, &record::Action::key) != 0))
@@ -319,6 +324,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
     return actions;
   };
   const auto first_membership = [&config, plan, &formed](const record::Counters& last) {
+    // Nodes that share a plan start with placeholder members until all of them are running.
     if (plan == nullptr || plan->nodes.size() == 1) return formed.initial;
     return consensus::restored_placeholders(listed_in(config), last.applied_index, last.hash);
   };
@@ -415,8 +421,7 @@ Result<int> report_restored(const Run& run, const config::Config& config,
                    start_text(config, restored.cluster, is_planned));
 }
 
-// Describes the data that a restore with a plan would lose, including repository changes since
-// then.
+// Describes the data that the plan would lose, given the current contents of the repository.
 Result<std::string> planned_loss(const Run& run, const RestorePlan& plan,
                                  const RestoreSource& options, const OpenedSource& source) {
   TRY_ASSIGN(const std::string added, added_since_plan(run, plan, options));
@@ -546,6 +551,7 @@ Result<RestoredCluster> restore_cluster(const Run& run, const config::Config& co
   // Even a failed restore leaves a lock file, which the node must be able to open.
   const auto given = give_to_owner(config.data_directory);
   if (restored) TRY(given);
+  // This notice is only for a restore to an earlier point, as opposed to the latest data.
   if (restored && options != nullptr && !restored->has_joined &&
       (plan != nullptr ? !plan->is_latest : !moment_text(source.moment).empty()))
     print_notice(run,

@@ -18,6 +18,7 @@
 namespace mainstay::tool {
 
 Result<bool> RestoreEffects::was_purged(const std::string& key, std::uint64_t revision) {
+  // The hub leaves a marker record for each record that it purges.
   const auto mark = run_.ask(http::Call{
       http::Method::get,
       record_target(integration::hub::purged, collection_ + "/" + integration::key_part(key))});
@@ -39,6 +40,8 @@ Result<bool> RestoreEffects::was_purged(const std::string& key, std::uint64_t re
 }
 
 void RestoreEffects::add(const std::string& key, const json::Value& now, const json::Value& then) {
+  // The field `origin` names the external system and the inbound message that wrote the record. An
+  // ID such as "orders.csv#3" names a row of a file, and the warning names only the file.
   const json::Value* origin = json::find(now, "/origin");
   const json::Value* earlier = json::find(then, "/origin");
   if (json::find(now, "/origin/mapping") != nullptr &&
@@ -51,6 +54,8 @@ void RestoreEffects::add(const std::string& key, const json::Value& now, const j
         id.substr(0, id.rfind('#')), text_of(*origin, "system"));
     keys_[notice].push_back(key);
   }
+  // An item's `conversions` are its unit conversion factors. Each factor that the old value lacks
+  // gets a warning, because the inventory moves made in the meantime still use it.
   if (collection_ != "items") return;
   for (const json::Value& factor : items_at(now, "conversions"))
     if (const json::Value* quantity = json::find(factor, "/quantity");
@@ -82,6 +87,8 @@ void RestoreEffects::add_created(const std::vector<std::string>& keys) {
 }
 
 void RestoreEffects::warn_of_followers() const {
+  // Each row holds the change feed position of one actor kind, whose name is the row's key. Its
+  // field `loaded` lists the kind's follow rules, each of which starts with a collection's name.
   std::set<std::string> kinds;
   const auto take = [&](const json::Value& row) {
     if (const json::Value* position = row.find("value"))

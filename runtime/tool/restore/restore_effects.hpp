@@ -16,21 +16,26 @@ class RestoreEffects {
   RestoreEffects(Run& run, std::string collection)
       : run_{run}, collection_{std::move(collection)} {}
 
-  // Returns true if a purge has removed the record after `revision`.
+  // Returns true if a purge, which removes a record permanently, has removed this record after
+  // `revision`. It then adds a warning that the record is not restored.
   Result<bool> was_purged(const std::string& key, std::uint64_t revision);
-  // Adds warnings about the inbound message and the unit conversion factors that are undone when
-  // the current value `now` is replaced by the old value `then`. For a deleted record, `now` is its
-  // last value.
+  // Adds the warnings for replacing the current value `now` with the old value `then`. For a
+  // deleted record, `now` is its last value. One warning says that the hub will not apply the
+  // inbound message again that wrote `now`. Another says that a replaced unit conversion factor
+  // still applies to the inventory moves of its time.
   void add(const std::string& key, const json::Value& now, const json::Value& then);
   // Adds a warning about a record that was both created and deleted after `revision`.
   Result<void> add_vanished(const std::string& key, std::uint64_t revision);
+  // Adds a warning that these records were created after the restore point, and are kept.
   void add_created(const std::vector<std::string>& keys);
   // Warns if durable actors follow this collection, because they receive each restored record as a
   // change.
   void warn_of_followers() const;
   // Returns true if the two values differ only in fields that the hub derives from other records.
+  // It then adds a warning that the record is not restored.
   bool is_calculated(const std::string& key, const json::Value& now, const json::Value& then);
-  // Warns if the audit log shows an erasure after `revision`.
+  // Warns if the audit log shows that personal data was erased after `revision`, because the
+  // restored records may contain that data.
   void warn_of_erasure(std::uint64_t revision) const;
   // Prints the collected warnings.
   void print_notices() const;

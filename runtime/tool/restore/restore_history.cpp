@@ -1,3 +1,8 @@
+// A restore point is a time, or the moment before the write with a given idempotency key. The code
+// calls such a write an `operation`. There are two ways to find a record's value at a restore
+// point. The change feed (/v1/changes) converts the restore point to a revision, at which the
+// record is then read. The record's own history (.../history) lists its versions with their write
+// times.
 #include "runtime/tool/restore/restore_history.hpp"
 
 #include <algorithm>
@@ -21,7 +26,8 @@ Failure not_held() {
               "the cluster's change history does not cover the requested restore point");
 }
 
-// Fails if the first write after `at` is dated in the future. Its clock was then wrong, and it may
+// `written` is the timestamp of the first write after the restore point `at`. Fails if that
+// timestamp is in the future. The clock that dated the write was then wrong, so the write may
 // really have been made before `at`.
 Result<void> check_is_later(const Run& run, WallTime written, WallTime at) {
   if (written <= run.world.clock.wall() + host_clock_error_max) return {};
@@ -44,11 +50,13 @@ Result<std::optional<WallTime>> next_commit(Run& run, std::uint64_t revision) {
 
 // Finds the newest revision at time `at` by binary search. Commit times increase with revisions.
 Result<std::uint64_t> revision_by(Run& run, WallTime at) {
+  // The change feed still has all commits after the revision `held`.
   TRY_ASSIGN(const std::uint64_t held, held_from(run));
   TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
   std::uint64_t to = newest;
   WallTime first_later = at;
   for (std::uint64_t from = held; from < to;) {
+    // The search ends at the lowest revision whose next commit is after `at`, or does not exist.
     const std::uint64_t middle = from + (to - from) / 2;
     auto next = next_commit(run, middle);
     // After a restore, revisions jump to the next multiple of `restored_revisions`. If `middle`
@@ -65,6 +73,7 @@ Result<std::uint64_t> revision_by(Run& run, WallTime at) {
     }
   }
   TRY(check_is_later(run, first_later, at));
+  // If even the oldest retained commit is after `at`, the wanted revision may have expired.
   if (to == held && held != 0) return not_held();
   return to;
 }
@@ -91,6 +100,8 @@ Result<json::Array> outcomes_of(Run& run, const std::string& operation) {
   return outcomes;
 }
 
+// Returns the revision just before the first change of the write or batch with this idempotency
+// key.
 Result<std::uint64_t> revision_before(Run& run, const std::string& operation) {
   TRY_ASSIGN(const json::Array outcomes, outcomes_of(run, operation));
   if (outcomes.empty())
@@ -106,22 +117,28 @@ Result<std::uint64_t> revision_before(Run& run, const std::string& operation) {
                                   text_of(outcomes.front(), "state"));
 }
 
+// The version of a record that was current at a given time.
 struct VersionByTime {
+  // False if the history has no version from that time or earlier.
   bool is_retained = false;
+  // It is empty if the version is a deletion, or is not retained.
   std::optional<json::Value> value;
+  // The write time of the next version. If there is none, it is the time that was searched for.
   WallTime first_later;
   WallTime written = {};  // The version's write time. It is set only if `is_retained` is true.
 };
 
-// Finds the record's version at time `at` in its history. This is more exact than a search by
-// commit. A version from the other region has the time of its write, but its commit has the time of
-// its arrival.
+// Finds the record's version at time `at` in its history. This is more exact than converting `at`
+// to a revision. A version from the other region has the time of its write, but its commit here has
+// the later time of its arrival.
 Result<VersionByTime> version_at(Run& run, const std::string& collection, const std::string& key,
                                  WallTime at) {
   VersionByTime found{false, std::nullopt, at};
   TRY(each_version(run, collection, key, [&](const json::Value& version) {
     const auto written = mainstay::time_of(text_of(version, "time"));
     found.is_retained = written && *written <= at;
+    // Versions arrive newest first, so the last assignment to `first_later` is the oldest version
+    // after `at`.
     (found.is_retained ? found.written : found.first_later) = written.value_or(at);
     if (const json::Value* value = version.find("value"); value != nullptr && found.is_retained)
       found.value = *value;
@@ -151,6 +168,8 @@ Result<std::optional<json::Value>> record_by_node(Run& run, const std::string& c
   return Failure{reply.error()};
 }
 
+// Warns if the other region's writes from before `at` may not have arrived yet. A replication lag
+// that is shorter than a region's lease causes no warning.
 void warn_of_silent_peer(Run& run, WallTime at) {
   const json::Value region = run.get("/v1/region").value_or(json::Value::object());
   const json::Value *link = region.find("link"), *lease = region.find("lease");
@@ -163,6 +182,7 @@ void warn_of_silent_peer(Run& run, WallTime at) {
                           "works again, repeat the restore");
 }
 
+// Returns the write time of a conflict's version. `side` is "winner" or "loser".
 WallTime time_of_side(const json::Value& conflict, const char* side) {
   const json::Value* version = json::find(conflict, side, json::Type::object);
   if (version == nullptr) return {};
@@ -179,6 +199,7 @@ Result<OverwrittenWrites> OverwrittenWrites::find(Run& run, const std::string& c
   if (moment.at) {
     found.at_ = *moment.at;
   } else {
+    // Conflicts are ordered by time, so use the time just before the first commit that is undone.
     TRY_ASSIGN(const std::uint64_t revision, revision_at(run, moment));
     const auto undone = next_commit(run, revision).value_or(std::nullopt);
     if (!undone) return found;
@@ -189,6 +210,8 @@ Result<OverwrittenWrites> OverwrittenWrites::find(Run& run, const std::string& c
       run, "/v1/conflicts?limit=1000&collection=" + http::percent_encode(collection), "conflicts",
       "", [&](const json::Value& conflict) {
         const WallTime written = time_of_side(conflict, "loser");
+        // A conflict matters only if its loser was written by the restore point, and its winner
+        // after it.
         if (text_of(conflict, "collection") != collection || written > found.at_ ||
             time_of_side(conflict, "winner") <= found.at_)
           return true;
@@ -207,6 +230,7 @@ Result<std::optional<json::Value>> OverwrittenWrites::correct(
   if (newest == newest_.end()) return in_history;
   const Loser& loser = newest->second;
   TRY_ASSIGN(const VersionByTime own, version_at(run, collection_, key, at_));
+  // The local history has a later version from before the restore point, so that version counts.
   if (own.written > loser.written) return in_history;
   TRY_ASSIGN(const json::Value conflict, run.get("/v1/conflicts/" + loser.conflict));
   const json::Value* lost = json::find(conflict, "/loser");
@@ -251,6 +275,10 @@ Result<std::optional<json::Value>> record_at(Run& run, const std::string& collec
                                              const std::string& key, const backup::Moment& moment) {
   if (moment.at) {
     TRY(check_time_is_certain(run, *moment.at));
+    // The value comes from the first source that has it: the record's history, the node's response
+    // for that time, or a read by revision. The node is asked first, so that its errors are
+    // reported. If it cannot be used (`unsupported`), this machine checks for timestamps in the
+    // future itself.
     auto found = record_by_node(run, collection, key, *moment.at);
     if (!found && found.error().code != Errc::unsupported) return found;
     TRY_ASSIGN(const VersionByTime version, version_at(run, collection, key, *moment.at));

@@ -27,27 +27,31 @@ Result<std::optional<json::Value>> record_at(Run& run, const std::string& collec
 // Visits the retained versions of a record, newest first, until `take` returns false.
 Result<void> each_version(Run& run, const std::string& collection, const std::string& key,
                           const std::function<bool(const json::Value&)>& take);
-// Returns the last value that either region had written by the time `at`. If that version is no
-// longer retained, it reads the record at `revision`, which is this region's revision at that time.
+// Returns the last value that either of two paired regions had written by the time `at`. The time
+// of the write counts, even if the write reached this region later. If that version is no longer
+// retained, it reads the record at `revision`, which is this region's revision at that time.
 Result<std::optional<json::Value>> record_written_by(Run& run, const std::string& collection,
                                                      const std::string& key, WallTime at,
                                                      std::uint64_t revision);
 
 // Finds writes of the other region that lost a conflict when they arrived here. Such a write is
-// missing from this region's history, and is stored only in the conflict.
+// missing from this region's history, and is stored only in the conflict. If it was made before the
+// restore point, and the winning write after it, the losing write may be the value to restore.
 class OverwrittenWrites {
  public:
   // Finds such writes from before the restore point. Warns if more writes may still arrive.
   static Result<OverwrittenWrites> find(Run& run, const std::string& collection,
                                         const backup::Moment& moment);
-  // Returns the record's value at the restore point, given its value in the local history. The
-  // other region's writes can only be ordered by time. If the restore point is not a time, this
-  // prints a notice about the conflict and returns `in_history`.
+  // Returns the record's value at the restore point, given its value `in_history` in the local
+  // history. If a losing write was the latest write at that time, this returns the value of that
+  // write. That needs a restore point that is a time, because the other region's writes can only be
+  // ordered by time. Otherwise, this prints a notice about the conflict and returns `in_history`.
   Result<std::optional<json::Value>> correct(Run& run, const std::string& key,
                                              std::optional<json::Value> in_history) const;
 
  private:
   struct Loser {
+    // The ID of the conflict that stores the write.
     std::string conflict;
     WallTime written;
   };

@@ -76,6 +76,7 @@ class PastNode final : public api::Backend {
 
   cluster::Standing standing() override {
     const NodeId self = node_.identity().node;
+    // The fields are: started, not draining, own ID, leader's ID, is the leader, active nodes.
     return {true, false, self, self, true, {self}};
   }
   api::ClusterView cluster() override {
@@ -144,6 +145,7 @@ http::Server::Handler with_token(const http::Router& router, const std::string& 
   return [&router, hash = tls::sha256_hex(token)](http::Request request,
                                                   const http::Responder& responder) {
     const std::string_view given = request.headers.find("Authorization").value_or("");
+    // The header has the form "Bearer TOKEN".
     if (tls::sha256_hex(given.substr(given.rfind(' ') + 1)) == hash)
       return router(std::move(request), responder);
     responder.answer(http::problem(
@@ -151,9 +153,11 @@ http::Server::Handler with_token(const http::Router& router, const std::string& 
   };
 }
 
+// The work to do while the server runs. It gets the server's address and the backup's counters.
 using WhileServing =
     std::function<Result<void>(PastNode&, const std::string& address, const record::Counters&)>;
 
+// Serves the read-only API for `node` on the address `listen`, until `work` returns.
 Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::Endpoint& listen,
                           const std::string& token, const WhileServing& work) {
   const record::Counters moment = node.records().read().value()->state().counters();

@@ -1,3 +1,6 @@
+// Two kinds of plan occur here. A RestorePlan is the plan file that all nodes share. A
+// backup::Plan, from `rebuild.plan()`, lists the backup (`set`) and the log files that one restore
+// reads.
 #include "runtime/tool/restore/restore_plan.hpp"
 
 #include <algorithm>
@@ -37,14 +40,15 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
   RestorePlan plan;
   while (!plan.new_cluster)
     plan.new_cluster.words = {run.world.random.next(), run.world.random.next()};
-  // After a rollback, release 0.6.0 must be able to use the plan for any backup that it can read.
+  // Release 0.6.0 reads only plans of format 1. A backup that is old enough for that release gets
+  // such a plan, so that the plan stays usable after a rollback to that release.
   constexpr std::uint32_t data_format_of_version_4 = 5;
   if (source.rebuild.manifest().data_format < data_format_of_version_4) plan.format = 1;
   plan.nodes = peer_ids_of(config);
   plan.cluster = to_string(files.set.cluster);
   plan.set = files.set.text();
-  // A time or an idempotency key is stored as it is. Its log entry is found only during the
-  // restore.
+  // A restore point that is a time or an idempotency key is stored as it is. Its log entry is found
+  // only during the restore.
   if (source.moment.at) plan.at = mainstay::time_text(*source.moment.at);
   plan.before = source.moment.before;
   if (plan.at.empty() && plan.before.empty())
@@ -53,7 +57,9 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
   plan.archive_end = files.end.entry;
   plan.offered = backup::archived_position(*source.repository, files.set.cluster);
   plan.region = options.as_region;
-  // A new region does not need the latest backup, because its peer replicates the later writes.
+  // `is_latest` means that the user asked for the latest data, so a restore must check whether the
+  // repository has received more since. A new region needs no such check, because its peer
+  // replicates the later writes.
   plan.is_latest = plan.region.empty() && options.selection.set.empty() &&
                    (moment_text(source.moment).empty() || ends_before_time(source));
   plan.loss = std::move(loss);
@@ -99,6 +105,7 @@ std::string missing_since_plan(const RestorePlan& plan, const OpenedSource& sour
 Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
                                      RestoreSource options) {
   if (!plan.is_latest) return std::string{};
+  // Without the plan's backup and entry, open_source() finds the latest data in the repository.
   options.selection.set.clear();
   options.entry = 0;
   TRY_ASSIGN(const OpenedSource latest, open_source(run, options));
@@ -106,18 +113,22 @@ Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
   if (files.end.entry > plan.archive_end)
     return fmt::format("the plan ends with entry {}, but the repository now has entries up to {}",
                        plan.archive_end, files.end.entry);
+  // The archive has not grown. Writes may still exist after a gap in the log, or in a later cluster
+  // that was restored from this one. A plan that already accepts a loss skips that check.
   if (!plan.loss.empty()) return std::string{};
   return files.hole ? loss_text(latest, files.hole) : latest.successor;
 }
 
 Result<void> check_founder_is_new(backup::Storage& repository, const std::string& file,
                                   const RestorePlan& plan, std::uint64_t node) {
+  // `plan.nodes` is sorted, so its first element is the founder.
   if (node != *plan.nodes.begin()) return {};
   const auto marker = sys::read_file(file + ".used", restore_plan_bytes_max);
   if (!marker && marker.error().code != Errc::not_found) return Failure{marker.error()};
   TRY_ASSIGN(const auto root, repository.list(""));
   const bool is_in_repository =
       std::ranges::count(root, plan_marker(plan), &backup::StorageEntry::name) != 0;
+  // A marker file next to the plan counts only if it names this plan's cluster.
   if (!is_in_repository && (!marker || !marker->starts_with(to_string(plan.new_cluster))))
     return {};
   return fail(

@@ -13,6 +13,8 @@ namespace mainstay::tool {
 
 using backup::RestorePlan;
 
+// Returns a plan for the backup and the restore point of `source`, with a random ID for the new
+// cluster. `loss` describes the data loss that the user has accepted, or is empty.
 RestorePlan plan_restore(const Run& run, const config::Config& config, const RestoreSource& options,
                          const OpenedSource& source, std::string loss);
 
@@ -25,7 +27,8 @@ RestoreSource as_planned(RestoreSource options, const RestorePlan& plan);
 // Returns "" if there are none.
 std::string missing_since_plan(const RestorePlan& plan, const OpenedSource& source);
 // Describes the writes that belong to the requested restore point but reached the repository after
-// the plan was made. Returns "" if there are none. `options` is the result of as_planned().
+// the plan was made. Returns "" if there are none. `options` must already select the plan's backup
+// and restore point, as as_planned() arranges.
 Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
                                      RestoreSource options);
 

@@ -1,6 +1,5 @@
 // The commands `mainstay restore record` and `restore collection` write earlier values of records
-// back as ordinary writes. The values come from the named backup, or else from the cluster's own
-// history.
+// back as ordinary writes. The values come from a backup (--from), or from the cluster's history.
 #include <algorithm>
 #include <map>
 #include <ostream>
@@ -24,7 +23,7 @@ namespace mainstay::tool {
 
 namespace {
 
-// The limits of one batch. A transaction allows 256 conditions and 2 MiB.
+// The limits of one write-back transaction. The API allows 256 conditions and 2 MiB.
 constexpr std::size_t returning_max = 250;
 constexpr std::size_t returning_bytes_max = 1 << 20;
 constexpr std::size_t shown_bytes_max = 60;  // Longer values are shortened in the output.
@@ -57,7 +56,7 @@ std::string shown(const std::string& value) {
   return on_one_line(beginning_of(value, shown_bytes_max)) + "…";
 }
 
-// A long value is shown from shortly before its first difference.
+// Shortens a long `value` to the part around its first difference from `other`.
 std::string shown_beside(const std::string& value, const std::string& other) {
   const auto same =
       static_cast<std::size_t>(std::ranges::mismatch(value, other).in1 - value.begin());
@@ -148,9 +147,10 @@ Result<backup::Moment> wanted_moment(const Run& run, const RecordsOptions& optio
 
 // --- The states of durable actors ---
 
-// Returns the request body with which a node checks whether an actor's state can be restored. It is
-// null if no check is needed, and an empty object if the cluster no longer has the restore point.
+// Returns the restore point as a request body for check_undone_turns(). It is null if no check is
+// needed, and an empty object if the cluster's history no longer has the restore point.
 Result<json::Value> actor_check_of(Run& run, const RecordsOptions& options) {
+  // A durable actor's state is a record in the collection that is named after the actor's kind.
   if (options.is_state_only || !cluster::mail::check_kind(options.collection)) return json::Value{};
   const auto kind = run.get("/v1/actors/" + options.collection + "/-");
   if (!kind && kind.error().code == Errc::not_found) return json::Value{};
@@ -163,6 +163,7 @@ Result<json::Value> actor_check_of(Run& run, const RecordsOptions& options) {
   return revision ? json::Value::object({{"revision", number(*revision)}}) : json::Value::object();
 }
 
+// Fails if the actor's turns (handler runs) since the restore point did more than change its state.
 Result<void> check_undone_turns(Run& run, const std::string& kind, const std::string& key,
                                 const json::Value& check) {
   if (check.is(json::Type::null)) return {};
@@ -179,8 +180,8 @@ Result<void> check_undone_turns(Run& run, const std::string& kind, const std::st
           " had timers, messages or other writes. To restore the state alone, add --state-only");
 }
 
-// Returns the record's current value, or its last value if it is deleted. If the actor kind was
-// deleted too, only the author of that last version shows that the record is an actor's state.
+// Returns the record's current value, or its last value if it is deleted. Without --state-only, it
+// fails if an actor of a deleted kind wrote that last value, because its turns cannot be checked.
 Result<json::Value> undone_value(Run& run, const RecordsOptions& options,
                                  const RecordToRestore& record, const json::Value& check) {
   if (record.version != 0) return json::parse(record.now);
@@ -199,7 +200,7 @@ Result<json::Value> undone_value(Run& run, const RecordsOptions& options,
   return last;
 }
 
-// Warns if writes of the other region may be missing. A backup orders them by their arrival time.
+// Warns if the other region's writes had stopped arriving by the restore point, and may be missing.
 void warn_of_late_peer(const Run& run, const RecordsOptions& options,
                        const record::StateReader& view) {
   const record::Pairing pairing = record::read_pairing(view);
@@ -299,6 +300,7 @@ Result<Past> past_by_history(Run& run, const RecordsOptions& options,
                              const backup::Moment& moment) {
   TRY_ASSIGN(const std::uint64_t revision, revision_at(run, moment));
   TRY_ASSIGN(const auto keys, keys_changed(run, options.collection, revision));
+  // The other region's writes that lost a conflict are not in the history, and are added here.
   TRY_ASSIGN(const auto overwritten, OverwrittenWrites::find(run, options.collection, moment));
   Past past;
   past.revision = revision;
@@ -316,6 +318,7 @@ Result<Past> past_by_history(Run& run, const RecordsOptions& options,
 }
 
 Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
+  // The hash of each current record. A key that the backup lacks remains here, and is a new record.
   std::map<std::string, Hash128, std::less<>> now;
   TRY(each_item(run, collection_target(options.collection) + "/records?limit=1000", "records", "",
                 [&now](const json::Value& record) {
@@ -358,8 +361,7 @@ Result<Past> past_of(Run& run, const RecordsOptions& options, const backup::Mome
       [&] { return past_by_backup(run, options); });
 }
 
-// Returns the error for a deleted collection. It includes the earlier declaration, if that is
-// known.
+// Returns the error for a deleted collection, with its earlier declaration if that is known.
 Failure missing_collection(Run& run, RecordsOptions options, const backup::Moment& moment,
                            const Error& why) {
   options.key = std::exchange(options.collection, record::system_collection::collections);
@@ -469,6 +471,7 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
   for (const auto& [key, then] : past.others)
     TRY(check_undone_turns(run, options.collection, key, check));
   WriteBack back{run, options.collection};
+  // Collects the warnings about side effects, and recognizes the records that must be skipped.
   RestoreEffects effects{run, options.collection};
   std::vector<RecordToRestore> returning;
   json::Array rows;

@@ -16,7 +16,9 @@ namespace mainstay::tool {
 
 namespace {
 
-// `rows` is the export of `opened`, which is `data` or a copy of it.
+// Checks that a node's log continues the archived log in the repository. `data` is the node's data
+// directory, as named in messages. `opened` is the directory that is actually read, which is `data`
+// or a copy of it. `rows` reads the records of `opened`.
 Result<void> check_opened_disk(backup::Storage& repository, const std::string& data,
                                const std::string& opened, const store::RowExport& rows) {
   constexpr const char* way_out =
@@ -76,6 +78,7 @@ Result<void> check_rescue_on_copy(backup::Storage& repository, const std::string
   const auto root = repository.list("");
   if (root ? root->empty() : root.error().code == Errc::not_found) return {};
   if (!root) return Failure{root.error()};
+  // Signals are deferred, so that the temporary copy is removed even after Ctrl-C.
   const HeldSignals signals;
   TRY_ASSIGN(std::filesystem::path path, make_own_directory(""));
   const Scratch copy{std::move(path)};

@@ -10,9 +10,10 @@
 
 namespace mainstay::tool {
 
-// Checks that the data directory `data` continues the history in the repository. `rows` is the open
-// export of that directory. Fails with `conflict` if it does not, or if that cannot be proven.
-// Errors of the repository are passed on.
+// Checks that the data directory `data` continues the history in the repository. `rows` must be
+// open on that directory, and gives access to its records. Fails with `conflict` if the directory
+// lacks archived writes, or if the check cannot rule that out. Errors of the repository are passed
+// on.
 Result<void> check_rescue(backup::Storage& repository, const std::string& data,
                           const store::RowExport& rows);
 // Runs the same check for a dry run. Opening a data directory changes it, so this opens a temporary

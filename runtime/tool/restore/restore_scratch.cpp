@@ -8,6 +8,8 @@ namespace mainstay::tool {
 
 namespace {
 
+// Restores the backup into `options.directory` as a single-node cluster, and calls `inspect` with
+// the restored records.
 Result<void> read_and_inspect(const Run& run, const RestoreSource& source, OpenedSource& opened,
                               const store::StoreOptions& options,
                               const std::function<void(const record::StateReader&)>& inspect) {
@@ -21,6 +23,8 @@ Result<void> read_and_inspect(const Run& run, const RestoreSource& source, Opene
   consensus::Member self;
   self.id = options.node;
   self.incarnation = rebuilt.import->incarnation();
+  // finish() passes the records to a callback that may return further writes. This one returns
+  // none.
   const auto only_inspect = [&inspect](const record::StateReader& view) {
     inspect(view);
     return std::vector<record::Action>{};
@@ -32,6 +36,9 @@ Result<void> read_and_inspect(const Run& run, const RestoreSource& source, Opene
 
 using Work = std::function<Result<void>(OpenedSource&, const store::StoreOptions&)>;
 
+// Opens the backup, and calls `work` with store options for a temporary directory below
+// `directory`. A signal makes the restore throw `Ended`, so that the temporary directory is still
+// removed.
 Result<void> in_scratch(const Run& run, const RestoreSource& source, const std::string& directory,
                         const Work& work) {
   TRY_ASSIGN(OpenedSource opened, open_source(run, source, stop_if_ended));

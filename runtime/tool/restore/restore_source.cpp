@@ -1,3 +1,9 @@
+// One repository can hold the backups of several clusters, because every restore creates a cluster
+// with a new ID. A "successor" of a cluster was restored from it and has continued its work. A
+// "retired" cluster is one that an operator has marked with `mainstay backup retire`. A "clone" or
+// "rival" is a second cluster with the same ID, for example from a copied disk. This file chooses
+// the cluster to restore, and warns if a successor or a clone may have the data that the user
+// wants.
 #include "runtime/tool/restore/restore_source.hpp"
 
 #include <algorithm>
@@ -68,8 +74,9 @@ constexpr const char* retire_advice =
     ". If one of these clusters was a test or is shut down for good, record that with `mainstay "
     "backup retire`";
 
-// Adds a notice if the repository has clusters that are newer than the chosen one. A recovery kit
-// that was printed before an earlier restore still names the old cluster.
+// Adds a notice if the repository has clusters that are newer than the chosen one. The user may
+// have chosen an old cluster by mistake, because recovery instructions that were printed before an
+// earlier restore still name that cluster.
 void note_later_clusters(backup::Storage& repository, const backup::Clusters& all,
                          ChosenCluster& chosen) {
   const auto own = std::ranges::find(all, chosen.sets.front().cluster, &ClusterSeen::cluster);
@@ -111,6 +118,8 @@ std::string refused_cluster_text(std::uint64_t common) {
               : fmt::format(". To restore a state that both clusters had, add --entry {}", common));
 }
 
+// Removes the backups of all clusters that are not in `source.related`, unless that list is empty.
+// Fails if no backup remains.
 Result<void> keep_related(const backup::Storage& repository, const RestoreSource& source,
                           std::vector<SetName>& sets) {
   const std::vector<ClusterId>& related = source.related;
@@ -199,6 +208,7 @@ std::string moment_text(const backup::Moment& moment) {
 
 Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreSource& source) {
   ChosenCluster chosen;
+  // The clusters whose folders in the repository this user may not read.
   std::vector<ClusterId> closed;
   TRY_ASSIGN(chosen.sets, find_sets(repository, source.selection, &closed));
   const auto all = backup::survey_clusters(repository);
@@ -213,6 +223,8 @@ Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreS
   if (!all) return Failure{all.error()};
   TRY(keep_related(repository, source, chosen.sets));
   for (const SetName& set : chosen.sets)
+    // A backup is listed, but its cluster is missing from the survey because its folder is
+    // unreadable.
     if (std::ranges::count(*all, set.cluster, &ClusterSeen::cluster) == 0)
       return Failure{closed_folder(repository, set.cluster)};
   backup::Clusters clusters = *all;
@@ -220,8 +232,11 @@ Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreS
     return std::ranges::count(chosen.sets, one.cluster, &SetName::cluster) == 0;
   });
   const ClusterSeen* latest = backup::find_default(clusters);
+  // The first related cluster, which is the running one, is preferred to the default.
   for (const ClusterSeen& one : clusters)
     if (!source.related.empty() && one.cluster == source.related.front()) latest = &one;
+  // The user must choose if there is no default. An unreadable cluster may be the right one, so it
+  // forces a choice too, unless the related clusters are known.
   if (latest == nullptr || (!closed.empty() && source.related.empty())) {
     std::string choices = clusters_text(clusters);
     for (const ClusterId cluster : closed) choices += ", " + to_string(cluster) + " (not readable)";
@@ -253,6 +268,8 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   TRY_ASSIGN(ChosenCluster chosen, choose_cluster(*repository, source));
   if (!chosen.notice.empty()) print_notice(run, chosen.notice);
   std::vector<SetName>& sets = chosen.sets;
+  // If a clone was denied the use of the repository, `common` is the last entry that both had
+  // archived.
   const auto common =
       backup::read_refusal(*repository, sets.front().cluster).value_or(std::nullopt);
   if (common) print_notice(run, refused_cluster_text(*common));
@@ -263,13 +280,18 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   }
   backup::Moment moment = asked;
   if (source.history != 0) moment.history = source.history;
+  // True if the user gave no restore point. A named backup is then restored without later log
+  // entries.
   const bool is_set_alone = moment_text(asked).empty();
+  // True if the user asks for the latest data, or for a time after a successor took over. This
+  // cluster's backups lack the successor's writes.
   const bool misses_successor = chosen.succeeded_at && source.selection.set.empty() &&
                                 (is_set_alone || (asked.at && *asked.at > *chosen.succeeded_at));
   if (!source.selection.set.empty() && is_set_alone) moment.entry = sets.front().entry;
   const auto last_entry = moment.entry;
   const auto damage = std::make_shared<std::string>();
   backup::Watcher watcher = watcher_of(run, on_progress);
+  // The first error about a skipped file is kept, so that loss_text() can name it.
   watcher.damaged = [damage, pass_on = std::move(watcher.damaged)](const Error& error) {
     if (damage->empty())
       *damage = error.message +
@@ -281,6 +303,8 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   TRY_ASSIGN(backup::Rebuild rebuild,
              backup::Rebuild::prepare(*repository, std::move(keys), std::move(sets),
                                       std::move(moment), std::move(watcher)));
+  // Entries after `common` may come from the clone, unless the user has chosen a log with
+  // --history.
   const bool may_be_clone =
       common && source.history == 0 && last_entry.value_or(rebuild.plan().end.entry) > *common;
   return OpenedSource{std::move(repository),

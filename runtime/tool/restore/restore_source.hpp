@@ -18,9 +18,13 @@ namespace mainstay::tool {
 // The command-line options that select a repository, a backup and a restore point.
 struct RestoreSource {
   BackupSelection selection;
+  // The values of --at (a time) and --before (an idempotency key). They are empty if not given.
   std::string at, before;
-  std::uint64_t entry = 0;    // The value of --entry, or 0 if it was not given.
-  std::uint64_t history = 0;  // The value of --history, or 0 if it was not given.
+  std::uint64_t entry = 0;  // The value of --entry, or 0 if it was not given.
+  // The value of --history, or 0 if it was not given. It selects one log if two copies of a cluster
+  // have written different logs to the repository.
+  std::uint64_t history = 0;
+  // If this is not empty, the restore fails when the repository's latest data is older than this.
   std::string max_age;
   bool accept_loss = false;
   std::string as_region;  // For `restore cluster`, the region to join as. It may be empty.
@@ -28,6 +32,7 @@ struct RestoreSource {
   // one's. An empty list allows any cluster.
   std::vector<ClusterId> related;
 };
+// Adds the options --at, --entry and --before, which select the restore point.
 void add_moment(CLI::App* command, RestoreSource& source);
 // Adds the options --cluster and --history.
 void add_cluster(CLI::App* command, RestoreSource& source);
@@ -47,8 +52,8 @@ struct ChosenCluster {
   std::optional<WallTime> succeeded_at;
 };
 // Chooses the cluster whose backups are used. This is the named cluster, or else the only cluster
-// in the repository, or else the only current one (see runtime/backup/lineage.hpp). Fails with
-// `not_found`, or with `invalid_argument` if the user must choose.
+// in the repository, or else the only one that is neither retired nor replaced by a restored
+// cluster. Fails with `not_found`, or with `invalid_argument` if the user must choose.
 Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreSource& source);
 // Returns the backups of the cluster that choose_cluster() selects.
 Result<std::vector<backup::SetName>> sets_of(backup::Storage& repository,
@@ -58,6 +63,7 @@ Result<std::vector<backup::SetName>> sets_of(backup::Storage& repository,
 // at every progress update, and may throw to abort the work.
 backup::Watcher watcher_of(const Run& run, const std::function<void()>& on_progress);
 
+// A backup that is ready to be restored. Calling `rebuild.run()` reads its records.
 struct OpenedSource {
   std::unique_ptr<backup::Storage> repository;
   backup::Moment moment;  // The requested restore point.
@@ -79,14 +85,16 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
 // 34 log entries (about 5 s)".
 std::string work_text(const OpenedSource& source);
 // Describes the writes before the restore point that are known to exist but cannot be restored.
-// Returns "" if there are none.
+// Returns "" if there are none. `hole` is the gap in the archived log, if it has one.
 std::string loss_text(const OpenedSource& source, const std::optional<backup::Hole>& hole);
 // Fails with `precondition_failed` if `loss` is not empty and --accept-loss was not given.
 Result<void> check_loss(const RestoreSource& source, const std::string& loss);
 // Returns a notice if the requested time is after the last archived write, and otherwise "".
 std::string end_text(const OpenedSource& source);
 
-// query_backup() serves a backup as `restore open --require-token` does, until `query` returns.
+// query_backup() serves a backup as a read-only API on a loopback port, until `query` returns.
+// Requests must carry `token`. `query` gets the server's address and the time of the backup's last
+// write.
 using BackupQuery =
     std::function<Result<void>(const std::string& address, const std::string& last_write)>;
 Result<void> query_backup(const Run& run, const RestoreSource& source, const std::string& token,

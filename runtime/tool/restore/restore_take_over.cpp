@@ -18,6 +18,8 @@ namespace {
 
 using Names = std::vector<std::string>;
 
+// Returns the names of the *.toml files in `directory`, without the extension. It skips files whose
+// names are not valid adapter or service names.
 std::set<std::string> definitions_in(const std::string& directory) {
   std::set<std::string> names;
   std::error_code error;
@@ -32,7 +34,8 @@ std::set<std::string> definitions_in(const std::string& directory) {
 }
 
 // Returns the names of the adapters or services that a restore paused. Any others that are paused
-// stay paused, and are named in a notice.
+// stay paused, and are named in a notice. `tables` selects the kind: `tables.one` is "adapter" or
+// "service", and `tables.many` is its plural.
 Result<Names> paused_by_restore(Run& run, const placement::Tables& tables) {
   Names names;
   TRY(each_item(
@@ -65,6 +68,8 @@ std::string listed(const Names& names) {
   return names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "));
 }
 
+// Resumes the adapters in `wanted`, or all that a restore paused if `wanted` is empty. It always
+// resumes the services that a restore paused.
 Result<int> take_over(Run& run, const Names& wanted) {
   TRY_ASSIGN(Names adapters, paused_by_restore(run, placement::adapters));
   TRY_ASSIGN(const Names services, paused_by_restore(run, placement::services));

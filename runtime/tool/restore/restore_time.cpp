@@ -11,8 +11,11 @@ namespace mainstay::tool {
 
 namespace {
 
+// Returns true if the text had a date and a time of day that a WallTime can represent.
 bool is_restore_time(const TimeParts& time) {
   using std::chrono::year;
+  // `separators` holds the characters between the numbers, such as "--T:" for 2036-05-04T14:05. A
+  // "T" or a space must separate the date from the time.
   const std::string form = lower(time.separators);
   // The system clock starts in 1970, and a 64-bit count of nanoseconds overflows in 2262.
   return (form.starts_with("--t:") || form.starts_with("-- :")) && time.is_time_of_day() &&
@@ -31,7 +34,8 @@ std::optional<std::time_t> unix_time(const TimeParts& time, bool saving) {
   wanted.tm_hour = time.hour;
   wanted.tm_isdst = saving ? 1 : 0;
   std::tm shown = wanted;
-  // mktime() normalizes `shown` to the actual local time.
+  // mktime() normalizes `shown` to the actual local time. If that changes a field, the wanted time
+  // does not exist with this daylight saving setting.
   const std::time_t found = std::mktime(&shown);
   const bool same = shown.tm_hour == wanted.tm_hour && shown.tm_min == wanted.tm_min &&
                     shown.tm_mday == wanted.tm_mday && shown.tm_isdst == wanted.tm_isdst;
@@ -60,6 +64,8 @@ Result<WallTime> parse_time(std::string_view text) {
     return fail(Errc::invalid_argument, given +
                                             " does not exist in this time zone, because the clocks "
                                             "went forward for daylight saving time");
+  // mktime() returns whole seconds. `unix_time()` of the parts is in milliseconds, and supplies the
+  // fraction.
   return WallTime{std::chrono::seconds{standard ? *standard : *saving} + time->unix_time() % 1000};
 }
 

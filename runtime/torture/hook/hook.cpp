@@ -34,6 +34,8 @@ using mainstay::torture::RecordKind;
 
 constexpr std::size_t files_max = 4096;
 
+// A file that the hook has seen. `number` is its ID in the recording, or 0 if it is outside the
+// data directory.
 struct KnownFile {
   dev_t device;
   ino_t inode;
@@ -43,6 +45,7 @@ struct KnownFile {
 Control* control = nullptr;
 char data[PATH_MAX];  // The data directory, with a trailing slash.
 std::size_t data_bytes = 0;
+// The descriptor of the recording file, or -1 if nothing is recorded.
 int recording = -1;
 std::uint64_t recorded_bytes = 0;
 KnownFile known[files_max];
@@ -61,6 +64,7 @@ class Locked {
   Locked& operator=(const Locked&) = delete;
 };
 
+// Runs when the library is loaded. It maps the shared page and opens the recording.
 __attribute__((constructor)) void begin() {
   real_clock = reinterpret_cast<int (*)(clockid_t, timespec*)>(::dlsym(RTLD_NEXT, "clock_gettime"));
   const char* page = std::getenv(mainstay::torture::control_variable);
@@ -83,6 +87,7 @@ bool is_recording() {
   return recording >= 0;
 }
 
+// Returns true if `path` is below the data directory.
 bool is_below(const char* path) {
   return std::strncmp(path, data, data_bytes) == 0;
 }
@@ -163,9 +168,12 @@ void forget(const char* path) {
   if (::lstat(path, &status) != 0) return;
   for (std::size_t i = 0; i < known_count; ++i)
     if (known[i].inode == status.st_ino && known[i].device == status.st_dev)
+      // Overwrite the entry with the last one, and then examine the same index again.
       known[i--] = known[--known_count];
 }
 
+// The do_* functions implement the intercepted calls. Each makes the raw system call, so that it
+// does not call itself, and then records the operation if it affects the data directory.
 ssize_t do_pwrite(int fd, const void* bytes, std::size_t count, off_t offset) {
   if (!is_recording()) return ::syscall(SYS_pwrite64, fd, bytes, count, offset);
   const Locked locked;
@@ -188,6 +196,7 @@ ssize_t do_write(int fd, const void* bytes, std::size_t count) {
   const std::uint32_t file = number_of(fd);
   const ssize_t done = ::syscall(SYS_write, fd, bytes, count);
   if (file != 0 && done > 0)
+    // The write began `done` bytes before the file position that it has left.
     record(RecordKind::write, file, static_cast<std::uint64_t>(::lseek(fd, 0, SEEK_CUR) - done),
            bytes, static_cast<std::uint64_t>(done));
   return done;
@@ -199,6 +208,8 @@ void pause_for(std::uint32_t millis) {
   }
 }
 
+// Runs fsync or fdatasync, as `call` selects. In the data directory, it first applies the requested
+// delay or error.
 int do_sync(int fd, long call) {
   char path[PATH_MAX];
   if (control == nullptr || !path_of(fd, path)) return static_cast<int>(::syscall(call, fd));
@@ -245,6 +256,7 @@ int do_rename(const char* from, const char* to) {
   forget(target);
   const int done = static_cast<int>(::syscall(SYS_renameat, AT_FDCWD, from, AT_FDCWD, to));
   if (done != 0) return done;
+  // The recorded body is the old path, a NUL byte and the new path.
   const std::size_t first = std::strlen(source) + 1;
   std::memcpy(both, source, first);
   std::memcpy(both + first, target, std::strlen(target) + 1);
@@ -265,6 +277,7 @@ int do_remove(int directory, const char* path, bool is_directory) {
   return done;
 }
 
+// Opening a file is recorded only if it truncates the file.
 int do_open(int directory, const char* path, int flags, mode_t mode) {
   const int fd = static_cast<int>(::syscall(SYS_openat, directory, path, flags, mode));
   char whole[PATH_MAX];
@@ -281,6 +294,7 @@ int open_with(int directory, const char* path, int flags, va_list rest) {
   return do_open(directory, path, flags, has_mode ? va_arg(rest, mode_t) : 0);
 }
 
+// Adds the requested clock offset, which may be negative, to `time`.
 void shift(timespec& time) {
   const std::int64_t ahead = control == nullptr ? 0 : control->clock_ahead_ms.load();
   if (ahead == 0) return;

@@ -1,9 +1,9 @@
 // The format of a recording, which lists a process's operations on the files below a directory, in
-// order. The hook writes it, and crash_image.cpp reads it.
+// order. The library that is preloaded into a node (hook.cpp) writes it. crash_image.cpp reads it
+// to simulate power failures.
 //
 // A write is recorded after it has completed. A sync is recorded both before it begins and after it
-// ends. A write that the process could rely on as durable therefore precedes the begin record of a
-// completed sync.
+// ends. A write is therefore durable if a later `sync_begin` of its file has a matching `sync_end`.
 //
 //   recording := record*
 //   record    := kind:u32 ∙ file:u32 ∙ offset:u64 ∙ bytes:u64 ∙ body (bytes)
