@@ -50,6 +50,7 @@ std::optional<Cell> after(const Call& call, const Cell& cell) {
   switch (call.answer) {
     case Call::Answer::none:
       return holds ? written(call, cell) : cell;
+    // A remove may be rejected because the record is absent, whatever its condition is.
     case Call::Answer::refused:
       if (call.kind == Call::Kind::remove && cell.value == 0) return cell;
       return !holds ? std::optional{cell} : std::nullopt;
@@ -62,6 +63,9 @@ std::optional<Cell> after(const Call& call, const Cell& cell) {
   return std::nullopt;
 }
 
+// A backtracking search that builds an order of the calls, one call at a time. A call can come next
+// if no other unordered call got its response before this call started, and if its result is
+// possible in the record's current state. `calls` must be sorted by start time.
 class Search {
  public:
   Search(std::vector<Call> calls, std::uint64_t steps_max)
@@ -79,8 +83,9 @@ class Search {
   }
 
  private:
-  // Searches the possible orders depth-first. Returns true if all calls that have a response can be
-  // ordered.
+  // Searches the possible orders depth-first, starting from the record state `cell`. All calls
+  // before the index `first` are already ordered. Returns true if all calls that have a response
+  // can be ordered.
   bool explain(Cell cell, std::size_t first) {
     if (open_ == 0) return true;
     if (left_ == 0 || !visit(cell)) return false;
@@ -91,6 +96,7 @@ class Search {
     for (std::size_t i = first; i < calls_.size() && calls_[i].called <= horizon; ++i) {
       if (taken_[i] != 0) continue;
       const auto next = after(calls_[i], cell);
+      // A call without a response may stay unordered, so it is tried only if it changes the record.
       const bool pointless =
           calls_[i].answer == Call::Answer::none &&
           (!next || (next->version == cell.version && next->value == cell.value));
@@ -102,6 +108,7 @@ class Search {
     return false;
   }
 
+  // take() appends call `i` to the order, and give_back() undoes that.
   void take(std::size_t i) {
     taken_[i] = 1;
     order_.push_back(i);
@@ -123,6 +130,8 @@ class Search {
     return earliest;
   }
 
+  // Marks the current configuration, which is the set of ordered calls and the record state, as
+  // visited. Returns false if it was visited before, and has therefore already failed.
   bool visit(const Cell& cell) {
     const std::uint64_t seed = cell.version * 0x9e3779b97f4a7c15 + cell.value;
     return visited_.insert(xxh3_128({taken_.data(), taken_.size()}, seed)).second;
@@ -156,8 +165,10 @@ class Search {
 
   std::vector<Call> calls_;
   std::uint64_t left_;
+  // For each call, 1 if it is in `order_`.
   std::vector<char> taken_;
   std::size_t open_ = 0;  // The number of calls that have a response and are not ordered yet.
+  // The current order and the longest order found so far, as indexes into `calls_`.
   std::vector<std::size_t> order_, best_;
   std::set<Hash128> visited_;
 };

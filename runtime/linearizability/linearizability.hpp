@@ -21,6 +21,7 @@ inline constexpr std::uint64_t never = std::numeric_limits<std::uint64_t>::max()
 // means that the record is absent.
 struct Call {
   enum class Kind : std::uint8_t { read, put, remove };
+  // The condition of a write.
   enum class Demand : std::uint8_t { none, version_is, must_exist, must_be_absent };
   enum class Answer : std::uint8_t {
     none,  // The call timed out, so its outcome is unknown.
@@ -33,6 +34,7 @@ struct Call {
   Demand demand = Demand::none;
   std::uint64_t demanded_version = 0;
   std::uint64_t value = 0;  // The value that a put wrote, or that a read returned.
+  // The times at which the call started and its response arrived.
   std::uint64_t called = 0;
   std::uint64_t answered = never;
   Answer answer = Answer::none;

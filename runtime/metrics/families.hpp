@@ -1,6 +1,7 @@
-// Defines the labelled metrics that metrics.def lists. Each family has one instrument for each
-// combination of label values, as in `adapter_messages(registry, "wms", "parked").add()`. A lookup
-// takes microseconds, so frequently used instruments should be looked up once and kept.
+// Defines the labelled metrics that metrics.def lists. A family is a metric with labels. It has one
+// instrument (a Counter, Gauge or Histogram) for each combination of label values. Calling the
+// family looks up that instrument, as in `adapter_messages(registry, "wms", "parked").add()`. A
+// lookup takes microseconds, so frequently used instruments should be looked up once and kept.
 #pragma once
 
 #include <array>
@@ -32,6 +33,7 @@ struct Family {
 
  private:
   template <typename... Values>
+  // Pairs each value with the name of its label.
   Labels with(const Values&... values) const {
     static_assert(sizeof...(Values) == Count, "one value for each label");
     std::size_t next = 0;
@@ -39,6 +41,7 @@ struct Family {
   }
 };
 
+// metrics.def lists unlabelled metrics with ONE, which is ignored here, and families with EACH.
 #define ONE(member, kind, name, meaning)
 #define EACH(family, kind, name, meaning, ...)                          \
   inline constexpr Family<kind, std::array{__VA_ARGS__}.size()> family{ \

@@ -1,5 +1,10 @@
-// Nodes exchange their latest samples as a JSON array. A missing field counts as zero.
-//   [{"step":N,"reads":R,"writes":R,"errors":R,"read_latency":[COUNT...],"write_latency":[COUNT...],
+// Each sample is stored in `fine_`, and is also added to the sum for its 5-minute period in
+// `coarse_`. read() combines the nodes' entries into one point per period.
+//
+// Nodes exchange their latest samples as a JSON array, in which R is a rate per second. A missing
+// field counts as zero.
+//   [{"step":N,"reads":R,"writes":R,"errors":R,
+//     "read_latency":[COUNT...],"write_latency":[COUNT...],
 //     "flush_ms":X,"lag":X,"delay":X,"adapters":{NAME:{"in":R,"out":R}}}]
 #include "runtime/metrics/history.hpp"
 
@@ -24,7 +29,10 @@ constexpr Step steps_per_day = 24 * steps_per_hour;
 constexpr Step steps_per_coarse = coarse_step / fine_step;
 // Each message repeats the last few steps, so that a lost message leaves no gap.
 constexpr Step steps_sent = 3;
-constexpr Step steps_ahead = 2;  // Another node can finish a step before this one does.
+// A received sample may be this many steps ahead, because another node can finish a step before
+// this node does.
+constexpr Step steps_ahead = 2;
+// A node is listed in `current_nodes` if it has a sample in this many of the latest shown steps.
 constexpr Step steps_current = 3;
 // A step is shown only after the other nodes' samples have had time to arrive.
 constexpr Millis arrival_time{2'500};
@@ -131,6 +139,7 @@ std::optional<double> quantile_of(const BucketCounts& counts, double share) {
     if (count > 0 && rank <= count) return lower + (latency_bounds[i] - lower) * rank / count;
     rank -= count;
   }
+  // The quantile lies in the last bucket, which has no upper bound.
   return latency_bounds.back();
 }
 
@@ -179,7 +188,8 @@ void History::forget(Step newest) {
   }
   fine_.erase(fine_.begin(), fine_.lower_bound(newest - steps_per_hour));
   coarse_.erase(coarse_.begin(), coarse_.lower_bound(newest - steps_per_day));
-  // Per-adapter rates are reported only for the last minute, so older samples drop them.
+  // Per-adapter rates are reported only for the last minute, so they are removed from samples that
+  // are older than two minutes. The loop starts where the previous call stopped.
   const Step kept = newest - 2 * steps_per_minute;
   for (auto at = fine_.lower_bound(newest_ - 2 * steps_per_minute);
        at != fine_.end() && at->first < kept; ++at)
@@ -188,6 +198,8 @@ void History::forget(Step newest) {
 
 HistorySeries History::read(const HistoryQuery& query, WallTime now) const {
   const Step stride = query.day ? steps_per_coarse : 1;
+  // `last` is the newest step that ended at least `arrival_time` ago. `first` is the oldest step
+  // that the query covers.
   const Step last = step_of(now - arrival_time) - 1;
   const Step since = step_of(query.since);
   const Step first =
@@ -203,7 +215,8 @@ HistorySeries History::read(const HistoryQuery& query, WallTime now) const {
     HistoryPoint& point = series.points.emplace_back();
     const auto at = ring.find(step);
     if (at == ring.end()) continue;
-    // All nodes' sums are divided by the same number of steps. A node that was down for part of the
+    // A coarse period holds sums over its fine steps, which are divided here to get mean rates. All
+    // nodes' sums are divided by the same number of steps. A node that was down for part of the
     // period thus counts as serving nothing during that part.
     std::size_t steps = 1;
     for (const auto& [node, sum] : at->second)
@@ -219,6 +232,7 @@ HistorySeries History::read(const HistoryQuery& query, WallTime now) const {
   return series;
 }
 
+// Fills in `series.current_nodes` and `series.adapters` from the minute that ends with step `last`.
 void History::read_last_minute(const HistoryQuery& query, Step last, HistorySeries& series) const {
   const auto begin = fine_.upper_bound(last - steps_per_minute), end = fine_.upper_bound(last);
   const auto steps = static_cast<double>(std::distance(begin, end));

@@ -38,8 +38,10 @@ struct LoadSample {
   AdapterRates integration;  // The sum of all adapters.
   BucketCounts read_latency{};
   BucketCounts write_latency{};
-  double flush_ms = 0;     // The slowest durable write of the log.
-  double lag_entries = 0;  // The greatest distance from the leader's commit index.
+  double flush_ms = 0;  // The slowest durable write of the log.
+  // The most log entries by which the node lagged behind the leader's commit index.
+  double lag_entries = 0;
+  // The longest time that a test message (heartbeat) of any running adapter took or was overdue.
   std::optional<double> integration_delay_seconds;
   std::map<std::string, AdapterRates> adapters;  // Only the adapters that had traffic.
 };
@@ -56,7 +58,8 @@ struct HistoryQuery {
 
 struct HistoryPoint {
   std::size_t nodes = 0;  // The number of nodes that contributed. If it is 0, the point is a gap.
-  LoadSample sample;      // Rates and buckets are summed, and the other values are the maximum.
+  // Across nodes, rates and latency buckets are summed, and the other values are the maximum.
+  LoadSample sample;
 };
 
 struct HistorySeries {
@@ -87,10 +90,12 @@ class History {
     LoadSample sample;
     std::size_t steps = 0;  // The number of fine steps that were added.
   };
-  // Keyed by the first fine step of each period.
+  // The samples of each node by period. A period is one fine or coarse step, and its key is the
+  // number of its first fine step.
   using Ring = std::map<Step, std::map<NodeId, Sum>>;
 
   void add(NodeId node, Step step, LoadSample sample);
+  // Discards expired samples, given that this node is about to record the step `newest`.
   void forget(Step newest);
   void read_last_minute(const HistoryQuery& query, Step last, HistorySeries& series) const;
 

@@ -15,8 +15,9 @@ class Ledger {
   // for a failure of the cluster (busy, unknown outcome or missed deadline).
   void answered(Millis took, bool served);
 
-  // Records that a write was acknowledged. `waiting_since` is the arrival time of the oldest write
-  // that was waiting until then. Only time during which a write was waiting counts as a gap.
+  // Records that a write was acknowledged, which ends a gap. A gap is a period in which writes were
+  // waiting and none was acknowledged. `waiting_since` is the arrival time of the oldest write that
+  // was waiting until `now`.
   void acknowledged(MonotonicTime now, MonotonicTime waiting_since);
 
   std::uint64_t requests() const { return requests_; }

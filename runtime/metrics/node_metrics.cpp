@@ -7,12 +7,14 @@ namespace mainstay::metrics {
 
 NodeMetrics::NodeMetrics(std::string_view release) : history{std::make_shared<History>()} {
   build_info(registry, release).set(1);
+  // These two gauges start at their healthy value, until the first measurement arrives.
   hashes_agree.set(1);
   answered_in_time_ratio.set(1);
 }
 
 namespace {
 
+// Returns one row of the Markdown table in docs/metrics.md.
 std::string row(std::string_view name, std::string_view kind, const std::string& labels,
                 std::string_view meaning) {
   return "| `" + std::string{name} + "` | " + std::string{kind} + " | " + labels + " | " +

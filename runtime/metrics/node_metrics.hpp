@@ -18,6 +18,8 @@ struct NodeMetrics {
 
   Registry registry;
 
+// Declares one member for each ONE line of metrics.def. The EACH lines (metrics with labels) are
+// ignored here.
 #define ONE(member, kind, name, meaning) kind member{registry.make<kind>(name, meaning)};
 #define EACH(family, kind, name, meaning, ...)
 #include "runtime/metrics/metrics.def"

@@ -11,6 +11,7 @@
 namespace mainstay::metrics {
 
 struct Registry::Impl {
+  // With Merge, registering a name again returns the existing family (all metrics with that name).
   prometheus::Registry registry{prometheus::Registry::InsertBehavior::Merge};
   std::mutex mutex;  // Guards `families`.
   std::map<std::string, const prometheus::Collectable*, std::less<>> families;
@@ -41,6 +42,7 @@ std::string labels_text(const prometheus::ClientMetric& metric) {
   return text.empty() ? text : text + '}';
 }
 
+// Returns the metric's value. For a histogram, the suffix of `name` selects the sum or the count.
 double sample_of(const prometheus::ClientMetric& metric, prometheus::MetricType type,
                  std::string_view name) {
   if (type == prometheus::MetricType::Counter) return metric.counter.value;
@@ -115,6 +117,7 @@ Samples Registry::samples(std::span<const std::string_view> names) const {
   const std::lock_guard lock{impl_->mutex};
   for (const std::string_view name : names) {
     auto known = impl_->families.find(name);
+    // A histogram is registered under its name without the suffix _sum or _count.
     if (known == impl_->families.end() && (name.ends_with("_sum") || name.ends_with("_count")))
       known = impl_->families.find(name.substr(0, name.rfind('_')));
     if (known == impl_->families.end()) continue;
@@ -128,6 +131,7 @@ Samples Registry::samples(std::span<const std::string_view> names) const {
 void Registry::remove_gauge(const std::string& name, const std::string& help,
                             const Labels& labels) {
   auto& family = impl_->family_of(prometheus::BuildGauge(), name, help);
+  // Remove() needs a pointer to the gauge, and Add() returns the existing gauge with these labels.
   family.Remove(&family.Add(labels_of(labels)));
 }
 

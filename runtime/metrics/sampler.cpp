@@ -25,6 +25,8 @@ void Sampler::observe(WallTime wall, MonotonicTime now, const Levels& levels) {
   if (step == step_ || step == step_ - 1) return;
   Totals end = read_totals(now);
   const auto length = now - begin_.at;
+  // A new step has begun, so the sample of the finished step is recorded. `step_` is 0 in the first
+  // call, when no step has been measured yet.
   if (step_ != 0 && length >= sample_length_min && length <= sample_length_max)
     metrics_.history->record(self_, step_, sample_until(end));
   step_ = step;
@@ -39,6 +41,8 @@ Sampler::Totals Sampler::read_totals(MonotonicTime now) const {
                 metrics_.client_read_latency.counts(),
                 metrics_.write_latency.counts(),
                 {}};
+  // Duplicate messages are not counted. An outbound operation (`effect`) counts as delivered if the
+  // external system has acknowledged it, or if a lookup has found it there.
   for (CounterValue& counter : metrics_.registry.counters()) {
     const std::string& result = counter.labels["result"];
     if (counter.name == adapter_messages.name && result != "duplicate")
@@ -49,6 +53,7 @@ Sampler::Totals Sampler::read_totals(MonotonicTime now) const {
   return totals;
 }
 
+// Returns the sample for the time from `begin_` to `end`.
 LoadSample Sampler::sample_until(const Totals& end) const {
   const double seconds = std::chrono::duration<double>{end.at - begin_.at}.count();
   LoadSample sample;

@@ -10,7 +10,9 @@
 
 namespace mainstay::metrics {
 
-// The measurements that are not counters. A sample holds their maximum values during its step.
+// The measurements that are not counters. A sample holds their maximum values during its step. They
+// are the slowest durable log write, the node's lag behind the leader, and the longest delay of an
+// adapter's test message (heartbeat).
 struct Levels {
   double flush_ms = 0;
   double lag_entries = 0;
@@ -33,6 +35,7 @@ class Sampler {
     double errors = 0;
     BucketCounts read_latency{};
     BucketCounts write_latency{};
+    // These are cumulative counts, not rates, despite the name of the type.
     std::map<std::string, AdapterRates> adapters;
   };
   Totals read_totals(MonotonicTime now) const;
@@ -42,6 +45,7 @@ class Sampler {
   NodeMetrics& metrics_;
   Step step_ = 0;  // The step that is being measured.
   Totals begin_;   // The counter values at the beginning of `step_`.
+  // The maximum levels seen during `step_`.
   Levels worst_;
 };
 

@@ -40,6 +40,7 @@ json::Array as_list(const json::Value* claim) {
   return claim->is(json::Type::array) ? claim->items() : json::Array{*claim};
 }
 
+// Returns a time claim in seconds since 1970, or 0 if it is missing.
 double seconds_at(const json::Value& claims, std::string_view name) {
   double seconds = 0;
   if (const json::Value* time = json::find(claims, name, json::Type::number))
@@ -57,6 +58,8 @@ const json::Value* find_claim(const json::Value& claims, std::string_view path) 
   return nullptr;
 }
 
+// Returns a string claim as one short line for display, with control characters replaced by spaces.
+// Returns "" if there is no such claim.
 std::string line_at(const json::Value& claims, std::string_view path) {
   const json::Array values = as_list(find_claim(claims, path));
   if (values.empty() || !values.front().is(json::Type::string)) return {};
@@ -66,6 +69,7 @@ std::string line_at(const json::Value& claims, std::string_view path) {
   return beginning_of(trimmed(line), name_bytes_max);
 }
 
+// Appends the items of `more` that are not in `grants` yet.
 void add_grants(std::vector<std::string>& grants, const std::vector<std::string>& more) {
   for (const std::string& grant : more)
     if (std::ranges::count(grants, grant) == 0) grants.push_back(grant);
@@ -82,7 +86,9 @@ Result<json::Value> validated_claims(const Settings& settings, std::string_view 
   if (text_of(claims, "iss") != settings.issuer) return invalid_token("has another issuer");
   const json::Value client = json::Value::string(settings.client_id);
   const json::Value* party = claims.find("azp");
-  // Further audiences are accepted if the provider states that it issued the token to this client.
+  // The token's audiences ("aud") must include this client. If the token names the party to which
+  // it was issued ("azp"), that must be this client too. Without "azp", no other audience is
+  // allowed.
   const json::Array audiences = as_list(claims.find("aud"));
   if (std::ranges::count(audiences, client) == 0 ||
       (party != nullptr ? *party != client : audiences.size() > 1))
@@ -102,6 +108,7 @@ Result<json::Value> validated_claims(const Settings& settings, std::string_view 
 std::vector<std::string> groups_in(const Settings& settings, const json::Value& claims) {
   std::vector<std::string> groups;
   for (const json::Value& group : as_list(find_claim(claims, settings.groups_claim)))
+    // A group is either a string or an object that has the group's name in the field "code".
     groups.push_back(group.is(json::Type::string) ? group.text() : text_of(group, "code"));
   std::erase(groups, "");
   return groups;
@@ -144,6 +151,8 @@ Result<Rights> rights_of(const Settings& settings, const std::vector<std::string
                             settings.groups_claim,
                             beginning_of(fmt::format("{}", fmt::join(groups, ", ")),
                                          shown_groups_bytes_max)));
+  // Starts with the rights of the group that has the highest role, and then adds the other groups.
+  // A group without a list of collections covers all collections, which is written as "*".
   Rights all = *std::ranges::max_element(
       granted, {}, [](const Rights& one) { return std::ranges::find(ascending_roles, one.role); });
   std::vector<std::string> collections;
@@ -154,6 +163,7 @@ Result<Rights> rights_of(const Settings& settings, const std::vector<std::string
     add_grants(all.grants, one.grants);
     all.audit = all.audit || one.audit;
   }
+  // If the highest role covers all collections, the lists `collections` and `read` are not needed.
   if (std::ranges::count(collections, std::string_view{"*"}) > 0)
     return Rights{all.role, std::nullopt, {}, all.audit, all.grants};
   all.collections = collections;

@@ -23,11 +23,13 @@ std::vector<std::string> groups_in(const Settings& settings, const json::Value& 
 std::string account_in(const Settings& settings, const json::Value& claims);
 std::string name_in(const Settings& settings, const json::Value& claims);
 
-// Returns a digest of the group's name and rights. It changes when the group's rights are edited.
+// Returns a digest of the group's name and rights, which is called a grant. It changes when the
+// group's rights are edited.
 std::string grant_of(const std::string& group, const Rights& rights);
 
 // Combines the rights of the user's groups. The user gets the highest role, but only for the
 // collections of the groups that have this role. The collections of the other groups are read-only.
+// For example, a writer of "orders" who is also a reader of "stock" can write only to "orders".
 // Errors: forbidden if no group has a role.
 Result<Rights> rights_of(const Settings& settings, const std::vector<std::string>& groups);
 

@@ -25,6 +25,7 @@ std::string invalid_settings() {
          " is not valid. Run `mainstayd --config FILE --check-config` on the node";
 }
 
+// Joins the settings that affect the connection to the provider, so that a change can be detected.
 std::string connection_of(const Settings& of) {
   return of.issuer + '\n' + of.client_id + '\n' + of.client_secret + '\n' + of.ca_file + '\n' +
          of.proxy;
@@ -44,10 +45,11 @@ void Client::run(Step step, Done done) {
   }
   steps_.push_back(std::async(std::launch::async,
                               [this, step = std::move(step), done = std::move(done)]() mutable {
-                                // The future outlives the step, and must not keep the request
-                                // alive.
+                                // `done` holds the user's request. It is moved to a local, because
+                                // the future keeps this lambda after the step has ended.
                                 const Done respond = std::exchange(done, nullptr);
                                 const auto loaded = load_settings(directory_);
+                                // Logs only the first failed load, until a load succeeds again.
                                 if (!is_invalid_.exchange(!loaded) && !loaded)
                                   log_warn("sign-in", "{}", loaded.error().message);
                                 if (const auto settings = loaded.value_or(std::nullopt))
@@ -69,6 +71,7 @@ bool Client::still_grants(const std::vector<std::string>& grants) {
     return !grants_ || grants_->contains(one);
   };
   const std::lock_guard lock{mutex_};
+  // Only a positive result is served from the cache. For an unknown grant, the file is read again.
   if (clock_.monotonic() < grants_expiry_ && std::ranges::all_of(grants, is_granted)) return true;
   grants_expiry_ = clock_.monotonic() + grants_cached;
   if (const auto settings = load_settings(directory_).value_or(std::nullopt)) {
@@ -92,6 +95,7 @@ void Client::finish(const Attempt& attempt, const Callback& callback,
   const auto step = [this, attempt, callback](const Settings& settings) {
     bool is_redeemed = false;
     auto person = redeem_code(settings, attempt, callback, clock_, stop_.get_token(), is_redeemed);
+    // A user can provoke other failures with an invalid code, so these are not counted as problems.
     if (person || is_redeemed || person.error().code == Errc::unavailable)
       note_result(finish_failures_, settings, person ? nullptr : &person.error());
     return person;

@@ -1,6 +1,6 @@
-// The OpenID Connect client. It runs each step of a sign-in on a separate thread, so that a slow
-// identity provider blocks no other work. Each step reloads the settings file, so a change needs no
-// restart.
+// The OpenID Connect client. A sign-in has two steps, start() and finish(). Each step runs on a
+// separate thread, so that a slow identity provider blocks no other work. Each step reloads the
+// settings file, so a change needs no restart.
 #pragma once
 
 #include <atomic>
@@ -26,6 +26,8 @@ class Client final : public Provider {
       : directory_{std::move(services_directory)}, clock_{clock} {}
 
   bool is_configured() const override;
+  // A grant is a digest of one group's name and rights. Returns whether the settings still contain
+  // all of these grants, which a user's session received at sign-in.
   bool still_grants(const std::vector<std::string>& grants) override;
   void start(const Attempt& attempt, std::function<void(Result<std::string>)> done) override;
   void finish(const Attempt& attempt, const Callback& callback,
@@ -47,7 +49,10 @@ class Client final : public Provider {
     std::size_t count = 0;
   };
 
+  // Counts a failure, or resets the count if `error` is null or the connection settings have
+  // changed.
   void note_result(Failures& failures, const Settings& settings, const Error* error);
+  // Loads the settings on a new thread, calls `step` with them and passes the result to `done`.
   template <class Step, class Done>
   void run(Step step, Done done);
 
@@ -58,6 +63,7 @@ class Client final : public Provider {
   std::mutex mutex_;
   Failures start_failures_, finish_failures_;
   std::optional<std::set<std::string>> grants_;  // The group digests of the last valid settings.
+  // The time until which `grants_` is used without reloading the settings.
   MonotonicTime grants_expiry_{};
   std::vector<std::future<void>> steps_;  // Destroying a future waits for its thread.
 };

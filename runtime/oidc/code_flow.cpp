@@ -31,13 +31,16 @@ std::string form_of(std::initializer_list<std::pair<const char*, std::string>> f
   return form;
 }
 
-// Derives the state or the nonce from the attempt's secret verifier. The issuer is part of the
-// input, so that a code is never sent to a provider that was configured after the sign-in began.
+// Derives the `state` or `nonce` parameter, as `purpose` selects, from the attempt's secret PKCE
+// verifier. Any node can thus recompute both without storing them. The issuer is part of the input,
+// so the state no longer matches if the provider is changed during a sign-in. One provider's code
+// is therefore never sent to another provider.
 std::string derived(const char* purpose, const Settings& settings, const Attempt& attempt) {
   return tls::hmac_sha256_hex(
       attempt.verifier, fmt::format("{} {} {}", purpose, settings.issuer, attempt.redirect_uri));
 }
 
+// Returns the PKCE challenge, which is the verifier's SHA-256 in base64url without padding.
 std::string challenge_of(const Attempt& attempt) {
   const std::string hex = tls::sha256_hex(attempt.verifier);
   std::string bytes;
@@ -55,6 +58,8 @@ struct Reply {
   json::Value body;
 };
 
+// Returns the JSON body of a successful reply. The OAuth error "invalid_grant" means that the
+// provider has rejected the authorization code.
 Result<json::Value> content_of(const Reply& reply, std::string_view endpoint) {
   const std::string error = text_of(reply.body, "error");
   if (reply.status == 200 && reply.body.is(json::Type::object) && error.empty()) return reply.body;
@@ -93,9 +98,9 @@ class Endpoints {
     return {};
   }
 
-  // Calls the token endpoint. A provider may list both ways to send the client secret, but accept
-  // only the way that the client was registered with. The form field is tried before the Basic
-  // header, because providers decode the header inconsistently.
+  // Calls the token endpoint. The client secret can be sent as a form field or in a Basic header. A
+  // provider may list both ways, but accept only the way that the client was registered with. The
+  // form field is tried first, because providers decode the header inconsistently.
   Result<json::Value> tokens(const std::string& form) {
     const std::string url = text_of(metadata_, "token_endpoint");
     const std::string id = percent_encode(settings_.client_id);
@@ -106,6 +111,8 @@ class Endpoints {
       TRY_ASSIGN(const Reply reply, fetch(url, "",
                                           form + "&client_id=" + id +
                                               (secret.empty() ? "" : "&client_secret=") + secret));
+      // Status 401 or an error such as "invalid_client" means that the provider has rejected the
+      // client's credentials. Only then is the Basic header tried.
       if (secret.empty() ||
           (reply.status != 401 && !text_of(reply.body, "error").ends_with("_client")))
         return content_of(reply, "token");
@@ -120,7 +127,7 @@ class Endpoints {
     if (url.empty() || access_token.find_first_of("\r\n") != std::string::npos)
       return json::Value{};
     TRY_ASSIGN(const Reply reply, fetch(url, "Bearer " + access_token));
-    // AD FS rejects its own access tokens here, and has no further claims anyway.
+    // Microsoft AD FS rejects its own access tokens here, and has no further claims anyway.
     if (reply.status == 401) return json::Value{};
     TRY_ASSIGN(json::Value claims, content_of(reply, "userinfo"));
     if (text_of(claims, "sub") != subject)
@@ -159,6 +166,8 @@ class Endpoints {
   json::Value metadata_;
 };
 
+// Builds the user's identity from the ID token's claims. If they lack the groups or the account
+// name, these are fetched from the UserInfo endpoint.
 Result<Person> person_of(const Settings& settings, Endpoints& endpoints, const json::Value& claims,
                          const std::string& access_token) {
   Person person{text_of(claims, "sub"), name_in(settings, claims), {}, settings.session};
@@ -204,7 +213,8 @@ Result<Person> redeem_code(const Settings& settings, const Attempt& attempt,
     return fail(Errc::unauthorized, "the state belongs to another sign-in. Sign in again");
   Endpoints endpoints{settings, stop};
   TRY(endpoints.discover());
-  // Checks the `iss` response parameter against mix-up attacks (RFC 9207, 2.4).
+  // Checks the `iss` response parameter against mix-up attacks (RFC 9207, 2.4). If present, it must
+  // name the configured issuer. It may be absent only if the provider does not claim to send it.
   if (callback.issuer
           ? *callback.issuer != settings.issuer
           : flag_at(endpoints.metadata(), "authorization_response_iss_parameter_supported"))

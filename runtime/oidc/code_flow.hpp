@@ -11,11 +11,13 @@
 
 namespace mainstay::oidc {
 
+// Returns the provider's URL to which the browser is sent to sign in.
 Result<std::string> authorization_url(const Settings& settings, const Attempt& attempt,
                                       const std::stop_token& stop);
 
-// Exchanges the authorization code for the user's identity. Sets `is_redeemed` once the provider
-// has accepted the code. Errors after that point are not caused by the user's request.
+// Exchanges the authorization code in `callback` for the user's identity. Sets `is_redeemed` once
+// the provider has accepted the code. An error after that point shows a problem of the provider or
+// the settings, and not an invalid request from the user.
 Result<Person> redeem_code(const Settings& settings, const Attempt& attempt,
                            const Callback& callback, const sys::Clock& clock,
                            const std::stop_token& stop, bool& is_redeemed);

@@ -14,20 +14,28 @@ namespace mainstay::oidc {
 // A user's access rights. The fields have the same meaning as in a Mainstay API token.
 struct Rights {
   std::string role;
+  // The collections to which `role` applies, or nullopt for all collections.
   std::optional<std::vector<std::string>> collections;
+  // Further collections that the user may only read.
   std::vector<std::string> read;
+  // Whether the user may read the audit log.
   bool audit = false;
-  std::vector<std::string> grants = {};  // The digests of the groups that give these rights.
+  // One digest for each of the provider's groups that gives these rights. A digest covers the
+  // group's name and its configured rights.
+  std::vector<std::string> grants = {};
 };
 
 struct Person {
+  // The provider's unique ID of the user, and the display name.
   std::string subject, name;
   Result<Rights> rights;  // If the user has no rights, the error gives the reason.
+  // How long the user's session lasts.
   Millis session{};
 };
 
-// The browser keeps these values during a sign-in, so any node can finish it. The state, the nonce
-// and the PKCE challenge are hashes of the secret verifier.
+// One sign-in in progress. The browser keeps these values, so any node can finish the sign-in. The
+// OAuth parameters `state` and `nonce` and the PKCE challenge are all hashes of the secret
+// `verifier`.
 struct Attempt {
   std::string verifier, redirect_uri;
 };
@@ -50,6 +58,8 @@ class Provider {
   virtual bool still_grants(const std::vector<std::string>& /*grants*/) { return true; }
   // Starts a sign-in. `done` receives the URL that the browser must visit.
   virtual void start(const Attempt& attempt, std::function<void(Result<std::string>)> done) = 0;
+  // Completes a sign-in after the provider has redirected the browser back. `done` receives the
+  // user.
   virtual void finish(const Attempt& attempt, const Callback& callback,
                       std::function<void(Result<Person>)> done) = 0;
 };

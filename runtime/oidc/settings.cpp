@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::size_t settings_bytes_max = 64 * limits::kib;
 
+// Reads the setting `name`, which lists collection names or prefixes such as "wms-*".
 std::vector<std::string> read_grants(DefinitionTable& table, const std::string& name) {
   std::vector<std::string> grants = table.texts(name);
   for (const std::string& grant : grants)
@@ -34,6 +35,7 @@ Result<Rights> read_group(const std::string& file, const json::Member& group) {
     table.problem("role", "expected reader, writer, operator or admin");
   rights.collections = read_grants(table, "collections");
   rights.read = read_grants(table, "read");
+  // A group with neither list gets its role for all collections, which nullopt stands for.
   if (group.second.find("collections") == nullptr && group.second.find("read") == nullptr)
     rights.collections.reset();
   rights.audit = table.boolean("audit", false);

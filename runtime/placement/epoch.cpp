@@ -9,6 +9,7 @@ record::RecordCheck check_of(const Tables& tables, std::string_view name, std::u
   check.collection = tables.placed;
   check.key = name;
   check.condition.must_exist = true;
+  // MUTANT(name) is false except in tests that inject this bug on purpose.
   if (!MUTANT(epoch_not_checked))
     check.condition.fields.push_back({"/epoch", Bytes{std::to_string(epoch)}});
   return check;

@@ -1,7 +1,7 @@
-// Epoch fencing for adapters and services. Only the node in the replicated placement may act, and
-// only while the placement still has that node's epoch. Every commit checks the epoch, so a
-// replaced owner can no longer write. It also cannot start an external action that requires a
-// commit first.
+// Epoch fencing for adapters and services. A placement is the replicated row that assigns an
+// adapter or service to one node, its owner. The row's epoch increases with every assignment. Each
+// commit of the owner has the condition that the epoch is unchanged, so a replaced owner can no
+// longer write. It also cannot start an external action that requires a commit first.
 #pragma once
 
 #include <cstdint>

@@ -16,6 +16,7 @@ namespace {
 // A state, its cause and a detail.
 using HealthVerdict = std::tuple<Health::State, std::string, std::string>;
 
+// Returns the state that one node reports for the service or adapter.
 HealthVerdict verdict_of_report(const Candidate& one) {
   using State = Health::State;
   // A node of release 0.6.0 reports no state for an adapter.
@@ -37,6 +38,9 @@ HealthVerdict judge_health(Health& health, const RegionRole& role, const Freshne
   if (health.hosts.empty()) return {State::stopped, "not defined", ""};
   if (role.is_standby && !runs_in_both_regions(health.kind))
     return {State::standby, "standby", standby_detail(role)};
+  // The result is the worst state among the responding nodes that should run the service or
+  // adapter. It is "unknown" only if none of these nodes responds, and "waiting" if there is no
+  // such node.
   HealthVerdict worst{State::starting, "waiting", ""};
   bool is_reported = false;
   for (const auto& [node, host] : health.hosts) {
@@ -83,7 +87,10 @@ std::map<std::string, Health> health_of(const record::StateReader& view, const T
     return true;
   });
   // The row of a removed shard, or of a service or adapter that an operator has removed, is kept
-  // only to preserve its epoch. Such rows are not reported.
+  // only to preserve its epoch (fencing token). Such rows are not reported. They have no definition
+  // on any node and no assigned node. A shard such as "order.1" is recognized by its name, which
+  // differs from its definition's name. Any other row counts as removed if it was assigned before
+  // (epoch != 0) and is not paused by a restore.
   std::erase_if(all, [](const auto& one) {
     const Placement& placed = one.second.placed;
     return one.second.hosts.empty() && one.second.mistakes.empty() && placed.node == 0 &&

@@ -1,6 +1,6 @@
-// Computes the state of each service or adapter from its placement and from the status rows that
-// the nodes store. integration::adapter_health() adds the results of an adapter's heartbeats. Does
-// no I/O.
+// Computes the state of each service or adapter. The inputs are its placement (the row that assigns
+// it to a node) and the status rows in which the nodes report their definitions and states.
+// integration::adapter_health() adds the results of an adapter's heartbeats. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -23,20 +23,24 @@ struct Freshness {
   Freshness(std::set<std::uint64_t> nodes) : silent{std::move(nodes)} {}
 
   std::set<std::uint64_t> silent;  // The nodes that do not respond. Their rows are ignored.
+  // The time since each node's last report to its peers, by node ID.
   std::map<std::uint64_t, Millis> report_ages;
   bool is_current = true;  // False if this node may lack recent changes.
 };
 
 struct Health {
+  // The states are ordered from best to worst. `standby` means that the other region runs it.
   enum class State : std::uint8_t { working, starting, standby, paused, unknown, stopped };
   // A node that has a valid definition of this service or adapter.
   struct Host {
     bool draining = false;
+    // The node's report about this service or adapter.
     Candidate candidate;
   };
 
   Placement placed;
   std::string kind;
+  // True if it runs on every node that has its definition, and not only on one assigned node.
   bool everywhere = false;
   std::map<std::uint64_t, Host> hosts;
   // The configuration errors in the definition, by node.

@@ -38,6 +38,7 @@ void LinkHistory::on_closed(const Process& process, MonotonicTime now) {
   Link& link = links_[process];
   const auto lasted = now - std::exchange(link.since, now);
   link.is_open = false;
+  // A link that stayed open for a long time after its probation returns to the shortest probation.
   if (lasted > link.probation + link_remembered_for) link.probation = probation_min_;
   // The link failed again after its probation, so the probation was too short.
   else if (lasted >= link.probation)
@@ -56,6 +57,8 @@ bool LinkHistory::is_trusted(const Node& node, MonotonicTime now) const {
 }
 
 std::set<std::string> LinkHistory::steer(PlanInput& input, MonotonicTime now) const {
+  // A candidate (`offer`) is one node's offer to run a shard. The first loop collects the offers of
+  // nodes with unreliable links, and the names of the shards that a reliable node can take.
   std::set<std::string> wanted, leaving;
   std::vector<std::pair<const Node*, Candidate*>> doubtful;
   for (Node& node : input.nodes)

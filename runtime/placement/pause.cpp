@@ -39,6 +39,7 @@ std::vector<record::Action> pause_all(const record::StateReader& view, const Tab
   for (auto& [name, row] : rows) {
     // Keep an existing pause, which an operator may have set.
     if (json::flag_at(row, "paused")) continue;
+    // MUTANT(name) is false except in tests that inject this bug, so "paused" is set to true.
     row.set("paused", Value::boolean(!MUTANT(adapters_not_paused)));
     row.set("paused_by", Value::string(by_restore));
     actions.push_back(record::put_action(tables.placed, name, row));

@@ -15,11 +15,12 @@ namespace mainstay::placement {
 // The value of Placement::paused_by for a pause that a restore caused.
 inline constexpr const char* by_restore = "restore";
 
-// Returns the names of all definitions that the nodes last reported, including those with
-// configuration errors.
+// Returns the names of all adapters or services that the nodes last reported as defined, including
+// those with configuration errors. `tables` selects either adapters or services.
 std::set<std::string> defined_in(const record::StateReader& view, const Tables& tables);
 
-// Returns the writes that pause every entry of the placement table and every name in `defined`.
+// Returns the writes that pause every entry of the placement table, which assigns each adapter or
+// service to a node. A name in `defined` that has no entry yet gets a paused entry.
 std::vector<record::Action> pause_all(const record::StateReader& view, const Tables& tables,
                                       const std::set<std::string>& defined);
 

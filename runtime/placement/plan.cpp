@@ -25,6 +25,8 @@ const Candidate* offer_of(const PlanInput& input, const Node& node, const std::s
   return one == node.candidates.end() ? nullptr : &*one;
 }
 
+// Returns whether the node offers to run `name`. A node that declines it qualifies only if no other
+// node is willing.
 bool can_run(const PlanInput& input, const Node& node, const std::string& name) {
   const auto is_willing = [&input, &name](const Node& one) {
     const Candidate* offer = offer_of(input, one, name);
@@ -41,9 +43,12 @@ class Load {
     all_[row.node] += count;
     shards_[{row.node, definition_name(row.name)}] += count;
   }
+  // Returns how many shards of the same definition as `name` the node has.
   int shards(std::uint64_t node, const std::string& name) {
     return shards_[{node, definition_name(name)}];
   }
+  // Returns whether `one` is less loaded than `other`. The shards of the same definition count
+  // first, then all placements, and the node ID breaks a tie.
   bool is_less(const Node& one, const Node& other, const std::string& name) {
     return std::tuple{shards(one.node, name), all_[one.node], one.node} <
            std::tuple{shards(other.node, name), all_[other.node], other.node};
@@ -54,6 +59,8 @@ class Load {
   std::map<std::pair<std::uint64_t, std::string>, int> shards_;
 };
 
+// Returns whether the assigned node can still run `row` and has not restarted, which would have
+// changed its boot ID.
 bool may_stay(const PlanInput& input, const Placement& row) {
   const Node* node = find_node(input, row.node);
   return node != nullptr && node->boot == row.boot && can_run(input, *node, row.name);
@@ -99,6 +106,8 @@ bool wants_away(const PlanInput& input, const Placement& row) {
 // Returns the node that the operator chose if it can run `row`. Otherwise, returns the least loaded
 // of the most preferred nodes, or null if no node can run it.
 const Node* choose(const PlanInput& input, const Placement& row, Load& load) {
+  // In a failback, the current node still works, so only a steady node with a better zone or
+  // priority qualifies. Otherwise every node that can run `row` qualifies.
   const bool is_failback = may_stay(input, row);
   const auto is_better = [&row, &load](const Node& one, const Node& other) {
     const auto ones = preference_of(one, row.name), others = preference_of(other, row.name);
@@ -121,6 +130,8 @@ const Node* spread_to(const PlanInput& input, const Placement& row, Load& load) 
   if (row.prefer == row.node) return nullptr;
   const Node* best = nullptr;
   for (const Node& node : input.nodes) {
+    // Skips a node unless it has at least two shards fewer, is steady, can run the shard, and is as
+    // preferred as the current node.
     if (load.shards(node.node, row.name) + 2 > load.shards(row.node, row.name) ||
         !input.steady.contains(node.node) || !can_run(input, node, row.name) ||
         preference_of(node, row.name) != preference_of(*find_node(input, row.node), row.name))
@@ -150,12 +161,15 @@ std::set<std::uint64_t> Steadiness::update(const PlanInput& input, MonotonicTime
   for (const Node& node : input.nodes) {
     if (!input.alive.contains(node.node) || node.draining) continue;
     const std::pair process{node.node, node.boot};
+    // Keeps the node's earlier start time, or starts at `now` if it was not available before.
     const MonotonicTime since = since_[process] = before.try_emplace(process, now).first->second;
     if (now - since >= delay) steady.insert(node.node);
   }
   return steady;
 }
 
+// Works in three passes. The first sorts the placements into staying and moving. The second chooses
+// a node for each moving placement. The third moves staying shards from nodes that have too many.
 std::vector<Placement> plan(const PlanInput& input) {
   Load load;
   std::vector<Placement> staying, moving;
@@ -172,12 +186,14 @@ std::vector<Placement> plan(const PlanInput& input) {
   const auto assign = [&load, &result](Placement& row, const Node& node) {
     row.node = node.node;
     row.boot = node.boot;
+    // MUTANT(name) is false except in tests that inject this bug on purpose.
     row.epoch += MUTANT(epoch_not_raised) ? 0 : 1;
     load.add(result.emplace_back(row));
   };
   // If no node can take over, the placement stays on its dead node with the same epoch, which is
-  // harmless. A removed shard must be unassigned, however, because routers count the shards that
-  // have a node.
+  // harmless. The exception is a removed shard, which no node offers although its definition still
+  // exists. It is assigned to node 0 (no node), because the routing of actor messages counts the
+  // shards that have a node.
   for (Placement& row : moving) {
     const auto has_definition = [&input, &row](const Node& node) {
       return offer_of(input, node, definition_name(row.name)) != nullptr;

@@ -1,6 +1,9 @@
-// Decides which node runs each adapter, service and actor shard. The cluster's leader computes the
-// plan from the replicated rows and the set of live nodes. Each assignment has an epoch, which
-// fences the previous owner. Does no I/O.
+// Decides which node runs each adapter, service and actor shard. A shard is one of the parts into
+// which a definition of durable actors is split. The cluster's leader computes the plan from the
+// set of live nodes and from two kinds of replicated rows. A Placement assigns one name to a node,
+// and a Node lists the definitions that one node can run.
+//
+// Each assignment has an epoch, which fences the previous owner. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -37,14 +40,15 @@ class Steadiness {
 };
 
 // Returns the placements that must be written, each with its epoch incremented. These rules apply
-// to each adapter, service or shard:
-// - It stays on its node while that node is alive, has not restarted, has its definition and is not
-//   draining.
-// - Otherwise it moves to the node that an operator chose. Without such a choice, nodes are ranked
-//   by the definition's zone, then by highest priority, then by lowest load.
-// - It also moves if a steady node has a better zone or priority.
-// - If no node can run it, its placement is left unchanged.
-// - A node that declines it gets it only if all nodes decline it.
+// to each adapter, service or shard, which is called a job here:
+// - A job stays on its node while that node is alive, has not restarted, has the job's definition
+//   and is not draining.
+// - Otherwise the job moves to the node that an operator chose. Without such a choice, nodes are
+//   ranked by the definition's zone, then by highest priority, then by lowest load.
+// - A job also moves if a steady node has a better zone or priority.
+// - If no node can run a job, its placement is left unchanged.
+// - A node can decline a job, for example because its connection is unreliable. It then gets the
+//   job only if all nodes decline the job.
 // - The shards of one definition are spread over the steady nodes of equal preference.
 std::vector<Placement> plan(const PlanInput& input);
 

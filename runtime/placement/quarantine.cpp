@@ -32,9 +32,11 @@ json::Value pause_patch(const Placement& row, bool paused) {
   json::Value patch = json::Value::object({{"paused", json::Value::boolean(paused)}});
   const bool is_quarantined = quarantine_of(row).has_value();
   if (paused && is_quarantined) return patch;
+  // In a merge patch, null ({}) removes a field. An operator's pause has no "paused_by".
   patch.set("paused_by", {});
   if (!is_quarantined) return patch;
   patch.set("quarantine", {});
+  // "releases" counts how often an operator has ended a quarantine.
   patch.set("releases", json::Value::number(row.releases + 1));
   return patch;
 }

@@ -1,6 +1,6 @@
 // Quarantine stops a service or an adapter on all nodes after its code has crashed a node. It is
-// stored as a pause, so nodes of earlier releases obey it, and the `resume` command ends it. Does
-// no I/O.
+// stored as a pause in the placement, which is the row that assigns the service or adapter to a
+// node. Nodes of earlier releases therefore obey it, and the `resume` command ends it. Does no I/O.
 #pragma once
 
 #include <optional>

@@ -13,8 +13,8 @@ std::optional<TakeOver> take_over_in(const record::StateReader& view,
   const record::TakeOver taken = record::last_take_over(view);
   if (taken.region == 0) return std::nullopt;
   TakeOver found{taken.stamp, std::max(pairing.primary_since, pairing.paired_at), taken.region};
-  // If this region has been paired again since its take-over, the current peer is not the region
-  // that was lost.
+  // The remaining fields are filled in only if this region took over, and did so during the current
+  // pairing. After a later pairing, the peer is no longer the region that was lost.
   if (taken.region != pairing.self || pairing.taken_at <= pairing.paired_at) return found;
   found.revision = pairing.taken_at;
   found.at = WallTime{Millis{static_cast<std::int64_t>(taken.millis)}};
@@ -28,6 +28,8 @@ std::optional<TakeOver> take_over_in(const record::StateReader& view,
 RegionRole region_role(const record::StateReader& view) {
   const record::Pairing pairing = record::read_pairing(view);
   RegionRole role;
+  // `self` is 0 if the cluster was never paired. A cluster whose pairing has ended still reports
+  // its last take-over.
   if (pairing.self == 0) return role;
   role.take_over = take_over_in(view, pairing);
   if (const auto moved = std::max(pairing.primary_since, pairing.taken_at);

@@ -1,6 +1,9 @@
 // Determines whether this region may run adapters and services. In a pair of regions, they run only
-// in the primary region, and only while its lease is valid. The primary is the region that holds
-// the default home, which is the default right to write. Does no I/O.
+// in the primary region, and only while its lease is valid. The other region is the standby.
+//
+// A home is the right to write to a collection. The default home covers all collections without a
+// home of their own, and the region that holds it is the primary. The role moves by a hand-over
+// (planned) or by a take-over (forced). Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +20,10 @@ namespace mainstay::placement {
 // The most recent take-over (forced failover) by either region. The lost region may have done work
 // that the records do not show.
 struct TakeOver {
-  HlcStamp stamp;                 // The time of the take-over, which is the same in both regions.
-  record::Revision revision = 0;  // This region learned of it at this revision or earlier.
-  std::uint32_t region = 0;       // The region that took over.
+  HlcStamp stamp;  // The time of the take-over, which is the same in both regions.
+  // This region learned of the take-over at this local revision or earlier.
+  record::Revision revision = 0;
+  std::uint32_t region = 0;  // The region that took over.
   // The remaining fields are known only in the region that took over. In the other region, they
   // keep their default values.
   std::optional<WallTime> at = {};
@@ -34,7 +38,8 @@ struct RegionRole {
   record::Revision paired_at = 0;  // Both regions share the revisions up to this one.
   bool is_standby = false;
   std::string primary;  // The name of the primary region.
-  // The version of the default home's record. It changes with every hand-over and take-over.
+  // The version of the default home's record, which is unrelated to the Raft term. It changes with
+  // every hand-over and take-over.
   record::Version term = 0;
   // The revision at which a hand-over or take-over last made this region the primary, or 0.
   record::Revision moved_at = 0;
@@ -52,8 +57,8 @@ record::RecordCheck check_of_term(record::Version term);
 // Returns whether the command was rejected because a check_of_term() condition failed.
 bool is_term_over(const record::Outcome& outcome, const record::Command& command);
 
-// Returns whether services of this kind work only on their own region, and therefore run in both
-// regions.
+// Returns whether services of this kind, such as backups, concern only the region in which they
+// run. Each region therefore runs its own instance.
 bool runs_in_both_regions(std::string_view kind);
 
 // Returns the detail text that is shown with the state "standby".

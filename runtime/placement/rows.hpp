@@ -1,6 +1,8 @@
 // The stored rows that assign adapters and services to nodes. Adapters and services each have two
-// internal collections. One stores the node to which each is assigned, and the other lists the
-// definitions that each node could run. Does no I/O.
+// internal collections. One holds Placement rows, which name the node that runs each adapter or
+// service. The other holds Node rows, which list the definitions that each node could run. A shard
+// is one of the parts into which a definition of durable actors is split, and is placed like a
+// service. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -30,10 +32,11 @@ struct Placement {
   std::string name;
   std::uint64_t node = 0;  // 0 if no node is assigned.
   std::string boot;        // The boot ID of the node's process.
+  // The fencing token, which increases with every assignment.
   std::uint64_t epoch = 0;
   bool paused = false;
   std::uint64_t prefer = 0;     // The node that an operator chose, or 0 for any node.
-  std::string since;            // RFC 3339
+  std::string since;            // The time of the assignment, in RFC 3339 format.
   std::string paused_by = {};   // "restore" or "quarantine", or empty for an operator's pause.
   std::string quarantine = {};  // The reason for the quarantine.
   std::uint64_t releases = 0;   // How often an operator has ended a quarantine.
@@ -58,8 +61,9 @@ struct Content {
   std::string hash = {};
   // The hash of a durable actor's installed files, even if they failed validation.
   std::string installed = {};
-  std::string problem = {};    // The reason why the installed files failed validation.
-  bool cannot_start = false;   // True if no earlier version can start either.
+  std::string problem = {};  // The reason why the installed files failed validation.
+  // True if the installed files are invalid and no earlier version can start either.
+  bool cannot_start = false;
   std::string directory = {};  // The directory in which an adapter exchanges files.
 
   bool operator==(const Content&) const = default;
@@ -68,8 +72,8 @@ struct Content {
 void add_content(json::Value& object, const Content& content);
 Content content_of(const json::Value& object);
 // Returns whether two content hashes are known to differ, which is never the case if one is empty.
-// A library is built for one release, so its hash ends with "@RELEASE" and is compared only with
-// hashes of that release.
+// A service's shared library is built for one Mainstay release, so its hash ends with "@RELEASE".
+// Such a hash is compared only with hashes of the same release.
 bool hashes_differ(std::string_view one, std::string_view other);
 
 // An adapter, service or shard that a node could run.
@@ -85,13 +89,15 @@ struct Candidate {
   std::string detail;
   Progress progress = {};
   std::string zone = {};  // The zone that its definition prefers, or "".
-  // If not empty, the reason why it should run on another node if possible.
+  // If not empty, the node asks that another node run this candidate if possible, and gives this
+  // reason.
   std::string declines = {};
   Content content = {};
 
   bool operator==(const Candidate&) const = default;
 };
 
+// The status row that one node stores about itself. `boot` changes whenever its process restarts.
 struct Node {
   std::uint64_t node = 0;
   std::string boot;

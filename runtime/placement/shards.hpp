@@ -1,6 +1,6 @@
-// Names the shards of durable actors. Each actor definition runs as up to six shards, and each
-// shard is placed like a service. The first shard has the name of the definition, and the others
-// append their number: order, order.1, order.2.
+// Names the shards of durable actors. The actors of one definition are divided among up to six
+// shards, and each shard is assigned to a node like a service. The first shard has the name of the
+// definition, and the others append their number: order, order.1, order.2.
 #pragma once
 
 #include <algorithm>
@@ -23,7 +23,8 @@ inline std::string shard_name(const std::string& definition, std::uint32_t shard
   return shard == 0 ? definition : definition + "." + std::to_string(shard);
 }
 
-// Returns the name of the definition to which a service or a shard belongs.
+// Returns the name of the definition to which a service or a shard belongs. For example, both
+// "order" and "order.2" give "order".
 inline std::string definition_name(std::string_view name) {
   const bool is_shard =
       name.size() > 2 && name[name.size() - 2] == '.' && name.back() >= '1' && name.back() <= '9';

@@ -14,6 +14,7 @@ std::string shared_key(const Tables& tables, const std::string& name) {
   return std::string{tables.one} + "/" + name;
 }
 
+// Returns whether each region runs its own instance of this service, as it does for backups.
 bool is_regional_service(const record::StateReader& view, const Tables& tables,
                          const std::string& name) {
   bool found = false;

@@ -1,4 +1,5 @@
-// Replicates an operator's pause of an adapter or a service to the other region. Placements are
+// Replicates an operator's pause of an adapter or a service to the other region. A pause is stored
+// in the placement, which is the row that assigns the adapter or service to a node. Placements are
 // local to a region, so a paired cluster also stores the pause in a replicated collection. Both
 // regions then update their placements from that collection. Does no I/O.
 #pragma once
@@ -24,8 +25,8 @@ std::vector<record::Action> share_pause(const record::StateReader& view, const T
 bool has_shared_pause(const record::StateReader& view, const RegionRole& role, const Tables& tables,
                       const std::string& name);
 
-// Returns the commands that update the local placements to match the shared pauses. A quarantine is
-// local, so it is left unchanged.
+// Returns the commands that update the local placements to match the shared pauses. A quarantine
+// (an automatic pause after a crash) is local to one region, so it is left unchanged.
 std::vector<record::Command> follow_shared_pauses(const record::StateReader& view,
                                                   const RegionRole& role, const Tables& tables);
 

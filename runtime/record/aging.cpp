@@ -1,3 +1,14 @@
+// Terms used in this file:
+// - `counters.floor` is the revision of the newest commit that has expired.
+// - An `operation` is an idempotency key, or its row in the deduplication table.
+// - A collection's history period (`history_ms`) is how long it keeps replaced versions.
+// - long_window_ms() is the retention window, but at least its default of 48 hours.
+// - The hold period is how long a region keeps commits that the other region has not acknowledged.
+// - A fence cancels a pending write by blocking its idempotency key.
+//
+// All replicas must remove the same rows, so each rule applies only from the cluster version that
+// introduced it. Every removal also updates the state hash. MUTANT(name) is false except in tests
+// that inject the named bug.
 #include "runtime/record/aging.hpp"
 
 #include <algorithm>
@@ -22,18 +33,21 @@ namespace mainstay::record {
 
 namespace {
 
+// Returns the stored list of outages and clock jumps. It is empty in older cluster versions.
 const TimeState& time_state_of(const ApplyContext& context) {
   static const TimeState regular;
   if (context.options.version < majority_time_version) return regular;
   return context.declarations.time(context.state);
 }
 
-// Returns the time that expiry compares with. It excludes recent cluster outages and clock jumps.
+// Returns the current time for the purpose of expiry. It is the cluster time minus recent outages
+// and clock jumps, so that these do not make rows expire early.
 std::uint64_t aging_time(const ApplyContext& context, std::uint64_t window_ms) {
   const std::uint64_t now = context.counters.stamp.millis;
   return now - time_state_of(context).retention_delay(now, window_ms);
 }
 
+// Returns the number of rows that a log entry may remove even if it adds few rows or none.
 std::size_t step_rows(const ApplyContext& context) {
   const ApplyOptions& options = context.options;
   if (options.version < retention_setting_version) return options.expire_rows_min;
@@ -41,6 +55,7 @@ std::size_t step_rows(const ApplyContext& context) {
   return std::min(options.expire_rows_min, is_spread ? expire_rows_with_writes : expire_step_rows);
 }
 
+// Returns whether tombstones and fences are kept longer for the sake of the other region.
 bool keeps_for_peer(const ApplyContext& context) {
   return context.options.version >= distinct_histories_version && context.is_paired();
 }
@@ -111,8 +126,9 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
                               std::string{collection}, std::string{key}, revision});
     return;
   }
-  // The other region has not acknowledged this deletion, and its commit is expiring. Only the
-  // tombstone still lets `region unsent` list it.
+  // The other region has not acknowledged this deletion, and its commit is expiring. The tombstone
+  // is then the only trace of the deletion. It is kept for another window, so that the command
+  // `region unsent` can still list the deletion.
   if (keeps_for_peer(context) && record->origin_region == context.regions->pairing.self &&
       revision > context.regions->pairing.acknowledged) {
     context.state.put_expiry({context.counters.stamp.millis + context.long_window_ms(),
@@ -124,6 +140,7 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
   context.subtract_hash(hash_of(collection, key, *record));
   context.counters.tombstones -= 1;
   OpenCollection& open = context.collections.find(collection);
+  // The collection's count excludes tombstones from before it was deleted and declared again.
   if (!open.has_row || revision <= open.in_force.created) return;
   open.row.tombstones -= 1;
   open.changed = true;
@@ -132,12 +149,15 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
 // Expires one change of a commit by removing the version that it replaced and, for a deletion, its
 // tombstone. Both go to the expiry queue instead if the collection keeps history for longer than
 // the retention window, or if the budget runs out. The queue orders the version before the
-// tombstone, because a tombstone must outlive the versions that it hides.
+// tombstone. If the tombstone were removed first, a read of the past could return the deleted
+// version.
 void age_change(ApplyContext& context, ExpiryBudget& budget, const Commit& commit,
                 const Change& change) {
   const OpenCollection& collection = context.collections.find(change.collection);
   std::uint64_t history_ms =
       collection.declaration() == nullptr ? 0 : collection.declaration()->history_ms;
+  // A fence mark is a tombstone that stores a fence's scope. It gets the long window, as the fence
+  // does.
   if (context.options.version >= fence_marks_version &&
       is_fence_mark(change.collection, change.key))
     history_ms = context.long_window_ms();
@@ -158,8 +178,9 @@ void age_change(ApplyContext& context, ExpiryBudget& budget, const Commit& commi
     forget_tombstone(context, change.collection, change.key, commit.revision);
 }
 
-// Removes the old versions of the record that a write to the erasures collection names. Versions
-// beyond the budget stay until the next erasure of that record.
+// Carries out an erasure request. `change` wrote a row of the erasures collection, and that row
+// names a record. This removes the versions of the record that had been replaced by the time of
+// `commit`. Versions beyond the budget stay until the next erasure of that record.
 void forget_erased_history(ApplyContext& context, const Commit& commit, const Change& change) {
   const auto row = find_value(context.state, change.collection, change.key).value_or(json::Value{});
   const std::string collection = text_of(row, "collection"), key = text_of(row, "key");
@@ -169,6 +190,7 @@ void forget_erased_history(ApplyContext& context, const Commit& commit, const Ch
   if (kept && *kept) forget_history(context, budget, collection, key, {(*kept)->revision - 1});
 }
 
+// Removes the rows that expire with a commit which has just left the timeline.
 void age_commit(ApplyContext& context, ExpiryBudget& budget, const Commit& commit) {
   context.subtract_hash(hash_of(commit));
   const auto row = context.state.find_operation(commit.operation);
@@ -181,8 +203,9 @@ void age_commit(ApplyContext& context, ExpiryBudget& budget, const Commit& commi
   context.counters.floor = commit.revision;
 }
 
-// Removes and returns the oldest commit if it has expired. If the cluster time was set back, an
-// earlier commit can have expired although its timestamp is in the future.
+// Removes and returns the oldest commit if its time is at or before `until_millis`. If the cluster
+// time was set back, an earlier commit can have a timestamp in the future. The second part
+// therefore checks the commit's corrected time, which time_of() returns.
 std::optional<Commit> take_due_commit(ApplyContext& context, std::uint64_t until_millis) {
   if (auto commit = context.state.take_commit(until_millis)) return commit;
   const TimeState& state = time_state_of(context);
@@ -210,12 +233,13 @@ void forget_held_tombstones(ApplyContext& context, std::uint64_t until_millis) {
       forget_tombstone(context, change.collection, change.key, commit.revision);
 }
 
-// Returns the time up to which the oldest commit may be removed. A commit that the other region has
-// not acknowledged is kept for the pairing's hold period. Its tombstones are kept with it, until no
-// older version can arrive.
+// Returns the time up to which the oldest commit may be removed, which is at most `until_millis`. A
+// commit that the other region has not acknowledged is kept for the hold period. Its tombstones are
+// kept with it, so that an older version from the other region cannot bring a deleted record back.
 std::uint64_t held_until(ApplyContext& context, std::uint64_t until_millis) {
   if (!context.is_paired() || MUTANT(region_timeline_not_held)) return until_millis;
   const Pairing& pairing = context.regions->pairing;
+  // The oldest remaining commit has been acknowledged, so it need not be held.
   if (context.counters.floor < pairing.acknowledged) return until_millis;
   if (MUTANT(region_tombstone_dropped_by_time)) forget_held_tombstones(context, until_millis);
   const std::uint64_t now = aging_time(context, pairing.times.hold_ms);
@@ -255,6 +279,7 @@ void queue_operation(ApplyContext& context, const std::string& operation, const 
 // lengthened after it was queued, so it is queued again.
 void expire_operation(ApplyContext& context, const std::string& operation) {
   const auto row = context.state.find_operation(operation);
+  // A row with a revision belongs to a commit, and expires with that commit.
   if (!row || row->outcome.revision != 0) return;
   if (operation_due(context, *row) <= aging_time(context, context.long_window_ms()))
     forget_operation(context, operation, *row);
@@ -266,9 +291,13 @@ void expire_operation(ApplyContext& context, const std::string& operation) {
 // it was queued. The queue entries of one record can then be out of order, so removing a tombstone
 // also removes the older versions.
 void expire_by_current_period(ApplyContext& context, ExpiryBudget& budget, Expiry expiry) {
+  // This kind of entry continues a scan that queues a collection's old versions again after its
+  // history period was shortened.
   if (expiry.kind == history_review) return budget.take(continue_history_review(context, expiry));
   const KeptUntil kept = kept_until(context, expiry);
   const bool is_tombstone = expiry.kind == Expiry::Kind::tombstone;
+  // A row that is not due yet is queued again. `kept.millis` is 0 if the row no longer exists. Such
+  // a tombstone is skipped, because the record was written again or has already been removed.
   if (kept.millis > aging_time(context, context.long_window_ms())) {
     expiry.due_millis = kept.millis;
     context.state.put_expiry(expiry);
@@ -316,6 +345,7 @@ void expire(ApplyContext& context) {
   const bool is_timeline_done = age_timeline(context, expired);
   expired.write(context.state);
   const bool is_queue_done = age_queue(context);
+  // While expiry is behind, the leader appends extra log entries to remove the remaining rows.
   context.declarations.set_expiry_behind(context.options.version >= retention_setting_version &&
                                          !(is_timeline_done && is_queue_done));
 }
@@ -323,6 +353,7 @@ void expire(ApplyContext& context) {
 void remember_operation(ApplyContext& context, const Command& command, const Outcome& outcome) {
   Counters& counters = context.counters;
   Operation row{command.request_hash, stored_form(outcome), counters.stamp.millis};
+  // Marks the text of a rejection as informational, which excludes it from the state hash.
   if (context.options.version >= refusal_note_version) make_detail_a_note(row);
   context.state.put_operation(command.operation, row);
   context.add_hash(hash_of(command.operation, row));

@@ -40,6 +40,7 @@ std::optional<Verdict> verdict_of(std::uint64_t index, const Reports& reports,
 
 std::optional<Verdict> Agreement::report(std::uint64_t index, NodeId node, const Hash128& hash,
                                          const std::vector<NodeId>& voters) {
+  // Ignores a report for an index that is older than all the indexes that are kept.
   const bool is_old = reports_.size() >= kept_max_ && index < reports_.begin()->first;
   if (is_old) return std::nullopt;
   Reports& reports = reports_[index];

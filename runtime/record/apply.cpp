@@ -1,6 +1,15 @@
 // Implements apply() of state_machine.hpp, which runs the commands of one committed log entry. Each
-// command is deduplicated by its idempotency key, staged in a Draft, and then either committed or
-// rejected. All of this must be deterministic.
+// command is deduplicated by its idempotency key (`operation`), staged in memory in a Draft, and
+// then either committed or rejected. All of this must be deterministic, so each rule applies only
+// from the cluster version that introduced it.
+//
+// Terms used in this file:
+// - The deduplication table stores the outcome of each command as an Operation row.
+// - A fence is a command that cancels a pending write by blocking its idempotency key. A limited
+//   fence blocks only writes to certain collections, which are its scope.
+// - A command can have several steps. Each step is a group of actions with its own commit.
+// - A gateway is the part of a node that sends its clients' commands to the leader in batches.
+// - MUTANT(name) is false except in tests that inject the named bug.
 #include <algorithm>
 
 #include "runtime/base/limits.hpp"
@@ -81,6 +90,7 @@ bool is_storable(const Command& command) {
 std::string cut(std::string text) {
   if (text.size() <= limits::refusal_bytes_max) return text;
   std::size_t end = limits::refusal_bytes_max;
+  // A byte of the form 10xxxxxx continues a UTF-8 character.
   while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0) == 0x80) --end;
   text.resize(end);
   return text;
@@ -101,6 +111,7 @@ class CommandRunner {
   CommandRunner(StateWriter& state, Declarations& declarations, const ApplyOptions& options)
       : context_{state, declarations, options}, draft_{context_} {}
 
+  // Advances the applied index, and loads the stored settings that apply to this log entry.
   void start(std::uint64_t index, std::uint64_t term) {
     ASSERT_MSG(index == context_.counters.applied_index + 1, "entries are applied in order");
     context_.counters.applied_index = index;
@@ -117,15 +128,20 @@ class CommandRunner {
   // recover from wrong clocks.
   void advance_time(const LogBatch& batch) {
     const std::uint64_t stored = context_.counters.stamp.millis;
+    // An entry is irregular if it follows an outage or a clock jump, or if it begins or ends a
+    // period of unreliable timestamps. Such events are recorded in the time state.
     const bool is_irregular =
         context_.options.version >= majority_time_version &&
         changes_time_state(batch, context_.declarations.time(context_.state), stored);
     context_.wall_millis = batch.wall_millis;
+    // `steady_since` is 0 if the entry has no evidence about its time, as in release 0.5. Its time
+    // then counts as confirmed.
     context_.is_time_confirmed = batch.proof.confirmed || batch.proof.steady_since == 0;
     if (batch.wall_millis > stored || (is_irregular && sets_time_back(batch, stored)) ||
         MUTANT(replicated_time_goes_back))
       context_.counters.stamp = {batch.wall_millis, 0};
     if (is_irregular) write_time_state(batch);
+    // A restored cluster gets its own range of record version numbers, which is chosen once.
     choose_version_range(draft_);
   }
 
@@ -136,6 +152,7 @@ class CommandRunner {
     context_.origin = batch.origin;
     return batch.version == context_.options.version || MUTANT(batch_version_ignored);
   }
+  // The outcome of each command in a batch that begin() has rejected.
   static Outcome other_version() {
     return refusal(Errc::busy, "the cluster has changed its version since the batch was made");
   }
@@ -150,14 +167,15 @@ class CommandRunner {
       return refusal(Errc::conflict,
                      "regions need cluster version 3. Run `mainstay upgrade finalize` first");
     const auto known = context_.state.find_operation(command.operation);
-    // The fence marks replicate the fence, because the other region must not apply a rejected write
-    // either.
+    // A fence also commits marks, which are records that store its scope and are replicated to the
+    // other region. This is skipped only if the write has already succeeded. If this region has
+    // rejected the write, the other region must not apply it either.
     if (command.kind == CommandKind::fence && (!known || known->outcome.refused))
       commit_fence_marks(draft_, command);
     if (known && !MUTANT(dedup_ignored) && !runs_again(command, *known))
       return repeated(command, *known);
-    // This rejection is not recorded. The gateway automatically retries the command in a later log
-    // entry.
+    // The earlier commands have used up this log entry's read limit. This rejection is not
+    // recorded, and the gateway automatically retries the command in a later log entry.
     if (command.kind != CommandKind::fence && context_.bytes_read >= limits::entry_read_bytes_max)
       return refusal(Errc::busy, "the commands before it have read too much for one entry");
     if (known) drop_row(command.operation, *known);
@@ -169,6 +187,7 @@ class CommandRunner {
     return outcome;
   }
 
+  // Continues building indexes, and writes the changed collection rows and counters to the tables.
   void finish() {
     work_on_indexes(context_);
     context_.collections.finish();
@@ -180,8 +199,9 @@ class CommandRunner {
   void expire_rows() { expire(context_); }
 
  private:
-  // Writes the time state as an ordinary commit, so that the state hash, snapshots and backups
-  // cover it. At this point, the tables still hold the counters from before this entry.
+  // Stores the list of outages and clock jumps (the time state) as an ordinary commit, so that the
+  // state hash, snapshots and backups cover it. time_state_after() needs the counters from before
+  // this entry, and the tables still hold those at this point.
   void write_time_state(const LogBatch& batch) {
     const TimeState after =
         time_state_after(batch, context_.state, context_.declarations.time(context_.state),
@@ -196,8 +216,11 @@ class CommandRunner {
   static bool is_fenced(const Operation& known) {
     return known.outcome.refused == Errc::operation_fenced;
   }
-  // Returns whether the command must run although its idempotency key has a row. The rejection
-  // `wrong_region` invites a retry in the other region, so a fence must replace it.
+  // Returns whether the command must run although its idempotency key already has the row `known`.
+  // There are two such cases:
+  // - The row is a limited fence, and the command is another fence or a write outside the scope.
+  // - The command is a fence, and the row is the rejection `wrong_region`. That rejection tells the
+  //   client to retry in the other region, so the fence must replace it.
   bool runs_again(const Command& command, const Operation& known) const {
     if (context_.options.version >= fence_marks_version && is_limited_fence(known))
       return command.kind == CommandKind::fence ||
@@ -207,15 +230,20 @@ class CommandRunner {
              answered_form(known.outcome).refused == Errc::wrong_region;
     return MUTANT(fence_ignored) && is_fenced(known);
   }
+  // Returns whether the action would store a call to a durable actor that a fence has cancelled.
   bool is_fenced_call(const Action& action) const {
     return context_.options.version >= fence_marks_version &&
            fenced_call(context_.state, action.collection, action.key, action.value.view());
   }
+  // Removes the row from the state hash and the count. remember_operation() then overwrites it.
   void drop_row(const std::string& operation, const Operation& known) {
     context_.subtract_hash(hash_of(operation, known));
     context_.counters.operations -= 1;
   }
 
+  // Returns the stored outcome for a retry, or rejects a different request that reuses the key. A
+  // fence does not know the hash of the request that it cancels, so hashes are not compared for
+  // fences.
   static Outcome repeated(const Command& command, const Operation& known) {
     const bool is_same = known.request_hash == command.request_hash ||
                          command.kind == CommandKind::fence || is_fenced(known) ||
@@ -245,6 +273,8 @@ class CommandRunner {
     return outcome;
   }
 
+  // Commits the steps after the first, one by one. The command ends early, but still succeeds, if a
+  // step is rejected or changes nothing, or if the log entry's read limit is reached.
   void run_later_steps(const Command& command, Outcome& outcome) {
     for (std::size_t step = 1;
          step <= command.steps.size() && context_.bytes_read < limits::entry_read_bytes_max;
@@ -258,6 +288,7 @@ class CommandRunner {
     }
   }
 
+  // Runs a command that manages the pair of regions, such as a merge or a hand-over.
   Outcome run_for_regions(const Command& command) {
     if (auto refused = check_conditions(command)) return *std::move(refused);
     auto revision = run_region_command(draft_, command);
@@ -332,6 +363,7 @@ class CommandRunner {
                    part, position);
   }
 
+  // Adds the position of the failed condition within the command to its rejection.
   static Outcome placed(Outcome refused, Part part, std::size_t position) {
     Outcome outcome = refusal(*refused.refused, std::move(refused.detail), part, position);
     outcome.found_version = refused.found_version;

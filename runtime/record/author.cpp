@@ -12,6 +12,8 @@ namespace {
 constexpr std::array<std::string_view, 6> author_kinds{"token",   "person",  "anonymous",
                                                        "adapter", "service", "actor"};
 
+// Returns the length to which `text` is truncated. A byte of the form 10xxxxxx continues a UTF-8
+// character, so the text is never cut before such a byte.
 std::size_t kept_bytes_of(std::string_view text) {
   if (text.size() <= author_text_bytes_max) return text.size();
   std::size_t end = author_text_bytes_max;
@@ -43,6 +45,7 @@ Result<void> check_note(std::string_view note) {
 Bytes encode_author(const Author& author) {
   std::array<char, author_bytes_max> bytes;
   bytes[0] = static_cast<char>(author.kind);
+  // `end` follows the last text that is not empty, so that trailing empty texts are omitted.
   std::size_t at = 1, end = 1;
   for (const std::string_view text : {author.name, author.token, author.note, author.via}) {
     const std::size_t size = kept_bytes_of(text);

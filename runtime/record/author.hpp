@@ -41,7 +41,8 @@ struct Author {
   std::string_view name;
   std::string_view token = {};  // The ID of the stored API token that was used.
   std::string_view note = {};   // A free-text note that the caller supplied.
-  std::string_view via = {};    // The adapter that performed a replay on the caller's behalf.
+  // The adapter that processed a message again (a replay) at this author's request.
+  std::string_view via = {};
 
   // Returns true for a client of the API, and false for an adapter, service or actor.
   bool is_caller() const { return kind <= AuthorKind::anonymous; }

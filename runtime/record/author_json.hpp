@@ -10,9 +10,11 @@ namespace mainstay::record {
 
 void append_author_object(std::string& out, const Author& author);
 
-// Appends `,"author":{…}`, or nothing if the author is unknown. Lists of records and ledger entries
-// include the author only on request. The reason is that earlier releases of the command-line tool
-// export list items unchanged, and recognize them on import by their number of fields.
+// Appends `,"author":{…}`, or nothing if the author is unknown.
+//
+// When the API lists records or ledger entries, it calls this only if the client asks for authors.
+// Earlier releases of the command-line tool export list items unchanged, and recognize them on
+// import by their number of fields. An extra field would break that import.
 void append_author(std::string& out, const Record& version);
 
 }  // namespace mainstay::record

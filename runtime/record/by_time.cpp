@@ -8,10 +8,15 @@ namespace mainstay::record {
 std::optional<Revision> revision_at_time(const StateReader& view, std::uint64_t millis) {
   const Counters counters = view.counters();
   const TimeState times = read_time_state(view);
+  // All commits have expired (`floor` is the newest expired revision). The last revision is still
+  // the answer if `millis` is not before the current cluster time.
   if (counters.floor == counters.revision && counters.stamp.millis <= millis)
     return counters.revision;
   std::optional<Revision> found;
   if (counters.floor == 0) found = 0;
+  // A binary search for the last commit at or before `millis`. Each probe reads the first commit
+  // after `middle`, because revisions have gaps after a restore. `next` stays 0 if that commit is
+  // too late.
   for (Revision low = counters.floor, high = counters.revision; low < high;) {
     const Revision middle = low + (high - low) / 2;
     Revision next = 0;

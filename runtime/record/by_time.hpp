@@ -13,8 +13,8 @@ namespace mainstay::record {
 // later. Returns nullopt if the retained commits do not reach back that far.
 std::optional<Revision> revision_at_time(const StateReader& view, std::uint64_t millis);
 
-// Returns the record as it was at the time `millis`, like record_at() does for a revision. Errors:
-// compacted.
+// Returns the version that the record had at the time `millis`, which may be a tombstone. Returns
+// nullopt if the record did not exist then. Errors: compacted if that version has expired.
 Result<std::optional<Record>> record_at_time(const StateReader& view, std::string_view collection,
                                              std::string_view key, std::uint64_t millis);
 

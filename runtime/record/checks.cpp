@@ -1,5 +1,10 @@
 // Evaluates a command's conditions on records, balances and ranges, and dispatches its actions. The
-// functions are declared in actions.hpp.
+// functions are declared in actions.hpp. Each check returns nullopt if its condition holds, and
+// otherwise the rejection.
+//
+// The Draft holds the command's uncommitted changes. Its found() returns a record as it was before
+// the command, and its charge() counts bytes against the limit on what one command may read.
+// MUTANT(name) is false except in tests that inject the named bug.
 #include <algorithm>
 
 #include "runtime/base/mutant.hpp"
@@ -19,8 +24,8 @@ Outcome not_held(Errc code, std::string detail, Version found = 0) {
   return outcome;
 }
 
-// A field lookup scans the preceding fields, so it is charged as this fraction (1/8) of the value's
-// size.
+// Finding a field means scanning the fields before it. Each field condition therefore counts as
+// reading 1/8 of the record's value.
 constexpr std::size_t lookup_part = 8;
 
 // Returns the reason why a field condition fails, or nullopt if all of them hold.
@@ -86,10 +91,12 @@ std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check) {
   if (collection.declaration() == nullptr || !collection.declaration()->ledger)
     return not_held(Errc::not_found, "there is no ledger '" + check.collection + "'");
   const LedgerDeclaration& ledger = *collection.declaration()->ledger;
-  // The dimensions are sorted here and not on the node that received the request, because that node
-  // may have seen a different declaration.
+  // The client may give a balance's dimensions (such as item and location) in any order. They are
+  // sorted into the declared order here and not on the node that received the request, because that
+  // node may have seen a different declaration.
   const Dimensions dimensions =
       MUTANT(balance_position_as_given) ? check.dimensions : in_order(ledger, check.dimensions);
+  // The position is the key of the balance. A balance of zero is not stored.
   const auto position = position_of(ledger, dimensions);
   if (!position) return not_held(position.error().code, position.error().message);
   const auto balance = draft.context().state.find_balance(check.collection, *position);
@@ -100,8 +107,9 @@ std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check) {
                                                  check.at_least.to_string() + " is needed");
 }
 
-// A range that can no longer be read counts as changed. The client gets the actual error when it
-// reads the range again.
+// Checks that a query (`range`) still returns the same rows as when the client read it, by
+// comparing their digests. A query that fails, for example because its index was dropped, counts as
+// changed. The client gets the actual error when it runs the query again.
 std::optional<Outcome> check_range(Draft& draft, const RangeCheck& check) {
   const OpenCollection& collection = draft.context().collections.find(check.range.collection);
   if (collection.declaration() != nullptr) {

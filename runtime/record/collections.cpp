@@ -1,3 +1,5 @@
+// Besides Collections, this file implements Declarations (state_machine.hpp). That cache lasts
+// across log entries, and holds parsed declarations and other state that every entry needs.
 #include "runtime/record/collections.hpp"
 
 #include "runtime/base/assert.hpp"
@@ -9,6 +11,8 @@
 
 namespace mainstay::record {
 
+// Returns the collection's parsed declaration. The cached copy is used while its revision matches
+// the row. MUTANT(name) is false except in tests that inject the named bug.
 const InForce& Declarations::in_force(const StateReader& state, std::string_view collection,
                                       const Collection& row) {
   const auto at = parsed_.find(collection);
@@ -25,6 +29,9 @@ const InForce& Declarations::in_force(const StateReader& state, std::string_view
   return entry;
 }
 
+// Starts the log entry `index`. Unless it directly follows the previous entry, the tables may have
+// changed without this cache, so the cache is rebuilt. `index_work_` lists the collections with an
+// unfinished index.
 void Declarations::begin(const StateReader& state, std::uint64_t index) {
   if (index_ == 0 || index != index_ + 1) {
     count_ = 0;
@@ -41,6 +48,8 @@ void Declarations::begin(const StateReader& state, std::uint64_t index) {
   index_ = index;
 }
 
+// Returns the stored list of outages and clock jumps. It also loads the retention window, which is
+// stored in the same collection.
 const TimeState& Declarations::time(const StateReader& state) {
   if (time_ == nullptr) {
     time_ = std::make_shared<const TimeState>(read_time_state(state));
@@ -54,6 +63,7 @@ std::optional<std::uint64_t> Declarations::window_ms(const StateReader& state) {
   return window_ms_;
 }
 
+// Returns the state of the pairing with another region, or null if the cluster was never paired.
 std::shared_ptr<const RegionState> Declarations::regions(const StateReader& state) {
   if (regions_ == nullptr)
     regions_ = std::make_shared<const RegionState>(
@@ -73,11 +83,13 @@ OpenCollection& Collections::find(std::string_view name) {
   const auto made = open_.emplace(std::string{name}, OpenCollection{}).first;
   OpenCollection& collection = made->second;
   collection.name = made->first;
-  // Release 0.5 does not have this collection, and all replicas must produce the same outcome.
+  // These system collections do not exist in older cluster versions. Nodes of release 0.5 do not
+  // have them, and all replicas must produce the same outcome.
   if (name == system_collection::time && version_ < majority_time_version) return collection;
   if (is_region_collection(name) && version_ < regions_version) return collection;
   if (const Declaration* system = system_declaration(name); system != nullptr) {
-    // Not owned: system declarations live as long as the program.
+    // The aliasing constructor makes a pointer that owns nothing, because system declarations live
+    // as long as the program.
     collection.in_force.declaration =
         std::shared_ptr<const Declaration>{std::shared_ptr<const Declaration>{}, system};
     return collection;

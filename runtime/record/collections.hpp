@@ -1,5 +1,7 @@
-// Caches the rows and declarations of the collections that one log entry touches. Each row is read
-// once and written back once. This header is private to the state machine's apply step.
+// Caches the rows and declarations of the collections that one log entry touches. A collection's
+// row holds its ID, record counts and index states, and its declaration holds the user's settings.
+// Each row is read once and written back once. This header is private to the state machine's apply
+// step.
 #pragma once
 
 #include <map>
@@ -17,7 +19,7 @@ struct OpenCollection {
   Collection row;
   bool has_row = false;
   bool changed = false;
-  InForce in_force;  // Its declaration is null if the collection does not exist.
+  InForce in_force;  // The current declaration, which is null if the collection does not exist.
 
   const Declaration* declaration() const { return in_force.declaration.get(); }
 };
@@ -41,7 +43,7 @@ class Collections {
 
 }  // namespace mainstay::record
 
-// Released names that remain for compatibility.
+// Former names that were part of a release. They remain so that existing code still compiles.
 namespace mainstay::record {
 using Place = OpenCollection;
 }  // namespace mainstay::record

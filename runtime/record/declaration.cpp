@@ -108,6 +108,7 @@ Result<std::vector<std::string>> dimensions_of(const Value* value) {
   const bool good = value != nullptr && value->is(Type::array) && !value->items().empty() &&
                     value->items().size() <= limits::ledger_dimensions_max;
   if (!good) return wrong("ledger.dimensions", "is an array of 1 to " + most + " names");
+  // A ledger entry has these fields next to its dimensions, so a dimension cannot use their names.
   constexpr std::string_view taken[] = {"id", "quantity", "from", "to", "reverses", "data"};
   std::vector<std::string> names;
   for (const Value& item : value->items()) {
@@ -123,6 +124,7 @@ Result<std::vector<std::string>> dimensions_of(const Value* value) {
   return names;
 }
 
+// Parses one item of "except", which selects balances that are exempt from `never_below`.
 Result<Dimensions> exception_of(const LedgerDeclaration& ledger, const Value& value) {
   if (!value.is(Type::object) || value.members().empty())
     return wrong("ledger.except", "is an array of objects such as {\"location\":\"SUPPLIER\"}");
@@ -172,6 +174,7 @@ Result<void> read_limits(const Value& value, Declaration& declaration) {
   if (const Value* bytes = value.find("value_bytes"); bytes != nullptr) {
     TRY_ASSIGN(declaration.value_bytes_max,
                count_of(*bytes, "limits.value_bytes", 1, limits::record_value_bytes_max));
+    // 0 stands for the general limit.
     if (declaration.value_bytes_max == limits::record_value_bytes_max)
       declaration.value_bytes_max = 0;
   }

@@ -33,7 +33,8 @@ struct IndexDeclaration {
   bool operator==(const IndexDeclaration&) const = default;
 };
 
-// The settings of a ledger, for example:
+// The settings of a ledger. A ledger's entries move quantities between balances, and a balance is
+// identified by one value for each dimension. For example:
 //   "ledger": {"dimensions":["item","lot","location","unit"], "scale":3,
 //              "never_below":"0", "except":[{"location":"SUPPLIER"}]}
 struct LedgerDeclaration {

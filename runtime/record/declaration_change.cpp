@@ -6,6 +6,8 @@ namespace mainstay::record {
 
 namespace {
 
+// Applies an object of index names and pointers to the stored array of indexes. The array is
+// converted to such an object, merged with the patch and converted back.
 json::Value patched_indexes(const json::Value& indexes, const json::Value& patch) {
   json::Value pointers = json::Value::object();
   for (const json::Value& index : indexes.items())

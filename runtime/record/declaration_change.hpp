@@ -11,9 +11,9 @@
 
 namespace mainstay::record {
 
-// From this cluster version on, the state machine treats the value of a declare action as a change.
-// In earlier versions, the value replaces the entire declaration, so the proposer must call
-// changed_declaration() itself.
+// From this cluster version on, the state machine merges the value of a declare action with the
+// stored declaration, using changed_declaration(). In earlier versions, the value replaces the
+// entire declaration, so the node that proposes the command must call changed_declaration() itself.
 inline constexpr ClusterVersion declaration_change_version = 4;
 
 // These two settings are usually made by operators, so a declaration that omits them keeps their
@@ -22,7 +22,8 @@ inline constexpr const char* history_pointer = "/retention/history_hours";
 inline constexpr const char* conflict_pointer = "/conflict";
 
 // Returns a change that applies a JSON merge patch. The patch's `indexes` may also be an object
-// that maps index names to pointers or to null. The other indexes then remain unchanged.
+// that maps index names to JSON pointers or to null. For example,
+// {"indexes":{"by-state":"/state","old":null}} adds one index, drops another and keeps the rest.
 std::string declaration_patch(json::Value patch);
 bool is_declaration_patch(std::string_view change);
 

@@ -1,5 +1,10 @@
 // Implements the actions that declare and delete collections. The functions are declared in
 // actions.hpp.
+//
+// A collection is stored in two parts. Its declaration is a JSON record in the system collection
+// `_collections`, with the collection's name as the key. Its row holds the ID, the index states and
+// the number of records (`live`). Both actions stage changes to both parts in the Draft, which
+// holds a command's changes until they are committed.
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
@@ -31,14 +36,18 @@ Result<ActionResult> declare(Draft& draft, const Action& action) {
                                      std::to_string(limits::declaration_bytes_max) + " bytes");
   ApplyContext& context = draft.context();
   TRY_ASSIGN(Declaration declaration,
+             // In newer cluster versions, the value is merged with the stored declaration instead
+             // of replacing it.
              context.options.version < declaration_change_version
                  ? parse_declaration(action.value.view())
                  : changed_declaration(draft.found(action.collection, name), action.value.view()));
   Bytes text{to_json(declaration)};
   const auto& before = draft.found(action.collection, name);
   OpenCollection& collection = context.collections.find(name);
+  // An identical declaration changes nothing. The two flags are `created` and `changed`.
   if (collection.has_row && is_live(before) && before->value == text)
     return ActionResult{before->version, false, false};
+  // In a pair of regions, only the primary region may declare a replicated collection.
   TRY(check_may_declare(context, collection, &declaration));
   if (collection.has_row && collection.row.live > 0)
     TRY(check_change(*collection.declaration(), declaration));
@@ -57,17 +66,19 @@ Result<ActionResult> undeclare(Draft& draft, const Action& action) {
   if (!collection.has_row || !is_live(before))
     return fail(Errc::not_found, "there is no collection '" + action.key + "'");
   TRY(check_may_declare(context, collection, nullptr));
-  // The text of a rejection is part of the state hash, so earlier cluster versions must keep the
-  // general message below.
+  // In earlier cluster versions, the text of a rejection is part of the state hash that replicas
+  // compare. Those versions must therefore keep using the general message below for ledgers too.
   if (collection.row.live > 0 && collection.declaration()->ledger &&
       context.options.version >= declaration_change_version)
     return fail(Errc::conflict,
                 "the ledger '" + action.key +
                     "' cannot be deleted, because it has entries and entries are permanent");
+  // MUTANT(name) is false except in tests that inject the named bug.
   if (collection.row.live > 0 && !MUTANT(undeclared_with_records))
     return fail(Errc::conflict, "'" + action.key + "' holds " +
                                     std::to_string(collection.row.live) +
                                     " records; delete them first");
+  // A change without a declaration deletes the collection.
   Draft::StagedCollection change;
   change.collection = &collection;
   draft.stage_collection(std::move(change));

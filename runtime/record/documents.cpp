@@ -1,5 +1,9 @@
 // Implements the put, patch and remove actions on documents, and the checks of a collection's
 // limits and schema. The functions are declared in actions.hpp.
+//
+// The actions stage their changes in the Draft, which holds a command's changes until they are
+// committed. `before` is the record as it was before the command. A record is live if it exists and
+// is not deleted. MUTANT(name) is false except in tests that inject the named bug.
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
@@ -10,6 +14,7 @@ namespace mainstay::record {
 
 namespace {
 
+// Returns whether a written value must be parsed, for a schema check or for indexing.
 bool needs_value(const OpenCollection& collection) {
   return collection.declaration()->schema != nullptr || !collection.row.indexes.empty();
 }
@@ -40,6 +45,7 @@ Result<OpenCollection*> collection_for(Draft& draft, const Action& action, Kind 
   if (collection.declaration() == nullptr)
     return fail(Errc::not_found, "there is no collection '" + name +
                                      "'; declare it with PUT /v1/collections/" + name);
+  // Some records of the system collections may be written only by commands that manage regions.
   if (name.starts_with('_')) TRY(check_not_region_row(action));
   if (collection.declaration()->kind == kind) return &collection;
   if (kind == Kind::document)
@@ -57,6 +63,8 @@ Result<void> check_size(const Declaration& declaration, std::size_t bytes) {
                                    " bytes; this collection allows " + std::to_string(most));
 }
 
+// Checks the limit on the number of records, including the records that this command has already
+// staged. Replacing a live record needs no room, and a limit of 0 means no limit.
 Result<void> check_room(Draft& draft, const OpenCollection& collection,
                         const std::optional<Record>& before) {
   const std::uint64_t most = collection.declaration()->records_max;
@@ -67,6 +75,7 @@ Result<void> check_room(Draft& draft, const OpenCollection& collection,
               "the collection is full: it may hold " + std::to_string(most) + " records");
 }
 
+// `under` is the JSON pointer of `value` within the record, for the error message.
 Result<void> check_schema(const Declaration& declaration, const json::Value& value,
                           std::string_view under) {
   if (declaration.schema == nullptr || MUTANT(schema_ignored)) return {};
@@ -96,6 +105,7 @@ Result<ActionResult> patch_document(Draft& draft, const Action& action) {
   json::Value value = *old;
   json::merge(value, patch);
   Bytes text{json::to_text(value)};
+  // The patched value counts against the limit on the bytes that one command may process.
   draft.charge(text.size());
   if (MUTANT(patch_escapes_schema))
     return write(draft, *collection, action, before, std::move(text), std::nullopt);
@@ -107,6 +117,7 @@ Result<ActionResult> remove_document(Draft& draft, const Action& action) {
   const auto& before = draft.found(action.collection, action.key);
   if (!is_live(before)) return no_record(action);
   draft.stage_removal(*collection, action, *before);
+  // The result has the deletion's version number and the flags `created` and `changed`.
   return ActionResult{version_after(draft.context(), action.collection, before), false, true};
 }
 

@@ -1,3 +1,6 @@
+// Every row that is added to or removed from the tables is also added to or subtracted from the
+// state hash, which replicas compare. MUTANT(name) is false except in tests that inject the named
+// bug.
 #include "runtime/record/draft.hpp"
 
 #include <algorithm>
@@ -73,6 +76,7 @@ ActionResult Draft::stage(OpenCollection& collection, const Action& action,
   StagedRecord& next = staged(collection, action, before);
   next.after.value = std::move(value);
   next.parsed = std::move(parsed);
+  // The result has the version and the flags `created` and `changed`.
   return {next.after.version, !is_live(before), true};
 }
 
@@ -133,6 +137,7 @@ void Draft::stage_withdrawn_reversal(OpenCollection& collection, std::string rev
   reversals_.push_back({&collection, std::move(reversed), id, true});
 }
 
+// Returns whether a staged or stored ledger entry already reverses the entry `reversed`.
 bool Draft::is_reversed(const OpenCollection& collection, std::string_view reversed) {
   for (const Reversal& each : reversals_)
     if (each.collection == &collection && each.reversed == reversed && !each.is_withdrawn)
@@ -197,8 +202,9 @@ Revision Draft::commit_system_rows(const std::vector<Action>& actions,
   return revision;
 }
 
-// Sets the timestamp and origin of a staged version. With regions, the timestamp is always greater
-// than that of the replaced version, even if the clocks are wrong.
+// Sets the timestamp and origin region of a staged version. When two regions write the same record,
+// the greater timestamp wins. A replicated record therefore always gets a greater timestamp than
+// the version that it replaces, even if the clocks are wrong.
 void Draft::stamp(StagedRecord& staged) const {
   if (staged.is_merged) return;
   Record& after = staged.after;
@@ -212,6 +218,8 @@ void Draft::stamp(StagedRecord& staged) const {
   if (pairing.is_paired()) after.origin_region = pairing.self;
 }
 
+// Stores the new version, moves the replaced version to the history, and updates the counts and
+// indexes. Returns the entry for the commit's list of changes.
 Change Draft::write_record(StagedRecord& staged) {
   const Action& action = *staged.action;
   Record& after = staged.after;
@@ -219,6 +227,8 @@ Change Draft::write_record(StagedRecord& staged) {
   after.revision = context_.counters.revision;
   after.created_revision = continues ? staged.before->created_revision : after.revision;
   stamp(staged);
+  // Converts the record to the format of the active cluster version. `forms` has one conversion for
+  // each version from 2 on.
   for (const RecordForm& form : context_.options.forms.first(context_.options.version - 1))
     form.take(after, context_.origin);
   after.author = context_.author;
@@ -249,11 +259,16 @@ void Draft::write_index_rows(const StagedRecord& staged) {
   update_index_rows(context_.state, *staged.collection, {action.key, before, after});
 }
 
-// Returns whether the replaced version is stored in commit order instead of by record key. Commit
-// order is cheaper, because rows are added to the table's last page and expire from its first page.
-// A read must then step back from a later version, so every `history_by_key_every`-th version is
-// stored by key to keep that walk short. Versions that are kept longer than the retention window
-// expire in a different order, so they are stored by key too.
+// Returns whether the history table stores the replaced version in commit order instead of under
+// its record key.
+//
+// Commit order is cheaper, because rows are added to the table's last page and expire from its
+// first page. However, such a version can be found only by stepping back from a later version.
+// Every eighth version (`history_by_key_every`) is therefore stored by key, so a read of version 13
+// can start at version 16.
+//
+// Versions that are kept longer than the retention window do not expire in commit order, so they
+// are stored by key too.
 bool Draft::is_kept_in_order(const StagedRecord& staged) const {
   const Declaration* declaration = staged.collection->declaration();
   return context_.options.version >= history_in_order_version &&
@@ -261,6 +276,8 @@ bool Draft::is_kept_in_order(const StagedRecord& staged) const {
          (declaration == nullptr || declaration->history_ms <= context_.window_ms);
 }
 
+// Moves the replaced version to the history table. It has a different hash there than it had as the
+// current version.
 void Draft::keep_history(const StagedRecord& staged) {
   const Action& action = *staged.action;
   const Record& before = *staged.before;
@@ -275,6 +292,7 @@ void Draft::keep_history(const StagedRecord& staged) {
   context_.rows_added += rows_of(before);
 }
 
+// Updates the global and the per-collection counts of live records and tombstones.
 void Draft::count(const StagedRecord& staged) {
   Counters& counters = context_.counters;
   OpenCollection& collection = *staged.collection;
@@ -299,6 +317,7 @@ void Draft::count(const StagedRecord& staged) {
   collection.changed = collection.has_row;
 }
 
+// A balance of zero is not stored.
 void Draft::write_balance(const StagedBalance& staged) {
   const Decimal before = staged.before ? staged.before->quantity : Decimal{0, staged.now.scale()};
   if (before == staged.now) return;
@@ -332,6 +351,8 @@ void Draft::write_collection() {
   }
   const Revision revision = context_.counters.revision;
   collection.row.declared = revision;
+  // If the history period was shortened, the old versions must be queued again with earlier expiry
+  // times.
   if (!change.is_new && change.declaration->history_ms < collection.declaration()->history_ms)
     begin_history_review(context_, collection.name);
   collection.in_force = {revision, change.is_new ? revision : collection.in_force.created,

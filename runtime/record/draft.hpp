@@ -34,19 +34,22 @@ struct ApplyContext {
   Counters counters;
   Collections collections;
   std::uint64_t window_ms;  // The retention window for this log entry.
+  // The leader's time in this log entry, and whether a majority of the nodes' clocks confirms it.
   std::uint64_t wall_millis = 0;
   bool is_time_confirmed = true;
   std::shared_ptr<const RegionState> regions;  // Null unless the cluster is or was paired.
   NodeId origin;                               // The node that sent the current batch.
   Bytes author;                                // The author of the next commit.
-  // The bytes that this entry's commands have read. See Draft::bytes_read().
+  // The bytes of stored values that this entry's commands have read, which are limited.
   std::size_t bytes_read = 0;
-  // The number of added rows that will expire later, as expire() counts them.
+  // The number of rows that this entry has added and that will expire later. The entry may remove
+  // twice as many expired rows.
   std::size_t rows_added = 0;
 
-  // Returns the retention window, but at least the default window. A short window must not weaken
-  // the protection against wrong clocks, or expire the idempotency keys of rejected writes sooner.
-  // An earlier cluster version can therefore use the expiry queue unchanged.
+  // Returns the retention window, but at least the default window (48 hours). This longer window
+  // applies to the protection against wrong clocks and to the idempotency keys of rejected writes,
+  // which a short setting must not affect. These keys thus expire no sooner than in cluster
+  // versions with a fixed window, so the queued expiry times stay valid after a downgrade.
   std::uint64_t long_window_ms() const { return std::max(window_ms, options.window_ms); }
 
   bool is_paired() const;
@@ -100,6 +103,8 @@ class Draft {
   // Returns the value that this command has staged for the record, or null if there is none.
   const Bytes* staged_value(const OpenCollection& collection, std::string_view key) const;
 
+  // One balance of a ledger. `position` is its key, and `now` is its quantity after the staged
+  // entries.
   struct StagedBalance {
     OpenCollection* collection = nullptr;
     std::string position;
@@ -118,7 +123,8 @@ class Draft {
                                 std::string_view id);
   bool is_reversed(const OpenCollection& collection, std::string_view reversed);
 
-  // The collection's state after a declare or undeclare action. commit() fills in the revision.
+  // The collection's state after a declare or undeclare action. commit() fills in the revision of
+  // the declaration.
   struct StagedCollection {
     OpenCollection* collection = nullptr;
     Collection row;
@@ -128,7 +134,8 @@ class Draft {
   void stage_collection(StagedCollection change) { collection_ = std::move(change); }
 
   bool is_empty() const { return records_.empty(); }
-  // Writes all staged changes to the tables under the next revision. REQUIRES: !is_empty().
+  // Writes all staged changes to the tables under the next revision. `operation` is the command's
+  // idempotency key. REQUIRES: !is_empty().
   Revision commit(const std::string& operation);
   // Discards the staged changes, and commits puts and removals in system collections without any
   // checks.
@@ -144,6 +151,7 @@ class Draft {
     // True if `after` already has its timestamp and origin from the other region.
     bool is_merged = false;
   };
+  // A cached result of found() and found_value().
   struct Found {
     std::string_view collection;
     std::string_view key;
@@ -159,6 +167,7 @@ class Draft {
   };
 
   Found& look_up(std::string_view collection, std::string_view key);
+  // Appends a staged record with the next version number. The caller fills in the value.
   StagedRecord& staged(OpenCollection& collection, const Action& action,
                        const std::optional<Record>& before);
   Change write_record(StagedRecord& staged);

@@ -116,11 +116,14 @@ Outcome try_on_draft(Draft& draft, Command& command) {
   return outcome;
 }
 
+// Runs the commands in order on one draft, so that balances and record counts include the earlier
+// commands. The draft is never committed.
 Outcome try_in_turn(const StateReader& view, std::vector<Command> commands) {
   ReadOnlyTables tables{view};
   Declarations declarations;
   declarations.begin(tables, view.counters().applied_index + 1);
   ApplyOptions options{.window_ms = limits::retention_window_ms};
+  // The system collections for regions are visible only from this cluster version on.
   if (view.find_record(system_collection::regions, pairing_key)) options.version = regions_version;
   ApplyContext context{tables, declarations, options};
   Draft draft{context};

@@ -7,6 +7,7 @@ namespace mainstay::record {
 
 namespace {
 
+// The placeholder that is stored instead of a name that is kept in hub-people.
 constexpr std::string_view name_of_listed_person = "(not stored)";
 
 Bytes renamed_author(const Bytes& encoded, std::string_view name) {

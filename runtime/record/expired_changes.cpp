@@ -13,10 +13,16 @@ namespace mainstay::record {
 
 namespace {
 
-// The summary rows use a collection ID and a name that no real collection can have.
+// The summary is stored as index rows under a collection ID that no real collection has. An index
+// row is a pair of an indexed value and a record key. Here, the value holds a name, and the key
+// holds numbers of 16 hex digits each:
+//
+//   COLLECTION   the revision of the collection's last expired change
+//   %            the newest expired revision, then `since` and `millis` of ExpiredSpan
 constexpr std::uint32_t expired_rows_id = 0;
 constexpr std::string_view expired_span_name = "%";
 
+// Returns the numbers that are stored under `name` as text, or "" if there is no such row.
 std::string expired_row(const StateReader& view, std::string_view name) {
   std::string found;
   view.scan_index(expired_rows_id, 0, name, "", [&](std::string_view value, std::string_view key) {
@@ -32,8 +38,9 @@ void replace_expired_row(StateWriter& state, std::string_view name, const std::s
   state.put_index_row(expired_rows_id, 0, name, row);
 }
 
-// Reads the number at index `index` of a row. Numbers are stored bit-inverted, so that a scan finds
-// the current row before its erased predecessors.
+// Returns the number at `index` of a row, or 0 if it is missing. Numbers are stored bit-inverted,
+// so that greater numbers sort first. A scan thus finds the current row before the erased rows that
+// it has replaced.
 std::uint64_t expired_number(std::string_view row, std::size_t index) {
   constexpr std::size_t digits = 16;
   std::uint64_t inverted = UINT64_MAX;
@@ -87,6 +94,7 @@ bool holds_changes_after(const StateReader& view, std::string_view collection, R
 std::uint64_t expired_until_millis(const StateReader& view) {
   const Counters now = view.counters();
   if (const auto span = expired_span(view, now.floor)) return span->millis;
+  // Without a valid summary, any commit older than the retention window may have expired.
   return now.stamp.millis - std::min(now.stamp.millis, retention_window_ms(view));
 }
 

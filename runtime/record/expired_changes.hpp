@@ -1,7 +1,7 @@
 // Stores a summary of the commits that have expired from the timeline (the table of recent
-// commits). It holds the last expired revision of each collection, so that a reader can determine
-// whether it has missed a change. The rows are in the index table (docs/formats/records.md).
-// Deterministic.
+// commits). It holds the last expired revision of each collection. A reader of the change feed
+// whose position has expired can thus determine whether it has missed a change to its collection.
+// The summary's rows are stored in the index table (docs/formats/records.md). Deterministic.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +19,7 @@ inline constexpr ClusterVersion expired_changes_version = 5;
 // Collects the commits that one log entry expires.
 class ExpiredChanges {
  public:
+  // `floor` is the revision of the newest commit that had expired before this log entry.
   explicit ExpiredChanges(Revision floor) : before_{floor}, through_{floor} {}
 
   // `millis` is the commit's time.
@@ -26,6 +27,7 @@ class ExpiredChanges {
   void write(StateWriter& state) const;
 
  private:
+  // The newest expired revision before this log entry, and after the commits added so far.
   Revision before_, through_;
   std::uint64_t millis_ = 0;
   std::map<std::string, Revision> last_;  // The revision of each collection's last expired change.

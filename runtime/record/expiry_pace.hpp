@@ -11,8 +11,9 @@ namespace mainstay::record {
 
 inline constexpr ClusterVersion spread_expiry_version = 4;
 
-// A log entry with writes expires up to this many rows, or twice as many as it adds if that is
-// more. This number affects the replicated state, so only a new cluster version may change it.
+// A log entry with writes removes up to this many expired rows, or twice as many rows as it adds if
+// that is more. This number affects the replicated state, so only a new cluster version may change
+// it.
 inline constexpr std::size_t expire_rows_with_writes = 32;
 
 // Expiry is driven by the time in the log entries. After this long without a write, the leader

@@ -19,7 +19,9 @@ namespace mainstay::record {
 
 namespace {
 
-// This prefix sorts after all conflict keys, so scans of the conflicts stop before the marks.
+// The key of a mark is "void/N/OPERATION/PATTERN", where N is the length of OPERATION. The prefix
+// sorts after the keys of all real conflicts in _conflicts, so scans of the conflicts stop before
+// the marks.
 constexpr std::string_view fence_mark_start = "void/";
 constexpr std::size_t fence_pattern_bytes_max = 128;
 // This value of Outcome::position marks a limited fence. Earlier cluster versions ignore it, and
@@ -95,8 +97,9 @@ FenceScope fenced_scope(const StateReader& view, std::string_view operation) {
   return scope;
 }
 
-// A request such as a purge also writes internal collections. These need not match the scope, as
-// long as at least one written collection does.
+// Returns whether the scope matches all written collections. Mainstay's internal collections are
+// exempt, because a request such as a purge of records writes to them too. At least one written
+// collection must match, however.
 bool covers_collections(const FenceScope& scope, const std::vector<std::string_view>& written) {
   bool covers_one = false;
   for (const std::string_view collection : written) {
@@ -111,11 +114,12 @@ std::optional<std::string> fenced_call(const StateReader& view, std::string_view
                                        std::string_view key, std::string_view value) {
   constexpr std::string_view mail = "hub-mail-";
   if (!collection.starts_with(mail) || value.empty()) return std::nullopt;
+  // A client's call has the key "c/N/OPERATION/…" in the collection "hub-mail-KIND".
   const std::string_view operation = operation_in_key(key, "c/");
   const FenceScope scope = operation.empty() ? FenceScope{} : fenced_scope(view, operation);
   if (scope.empty()) return std::nullopt;
-  // A message that was accepted before the fence is still processed. A call that has crashed had no
-  // effect, so it can be fenced.
+  // If the row already exists, the call was accepted before the fence and is still processed. The
+  // exception is a call whose handler has crashed. It had no effect, so it can be fenced.
   const auto stored = find_value(view, collection, key);
   if (stored && stored->find("crashed_code") == nullptr) return std::nullopt;
   const std::string kind{collection.substr(mail.size())};
@@ -140,6 +144,7 @@ void commit_fence_marks(Draft& draft, const Command& fence) {
   for (const RecordCheck& check : fence.checks)
     if (is_fence_pattern(check) && patterns.size() < limits::transaction_actions_max)
       patterns.insert(check.key);
+  // An unlimited fence needs a mark only to reach the other region. Its pattern is "*".
   if (patterns.empty() && !context.is_paired()) return;
   if (patterns.empty()) patterns.emplace("*");
   std::vector<Action> marks;
@@ -155,8 +160,9 @@ void merge_fence_mark(ApplyContext& context, std::string_view collection, std::s
   if (context.options.version < fence_marks_version || !is_fence_mark(collection, key)) return;
   const Command fence = fence_command(std::string{operation_in_key(key, fence_mark_start)});
   if (const auto known = context.state.find_operation(fence.operation)) {
-    // Keep the existing outcome. If the write was applied here, the other region records a conflict
-    // when it receives the write.
+    // A limited fence and the rejection `wrong_region` are replaced below. Any other outcome is
+    // kept. If the write was applied here, the other region records a conflict when it receives the
+    // write.
     if (!is_limited_fence(*known) && answered_form(known->outcome).refused != Errc::wrong_region)
       return;
     context.subtract_hash(hash_of(fence.operation, *known));

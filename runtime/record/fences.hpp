@@ -1,12 +1,13 @@
 // Defines which writes a fence stops, from cluster version 5 on. A fence cancels a pending write by
-// blocking its idempotency key. A limited fence blocks only writes within its scope, which is a
-// list of name patterns.
+// blocking its idempotency key (`operation`). A client whose API token is restricted to some
+// collections gets a limited fence. That fence blocks only writes within its scope, which is a list
+// of name patterns.
 //
-// A fence is a row of the deduplication table, so these rules cost nothing for a write without a
-// fence. That table is not replicated between regions, and its rows cannot hold a scope. A limited
-// fence, and every fence in a pair of regions, therefore also commits one mark for each pattern of
-// its scope. A mark is a tombstone in _conflicts. It expires automatically, and every release that
-// supports regions can merge it without side effects.
+// A fence is a row of the deduplication table, which every write consults anyway. That table is not
+// replicated between regions, and its rows cannot hold a scope. A limited fence, and every fence in
+// a pair of regions, therefore also commits one mark for each pattern of its scope. A mark is a
+// tombstone in the replicated collection _conflicts. It expires automatically, and every release
+// that supports regions can merge it without side effects.
 #pragma once
 
 #include <optional>
@@ -32,21 +33,23 @@ bool fits_any(const std::vector<std::string>& patterns, std::string_view name);
 // Returns the command that fences an idempotency key. With an empty scope, or before cluster
 // version 5, the fence stops every write with that key.
 Command fence_command(std::string operation, const FenceScope& scope = {});
-// Returns whether a condition of a fence command encodes one pattern of the fence's scope.
+// A fence command carries its scope as conditions, one for each pattern. Returns whether `check` is
+// such a condition.
 bool is_fence_pattern(const RecordCheck& check);
 bool is_fence_mark(std::string_view collection, std::string_view key);
 
 // Returns whether the row is a limited fence. A write outside such a fence's scope still runs, and
 // its outcome replaces the row.
 bool is_limited_fence(const Operation& row);
-// Returns the deduplication row that determines the response to any request with this key. A
-// limited fence does not, so the result is then nullopt.
+// Returns the deduplication row that determines the response to any request with this key. Returns
+// nullopt if there is no row, or if the row is a limited fence, which stops only some requests.
 std::optional<Operation> find_outcome(const StateReader& view, std::string_view operation);
 // Returns the combined scope of all fences of this idempotency key.
 FenceScope fenced_scope(const StateReader& view, std::string_view operation);
 
 bool covers_collections(const FenceScope& scope, const std::vector<std::string_view>& written);
-// Returns whether a token with this scope could have sent these actions or changes.
+// Returns whether the scope covers these actions or changes, so that a fence with this scope stops
+// them. A declaration counts as a write to the collection that it declares.
 template <class Writes>
 bool covers_writes(const FenceScope& scope, const Writes& writes) {
   std::vector<std::string_view> written;
@@ -57,14 +60,15 @@ bool covers_writes(const FenceScope& scope, const Writes& writes) {
   return covers_collections(scope, written);
 }
 
-// A call to a durable actor is accepted by writing its row to the actor's mail collection
-// (docs/formats/actors.md). If this write would accept a call that has been fenced, returns the
-// call's idempotency key.
+// A call to a durable actor is accepted by writing a row to the actor's mail collection, which is
+// its message queue (docs/formats/actors.md). If writing `value` to this record would accept a call
+// that has been fenced, returns the call's idempotency key.
 std::optional<std::string> fenced_call(const StateReader& view, std::string_view collection,
                                        std::string_view key, std::string_view value);
 
 // --- Used by the state machine's apply step ---
 
+// Returns the rejection that is stored under the fenced key, and that a later write receives.
 Outcome fence_outcome(const Command& fence, ClusterVersion version);
 void commit_fence_marks(Draft& draft, const Command& fence);
 // Creates the local deduplication row for a fence mark that arrived from the other region. Does

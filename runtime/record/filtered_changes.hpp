@@ -9,7 +9,8 @@
 
 namespace mainstay::record {
 
-// Works like scan_changes(), but leaves ChangeView::record empty for collections that `wants`
+// Calls `visit` for each change after the revision `after`, like scan_changes() in
+// state_machine.hpp. However, it does not load ChangeView::record for collections that `wants`
 // rejects. Loading old versions is most of the work, and a bulk load into another collection must
 // not slow down the reader.
 Result<void> scan_changes_of(const std::function<bool(const std::string&)>& wants,

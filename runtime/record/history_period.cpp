@@ -9,7 +9,8 @@ namespace mainstay::record {
 
 namespace {
 
-// This number affects the replicated state, so only a new cluster version may change it.
+// The number of rows that one step of a review reads. This number affects the replicated state, so
+// only a new cluster version may change it.
 constexpr std::size_t review_step_rows = 32;
 
 // Returns when an old version expires. Its history period begins when its successor is written.
@@ -20,6 +21,8 @@ std::uint64_t period_end(ApplyContext& context, std::string_view collection,
          std::max(context.window_ms, declaration == nullptr ? 0 : declaration->history_ms);
 }
 
+// Returns the newest old version, at or before the revision `at_most`, of the record that `expiry`
+// names.
 std::optional<Record> old_version_at(const StateReader& state, const Expiry& expiry,
                                      Revision at_most) {
   std::optional<Record> found;
@@ -35,12 +38,15 @@ std::optional<Record> old_version_at(const StateReader& state, const Expiry& exp
 // skipped, because they are queued when their commits expire.
 Revision review_versions(ApplyContext& context, const Expiry& review, std::size_t& rows) {
   std::vector<Record> versions;  // newest first
+  // Collects versions until the step is full. It takes at least two, because a version's expiry
+  // time depends on its successor.
   const auto take = [&](const Record& version) {
     versions.push_back(version);
     rows += rows_of(version);
     return rows < review_step_rows || versions.size() < 2;
   };
   const auto queue = [&](Expiry::Kind kind, Revision revision, const Record& successor) {
+    // `floor` is the revision of the newest expired commit.
     if (successor.revision > context.counters.floor) return;
     context.state.put_expiry({period_end(context, review.collection, successor), kind,
                               review.collection, review.key, revision});
@@ -56,6 +62,8 @@ Revision review_versions(ApplyContext& context, const Expiry& review, std::size_
   return rows < review_step_rows || versions.size() < 2 ? 0 : versions.back().revision;
 }
 
+// Queues a review step for the first record after the key `after`. Its due time of 0 makes it run
+// as soon as possible.
 void review_next_record(ApplyContext& context, std::string_view collection,
                         std::string_view after) {
   std::optional<Expiry> next;
@@ -89,14 +97,16 @@ KeptUntil kept_until(ApplyContext& context, const Expiry& expiry) {
   const auto until = [&bytes](std::uint64_t millis) {
     return KeptUntil{millis, bytes / limits::expire_row_bytes};
   };
+  // A tombstone that is no longer the record's current version has been replaced, which gives 0.
   if (expiry.kind == Expiry::Kind::tombstone)
     return until(later->revision == expiry.revision ? period_end(context, expiry.collection, *later)
                                                     : 0);
   const auto own = old_version_at(context.state, expiry, expiry.revision);
   if (!own) return until(0);
   bytes += own->value.size();
-  // The history can only be read backwards and may be long, so the successor is found by binary
-  // search.
+  // The period of the queued version (`own`) begins when its successor was written. The history can
+  // only be read backwards and may be long, so the successor is found by binary search. `later` is
+  // always a newer version than `own`, and moves closer to it.
   for (Revision low = own->revision;
        later->version != own->version + 1 && low + 1 < later->revision;) {
     const Revision middle = low + (later->revision - low) / 2;

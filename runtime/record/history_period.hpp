@@ -1,6 +1,10 @@
-// Applies a changed history period to the old versions that are already in the expiry queue. When a
-// period is shortened, a review goes through the collection in small steps and queues each old
-// version again. This header is private to the state machine's apply step.
+// A collection's history period is how long it keeps the old versions of its records. Each such
+// version waits in the expiry queue, which is sorted by due time. This header applies a changed
+// period to the versions that are already queued.
+//
+// If the period is lengthened, kept_until() gives the later time when a version comes due. If it is
+// shortened, a review goes through the collection in small steps and queues each old version again.
+// This header is private to the state machine's apply step.
 #pragma once
 
 #include "runtime/record/draft.hpp"
@@ -10,9 +14,9 @@ namespace mainstay::record {
 // Before this cluster version, a queued version always expires at the time for which it was queued.
 inline constexpr ClusterVersion history_period_version = 4;
 
-// The kind of the expiry queue entry that stores the progress of a review. The review continues
-// with that entry's record, at versions up to the entry's revision, and then with the following
-// records. Earlier cluster versions and releases drop such an entry without any effect.
+// A review stores its progress as an entry of this kind in the expiry queue. The entry's key and
+// revision give the record and the newest version that the next step examines. Earlier cluster
+// versions and releases drop such an entry without any effect.
 inline constexpr Expiry::Kind history_review{3};
 
 // Starts a review. Must be called after a collection's history period has been shortened.

@@ -4,10 +4,13 @@
 //
 //   null 01   false 02   true 03   number 04 sign …   string 05 bytes
 //   sign     := 01 negative, 02 zero (nothing follows), 03 positive
-//   positive := the decimal point's position plus 2^34, in 5 bytes of 80 + 7 bits each,
+//   positive := P + 2^34 in 5 bytes, each holding 7 bits with the top bit set,
 //               then the digits '0' to '9'
 //   negative := the same with each 7-bit group and each digit complemented, then ff
 //   bytes    := the string, with 00 written as 01 01, and 01 written as 01 02
+//
+// A number is written as 0.DIGITS * 10^P, so 12.5 has P = 2 and the digits "125". Complementing
+// reverses the order for negative numbers. The final ff makes -0.1 sort after -0.12.
 #include "runtime/record/index_key.hpp"
 
 #include <algorithm>
@@ -18,6 +21,7 @@ namespace mainstay::record {
 
 namespace {
 
+// Added to the exponent P, so that the stored value is never negative.
 constexpr std::int64_t point_middle = std::int64_t{1} << 34;
 
 void append_number(std::string& out, const json::Number& number) {
@@ -46,6 +50,7 @@ void append_text(std::string& out, std::string_view text) {
   }
 }
 
+// Returns the first byte of the encoding, or 0 for an array or an object.
 char tag_of(const json::Value& value) {
   switch (value.type()) {
     case json::Type::null:

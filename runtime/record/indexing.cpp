@@ -37,8 +37,8 @@ struct IndexBudget {
   }
 };
 
-// Returns whether the record may have a row in this index. While an index is being built, only
-// records up to `built_to` can have one.
+// Returns whether the record may have a row in this index. An index is built in key order, so until
+// it is `ready`, only records with keys up to `built_to` can have one.
 bool covers(const IndexState& index, std::string_view key) {
   return is_dropped(index) || index.ready || key <= index.built_to;
 }
@@ -64,6 +64,7 @@ void build(ApplyContext& context, OpenCollection& collection, IndexState& index,
   std::string last = index.built_to;
   context.state.scan_records(collection.name, "", index.built_to,
                              [&](std::string_view key, const Record& record) {
+                               // Stops the scan, and notes that records remain.
                                if (budget.is_spent()) return is_end = false;
                                budget.take(1, record.value.size());
                                last = key;
@@ -114,6 +115,7 @@ void update_index_rows(StateWriter& state, const OpenCollection& collection,
     const auto was = value_at(versions.before, pointer);
     const auto is = is_dropped(index) ? std::nullopt : value_at(versions.after, pointer);
     if (was == is) continue;
+    // MUTANT(name) is false except in tests that inject the named bug.
     if (was && !MUTANT(index_row_left_behind))
       state.erase_index_row(row.id, index.id, *was, versions.key);
     if (is) state.put_index_row(row.id, index.id, *is, versions.key);
@@ -139,6 +141,8 @@ Result<void> redeclare_indexes(Collection& row, const Declaration* from, const D
     const std::string* old = from == nullptr ? nullptr : pointer_of(*from, index.name);
     const std::string* now = pointer_of(to, index.name);
     const bool stays = old != nullptr && now != nullptr && *old == *now;
+    // Marks the index as dropped. It loses its name, is not ready, and keeps its old pointer in
+    // `built_to`.
     if (!stays) index = {index.id, "", false, old == nullptr ? "" : *old};
   }
   // An empty collection has no index rows to remove.
@@ -150,6 +154,7 @@ Result<void> redeclare_indexes(Collection& row, const Declaration* from, const D
     if (there) continue;
     if (row.next_index == UINT16_MAX)
       return fail(Errc::conflict, "the collection has used up its index numbers");
+    // An index of an empty collection is ready at once.
     row.indexes.push_back(
         {row.next_index++, declared.name, row.live == 0 || MUTANT(index_ready_unbuilt), ""});
   }

@@ -30,14 +30,15 @@ void update_index_rows(StateWriter& state, const OpenCollection& collection,
 // limits::index_build_bytes.
 void work_on_indexes(ApplyContext& context);
 
-// Updates the index states in `row` for a changed declaration. An index with an unchanged name and
-// pointer is kept. Other indexes are marked to be built or removed. `from` is null for a new
-// collection. Errors: conflict if there are too many indexes.
+// Updates the index states in the collection's `row` when its declaration changes from `from` to
+// `to`. An index with an unchanged name and JSON pointer is kept. Other indexes are marked to be
+// built or removed. `from` is null for a new collection. Errors: conflict if there are too many
+// indexes.
 Result<void> redeclare_indexes(Collection& row, const Declaration* from, const Declaration& to);
 
-// An index that is being removed has an empty name, and `built_to` holds its JSON pointer. Record
-// changes need that pointer to keep removing the index's rows, so that an empty collection never
-// has index rows.
+// A dropped index, whose rows are still being removed, has an empty name. Its field `built_to` then
+// holds its JSON pointer. With that pointer, a change or deletion of a record can still remove the
+// record's row from the index, so that an empty collection never has index rows.
 inline bool is_dropped(const IndexState& index) {
   return index.name.empty();
 }

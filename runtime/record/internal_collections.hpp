@@ -22,8 +22,9 @@ struct InternalCollection {
   Owner owner = Owner::none;
   Scope scope = Scope::local;
   LowDisk low_disk = LowDisk::refused;
-  // From this cluster version on, a record version that loses against the other region's version is
-  // stored as a conflict. 0 means never, for rows that an operator could not act on.
+  // When both regions write the same record, one version wins. From this cluster version on, the
+  // losing version is stored as a conflict for review. 0 means never, which is used for rows that
+  // an operator could not act on.
   std::uint32_t keeps_losers_from = 0;
 };
 

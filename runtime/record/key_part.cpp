@@ -34,7 +34,8 @@ std::string with_escapes(std::string_view text) {
 }  // namespace
 
 std::string escape_key_part(std::string_view text) {
-  // "%~" and 32 hex digits. Escaping never produces "%~".
+  // A truncated part ends with "%~" and a hash of 32 hex digits. Escaping never produces "%~", so
+  // it cannot equal a part that was not truncated.
   constexpr std::size_t hash_bytes = 2 + 32;
   std::string part = with_escapes(text);
   if (part.size() <= limits::key_part_bytes_max) return part;

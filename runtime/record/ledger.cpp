@@ -20,6 +20,7 @@ bool is_dimension(const LedgerDeclaration& ledger, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
+// Rejects unknown fields, and a dimension that is given both at the top level and in one side.
 Result<void> check_members(const LedgerDeclaration& ledger, const Value& entry) {
   constexpr std::string_view known[] = {"quantity", "from", "to", "reverses", "data"};
   for (const auto& [name, value] : entry.members()) {
@@ -103,6 +104,7 @@ std::string to_json(const LedgerEntry& entry) {
   Value value = Value::object();
   Value from = Value::object();
   Value to = Value::object();
+  // A dimension with the same value on both sides is written once, at the top level.
   for (std::size_t i = 0; i < entry.from.size(); ++i) {
     const auto& [name, left] = entry.from[i];
     const std::string& right = entry.to[i].second;
@@ -168,6 +170,7 @@ Dimensions dimensions_of(const LedgerDeclaration& ledger, std::string_view posit
 
 bool is_guarded(const LedgerDeclaration& ledger, const Dimensions& dimensions) {
   if (!ledger.never_below) return false;
+  // A balance is exempt if it has all the values of any one item of `except`.
   return std::none_of(ledger.except.begin(), ledger.except.end(), [&](const Dimensions& pattern) {
     return std::all_of(pattern.begin(), pattern.end(), [&](const auto& wanted) {
       return std::find(dimensions.begin(), dimensions.end(), wanted) != dimensions.end();

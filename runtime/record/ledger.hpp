@@ -46,8 +46,9 @@ std::string to_json(const LedgerEntry& entry);
 Dimensions in_order(const LedgerDeclaration& ledger, Dimensions dimensions);
 
 // Encodes the position, which is the key of a balance. It consists of all dimension values in the
-// declared order, each followed by a zero byte. The first dimensions therefore form a prefix of the
-// key. Errors: invalid_argument, including for a key longer than limits::balance_key_bytes_max.
+// declared order, each followed by a zero byte. For example, item A at location R1 gives "A\0R1\0",
+// so all balances of one item share a prefix. Errors: invalid_argument, including for a key longer
+// than limits::balance_key_bytes_max.
 Result<std::string> position_of(const LedgerDeclaration& ledger, const Dimensions& dimensions);
 // Decodes a position. REQUIRES: position_of() made it for a ledger with the same dimensions.
 Dimensions dimensions_of(const LedgerDeclaration& ledger, std::string_view position);

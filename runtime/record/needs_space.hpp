@@ -1,6 +1,7 @@
-// Determines which commands are rejected while the disks of a majority of the nodes are nearly
-// full. Removals and fences are still accepted, as are writes to Mainstay's control and status rows
-// (internal_collections.hpp). All functions are pure.
+// Determines which commands need disk space, and are therefore rejected while the disks of a
+// majority of the nodes are nearly full. Removals and fences (which cancel a pending write) are
+// still accepted, as are writes to Mainstay's control and status rows (internal_collections.hpp).
+// All functions are pure.
 #pragma once
 
 #include <algorithm>
@@ -10,7 +11,8 @@
 
 namespace mainstay::record {
 
-// A region command that merges the other region's commits has this key in its first action.
+// The key of a region command's first action names the command. This name stands for merging the
+// other region's commits, which is the only region command that needs space.
 inline constexpr const char* merge_verb = "merge";
 
 inline bool needs_space(const Command& command) {

@@ -1,5 +1,11 @@
-// Implements posting entries to a ledger, including reversals, balance updates and the
-// `never_below` bound. The functions are declared in actions.hpp.
+// Implements posting (adding) entries to a ledger. The functions are declared in actions.hpp.
+//
+// An entry moves a quantity from one balance to another, such as 5 units of an item from location
+// R1 to R2. A reversal is an entry that exactly undoes an earlier entry. A ledger may declare a
+// lower bound for its balances, `never_below`, which is also called its guard.
+//
+// All changes are staged in the Draft, which holds a command's changes until they are committed.
+// MUTANT(name) is false except in tests that inject the named bug.
 #include "runtime/base/mutant.hpp"
 #include "runtime/record/actions.hpp"
 #include "runtime/record/ledger.hpp"
@@ -15,6 +21,7 @@ Result<void> check_reversal(Draft& draft, OpenCollection& collection, const Ledg
   const std::string& id = *entry.reverses;
   const LedgerDeclaration& ledger = *collection.declaration()->ledger;
   std::optional<Bytes> text;
+  // The entry to be reversed may have been posted earlier in the same command.
   if (const Bytes* own = draft.staged_value(collection, id); own != nullptr) {
     text = *own;
   } else if (const auto record = draft.context().state.find_record(collection.name, id);
@@ -37,6 +44,8 @@ Result<void> check_reversal(Draft& draft, OpenCollection& collection, const Ledg
 
 }  // namespace
 
+// Stages the entry's changes to its two balances. The parameter `position` is the index of the
+// action in its command, whereas position_of() returns the key of a balance.
 Result<void> move_quantity(Draft& draft, OpenCollection& collection, const LedgerEntry& entry,
                            std::size_t position) {
   const LedgerDeclaration& ledger = *collection.declaration()->ledger;
@@ -64,6 +73,8 @@ Result<ActionResult> post_entry(Draft& draft, const Action& action, std::size_t 
              parse_entry(*declaration.ledger, action.key, action.value.view()));
   Bytes text{to_json(entry)};
   const auto& before = draft.found(action.collection, action.key);
+  // Posting an identical entry again succeeds without any change. The two flags are `created` and
+  // `changed`.
   if (is_live(before) && !MUTANT(post_twice_moves_twice)) {
     if (before->value == text) return ActionResult{before->version, false, false};
     return fail(Errc::conflict, "entry '" + action.key + "' exists with other content");
@@ -72,6 +83,8 @@ Result<ActionResult> post_entry(Draft& draft, const Action& action, std::size_t 
   TRY(check_room(draft, *collection, before));
   TRY(check_schema(declaration, entry.data, "/data"));
   if (entry.reverses) {
+    // In a pair of regions, only the region with the right to write to this ledger may reverse
+    // entries.
     TRY(check_may_reverse(draft.context(), action.collection));
     TRY(check_reversal(draft, *collection, entry));
     draft.stage_reversal(*collection, *entry.reverses, action.key);
@@ -80,6 +93,8 @@ Result<ActionResult> post_entry(Draft& draft, const Action& action, std::size_t 
   return draft.stage(*collection, action, before, std::move(text), std::nullopt);
 }
 
+// Returns whether the command lowers the balance below the bound, unless the ledger exempts this
+// balance. `balance.now` is the quantity after the command.
 bool breaks_bound(const Draft::StagedBalance& balance) {
   const LedgerDeclaration& ledger = *balance.collection->declaration()->ledger;
   if (!ledger.never_below || balance.now >= *ledger.never_below) return false;
@@ -88,6 +103,8 @@ bool breaks_bound(const Draft::StagedBalance& balance) {
   return is_guarded(ledger, dimensions_of(ledger, balance.position));
 }
 
+// Returns the first violation of a bound, with the index of the last action that lowered the
+// balance. It runs after all actions, so a balance may drop below its bound within a command.
 std::optional<GuardBroken> check_guards(const Draft& draft) {
   if (MUTANT(guard_not_checked)) return std::nullopt;
   for (const Draft::StagedBalance& each : draft.balances()) {

@@ -10,11 +10,16 @@ namespace mainstay::record {
 
 namespace {
 
+// The cost of a scan, in bytes that count toward the command's read limit. A record or index row
+// costs 32, and a balance 256. A record also costs 1/8 of its value's size, which is only a
+// fraction because the value is not parsed. Tombstones and non-matching balances are charged too.
+//
 // These costs and the digest affect the replicated state, so only a new cluster version may change
-// them. A scan is also charged for the tombstones and non-matching balances that it skips. It does
-// not parse values, so it pays only a fraction of their size.
+// them.
 constexpr std::size_t range_row_cost = 32, range_balance_cost = 256, range_bytes_per_cost = 8;
-constexpr std::size_t step_suffix_bytes_max = 4;  // The commit of a step is named OPERATION/STEP.
+// The idempotency key (`operation`) must leave room for this suffix, because the commit of a later
+// step is named OPERATION/STEP.
+constexpr std::size_t step_suffix_bytes_max = 4;
 
 bool is_valid_range(const RowRange& range) {
   const auto fits = [](const std::string& text, std::size_t bytes_max) {
@@ -24,6 +29,7 @@ bool is_valid_range(const RowRange& range) {
          fits(range.index, limits::index_name_bytes_max) &&
          fits(range.after, limits::record_key_bytes_max) &&
          range.dimensions.size() <= limits::ledger_dimensions_max &&
+         // `match` is a key prefix, or for an index range the encoded value to look up.
          (range.kind == RangeKind::index ? range.match.size() <= limits::record_key_bytes_max
                                          : fits(range.match, limits::record_key_bytes_max));
 }
@@ -49,6 +55,7 @@ class RangeScan {
   }
 
  private:
+  // Adds the cost of one row. Returns whether the scan may continue.
   bool goes_on(std::size_t cost) {
     rows_.cost += cost;
     return rows_.keys.size() < range_.limit && rows_.cost <= limits::command_read_bytes_max;
@@ -80,8 +87,9 @@ class RangeScan {
     return {};
   }
 
-  // Returns the key prefix for the scan. Only values for the ledger's leading dimensions can be
-  // part of the prefix.
+  // Validates the range's dimensions, and returns the key prefix for the scan. Only values for the
+  // ledger's leading dimensions can be part of the prefix. With the dimensions (item, lot,
+  // location), a query for item and location uses only the item.
   Result<std::string> position_prefix(const LedgerDeclaration& ledger) const {
     const Dimensions given = in_order(ledger, range_.dimensions);
     LedgerDeclaration part;
@@ -94,6 +102,8 @@ class RangeScan {
       if (name == ledger.dimensions[part.dimensions.size()]) prefix += value + '\0';
       part.dimensions.push_back(name);
     }
+    // Encodes the given values as a key of a ledger with only these dimensions, just to validate
+    // them.
     TRY(position_of(part, given));
     return prefix;
   }
@@ -133,6 +143,7 @@ bool has_valid_ranges_and_steps(const Command& command) {
   if (command.kind != CommandKind::transaction || command.ranges.size() > command_ranges_max ||
       command.operation.size() + step_suffix_bytes_max > limits::operation_id_bytes_max)
     return false;
+  // The steps must start at strictly increasing indexes, so that no step is empty.
   std::uint32_t previous = 0;
   for (const std::uint32_t start : command.steps)
     if (start <= std::exchange(previous, start) || start >= command.actions.size()) return false;

@@ -1,7 +1,11 @@
-// Range conditions and steps, the two parts of a command that make the handler runs (turns) of
-// durable actors serializable. A range condition requires that a range of records, balances or
-// index rows is unchanged. The original reader and the state machine compute the range's digest
-// with the same function. Steps split a command's actions into several consecutive commits.
+// Implements range conditions and steps, two optional parts of a command.
+//
+// A range is a query for records, balances or index rows. A client reads the range and puts its
+// digest into the command. The state machine reads the range again, and rejects the command if the
+// digest differs. Steps split a command's actions into several consecutive commits.
+//
+// Durable actors use both, so that their handler runs (turns) are serializable and several turns
+// fit into one command.
 #pragma once
 
 #include <cstddef>
@@ -28,11 +32,12 @@ inline bool has_ranges_or_steps(const Command& command) {
 // Returns whether the command's ranges and steps are well-formed and within the limits. All
 // replicas must agree on the result.
 bool has_valid_ranges_and_steps(const Command& command);
-// REQUIRES: the steps are valid, and step <= command.steps.size().
+// Returns the actions of one step. `command.steps` holds the index at which each step after the
+// first begins. REQUIRES: the steps are valid, and step <= command.steps.size().
 std::span<const Action> actions_of_step(const Command& command, std::size_t step);
 
 struct RangeRows {
-  // The keys of live records or the positions of balances, in order.
+  // The keys of the live records, or the keys (positions) of the balances, in order.
   std::vector<std::string> keys;
   std::vector<Decimal> quantities;  // The quantity of each balance.
   std::string pointer;              // The JSON pointer of the index, for an index range.

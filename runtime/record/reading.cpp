@@ -1,5 +1,8 @@
 // Reads a record at a past revision, and scans the change feed. The functions are declared in
 // state_machine.hpp and filtered_changes.hpp.
+//
+// A revision is the sequence number of a commit. Old commits expire, and `counters.floor` is the
+// revision of the newest expired commit. A read that needs expired data fails with `compacted`.
 #include <optional>
 
 #include "runtime/record/filtered_changes.hpp"
@@ -34,9 +37,10 @@ std::optional<Record> made_by(const StateReader& state, const Change& change, Re
   return std::nullopt;
 }
 
-// Returns whether the revision `after` was discarded by a restore. Revisions are consecutive,
-// except for the jump to a multiple of `restored_revisions` at each restore. `after` lies in such a
-// gap if neither its commit nor the next commit exists.
+// Returns whether the revision `after` was discarded by a restore from a backup. Revisions are
+// consecutive, except that each restore jumps to the next multiple of `restored_revisions` (10^12).
+// For example, if revision 500 is followed by 10^12, a reader at revision 700 has seen changes that
+// no longer exist. `after` lies in such a gap if neither its commit nor the next commit exists.
 bool is_lost(const StateReader& state, Revision after) {
   const Counters counters = state.counters();
   if (counters.revision < restored_revisions) return false;
@@ -74,6 +78,8 @@ Result<void> scan_changes(const StateReader& state, Revision after, std::size_t 
   return scan_changes_of([](const std::string&) { return true; }, state, after, skip, visit);
 }
 
+// Visits each change after the revision `after`, except the first `skip` changes of the next
+// commit. The record is loaded only for collections that `wants` accepts.
 Result<void> scan_changes_of(const std::function<bool(const std::string&)>& wants,
                              const StateReader& state, Revision after, std::size_t skip,
                              const std::function<bool(const ChangeView&)>& visit) {

@@ -9,8 +9,8 @@ namespace mainstay::record {
 // saw before the restore is therefore never reused for a different change.
 inline constexpr Revision restored_revisions = 1'000'000'000'000;
 
-// Returns the revision at which the last restore continued, given the cluster's current revision
-// `now`. Returns 0 if the cluster was never restored.
+// Returns the revision from which numbering continued after the last restore, given the cluster's
+// current revision `now`. Returns 0 if the cluster was never restored.
 constexpr Revision last_restore(Revision now) {
   return now - now % restored_revisions;
 }

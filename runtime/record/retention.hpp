@@ -13,7 +13,8 @@ namespace mainstay::record {
 
 inline constexpr ClusterVersion retention_setting_version = 3;
 
-// The setting is this record of system_collection::time. It applies from the next log entry on.
+// The key of the record in system_collection::time that stores the window. A change applies from
+// the next log entry on.
 inline constexpr const char* retention_key = "retention";
 
 // These numbers affect the replicated state, so only a new cluster version may change them. The
@@ -22,9 +23,9 @@ inline constexpr const char* retention_key = "retention";
 inline constexpr std::uint64_t retention_hours_min = 2;
 inline constexpr std::uint64_t retention_hours_max = 720;
 inline constexpr std::uint64_t retention_hour_ms = 3'600'000;
-// The maximum number of rows in one expiry step. From retention_setting_version on, it replaces
-// limits::expire_rows_min. The step is small because client writes wait for it. The leader appends
-// extra log entries while rows are overdue.
+// The number of expired rows that one log entry may remove even if it adds none. From
+// retention_setting_version on, it replaces limits::expire_rows_min. The number is small because
+// client writes wait for the removal. The leader appends extra log entries while rows are overdue.
 inline constexpr std::size_t expire_step_rows = 256;
 
 // Returns nullopt if the window was never set.

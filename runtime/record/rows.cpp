@@ -76,6 +76,7 @@ void scan_rows(const StateReader& view, std::string_view collection, const std::
   view.scan_records(collection, prefix, "", [&visit](std::string_view key, const Record& record) {
     if (record.tombstone) return true;
     const auto value = json::parse(record.value.view());
+    // A value that is not JSON is skipped, and the scan continues.
     return !value || visit(key, *value);
   });
 }
@@ -116,6 +117,7 @@ Action post_action(std::string_view ledger, std::string id, const Value& entry) 
 
 Command guarded_remove(const StateReader& view, std::string_view collection,
                        const std::string& key) {
+  // guarded_put() is called only for its condition, and its action is discarded.
   Command command = guarded_put(view, collection, key, Value{});
   command.actions.clear();
   if (!command.checks.front().condition.must_be_absent)

@@ -50,7 +50,7 @@ class RowReader {
 
 // Sets a field unless the text is empty, which keeps rows short.
 void set_if_any(json::Value& row, const char* name, const std::string& text);
-// Skips a null value.
+// Sets a field unless the value is null.
 void set_if_any(json::Value& row, const char* name, const json::Value& value);
 
 // Returns the parsed value of a record. Returns nullopt if the record is missing or deleted, or if

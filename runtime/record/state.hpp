@@ -72,9 +72,8 @@ class StateReader {
   using CollectionVisitor = std::function<bool(std::string_view name, const Collection&)>;
   virtual void scan_collections(const CollectionVisitor& visit) const = 0;
 
-  // --- Balances ---
-  //
-  // `position` holds the dimension values, in the encoding of balance_key.hpp.
+  // `position` is the key of a balance. It holds the dimension values, as position_of() in
+  // ledger.hpp encodes them.
   virtual std::optional<Balance> find_balance(std::string_view collection,
                                               std::string_view position) const = 0;
   using BalanceVisitor = std::function<bool(std::string_view position, const Balance&)>;

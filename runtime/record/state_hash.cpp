@@ -140,6 +140,7 @@ Hash128 hash_of(std::string_view collection, std::string_view position, const Ba
 
 std::optional<Hash128> full_hash(const StateReader& state, const std::function<bool()>& go_on) {
   Hash128 sum{};
+  // Becomes false when `go_on` cancels the computation.
   bool whole = true;
   const auto take = [&](const Hash128& hash) {
     sum = add(sum, hash);

@@ -20,15 +20,16 @@ Hash128 hash_of(std::string_view operation, const Operation& value);
 Hash128 hash_of(const Commit& commit);
 Hash128 hash_of(std::string_view collection, std::string_view position, const Balance& balance);
 
-// The hashes of one version as a current record and as an old version. moved_hashes() computes both
-// while hashing the value only once.
+// The hashes of one version as a current record and as an old version. Both are needed when a write
+// moves the version to the history. moved_hashes() computes both while hashing the value only once.
 struct MovedHashes {
   Hash128 record;
   Hash128 history;
 };
 MovedHashes moved_hashes(std::string_view collection, std::string_view key, const Record& record);
 
-// Recomputes the state hash from all rows. The scrub compares the result with Counters::hash.
+// Recomputes the state hash from all rows. The scrub (a background check for corruption) compares
+// the result with the incrementally updated hash in Counters::hash.
 Hash128 full_hash(const StateReader& state);
 // Works like the overload above, but calls `go_on` after each row. Returns nullopt if `go_on`
 // returns false.

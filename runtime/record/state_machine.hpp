@@ -33,6 +33,7 @@ struct ApplyOptions {
   // The number of expired rows that one log entry may remove even if it adds none. Later cluster
   // versions lower this limit (see aging.hpp). Only tests set another value.
   std::size_t expire_rows_min = limits::expire_rows_min;
+  // The conversions of records for each cluster version (versions/version.hpp).
   RecordForms forms = known_forms();
   ClusterVersion version = 1;  // The active cluster version.
 };
@@ -77,13 +78,14 @@ class Declarations {
   // The collections with an index that is being built or removed.
   std::set<std::string, std::less<>>& index_work() { return index_work_; }
   std::size_t parsed() const { return parsed_.size(); }
-  // The stored time state, which every entry needs. Call time_changed() after writing it.
+  // The stored list of outages and clock jumps (time_state.hpp), which every entry needs. Call
+  // time_changed() after writing it.
   const TimeState& time(const StateReader& state);
   // The stored retention window, which is cached together with the time state.
   std::optional<std::uint64_t> window_ms(const StateReader& state);
   void time_changed() { time_ = nullptr; }
-  // The stored pairing and homes, or null if the cluster was never paired. Call regions_changed()
-  // after writing them.
+  // The stored pairing with another region and the regions' rights to write (homes), or null if the
+  // cluster was never paired. Call regions_changed() after writing them.
   std::shared_ptr<const RegionState> regions(const StateReader& state);
   void regions_changed() { regions_ = nullptr; }
   // Whether the last log entry may have left expired rows, which further entries should remove.

@@ -6,8 +6,9 @@
 
 namespace mainstay::record {
 
-// A node of release 0.5 stops if it reads a stored error name that it does not support. The
-// deduplication table therefore stores wrong_region as a specially marked conflict.
+// A node of release 0.5 stops if it reads a stored error name that it does not support, such as
+// wrong_region. stored_form() therefore turns the error wrong_region into the error `conflict` with
+// a special mark. answered_form() turns it back.
 Outcome stored_form(Outcome outcome);
 Outcome answered_form(Outcome stored);
 

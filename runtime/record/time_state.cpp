@@ -1,3 +1,14 @@
+// Each log entry carries the leader's time (`wall_millis`) and its evidence about that time
+// (`proof`):
+//
+//   steady_since   the leader has seen the time advance without a jump since then
+//   confirmed      a majority of the voters' clocks agree with the time
+//   jumped_to      the time to which most clocks last jumped forward
+//   undoes_jump    the clocks have gone back into a period that such a jump skipped
+//
+// time_state_after() compares this with the stored cluster time. It adds a gap for time that no
+// leader observed, and keeps an uncertain span open while entries are misdated. MUTANT(name) is
+// false except in tests that inject the named bug.
 #include "runtime/record/time_state.hpp"
 
 #include <algorithm>
@@ -21,6 +32,7 @@ bool has_proof(const LogBatch& batch) {
   return batch.proof.steady_since != 0;
 }
 
+// Returns whether the entry's time is earlier than the stored time by more than the tolerance.
 bool is_behind(const LogBatch& batch, std::uint64_t stored_millis) {
   return stored_millis > time_tolerance_ms && batch.wall_millis < stored_millis - time_tolerance_ms;
 }
@@ -42,7 +54,8 @@ bool requests_reset(const LogBatch& batch) {
   return false;
 }
 
-// Returns how many of the newest gaps still delay expiry.
+// Returns how many of the newest gaps still delay expiry. It walks back from `now` and adds up the
+// observed time between the gaps, until that time fills `window`.
 std::size_t gaps_in_window(const std::vector<Gap>& gaps, std::uint64_t now, std::uint64_t window) {
   std::size_t count = 0;
   std::uint64_t seen = 0;
@@ -56,6 +69,8 @@ std::size_t gaps_in_window(const std::vector<Gap>& gaps, std::uint64_t now, std:
   return count;
 }
 
+// Appends a gap, and drops the gaps that no longer delay expiry. If the list is full, the shortest
+// gap is dropped too.
 void add_gap(std::vector<Gap>& gaps, Gap gap, std::uint64_t window) {
   const auto kept = static_cast<std::ptrdiff_t>(gaps_in_window(gaps, gap.from, window));
   gaps.erase(gaps.begin(), gaps.end() - kept);
@@ -63,6 +78,7 @@ void add_gap(std::vector<Gap>& gaps, Gap gap, std::uint64_t window) {
   if (gaps.size() > time_spans_max) gaps.erase(std::ranges::min_element(gaps, {}, &Gap::length));
 }
 
+// Opens an uncertain span. If the list is full, the two oldest spans are merged.
 void begin_uncertain(std::vector<Uncertain>& spans, std::uint64_t from) {
   spans.push_back({from, 0, 0});
   if (spans.size() <= time_spans_max) return;
@@ -70,10 +86,13 @@ void begin_uncertain(std::vector<Uncertain>& spans, std::uint64_t from) {
   spans.erase(spans.begin());
 }
 
-// Returns the start of an uncertain span that begins with this entry. If the stored time is
-// slightly ahead of the clocks, the commits that seem to be in the future were misdated, so the
-// span includes them. If it is ahead by more than `window`, either the clocks are wrong or a later
-// reset will mark those commits.
+// Returns the start of an uncertain span that begins with this entry. Normally, that is the stored
+// time.
+//
+// If the entry's time is earlier than the stored time, the commits that seem to be in the future
+// were misdated. The span then starts at the last commit before the entry's time, so that it
+// includes them. This does not apply if the difference exceeds `window`. In that case, either the
+// clocks are wrong, or a later reset of the time will mark those commits.
 std::uint64_t uncertain_from(const LogBatch& batch, const StateReader& view, const TimeState& state,
                              std::uint64_t window) {
   const std::uint64_t stored = view.counters().stamp.millis;
@@ -81,6 +100,9 @@ std::uint64_t uncertain_from(const LogBatch& batch, const StateReader& view, con
   return last_commit_by(view, state, batch.wall_millis);
 }
 
+// Updates the state when the cluster time is set back to `now`. Gaps are cut off at `now`. The
+// uncertain spans that are open or end after `now` are replaced by one closed span, which covers
+// all commits with wrong timestamps.
 void set_back(TimeState& state, const StateReader& view, std::uint64_t now) {
   const Counters counters = view.counters();
   std::uint64_t from = last_commit_by(view, state, now);
@@ -166,6 +188,7 @@ std::uint64_t last_commit_by(const StateReader& view, const TimeState& state,
                              std::uint64_t millis) {
   const Counters counters = view.counters();
   std::uint64_t last = 0;
+  // A binary search over the retained commits, which are those after the revision `floor`.
   for (Revision low = counters.floor, high = counters.revision; low < high;) {
     const Revision middle = low + (high - low) / 2;
     const auto commit = first_commit_after(view, middle);
@@ -197,6 +220,7 @@ bool changes_time_state(const LogBatch& batch, const TimeState& state,
                         std::uint64_t stored_millis) {
   if (!has_proof(batch) || stored_millis == 0) return false;
   return follows_gap(batch, stored_millis) || follows_jump(batch, stored_millis) ||
+         // This comparison is true if an uncertain span must be opened or closed.
          is_misdated(batch, stored_millis) != is_still_uncertain(state) ||
          sets_time_back(batch, stored_millis);
 }
@@ -214,6 +238,8 @@ TimeState time_state_after(const LogBatch& batch, const StateReader& view, TimeS
   const bool misdated = is_misdated(batch, stored);
   if ((misdated || follows_jump(batch, stored)) && !is_still_uncertain(state))
     begin_uncertain(state.uncertain, uncertain_from(batch, view, state, window_ms));
+  // A correctly dated entry closes the span. After a forward jump, this can be the span that was
+  // just opened.
   if (!misdated && is_still_uncertain(state)) {
     state.uncertain.back().until = std::max(stored, batch.wall_millis);
     state.uncertain.back().revision = counters.revision;

@@ -1,5 +1,8 @@
-// The state machine's record of irregularities in the cluster time. It lists the time spans that do
-// not count towards retention, and the spans in which writes may have wrong timestamps. All
+// The cluster time is the time that the leader writes into each log entry. The time state is the
+// state machine's record of irregularities in that time. It lists the time spans that do not count
+// towards the retention of old data, and the spans in which writes may have wrong timestamps.
+//
+// Below, `batch` is a log entry, and `stored_millis` is the cluster time before that entry. All
 // functions are pure and deterministic. The design is in docs/decisions/0016-cluster-time.md.
 #pragma once
 
@@ -19,8 +22,10 @@ inline constexpr const char* time_reset_key = "reset";
 // The numbers in this file affect the replicated state, so only a new cluster version may change
 // them. Times that differ by no more than this tolerance count as equal.
 inline constexpr std::uint64_t time_tolerance_ms = 10'000;
-// A shorter span counts towards retention even if no leader observed it.
+// The minimum length of a Gap. A shorter span counts towards retention even if no leader observed
+// it.
 inline constexpr std::uint64_t time_gap_ms_min = 60'000;
+// The maximum length of each list in TimeState.
 inline constexpr std::size_t time_spans_max = 32;
 
 struct TimeState {
@@ -58,7 +63,8 @@ struct TimeState {
   }
 
   // Returns by how many milliseconds expiry is delayed at the time `now`. Each gap adds its length,
-  // until the leaders have observed `window_ms` of time after it.
+  // until the leaders have observed `window_ms` of time after it. For example, after an outage of
+  // 10 hours, data expires 10 hours later until the cluster has run for one full window.
   std::uint64_t retention_delay(std::uint64_t now, std::uint64_t window_ms) const;
 
   bool operator==(const TimeState&) const = default;

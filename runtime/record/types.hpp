@@ -45,6 +45,8 @@ struct Record {
   // The revision at which the record was created, or created again after a deletion.
   Revision created_revision = 0;
   HlcStamp stamp;  // The replicated time of the last change.
+  // The region that wrote this version, or 0 if it was not written as a replicated record of a
+  // pair.
   std::uint32_t origin_region = 0;
   bool tombstone = false;
   Bytes author = {};  // The encoded author of this version (author.hpp), or empty if unknown.

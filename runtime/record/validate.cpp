@@ -1,5 +1,10 @@
 // Implements validate() of state_machine.hpp. It runs the checks that need no stored state, so that
-// a node can reject an invalid command before proposing it.
+// a node can reject an invalid command before proposing it to the Raft log.
+//
+// A command has an idempotency key (`operation`), conditions (`checks` on records, `balances` of
+// ledgers and `ranges`) and writes (`actions`). The error messages call the actions "operations",
+// as the API does. A command is a transaction, a fence that cancels a pending write, or a region
+// command that manages replication between two regions.
 #include <algorithm>
 #include <tuple>
 
@@ -85,6 +90,7 @@ Result<void> check_size(const Action& action) {
               "the value is " + size_text(action.value.size(), limits::record_value_bytes_max));
 }
 
+// Checks an action that declares or deletes a collection. Its key is the collection's name.
 Result<void> check_declared(const Action& action) {
   if (action.collection != system_collection::collections)
     return wrong(
@@ -97,6 +103,7 @@ Result<void> check_declared(const Action& action) {
   if (action.value.size() > limits::declaration_bytes_max)
     return fail(Errc::too_large, "the declaration is " +
                                      size_text(action.value.size(), limits::declaration_bytes_max));
+  // A patch of a declaration can be checked only against the stored declaration.
   if (is_declaration_patch(action.value.view())) return {};
   const auto declaration = parse_declaration(action.value.view());
   if (!declaration) return Failure{declaration.error()};
@@ -145,8 +152,9 @@ Result<void> check_condition(const Condition& condition) {
   return {};
 }
 
-// Rejects only dimensions that are invalid for every ledger. The apply step checks them against the
-// ledger's declaration.
+// Checks a condition on a ledger balance, which is identified by dimensions such as item and
+// location. It rejects only dimensions that are invalid for every ledger. The state machine later
+// checks them against the ledger's declaration.
 Result<void> check_balance(const BalanceCheck& check) {
   TRY(check_collection_name(check.collection));
   if (check.dimensions.size() > limits::ledger_dimensions_max)
@@ -159,6 +167,8 @@ Result<void> check_balance(const BalanceCheck& check) {
   return {};
 }
 
+// Checks the number of actions and conditions, and their total size. The actions of a region
+// command have their own size limit, in check_region_actions().
 Result<void> check_counts(const Command& command) {
   if (command.actions.empty()) return wrong("the transaction has no operations");
   if (command.actions.size() > limits::transaction_actions_max)
@@ -209,7 +219,8 @@ Result<void> check_named_once(std::span<const Action> actions) {
       "' appears in more than one operation. A transaction can change each record only once");
 }
 
-// Checks only the names and sizes. The apply step checks the contents of the actions.
+// Checks only the names and sizes of a region command's actions. The state machine later checks
+// their contents. The largest such command carries one page of the other region's commits.
 Result<void> check_region_actions(const std::vector<Action>& actions) {
   std::size_t bytes = 0;
   for (const Action& action : actions) {
@@ -231,6 +242,7 @@ Result<void> validate(const Command& command) {
   if (!has_valid_ranges_and_steps(command))
     return wrong("the command has invalid steps or range conditions");
   if (command.kind == CommandKind::fence) {
+    // A fence's only conditions are the name patterns of the collections to which it is limited.
     const bool bare = command.actions.empty() && command.balances.empty() &&
                       std::ranges::all_of(command.checks, is_fence_pattern);
     if (!bare)
@@ -248,6 +260,8 @@ Result<void> validate(const Command& command) {
   for (const BalanceCheck& check : command.balances) TRY(check_balance(check));
   if (command.kind == CommandKind::region) return check_region_actions(command.actions);
   for (const Action& action : command.actions) TRY(check_action(action));
+  // A command can be split into steps that commit separately, and each step may change a record
+  // once.
   for (std::size_t step = 0; step <= command.steps.size(); ++step)
     TRY(check_named_once(actions_of_step(command, step)));
   return {};

@@ -11,9 +11,13 @@ namespace mainstay::record {
 
 namespace {
 
+// After a restore, revisions continue at the next multiple of `restored_revisions` (10^12), which
+// last_restore() returns. The version range starts at that revision plus an offset. The record with
+// this key stores the offset.
 constexpr const char* version_range_key = "versions";
-// A range begins in the lower half of the revision span of its restore, so the range of the next
-// restore is always higher.
+// The offset is less than half of the distance to the next restore's first revision, so the range
+// of the next restore is always higher. A first region that was never restored also uses this
+// number as the start of its range, if it needs one.
 constexpr Version version_range_offset_max = restored_revisions / 2;
 
 // Only users' collections and declarations need ranges, because clients make conditional writes
@@ -23,8 +27,9 @@ bool has_version_ranges(std::string_view collection) {
 }
 
 // Returns whether the other region may already have used the record's next version number. The
-// first region keeps counting from 1, and so does a peer without version ranges. After a conflict,
-// such a peer may be ahead for any record that changed while it had no ranges.
+// first region of a pair normally keeps counting from 1. A peer without version ranges counts in
+// the same way, so after a conflict it may be ahead. This affects all records while the peer has no
+// ranges (`distinct_since` is 0), and afterwards the records that last changed in that period.
 bool peer_may_have_next_version(const ApplyContext& context, const std::optional<Record>& before) {
   if (!context.is_paired()) return false;
   const RegionState& regions = *context.regions;
@@ -34,8 +39,8 @@ bool peer_may_have_next_version(const ApplyContext& context, const std::optional
 
 }  // namespace
 
-// Two restores of the same backup have the same revisions, so the range is derived from the current
-// time.
+// Two restores of the same backup have the same revisions, so the offset is derived from the
+// current time, which makes their ranges differ.
 void choose_version_range(Draft& draft) {
   const ApplyContext& context = draft.context();
   const Revision restored = last_restore(context.counters.revision);
@@ -43,6 +48,7 @@ void choose_version_range(Draft& draft) {
       context.wall_millis == 0)
     return;
   const auto row = context.state.find_record(system_collection::regions, version_range_key);
+  // A row from before the last restore came from the backup, and is replaced.
   if (row && row->revision > restored) return;
   const Version offset = context.wall_millis / 1000 * version_range_step % version_range_offset_max;
   draft.commit_system_rows(
@@ -57,6 +63,7 @@ Version version_after(const ApplyContext& context, std::string_view collection,
   if (context.options.version < distinct_histories_version || !has_version_ranges(collection))
     return last + 1;
   const Version count = last % version_range_step + 1;
+  // A version below the last restore's first revision is not in this cluster's range yet.
   if (const Revision restored = last_restore(context.counters.revision); last < restored) {
     const auto row = find_value(context.state, system_collection::regions, version_range_key);
     return restored + (row ? json::number_at(*row, "offset") : 0) + count;

@@ -1,5 +1,16 @@
 // The mapping language's structural rules: objects, arrays, paths and constants, and the operators
-// $const, $context, $each, $first, $if, $index, $path and $pick.
+// $const, $context, $each, $first, $if, $index, $path and $pick. A mapping is a JSON template that
+// converts an input document into an output value. It is compiled into a tree of Rule objects.
+//
+// Each rule class has up to three functions:
+// - make() computes the rule's output. It returns nullopt for "no value", and an enclosing object
+//   or array then omits the field or item.
+// - cover_parts() marks the input values that the rule could read. Unmarked values are reported as
+//   unmapped.
+// - where() returns the JSON pointer to the rule's input, for error messages.
+//
+// A Scope is the current position in the input. Its `budget` limits the work and the output size
+// for one document.
 #include <algorithm>
 #include <array>
 
@@ -29,6 +40,7 @@ class Constant final : public Rule {
   const std::size_t bytes_;
 };
 
+// Implements $path, which copies the input value at a path.
 class Copy final : public Rule {
  public:
   explicit Copy(Path path) : path_{std::move(path)} {}
@@ -48,6 +60,8 @@ class Copy final : public Rule {
   void cover_parts(const Scope& scope, Coverage& coverage) const override {
     const Value* value = path_.find(scope);
     coverage.add(value);
+    // Records whether this path has matched any value so far. A rule with a default is not
+    // recorded.
     if (coverage.paths != nullptr && !has_default())
       (*coverage.paths)[path_.text()] |= value != nullptr;
   }
@@ -96,6 +110,8 @@ class ArrayOf final : public Rule {
   const std::vector<RulePtr> items_;
 };
 
+// Implements $each, which builds an array by applying the rule `value` to each list item that
+// satisfies the optional condition `where`. Several `lists` are nested, outermost first.
 class Loop final : public Rule {
  public:
   Loop(std::vector<EachPath> lists, ConditionPtr where, RulePtr value)
@@ -108,6 +124,7 @@ class Loop final : public Rule {
   Result<void> visit(const Scope& scope, const Visit& each) const {
     std::size_t index = 0;
     return go_through(lists_, scope, [&](const Scope& at) {
+      // Passes a copy of the scope `at` in which only the item index is replaced.
       return each({at.root, at.context, at.budget, at.item, index++, at.outer});
     });
   }
@@ -157,8 +174,9 @@ class Pick final : public Rule {
   std::string where(const Scope& scope) const override { return lists_[0].path.pointer(scope); }
 
  private:
-  // For each qualifier, the index of the item's value in `wanted`. The item with the lowest rank is
-  // selected.
+  // For each qualifier, the index of the item's value in `wanted`. Ranks are compared
+  // lexicographically, and the item with the lowest rank is selected. With `wanted` = ["ST", "BY"],
+  // an item with "ST" has the rank {0} and is preferred to an item with "BY".
   using Rank = std::vector<std::size_t>;
 
   // Scalars are also compared as text, so 2 equals "2". EDI, XML and CSV documents contain only
@@ -184,6 +202,8 @@ class Pick final : public Rule {
     return rank;
   }
 
+  // The first pass finds the lowest rank. The second pass evaluates the items with that rank. They
+  // must all produce the same value, unless the option "first" is set.
   Outcome make(const Scope& scope) const override {
     std::optional<Rank> best;
     TRY(go_through(lists_, scope, [&](const Scope& at) -> Result<void> {
@@ -227,6 +247,7 @@ class Pick final : public Rule {
   const bool first_;
 };
 
+// Implements $first, which returns the output of the first rule that produces a value.
 class FirstOf final : public Rule {
  public:
   explicit FirstOf(std::vector<RulePtr> rules) : rules_{std::move(rules)} {}
@@ -246,6 +267,7 @@ class FirstOf final : public Rule {
   const std::vector<RulePtr> rules_;
 };
 
+// Implements $if. `otherwise` is null if the rule has no "else".
 class Choice final : public Rule {
  public:
   Choice(ConditionPtr test, RulePtr then, RulePtr otherwise)
@@ -269,6 +291,7 @@ class Choice final : public Rule {
   const RulePtr otherwise_;
 };
 
+// Implements $index, which returns the index of the current list item plus `start`.
 class Index final : public Rule {
  public:
   explicit Index(std::size_t start) : start_{start} {}
@@ -280,6 +303,7 @@ class Index final : public Rule {
   const std::size_t start_;
 };
 
+// Implements $context, which returns a fact about the message being mapped, such as its ID.
 class FromContext final : public Rule {
  public:
   explicit FromContext(std::string MapContext::*member) : member_{member} {}
@@ -296,6 +320,9 @@ class FromContext final : public Rule {
 };
 
 // --- Compiling the rules ---
+//
+// Below, `text` is the rule's JSON in the mapping, and `location` is its path there. wrong()
+// returns a configuration error for a location.
 
 Result<RulePtr> build_const(Compiler&, const Value& text, const std::string&) {
   return make_constant(*text.find("$const"));
@@ -316,8 +343,9 @@ Result<RulePtr> build_context(Compiler&, const Value& text, const std::string& l
                "expected \"adapter\", \"id\", \"version\", \"time\", \"topic\" or \"revision\"");
 }
 
-// Compiles the list paths of $each or $pick. The rule's option "single" applies to all of these
-// lists.
+// Compiles the list paths of the operator `name`, which is $each or $pick. With the option
+// "single", a value that is not an array counts as a list with one item. The option applies to all
+// of these lists.
 Result<std::vector<EachPath>> lists_of(Compiler& compiler, const Value& text, std::string_view name,
                                        const std::string& location) {
   TRY_ASSIGN(std::vector<EachPath> lists,
@@ -395,6 +423,7 @@ Result<RulePtr> build_pick(Compiler& compiler, const Value& text, const std::str
     TRY_ASSIGN(auto one, qualifier_of(member, wanted, location + ".by." + member.substr(0, 64)));
     qualifiers.push_back(std::move(one));
   }
+  // Without the option "value", the rule returns the selected item itself, whose path is ".".
   const Value itself = Value::string(".");
   const Value* value = text.find("value");
   TRY_ASSIGN(RulePtr rule, compiler.rule(value == nullptr ? itself : *value, location + ".value"));
@@ -434,6 +463,7 @@ RulePtr make_constant(Value value) {
   return std::make_unique<Constant>(std::move(value));
 }
 
+// Each row has an operator's name, the options that it accepts and the function that compiles it.
 const std::vector<Operator>& shape_operators() {
   static const std::vector<Operator> table = {
       {"$const", {}, build_const},

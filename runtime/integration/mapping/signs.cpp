@@ -10,7 +10,8 @@ namespace {
 
 struct Signs {
   std::uint32_t first, last;  // An inclusive range of code points.
-  char plain;  // The replacement, or '\0' to subtract `full_width_above` from the code point.
+  // The ASCII replacement. '\0' means that it is the code point minus `full_width_above`.
+  char plain;
 };
 
 constexpr Signs typeset_signs[] = {
@@ -23,8 +24,10 @@ constexpr Signs typeset_signs[] = {
     {0x3000, 0x3000, ' '},   // ideographic space
     {0xff01, 0xff5e, '\0'},  // full-width forms of ASCII characters
 };
+// The distance between a full-width form and its ASCII character, such as U+FF11 and '1'.
 constexpr std::uint32_t full_width_above = 0xfee0;
 
+// Returns the ASCII equivalent of a code point, or '\0' if there is none.
 char plain_of(std::uint32_t value) {
   for (const Signs& signs : typeset_signs)
     if (value >= signs.first && value <= signs.last)
@@ -38,6 +41,7 @@ std::string plain_signs(std::string_view text) {
   std::string plain;
   for (std::size_t at = 0; at < text.size();) {
     const CodePoint point = code_point_at(text, at);
+    // `point.bytes` is 0 for invalid UTF-8, which is copied byte by byte.
     const std::size_t bytes = std::max<std::size_t>(point.bytes, 1);
     const char sign = point.bytes > 1 ? plain_of(point.value) : '\0';
     if (sign != '\0')

@@ -1,5 +1,11 @@
 // The mapping language's text rules: $concat, $date, $format, $hash, $key, $lookup, $split, $text
-// and $uuid.
+// and $uuid. A mapping is a JSON template that converts an input document into an output value. It
+// is compiled into a tree of Rule objects.
+//
+// A rule's make() computes its output, or returns nullopt for "no value". cover_parts() marks the
+// input values that the rule could read, so that the remaining values can be reported as unmapped.
+// where() returns the JSON pointer to the rule's input, and refuse() returns an error that rejects
+// the document.
 #include <algorithm>
 
 #include "runtime/base/ascii.hpp"
@@ -28,7 +34,8 @@ Result<std::optional<std::string>> text_made(const Rule& rule, const Scope& scop
   return text;
 }
 
-// Charges `text` to the document's output budget, and returns it as a JSON string.
+// Returns `text` as a JSON string, and subtracts its size from the output bytes that the document
+// may still produce. Fails if too few bytes are left.
 Outcome made(const Rule& rule, const Scope& scope, std::string text) {
   if (scope.budget.bytes < text.size())
     return rule.refuse(scope, "the output of the mapping exceeds the size limit of " +
@@ -44,6 +51,7 @@ class OfText : public Rule {
   std::string where(const Scope& scope) const override { return value_->where(scope); }
 
  protected:
+  // Computes the rule's output from the text of the input rule.
   virtual Outcome of(const Scope& scope, std::string text) const = 0;
 
  private:
@@ -61,6 +69,7 @@ class OfText : public Rule {
 
 enum class Case { as_it_is, upper, lower };
 
+// Implements $text, which trims a text, changes its case and pads it with zeros.
 class TextOf final : public OfText {
  public:
   TextOf(RulePtr value, bool trim, Case letters, std::size_t width)
@@ -87,10 +96,12 @@ class TextOf final : public OfText {
 
   const bool trim_;
   const Case letters_;
-  // The width to which an all-digit text is padded with leading zeros. 0 disables padding.
+  // The width to which an all-digit text is padded with leading zeros, after its own leading zeros
+  // are removed. With a width of 4, both "42" and "000042" become "0042". 0 disables this.
   const std::size_t width_;
 };
 
+// Implements $lookup, which returns the value that a lookup table has for the text.
 class Lookup final : public OfText {
  public:
   Lookup(RulePtr value, std::string name, std::shared_ptr<const Table> table)
@@ -107,6 +118,7 @@ class Lookup final : public OfText {
       scope.budget.bytes -= bytes;
       return row->second;
     }
+    // If the rule has a default, returning no value makes the caller use that default.
     if (has_default()) return std::nullopt;
     return refuse(scope, "the table " + name_ + " has no row '" + text.substr(0, 64) + "'");
   }
@@ -115,6 +127,8 @@ class Lookup final : public OfText {
   const std::shared_ptr<const Table> table_;
 };
 
+// Implements $split, which splits the text at the separator `by` and returns the part with the
+// index `part`.
 class Split final : public OfText {
  public:
   Split(RulePtr value, std::string by, std::size_t part)
@@ -135,6 +149,7 @@ class Split final : public OfText {
   const std::size_t part_;
 };
 
+// Implements $date, which parses a date or time and formats it as `form` specifies.
 class DateOf final : public OfText {
  public:
   DateOf(RulePtr value, DateForm form) : OfText{std::move(value)}, form_{std::move(form)} {}
@@ -143,6 +158,8 @@ class DateOf final : public OfText {
   Outcome of(const Scope& scope, std::string text) const override {
     bool is_guess = false;
     auto date = date_text(text, form_, &is_guess);
+    // A local time is a guess if a daylight saving change has repeated or skipped it. Only the
+    // first guess in a document is reported.
     if (is_guess && scope.budget.guesses.empty())
       scope.budget.guesses.push_back("the clocks changed around the local time '" +
                                      text.substr(0, 48) +
@@ -154,6 +171,7 @@ class DateOf final : public OfText {
   const DateForm form_;
 };
 
+// Implements $hash, which returns a hash of the value's canonical JSON.
 class Hash final : public Rule {
  public:
   explicit Hash(RulePtr value) : value_{std::move(value)} {}
@@ -174,6 +192,8 @@ class Hash final : public Rule {
 // Combines the texts of several rules into one. It produces no value if any part is missing.
 class Joined final : public Rule {
  public:
+  // `concat` joins the texts with the separator ($concat, $format). `key` first escapes each text
+  // for use in a record key ($key). `id` derives a UUID from the texts ($uuid).
   enum class How { concat, key, id };
   Joined(How how, std::string separator, std::vector<RulePtr> parts)
       : how_{how}, separator_{std::move(separator)}, parts_{std::move(parts)} {}
@@ -202,6 +222,9 @@ class Joined final : public Rule {
 };
 
 // --- Compiling the rules ---
+//
+// Below, `text` is the rule's JSON in the mapping, and `location` is its path there. wrong()
+// returns a configuration error for a location.
 
 Result<RulePtr> argument(Compiler& compiler, const Value& text, std::string_view name,
                          const std::string& location) {
@@ -226,6 +249,9 @@ Result<RulePtr> build_lookup(Compiler& compiler, const Value& text, const std::s
   TRY_ASSIGN(RulePtr value, argument(compiler, text, "$lookup", location));
   TRY_ASSIGN(std::string name, compiler.word(text, "table", location));
   auto table = compiler.table(name);
+  // The tables "symbols" and "units" can come from an adapter's definition. `is_alone` means that
+  // the mapping is compiled without such a definition. A lookup in the missing table "symbols" then
+  // returns its text unchanged.
   if (table == nullptr && name == "symbols" && compiler.is_alone)
     return std::make_unique<TextOf>(std::move(value), false, Case::as_it_is, 0);
   if (table == nullptr && (name == "symbols" || name == "units"))
@@ -287,6 +313,9 @@ Result<RulePtr> build_date(Compiler& compiler, const Value& text, const std::str
                  "\"zone\" instead, for example \"zone\": \"+01:00\"");
   if (as == "time") as.clear();
   if (as == "date") as = "%Y-%m-%d";
+  // The fields are the input pattern, the input's time zone, the output pattern and the output's
+  // time zone. The option "zone" thus applies to both input and output, but "offset" applies only
+  // to the input.
   DateForm form{{}, zone ? zone : offset, {}, zone};
   TRY_ASSIGN(form.pattern,
              pattern_of(std::string{trimmed(plain_signs(pattern))}, location + ".pattern"));
@@ -353,6 +382,7 @@ Result<RulePtr> build_format(Compiler& compiler, const Value& text, const std::s
 
 }  // namespace
 
+// Each row has an operator's name, the options that it accepts and the function that compiles it.
 const std::vector<Operator>& text_operators() {
   static const std::vector<Operator> table = {
       {"$concat", {"separator"}, build_concat},

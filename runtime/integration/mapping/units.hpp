@@ -9,7 +9,8 @@
 namespace mainstay::integration {
 
 // An amount x of this unit equals (x + offset) * above / below in the base unit of its physical
-// quantity, such as kilograms for mass.
+// quantity, such as kilograms for mass. `above` and `below` are thus the numerator and denominator
+// of the factor. For example, x degrees Fahrenheit are (x + 459.67) * 5 / 9 kelvin.
 struct Unit {
   std::string_view code;  // For example, "KGM".
   std::string_view name;  // For example, "kilogram".

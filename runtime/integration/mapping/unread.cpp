@@ -1,5 +1,6 @@
-// Finds the fields of a document that no mapping rule has read, so that they can be reported as
-// unmapped.
+// Finds the fields of an input document that no mapping rule has read, so that they can be reported
+// as unmapped. A Coverage is the set of the document's values that the rules have read. Its step()
+// counts the work, and returns false once the work limit is reached.
 #include <charconv>
 
 #include "runtime/base/json_pointer.hpp"
@@ -15,6 +16,9 @@ class Unread {
  public:
   explicit Unread(Coverage& coverage) : coverage_{coverage} {}
 
+  // Returns JSON pointers to the unread scalar values of `root`. `dropped` holds the paths that the
+  // mapping ignores on purpose, each split into its steps. For example, "/lines/*/note" has the
+  // steps "lines", "*" and "note", where "*" matches any field or index.
   std::vector<std::string> of(const Value& root,
                               const std::vector<std::vector<std::string>>& dropped) {
     for (const auto& steps : dropped) mark(root, steps, 0);
@@ -24,8 +28,8 @@ class Unread {
   }
 
  private:
-  // Adds the values that match the path `steps`, from step `next` on, to the coverage. Dropped
-  // values thus count as read.
+  // Adds the values below `at` that match the path `steps`, from step `next` on, to the coverage.
+  // Dropped values thus count as read.
   void mark(const Value& at, const std::vector<std::string>& steps, std::size_t next) {
     if (!coverage_.step()) return;
     if (next == steps.size()) return coverage_.add(&at);
@@ -42,6 +46,8 @@ class Unread {
     }
   }
 
+  // Collects the unread scalar values at or below `at`, whose JSON pointer is `pointer`. An object
+  // or array that was read as a whole is skipped.
   void walk(const Value& at, std::string& pointer) {
     if (coverage_.has(&at) || unread_.size() >= limits::mapping_unmapped_max) return;
     if (!coverage_.step()) return;

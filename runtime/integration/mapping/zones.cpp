@@ -21,6 +21,7 @@ class DatabaseZone final : public Zone {
   }
   std::chrono::sys_seconds moment_of(std::chrono::local_seconds shown) const override {
     const absl::CivilSecond civil = absl::CivilSecond{1970} + shown.time_since_epoch().count();
+    // For a repeated or skipped local time, `pre` uses the offset from before the change.
     return std::chrono::sys_seconds{std::chrono::seconds{absl::ToUnixSeconds(zone_.At(civil).pre)}};
   }
 

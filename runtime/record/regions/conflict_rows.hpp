@@ -1,4 +1,5 @@
-// Builds the stored rows of a conflict between regions. This header is private to this directory.
+// Builds the stored rows of a conflict between regions. A conflict arises, for example, when both
+// regions write the same record and one version loses. This header is private to this directory.
 #pragma once
 
 #include <string>
@@ -9,9 +10,10 @@
 
 namespace mainstay::record {
 
-// Returns the text to store as a conflict's detail. From cluster version 4 on, it is `facts` as
-// JSON, so the state hash does not depend on any wording. Release 0.6.0 shows that JSON
-// unformatted.
+// Returns the text to store as a conflict's detail. `facts` holds the values to report, such as the
+// ID of a ledger entry. Cluster version 3 stores a sentence that is built from them. Later versions
+// store `facts` as JSON, so that replicas of different releases store the same bytes even if the
+// sentence is reworded. Release 0.6.0 shows that JSON unformatted.
 std::string stored_detail(ConflictReason reason, json::Object facts, ClusterVersion version);
 
 // Returns the writes that store a conflict under a generated ID. `value` is the losing value, and

@@ -38,6 +38,8 @@ std::string conflict_id(const Conflict& conflict) {
         std::string{to_string(conflict.reason)}, conflict.detail})
     identity.append(1, '\0').append(part);
   std::string id{conflict.needs_decision() ? open_prefix : expiring_prefix};
+  // hex_of() gives 16 digits for each number. The first 4 digits of the time are zeros and are
+  // skipped.
   return id.append(hex_of({conflict.found_millis, xxh3_128(identity)[0]}), 4);
 }
 
@@ -57,8 +59,9 @@ ConflictVersion conflict_version_at(const Value& row, const char* name) {
           json::flag_at(*version, "deleted")};
 }
 
-// Cluster version 3 stores the first two sentences, so they are part of its state hash. If one is
-// reworded, the old wording must be kept for that version.
+// Returns the explanation of a conflict. Cluster version 3 stores the sentences for reversed_twice
+// and bound_broken, so all its replicas must produce the same text. If one is reworded, the old
+// wording must be kept for that version.
 std::string conflict_sentence(ConflictReason reason, const Value& facts) {
   const auto fact = [&facts](const char* name) { return json::text_of(facts, name); };
   if (reason == ConflictReason::reversed_twice)
@@ -85,6 +88,7 @@ Conflict conflict_of_row(std::string_view id, const Value& row) {
   conflict.found_millis = json::number_at(row, "found_millis");
   conflict.found_by = static_cast<RegionNumber>(json::number_at(row, "found_by"));
   conflict.detail = json::text_of(row, "detail");
+  // Newer cluster versions store the facts as a JSON object instead of a sentence.
   if (conflict.detail.starts_with('{'))
     if (const auto facts = json::parse(conflict.detail))
       conflict.detail = conflict_sentence(conflict.reason, *facts);
@@ -102,6 +106,8 @@ std::uint64_t count_conflicts_with(const StateReader& view, std::string_view pre
   return count;
 }
 
+// Returns the command that deletes the conflict and its losing value. A losing deletion has no
+// value.
 Command dropping(const Conflict& conflict) {
   Command command = single(remove_action(system_collection::conflicts, conflict.id));
   if (!conflict.loser.deleted)
@@ -117,6 +123,7 @@ Result<Conflict> existing_conflict(const StateReader& view, std::string_view id)
               "`mainstay conflict list`");
 }
 
+// Checks that the losing version may be written again by take_conflict().
 Result<void> check_can_be_taken(const StateReader& view, const Conflict& conflict) {
   if (conflict.collection == system_collection::collections)
     return fail(Errc::conflict,
@@ -193,6 +200,8 @@ void scan_conflicts(const StateReader& view, std::string_view after,
                     const std::function<bool(const Conflict&)>& visit) {
   view.scan_records(system_collection::conflicts, "", after.substr(0, limits::record_key_bytes_max),
                     [&visit](std::string_view key, const Record& record) {
+                      // All conflicts sort before the records with the losing values, so the scan
+                      // ends there.
                       if (key >= losing_value_prefix) return false;
                       if (record.tombstone) return true;
                       const auto row = json::parse(record.value.view());
@@ -215,6 +224,8 @@ Result<Command> take_conflict(const StateReader& view, std::string_view id) {
   TRY(check_can_be_taken(view, conflict));
   TRY(check_collection_name(conflict.collection));
   TRY(check_record_key(conflict.key));
+  // guarded_remove() supplies the condition that the record is unchanged. Its removal is kept only
+  // if the loser is a deletion.
   Command command = guarded_remove(view, conflict.collection, conflict.key);
   if (!conflict.loser.deleted)
     command.actions = {
@@ -228,6 +239,8 @@ std::optional<Command> drop_expired_conflicts(const StateReader& view, std::uint
   std::size_t count = 0;
   std::size_t bytes = 0;
   scan_conflicts(view, "", [&](const Conflict& conflict) {
+    // Expiring conflicts sort first, from oldest to newest, so the scan can stop at any other
+    // conflict.
     if (conflict.needs_decision() || conflict.found_millis + conflict_kept_ms > now_millis)
       return false;
     append(command, dropping(conflict));

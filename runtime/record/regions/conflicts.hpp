@@ -1,6 +1,7 @@
-// Reads and resolves conflicts between regions. Each conflict is a record in
-// system_collection::conflicts, with the losing value in a second record. Both records are
-// replicated, so either region can resolve the conflict. Does no I/O.
+// Reads and resolves conflicts between regions. A conflict arises when both regions write the same
+// record and one version loses, or when a merged write breaks a rule (ConflictReason). Each
+// conflict is a record in system_collection::conflicts, with the losing value in a second record.
+// Both records are replicated, so either region can resolve the conflict. Does no I/O.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +21,8 @@ enum class ConflictReason : std::uint8_t {
   concurrent_write,  // Both regions wrote the record, and `loser` was not applied.
   bound_broken,      // The ledger entry `loser` was applied and lowered a balance below its bound.
   reversed_twice,    // The ledger entry `loser` was applied and reversed an entry a second time.
-  // `loser` was applied, although this region had fenced or rejected its idempotency key.
+  // `loser` was applied, although this region had cancelled (fenced) or rejected the write with
+  // that idempotency key.
   fenced_write,
   // A durable actor posted the ledger entry `loser` before its region was lost. The entry was
   // applied, but the actor may have posted it again since.
@@ -44,6 +46,8 @@ struct Conflict {
   std::string collection;
   std::string key;
   ConflictRule rule = ConflictRule::last_writer_wins;  // The rule that was in effect.
+  // The version that lost. For the other reasons than concurrent_write, it is the applied version
+  // that caused the conflict.
   ConflictVersion loser;
   ConflictVersion winner;  // Set only for concurrent_write.
   std::uint64_t found_millis = 0;

@@ -1,6 +1,17 @@
-// Applies the commits of the other region. Each record keeps the version with the greatest
-// timestamp, and a losing version is stored as a conflict. A commit is merged even if it violates a
-// schema, a collection's limit or a ledger's bound.
+// Applies the commits of the other region, which arrive in batches called pages. Each record keeps
+// the version with the greatest timestamp, and a losing version is stored as a conflict. A commit
+// is merged even if it violates a schema, a collection's limit or a ledger's lower bound.
+//
+// Terms used in this file:
+// - The note_ functions collect conflicts, which write() stores.
+// - A conflict with the rule last_writer_wins expires automatically. With the rule home_region or
+//   keep_both, it waits for a person's decision.
+// - A home is the right to write to a collection. In a take-over, one region takes all homes from a
+//   lost region, whose unsent commits may arrive later.
+// - A fence cancels a pending write by blocking its idempotency key (`operation`).
+// - A turn is one run of a durable actor's handler. It updates the actor's message queue, which is
+//   a "hub-mail-" collection.
+// - MUTANT(name) is false except in tests that inject the named bug.
 #include <algorithm>
 #include <deque>
 #include <tuple>
@@ -37,6 +48,7 @@ std::optional<ConflictRule> rule_for_losers(std::string_view name, const Declara
   return declaration.ledger ? ConflictRule::keep_both : declaration.conflict;
 }
 
+// Returns the error for a change that cannot be applied here, which stops the merge.
 Failure contradiction(std::string_view collection, const std::string& what) {
   return fail(Errc::conflict, "cannot merge the other region's change to '" +
                                   std::string{collection} + "': " + what);
@@ -85,6 +97,7 @@ class CommitMerger {
     const PageChange* change;
     ConflictRule rule;
     ConflictVersion winner;
+    // Whether the local version replaced an earlier version, and did not create the record.
     bool is_update;
   };
 
@@ -112,6 +125,7 @@ class CommitMerger {
     return {};
   }
 
+  // The greater timestamp wins, and the greater region number breaks a tie.
   bool wins(const PageChange& change, const Before& before) const {
     if (!before) return true;
     if (MUTANT(region_tie_keeps_own)) return change.stamp > before->stamp;
@@ -124,16 +138,20 @@ class CommitMerger {
     return value && !check_schema(*collection.declaration(), *value, "");
   }
 
+  // Stages a winning change.
   void keep(OpenCollection& collection, const Action& action, const PageChange& change,
             const Before& before) {
     set_version(change, draft_.stage_merged(collection, action, before, {change.stamp, sender_}));
     winners_.push_back(&change);
   }
 
+  // Sets the version number in the change's result, which a retry of the write in this region
+  // receives.
   void set_version(const PageChange& change, Version version) {
     if (change.result < results_.size()) results_[change.result].version = version;
   }
 
+  // Checks a collection's declaration from the other region, and puts it into effect if it wins.
   Result<void> stage_declaration_of(const PageChange& change, const Before& before) {
     auto declaration = parse_declaration(change.value.view());
     if (!declaration || !check_collection_name(change.key) || change.key.starts_with('_'))
@@ -170,6 +188,9 @@ class CommitMerger {
     return {};
   }
 
+  // Stages the effects of a winning ledger entry on the balances and on the record of which entries
+  // are reversed. If it replaces a different local entry with the same ID, that entry is undone
+  // first, by moving its quantity in the opposite direction.
   Result<void> replace_entry(OpenCollection& collection, const Action& action,
                              const PageChange& change, const Before& before,
                              const LedgerEntry& entry) {
@@ -194,6 +215,7 @@ class CommitMerger {
     return move_quantity(draft_, collection, entry, position);
   }
 
+  // Adds a conflict with `change` as its loser, and returns it so that the caller can complete it.
   Conflict& note(ConflictReason reason, const PageChange& change, ConflictRule rule) {
     Conflict& conflict = conflicts_.emplace_back(Conflict{}, change.value).first;
     conflict.reason = reason;
@@ -206,6 +228,8 @@ class CommitMerger {
     return conflict;
   }
 
+  // Adds a conflict for a change that was applied but broke a rule. The rule home_region makes the
+  // conflict wait for a person's decision.
   void note_applied(ConflictReason reason, const PageChange& change, json::Object facts) {
     note(reason, change, ConflictRule::home_region).detail =
         stored_detail(reason, std::move(facts), context_.options.version);
@@ -219,13 +243,14 @@ class CommitMerger {
         rule_for_losers(collection.name, *collection.declaration(), context_.options.version);
     if (!rule || MUTANT(region_loser_not_recorded)) return;
     const ConflictVersion kept{winner.stamp, winner.origin_region, winner.tombstone};
+    // Identical values are normally no conflict. They are kept for note_late_work() to examine.
     if (change.value == winner.value) {
       if (!winner.tombstone && !is_internal(collection.name))
         equals_.push_back({&change, *rule, kept, winner.revision != winner.created_revision});
       return;
     }
-    // A purge that loses means that the purged record still exists, so a person must review the
-    // conflict.
+    // A purge deletes records permanently. If such a deletion loses, the purged record still
+    // exists, so a person must review the conflict.
     if (rule == ConflictRule::last_writer_wins && change.value.empty() &&
         !is_internal(collection.name) && is_purge())
       rule = ConflictRule::keep_both;
@@ -239,9 +264,9 @@ class CommitMerger {
            });
   }
 
-  // Returns whether this region has also run the actor's handler (turn) that made this commit. In
-  // that case, it has already written the same receipt or removed the same message, so none of the
-  // commit's mail changes wins.
+  // Returns whether this region has also run the turn that made this commit. In that case, it has
+  // already made the same changes to the actor's message queue, so none of the commit's changes to
+  // that queue wins.
   bool is_repeated_turn() const {
     const auto is_mail = [](const PageChange& one) {
       return one.collection.starts_with("hub-mail-");
@@ -250,9 +275,12 @@ class CommitMerger {
            std::ranges::none_of(winners_, [&](const PageChange* one) { return is_mail(*one); });
   }
 
-  // Records conflicts for a commit that a lost region made before this region took over. This
-  // region has continued without the commit. An actor may therefore have posted the same ledger
-  // entry again under another ID, and two independent increments may have produced the same value.
+  // Records conflicts for a commit that the lost region made before this region took over. This
+  // region has continued without the commit, so work may have been done twice or lost:
+  // - Both regions may have changed a value from 5 to 6. The values are identical, but one
+  //   increment is lost. This is reported unless both commits are the same turn or the same
+  //   request.
+  // - An actor may have posted the same ledger entry again under another ID.
   void note_late_work() {
     if (context_.options.version < region_times_version ||
         !context_.regions->pairing.awaits_return())
@@ -268,8 +296,8 @@ class CommitMerger {
         note(ConflictReason::concurrent_write, *equal.change, equal.rule).winner = equal.winner;
     }
     if (!is_turn) return;
-    // The sentence is stored, so that release 0.7.0 can show it. Only a new cluster version may
-    // change it.
+    // The finished sentence is stored, so that release 0.7.0 can show it. All replicas must store
+    // the same text, so only a new cluster version may change it.
     for (const PageChange* change : winners_)
       if (context_.collections.find(change->collection).declaration()->ledger)
         note(ConflictReason::late_turn, *change, ConflictRule::home_region).detail =
@@ -288,9 +316,10 @@ class CommitMerger {
     }
   }
 
-  // Returns whether this region has reported to a client that the write would never be applied.
-  // Rejected writes to internal collections do not count. Mainstay's own writers derive their
-  // idempotency keys from their work, and do not send a replacement for a rejected write.
+  // Returns whether this region has told a client that the write would never be applied, because it
+  // fenced the key or rejected the same request. `known` is the key's row in the deduplication
+  // table. Rejected writes to internal collections do not count. Mainstay's own writers do not send
+  // a replacement under another key, so no write is duplicated.
   bool was_ruled_out(const Operation& known) const {
     if (context_.options.version < distinct_histories_version) return false;
     if (known.outcome.refused == Errc::operation_fenced) return true;
@@ -307,6 +336,7 @@ class CommitMerger {
     for (const PageChange* change : winners_) note_fenced(*change, commit_.operation);
   }
 
+  // Records a conflict if the change adds a call to a durable actor that this region has fenced.
   void note_fenced_call(const PageChange& change) {
     if (context_.options.version < fence_marks_version) return;
     if (const auto operation =
@@ -320,13 +350,19 @@ class CommitMerger {
                   {"region", json::Value::string(context_.regions->pairing.self_name)}});
   }
 
+  // Returns whether `known` is a fence that is limited to collections which do not cover this
+  // commit.
   bool is_outside_fence(const Operation& known) const {
     return context_.options.version >= fence_marks_version && is_limited_fence(known) &&
            !covers_writes(fenced_scope(context_.state, commit_.operation), commit_.changes);
   }
 
-  // Stores the commit's idempotency key in the deduplication table. The key may already have a row,
-  // for example because the client was redirected from this region to the other.
+  // Stores the commit's outcome under its idempotency key in the deduplication table, so that a
+  // retry in this region is not applied again. The key may already have a row:
+  // - A redirection to the other region (wrong_region) is replaced, and so is a fence that does not
+  //   cover this commit.
+  // - A row by which this region ruled the write out is replaced, and conflicts are recorded.
+  // - Any other row is kept.
   void remember(Revision revision) {
     if (results_.empty()) return;
     if (const auto known = context_.state.find_operation(commit_.operation)) {
@@ -389,8 +425,9 @@ Result<std::size_t> merge_commit(Draft& draft, const Page& page, const PageCommi
   const std::size_t bytes_read = draft.bytes_read();
   merger.write();
   merged.position = commit.revision;
-  // Ignore timestamps from a period when the other region's clock was ahead. They would push the
-  // timestamps of all later versions into the future.
+  // `newest_stamp` advances this region's clock for record versions. A timestamp beyond both clocks
+  // that the page reports comes from a period when the other region's clock was ahead. It is
+  // ignored, because it would push the timestamps of all later versions into the future.
   for (const PageChange& change : commit.changes)
     if (change.stamp.millis <= std::max(page.clock_millis, page.floor_millis))
       merged.newest_stamp = std::max(merged.newest_stamp, change.stamp);
@@ -399,6 +436,9 @@ Result<std::size_t> merge_commit(Draft& draft, const Page& page, const PageCommi
 
 }  // namespace
 
+// Merges the page's commits in order, until the read limit is reached or a commit cannot be merged.
+// `position` in the result is the other region's revision up to which the page was merged. The call
+// fails only if the first commit cannot be merged.
 Result<Merged> merge_commits(Draft& draft, const Page& page, Homes& homes) {
   Merged merged;
   std::size_t bytes_read = 0;

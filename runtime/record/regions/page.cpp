@@ -30,6 +30,8 @@ std::size_t bytes_in_page(const PageCommit& commit) {
   return bytes;
 }
 
+// Fills a page with commits. A commit that has nothing to replicate is left out, but still advances
+// the page's `end`. `covered_` counts both kinds of commits.
 class PageMaker {
  public:
   PageMaker(const StateReader& view, const PageRequest& request, Page& page)
@@ -61,6 +63,9 @@ class PageMaker {
            bytes_read_ < limits::command_read_bytes_max;
   }
 
+  // Returns the commit's changes that this region wrote to replicated collections. Changes that
+  // were merged from the other region are not sent back. MUTANT(name) is false except in tests that
+  // inject the named bug.
   Result<PageCommit> own_part(const Commit& commit) {
     PageCommit own;
     for (std::size_t i = 0; i < commit.changes.size(); ++i) {
@@ -81,8 +86,9 @@ class PageMaker {
     return own;
   }
 
-  // Adds the commit's deduplication row, and links each change to its result. The indexes can
-  // differ, because an action that changed nothing has a result but no change.
+  // Adds the write's stored outcome from the deduplication table. On entry, each `change.result` is
+  // the index of the change in its commit, and this converts it to an index into the results. The
+  // two can differ, because an action that changed nothing has a result but no change.
   void add_operation(PageCommit& own) const {
     auto row = view_.find_operation(own.operation);
     if (!row || row->outcome.revision != own.revision) return;
@@ -115,8 +121,9 @@ class PageMaker {
   std::size_t bytes_read_ = 0;
 };
 
-// Returns the revision after which the page starts. The peer does not know the first revision of a
-// region that joined, so its first request asks for 0.
+// Returns the revision after which the page starts. The second region of a pair is created from a
+// backup of the first (it "joins"), and its own commits start at `started_at`. The first region
+// does not know that revision, so its first request asks for 0.
 Result<Revision> page_start(const Pairing& pairing, const Counters& counters,
                             const PageRequest& request) {
   if (!pairing.is_paired())
@@ -132,6 +139,7 @@ Result<Revision> page_start(const Pairing& pairing, const Counters& counters,
   if (from > counters.revision)
     return fail(Errc::not_ready, "this node of region '" + pairing.self_name +
                                      "' has not applied revision " + std::to_string(from) + " yet");
+  // Commits up to the revision `floor` have expired.
   if (from < counters.floor)
     return fail(Errc::compacted, "region '" + pairing.self_name +
                                      "' no longer holds the changes that its peer lacks. " +
@@ -179,8 +187,10 @@ Result<Page> make_page(const StateReader& view, const RegionFacts& sender,
   page.after = request.after;
   page.newest = counters.revision;
   TRY(PageMaker(view, request, page).add_commits_after(from));
-  // Acknowledge only the position as of the page's end. A later position would let the peer discard
-  // a tombstone while an older version of that record is still in transit.
+  // The page acknowledges only the peer's commits that this region had merged when it made the
+  // page's last commit. The peer may discard a tombstone once it is acknowledged. With a later
+  // acknowledgement, an older version of that record could still follow in a later page, and would
+  // bring the record back.
   const bool is_last = page.end == counters.revision || MUTANT(region_ack_ahead_of_page);
   page.acknowledged =
       is_last ? pairing.position : pairing_at(view, page.end).value_or(Pairing{}).position;
@@ -228,8 +238,10 @@ std::optional<PageRefusal> check_page(const Pairing& pairing, const Counters& co
                             std::to_string((page.clock_millis - receiver.now_millis) / 60'000) +
                             " minutes ahead, but the limit is 60. Run `mainstay doctor` in both "
                             "regions, and correct the wrong clocks");
-  // A region may join from a backup that is much newer than the pairing. Its acknowledgement is
-  // stored only after a complete page has been merged, so until then the page's own value is used.
+  // Replication cannot continue if commits have expired (up to `floor`) that the peer does not
+  // have. A peer that joins from a recent backup already has commits that it has not acknowledged
+  // yet. Its acknowledgement is stored only after a complete page has been merged, so until then
+  // the value in the page is used.
   const bool is_joining =
       pairing.has_joined() ? !pairing.has_heard_peer() : !pairing.peer_has_merged;
   const Revision first_copy = is_joining ? page.acknowledged : 0;

@@ -1,5 +1,6 @@
-// A page is a consecutive range of one region's commits, which is sent to the other region for
-// replication. This header builds, encodes and checks pages. Does no I/O.
+// A page is a consecutive range of one region's commits, which is sent to the other region (the
+// peer) for replication. The receiver applies (merges) the page, and then requests the next one.
+// This header builds, encodes and checks pages. Does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +13,8 @@
 
 namespace mainstay::record {
 
-// The maximum size of an encoded page. Only a page with a single large commit comes close to it.
+// The maximum size of an encoded page (1.5 MiB). Only a page with a single large commit comes close
+// to it.
 inline constexpr std::size_t page_bytes_max = std::size_t{3} << 19;
 inline constexpr std::size_t page_commits_max = 4096;
 
@@ -28,9 +30,11 @@ struct PageChange {
 
 struct PageCommit {
   Revision revision = 0;  // The revision in the sending region.
+  // The idempotency key of the write, and the hash of its request.
   std::string operation;
   Hash128 request_hash{};
-  // Empty if the sender has no deduplication row for this commit.
+  // The result of each action, so that the receiver can answer a retry of the write. Empty if the
+  // sender has no stored outcome for this commit.
   std::vector<ActionResult> results;
   std::vector<PageChange> changes;
   Bytes author = {};  // Sent only if both regions have cluster version 4 or later.
@@ -39,16 +43,19 @@ struct PageCommit {
 };
 
 struct Page {
-  std::string pairing;  // Pairing::id
+  std::string pairing;  // The ID of the pairing, which is the same in both regions.
   RegionNumber sender = 0;
   std::string cluster;  // The sender's cluster ID.
   // The ID of the cluster that the sender is paired with. Empty if it is not known yet.
   std::string receiver_cluster;
+  // The sender's active cluster version, and the newest version that its release supports.
   ClusterVersion version = 0;
   ClusterVersion newest_version = 0;
+  // The name of the sender's arbiter, a third party that decides on automatic failover.
   std::string arbiter;
   std::uint64_t clock_millis = 0;  // The sender's time when it built the page.
-  std::uint64_t floor_millis = 0;  // The sender's Pairing::stamp_floor.
+  // The sender's clock for record versions (Pairing::stamp_floor), which can be ahead of its time.
+  std::uint64_t floor_millis = 0;
 
   // The page covers the sender's revisions after `after`, up to and including `end`.
   Revision after = 0;
@@ -56,7 +63,7 @@ struct Page {
   std::uint64_t end_millis = 0;  // The time of commit `end`, or 0 if the page covers no commit.
   // The sender's newest revision. It exceeds `end` if more commits are waiting.
   Revision newest = 0;
-  // The receiver's revision up to which the sender had merged, as of `end`.
+  // The sender had merged the receiver's commits up to this revision when it made commit `end`.
   Revision acknowledged = 0;
   // Contains only the sender's own writes to replicated collections, so it is often empty.
   std::vector<PageCommit> commits;
@@ -73,8 +80,8 @@ struct RegionFacts {
 };
 
 struct PageRequest {
-  Revision after = 0;   // The receiver's Pairing::position.
-  std::string pairing;  // The receiver's Pairing::id. It is not checked if it is empty.
+  Revision after = 0;   // The sender's revision up to which the receiver has merged.
+  std::string pairing;  // The receiver's ID of the pairing. It is not checked if it is empty.
   // A page ends before it exceeds one of these limits, but it always covers at least one commit if
   // there is one.
   std::size_t bytes = std::size_t{768} << 10;
@@ -101,6 +108,7 @@ enum class PageFault : std::uint8_t {
   not_paired,
   wrong_peer,     // The page is from a different pairing, region or cluster.
   wrong_version,  // This release does not support the sender's cluster version.
+  // The sender's clock is too far ahead of the receiver's clock.
   clock_ahead,
   hold_expired,    // This region has discarded commits that the peer never acknowledged.
   paused,          // An operator has paused replication.

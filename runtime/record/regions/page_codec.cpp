@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::string_view page_magic = "MSRP";
 constexpr std::uint32_t page_format = 1;
+// Format 2 adds the author of each commit. It is used only if some commit has an author.
 constexpr std::uint32_t authored_page_format = 2;
 constexpr std::size_t page_checksum_bytes = 4;
 constexpr std::size_t page_text_bytes_max = 128;
@@ -21,6 +22,8 @@ constexpr std::size_t page_text_bytes_max = 128;
 constexpr std::uint64_t page_millis_max = 9'000'000'000'000;
 
 // Lists the fields in wire order. `Stream` is PageOutput for encoding and PageInput for decoding.
+// Numbers are little endian. A text, value or list is preceded by its 32-bit length, and the second
+// argument is the greatest length that decoding accepts.
 template <class Stream, class Whole>
 void page_fields(Stream& stream, Whole& page, std::uint32_t format) {
   stream.text(page.pairing, page_text_bytes_max);
@@ -124,6 +127,7 @@ std::uint32_t word_at(const Bytes& bytes, std::size_t offset) {
   return word;
 }
 
+// Returns whether the text can be part of a key in the storage tables.
 bool is_table_name(std::string_view name) {
   return !name.empty() && name.find('\0') == std::string_view::npos;
 }
@@ -135,6 +139,7 @@ bool is_sound(const PageCommit& commit) {
     if (!is_table_name(change.collection) || !is_table_name(change.key) ||
         change.stamp.millis > page_millis_max)
       return false;
+    // A collection's declaration must be the only change of its commit.
     if (change.collection == system_collection::collections && commit.changes.size() > 1)
       return false;
     names.emplace_back(change.collection, change.key);
@@ -165,8 +170,8 @@ std::uint32_t format_of_page(const Page& page) {
   return std::ranges::any_of(page.commits, has_author) ? authored_page_format : page_format;
 }
 
-// Before cluster version 4, this message is part of the state hash, so it must keep the wording of
-// release 0.6.0.
+// Before cluster version 4, the text of a rejection is part of the state hash that replicas
+// compare. This message must therefore keep the wording of release 0.6.0.
 Failure newer_page_format() {
   return fail(Errc::wrong_version,
               "the page of the other region has a newer format. Upgrade this region");

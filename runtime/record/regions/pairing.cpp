@@ -15,7 +15,8 @@ namespace {
 
 using json::Value;
 
-// Each of these functions lists the JSON fields of one record, for both reading and writing.
+// Each of these functions calls `visit` with the name and the member of every JSON field of one
+// stored record. RegionRowReader and RegionRowWriter are the visitors for reading and writing.
 
 template <class Taken, class Visit>
 void take_over_members(Taken& taken, Visit visit) {
@@ -112,6 +113,8 @@ Pairing pairing_of_rows(const Value& pairing_value, const Value& progress_value)
   return pairing;
 }
 
+// Returns the record's value at a past revision. The value is JSON null if the record did not exist
+// then. Returns nullopt if that revision is no longer retained.
 std::optional<Value> region_row_at(const StateReader& view, const char* key, Revision revision) {
   const auto record = record_at(view, system_collection::regions, key, revision);
   if (!record) return std::nullopt;
@@ -128,6 +131,8 @@ bool is_local_collection(std::string_view name) {
 
 bool Pairing::has_lease(std::uint64_t now_millis) const {
   if (!is_paired() || (!has_joined() && !has_heard_peer())) return true;
+  // The lease ends if the clock has gone back too far since the last heartbeat. MUTANT(name) is
+  // false except in tests that inject the named bug.
   const bool stepped_back = now_millis + lease_step_back_ms_max < beat_millis;
   return now_millis < lease_until_millis &&
          (!stepped_back || MUTANT(region_lease_survives_step_back));
@@ -202,6 +207,8 @@ std::optional<Pairing> pairing_at(const StateReader& view, Revision revision) {
   return pairing->is(json::Type::object) ? pairing_of_rows(*pairing, *progress) : Pairing{};
 }
 
+// Returns the version clock's value at `revision`, but at least `commit_stamp`. The clock's 32-bit
+// counter ticks once per commit, and overflows into the milliseconds.
 HlcStamp version_stamp(const Pairing& pairing, Revision revision, HlcStamp commit_stamp) {
   const std::uint64_t ticks =
       pairing.stamp_floor.counter + (revision - std::min(revision, pairing.floor_revision));
@@ -282,21 +289,27 @@ FeedMark mark_at(const StateReader& view, Revision revision) {
   if (!view.find_record(system_collection::regions, pairing_key)) return {0, revision};
   if (const auto then = pairing_at(view, revision))
     return {then->self, revision, then->peer, then->is_paired() ? then->position : 0};
+  // The pairing's state at that revision has expired, so the mark gets no revision of the peer.
   const Pairing now = read_pairing(view);
   return {revision < now.started_at ? 0 : now.self, revision};
 }
 
-// The mark's region had merged this region's commits up to `peer_revision`. Every commit that it
-// made after the mark was therefore merged here after that revision.
+// Translates a mark into a local revision. A mark from this region, or from before any pairing, is
+// used as it is.
 Revision resume_after(const StateReader& view, const FeedMark& mark) {
   if (mark.region == 0) return mark.revision;
   const Pairing pairing = read_pairing(view);
   if (mark.region == pairing.self) return mark.revision;
   if (MUTANT(region_cursor_ignores_peer)) return pairing.primary_since;
+  // The mark's region had merged this region's commits up to `peer_revision`. Every commit that it
+  // made after the mark was therefore merged here after that revision.
   if (mark.peer_revision != 0 && mark.peer == pairing.self) return mark.peer_revision;
+  // This region was created from a backup of the region `source`, so their revisions are the same
+  // up to `shared_until`.
   if (mark.region == pairing.source) return std::min(mark.revision, pairing.shared_until);
   if (mark.peer_revision != 0 && mark.peer == pairing.source)
     return std::min(mark.peer_revision, pairing.shared_until);
+  // The mark cannot be translated, so the reader starts at the oldest retained commit.
   return view.counters().floor;
 }
 

@@ -1,7 +1,14 @@
-// The stored state of a cluster's pairing with another region, and the rules for which region may
-// write. A home is the right to write to a collection. The default home covers all collections
-// without their own home, and its holder is the primary region. A region can use its homes only
-// while it has a lease. Does no I/O. The design is in docs/decisions/0018-merging-regions.md.
+// The stored state of a cluster's pairing with another region (the peer), and the rules for which
+// region may write. Does no I/O. The design is in docs/decisions/0018-merging-regions.md.
+//
+// - The second region is created from a backup of the first, which is called joining.
+// - Each region fetches the peer's commits in batches called pages, and merges them.
+// - A home is the right to write to a collection. The default home covers all collections without
+//   their own home, and its holder is the primary region.
+// - A region can use its homes only while it has a lease, which it must keep renewing.
+// - Homes move by a hand-over (planned), or by a take-over once the peer has been silent for long
+//   enough.
+// - An arbiter is an optional third party that lets a region take over automatically.
 #pragma once
 
 #include <cstdint>
@@ -70,9 +77,10 @@ struct PairingTimes {
 inline constexpr std::uint64_t arbiter_lease_ms = 7'000;
 inline constexpr std::uint64_t arbiter_silence_ms = 14'000;
 
-// The target times for both regions. A region shortens its lease and lengthens its silence time
-// immediately, because that is always safe. It lengthens its lease or shortens its silence time
-// only once the peer is known to have received the change.
+// The target times for both regions. A lease must end before the peer may take over, so a shorter
+// lease and a longer silence time are always safe, and a region applies them immediately. It
+// lengthens its lease or shortens its silence time only once the peer is known to have received the
+// change.
 struct WantedTimes {
   std::uint64_t lease_ms = 0;  // 0 if the pair keeps its current times.
   std::uint64_t silence_ms = 0;
@@ -125,7 +133,9 @@ struct Pairing {
   // The revision at which this region last received or took the default home.
   Revision primary_since = 0;
   std::uint64_t primary_since_millis = 0;
-  TakeOver taken_before_removal;  // See last_take_over().
+  // The last take-over known to this region's own records. Unlike the copy in the default home, the
+  // peer cannot overwrite it, and it remains after `region remove`.
+  TakeOver taken_before_removal;
 
   // --- Stored in the record `progress` ---
   Revision position = 0;  // The peer's revision up to which its commits have been merged.
@@ -136,11 +146,12 @@ struct Pairing {
   std::uint64_t peer_floor_millis = 0;  // The peer's `stamp_floor` in the last page.
   std::uint64_t beat_millis = 0;        // The time of the last heartbeat or merge.
   std::uint64_t lease_until_millis = 0;
-  // The revision at which the clock last went back. Earlier heartbeats cannot renew the lease.
+  // The revision at which the clock last went back. A confirmation of an earlier heartbeat cannot
+  // renew the lease.
   Revision stepped_back_at = 0;
-  // The clock that orders record versions. It had the value `stamp_floor` at revision
-  // `floor_revision`, and ticks once for each later commit. Unlike the cluster time, it is also
-  // advanced by the peer's versions.
+  // The version clock, which gives record versions their timestamps. It had the value `stamp_floor`
+  // at revision `floor_revision`, and ticks once for each later commit. Unlike the cluster time, it
+  // is also advanced by the timestamps of versions that are merged from the peer.
   HlcStamp stamp_floor;
   Revision floor_revision = 0;
 
@@ -175,8 +186,8 @@ TakeOver last_take_over(const StateReader& view);
 struct Home {
   RegionNumber belongs = 0;  // The region to which `hand-over --back` returns the home.
   RegionNumber holder = 0;
-  TakeOver taken = {};     // Set only for the default home.
-  WantedTimes times = {};  // Set only for the default home.
+  TakeOver taken = {};     // The last take-over. Set only for the default home.
+  WantedTimes times = {};  // The target times. Set only for the default home.
 
   bool operator==(const Home&) const = default;
 };
@@ -186,7 +197,8 @@ using Homes = std::map<std::string, Home, std::less<>>;
 Homes read_homes(const StateReader& view);
 Home home_of(const Homes& homes, std::string_view collection);
 
-// The record of system_collection::regions that an automatic take-over writes in its own commit.
+// An automatic take-over also writes the record with this key to system_collection::regions, in the
+// same commit.
 inline constexpr const char* automatic_key = "automatic";
 // Returns whether this region's last take-over was decided automatically through the arbiter.
 bool took_over_automatically(const StateReader& view, const Pairing& pairing);
@@ -205,7 +217,8 @@ bool follows_home(std::string_view collection, const Declaration& declaration);
 // Checks whether the pairing allows the cluster to change to this version. Errors: conflict.
 Result<void> check_regions_allow(const StateReader& view, ClusterVersion version);
 
-// A position in the change feed from which a reader can continue in either region.
+// A position in the change feed from which a reader can continue in either region. Each region
+// numbers its own revisions, so the mark holds a revision of each.
 struct FeedMark {
   RegionNumber region = 0;  // 0 if the cluster had never been paired.
   Revision revision = 0;

@@ -11,22 +11,25 @@ namespace mainstay::record {
 
 namespace {
 
-// This value of `found_version` marks a stored conflict as wrong_region. No real conflict sets that
-// field.
+// Release 0.5 cannot read the error wrong_region, so stored_form() stores it as the error
+// `conflict` with this value in `found_version`. No real conflict sets that field.
 constexpr Version wrong_region_mark = 1;
 
-// The maximum number of extra records in a region command. It is small because the same commit may
-// also write all homes.
+// The first action of a region command names the command. Its sender (the caller) may add up to
+// this many writes of its own records, which become part of the same commit. The limit is small
+// because that commit may also write all homes.
 constexpr std::size_t callers_rows_max = 16;
 
+// Returns the time and revision that the next commit will have.
 RegionMoment region_moment(const ApplyContext& context) {
   return {context.wall_millis, context.is_time_confirmed,
           next_stamp(context.counters.stamp, context.wall_millis), context.counters.revision + 1,
           context.options.version};
 }
 
-// Returns the writes that store the changed state. A take-over rewrites every home, so that its
-// versions win against changes that the peer has not sent yet.
+// Returns the writes that store the changed state. A take-over (forced failover) is recognized by
+// `taken_at`. It rewrites every home, so that its versions win against changes that the peer has
+// not sent yet.
 std::vector<Action> changed_region_rows(const RegionState& before, const RegionState& after,
                                         Revision revision) {
   std::vector<Action> actions;
@@ -47,11 +50,13 @@ std::vector<Action> changed_region_rows(const RegionState& before, const RegionS
   return actions;
 }
 
+// Commits the change from `before` to `after`, together with the caller's writes in `with`.
 Revision store_region_state(Draft& draft, RegionState before, RegionState after,
                             const std::string& operation, std::span<const Action> with = {}) {
   ApplyContext& context = draft.context();
   if (context.options.version < distinct_histories_version) after.distinct_since = 0;
-  // Replicas with release 0.7.0 neither read nor write these fields.
+  // Replicas with release 0.7.0 neither read nor write a home's `times`, so all replicas must omit
+  // them in this cluster version.
   if (context.options.version < region_times_version)
     for (RegionState* state : {&before, &after})
       for (auto& [name, home] : state->homes) home.times = {};
@@ -83,13 +88,16 @@ Result<Revision> run_merge(Draft& draft, RegionState state, const Command& comma
   ApplyContext& context = draft.context();
   TRY_ASSIGN(const Page page, page_of(command));
   TRY(check_page_format(page, context.options.version));
-  // Replicas may run different releases, so the check must not depend on the newest version that
-  // this release supports.
+  // These are the receiver's facts for check_page(). Replicas may run different releases, so the
+  // check must not depend on the newest version that this release supports. UINT32_MAX disables
+  // that comparison, and "" disables the comparison of the cluster ID.
   const RegionFacts self{"", context.options.version, UINT32_MAX, context.wall_millis};
   if (auto refused = check_page(state.pairing, context.counters, self, page))
     return Failure{std::move(refused->error)};
   TRY_ASSIGN(const Merged merged, merge_commits(draft, page, state.homes));
   RegionState after = after_page(context.state, state, page, merged, region_moment(context));
+  // `distinct_since` is the revision since which both regions use separate ranges of record version
+  // numbers, or 0. It is set once the peer supports them and all its commits have been merged.
   if (page.version < distinct_histories_version)
     after.distinct_since = 0;
   else if (after.distinct_since == 0 && merged.position == page.newest)
@@ -107,12 +115,14 @@ Result<Revision> run_region_command(Draft& draft, const Command& command) {
   TRY(check_callers_rows(with));
   TRY_ASSIGN(RegionState after,
              after_command(context.state, before, command, region_moment(context)));
-  // A new peer starts from a backup, and thus with this region's cluster version.
+  // A different ID means a new pairing. The new peer starts from a backup, and thus with this
+  // region's cluster version, so version ranges apply from the start.
   if (after.pairing.id != before.pairing.id) after.distinct_since = after.pairing.paired_at;
   return store_region_state(draft, before, std::move(after), command.operation, with);
 }
 
 Result<void> check_home(ApplyContext& context, const Action& action) {
+  // MUTANT(name) is false except in tests that inject the named bug.
   if (!context.is_paired() || MUTANT(region_home_not_checked)) return {};
   const Declaration* declaration = context.collections.find(action.collection).declaration();
   if (declaration == nullptr || !follows_home(action.collection, *declaration)) return {};

@@ -1,5 +1,7 @@
-// The parts of the state machine's apply step that deal with regions: running region commands, and
-// checking the transactions of a paired cluster. This header is private to the apply step.
+// The parts of the state machine's apply step that deal with a pair of regions. They run region
+// commands, which change the pairing or merge the other region's commits, and they check the
+// transactions of a paired cluster. Commits travel between the regions in batches called pages. A
+// home is a region's right to write to a collection. This header is private to the apply step.
 #pragma once
 
 #include "runtime/record/draft.hpp"
@@ -19,14 +21,16 @@ Result<Merged> merge_commits(Draft& draft, const Page& page, Homes& homes);
 
 // The following checks always pass if the cluster is not paired, except for check_not_region_row().
 //
-// The first two require that this region holds the collection's home (the right to write to it).
-// Errors: wrong_region.
+// check_home() applies to writes to a collection that only the holder of its home may write.
+// check_may_reverse() applies to reversing an entry of any ledger. Both require that this region
+// holds the collection's home and has a valid lease. Errors: wrong_region.
 
 // Errors: wrong_region.
 Result<void> check_home(ApplyContext& context, const Action& action);
 Result<void> check_may_reverse(const ApplyContext& context, const std::string& ledger);
-// Checks a change of a declaration. `next` is null if the collection is deleted. Errors:
-// wrong_region, conflict.
+// Checks a change of a replicated collection's declaration. Only the primary region may make it,
+// and it must not delete the collection (`next` is null) or change its kind, dimensions or scale.
+// Errors: wrong_region, conflict.
 Result<void> check_may_declare(const ApplyContext& context, const OpenCollection& collection,
                                const Declaration* next);
 // Checks that the staged values fit into one page for the other region. Errors: too_large.

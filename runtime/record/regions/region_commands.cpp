@@ -15,6 +15,8 @@ using json::Value;
 
 constexpr std::size_t region_name_bytes_max = 32;
 
+// A region command is encoded as a put whose key is the name of the command (`verb`) and whose
+// value holds the parameters (`given`). Any further actions follow it.
 Command region_command(const char* verb, json::Object given = {}, std::vector<Action> with = {}) {
   Command command =
       single(put_action(system_collection::regions, verb, Value::object(std::move(given))));
@@ -68,7 +70,8 @@ Command unpair_copy() {
   return region_command(region_verb::unpair_copy);
 }
 
-// The page is split over several actions, because the size of an action's value is limited.
+// The encoded page follows the first action. It is split over several actions, because the size of
+// an action's value is limited.
 Command merge_page(const Page& page) {
   Command command =
       region_command(page.commits.empty() ? region_verb::merge_nothing : region_verb::merge);
@@ -122,6 +125,7 @@ Result<void> check_region_command(const StateReader& view, const Command& comman
                                   std::uint64_t now_millis) {
   if (carries_page(command)) return {};
   const Counters counters = view.counters();
+  // The dry run assumes that the nodes' clocks confirm the time (`true`).
   const RegionMoment now{now_millis, true, next_stamp(counters.stamp, now_millis),
                          counters.revision + 1};
   TRY(after_command(view, {read_pairing(view), read_homes(view)}, command, now));

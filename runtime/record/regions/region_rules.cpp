@@ -1,3 +1,17 @@
+// The rules ensure that two regions never use the same home at the same time. A region may take
+// over the peer's homes only after the peer has been silent for `silence_ms`. That is at least
+// twice the lease, so the peer's lease has ended by then.
+//
+// Terms used in this file:
+// - The hold is how long a region keeps commits that the peer has not acknowledged.
+// - The second region joins by being restored from a backup of the first.
+// - An arbiter is an optional third party that confirms leases and allows automatic take-overs.
+// - `stamp_floor` is the version clock, which gives record versions their timestamps. When both
+//   regions write a record, the greater timestamp wins.
+// - `beat_millis` is the time of this region's last region command, such as a heartbeat.
+// - `heard_millis` is when the last page was merged, or 0 if none has been. `peer_clock_millis` is
+//   the peer's time in that page.
+// - MUTANT(name) is false except in tests that inject the named bug.
 #include "runtime/record/regions/region_rules.hpp"
 
 #include <algorithm>
@@ -16,14 +30,15 @@ namespace {
 constexpr std::size_t arbiter_bytes_max = 128;
 constexpr std::uint64_t lease_ms_min = 100;
 constexpr std::uint64_t pairing_time_ms_max = 366ULL * 24 * 3'600'000;
-// If the clock that orders versions is further ahead than this, a wrong clock has advanced it, and
-// it is reset.
+// If the version clock is ahead of the cluster time by more than this, a wrong clock has advanced
+// it, and it is reset.
 constexpr std::uint64_t version_clock_ahead_ms_max = 2 * peer_clock_ahead_ms_max;
 
 Failure region_conflict(std::string message) {
   return fail(Errc::conflict, std::move(message));
 }
 
+// Returns the time against which the lease is checked, which is the log entry's time.
 std::uint64_t lease_time(const Pairing& pairing, const RegionMoment& now) {
   if (MUTANT(region_lease_in_replicated_time))
     return std::max({now.millis, now.stamp.millis, pairing.stamp_floor.millis});
@@ -40,6 +55,8 @@ void advance_clocks(Pairing& pairing, const RegionMoment& now) {
   if (!now.is_confirmed) return;
   const std::uint64_t millis = lease_time(pairing, now);
   if (!pairing.has_lease(millis)) pairing.lease_until_millis = 0;
+  // The clock has gone back too far, so stored times may lie in the future. The lease and any pause
+  // end, and the peer's silence is measured again from the current time.
   if (millis + lease_step_back_ms_max < pairing.beat_millis) {
     // has_lease() ignores the clock until the peer's first page has been merged, so the lease must
     // be ended here too.
@@ -47,6 +64,8 @@ void advance_clocks(Pairing& pairing, const RegionMoment& now) {
     pairing.stepped_back_at = now.revision;
     pairing.paused_until_millis = 0;
     if (pairing.has_heard_peer()) {
+      // `heard_millis` is about to be reset, so the time that has passed since the last page is
+      // added to the peer's clock. The estimate of the peer's current time then stays correct.
       pairing.peer_clock_millis +=
           pairing.beat_millis - std::min(pairing.beat_millis, pairing.heard_millis);
       pairing.heard_millis = std::max<std::uint64_t>(millis, 1);
@@ -56,14 +75,17 @@ void advance_clocks(Pairing& pairing, const RegionMoment& now) {
   pairing.beat_millis = std::max(pairing.beat_millis, millis);
 }
 
+// Extends the lease to one lease length after `since`, unless the time is unconfirmed or that end
+// has already passed.
 void extend_lease(Pairing& pairing, std::uint64_t since, const RegionMoment& now) {
   const std::uint64_t until = since + pairing.times.lease_ms;
   if (now.is_confirmed && until > lease_time(pairing, now))
     pairing.lease_until_millis = std::max(pairing.lease_until_millis, until);
 }
 
-// The peer or the arbiter has confirmed that this region was alive at `revision`. No take-over can
-// happen until the silence time after that has passed, so the lease can run from then.
+// The peer or the arbiter has confirmed that it saw this region alive at `revision`. It allows no
+// take-over until the silence time has passed after that. The lease can therefore run from this
+// region's last heartbeat as of that revision.
 void extend_lease_from(const StateReader& view, Pairing& pairing, Revision revision,
                        const RegionMoment& now) {
   if (revision < std::max(pairing.started_at, pairing.stepped_back_at)) return;
@@ -76,8 +98,8 @@ void become_primary(Pairing& pairing, const RegionMoment& now) {
   pairing.primary_since_millis = now.millis;
 }
 
-// Advances the clock that orders versions beyond the peer's estimated clock. Versions written after
-// the take-over then win against versions that the peer has not sent yet.
+// Records a take-over, and advances the version clock beyond the peer's estimated clock. Versions
+// written after the take-over then win against versions that the peer has not sent yet.
 TakeOver begin_take_over(Pairing& pairing, const RegionMoment& now) {
   if (pairing.has_heard_peer() && !MUTANT(region_take_over_keeps_time)) {
     const std::uint64_t since = now.millis - std::min(now.millis, pairing.heard_millis);
@@ -116,7 +138,8 @@ void tighten_times(RegionState& state, const RegionMoment& now) {
 }
 
 // Applies the wanted times completely, once the peer has applied their safe part (tighten_times()).
-// That is the case if the peer wrote the default home or has merged it.
+// The wanted times are stored in the default home's record. The peer knows them if it wrote that
+// record or has acknowledged it.
 void adopt_times(const StateReader& view, RegionState& state, const RegionMoment& now) {
   tighten_times(state, now);
   const WantedTimes wanted = home_of(state.homes, default_home).times;
@@ -131,7 +154,8 @@ void adopt_times(const StateReader& view, RegionState& state, const RegionMoment
   pairing.times.silence_ms = wanted.silence_ms;
 }
 
-// Applies one command to `state`. After an error, the caller must discard `state`.
+// Applies one command to `state`. `given` holds the command's parameters. After an error, the
+// caller must discard `state`.
 class RegionRules {
  public:
   RegionRules(const StateReader& view, RegionState& state, const json::Value& given,
@@ -194,6 +218,7 @@ class RegionRules {
     next.beat_millis = pairing_.beat_millis;
     next.primary_since = pairing_.primary_since;
     next.primary_since_millis = pairing_.primary_since_millis;
+    // The default home belongs to this region and is held by it.
     state_.homes = {{default_home, {next.self, next.self, pairing_.taken_before_removal}}};
     if (json::flag_at(given_, "default_times"))
       state_.homes[default_home].times = {next.times.lease_ms, next.times.silence_ms, true};
@@ -218,6 +243,8 @@ class RegionRules {
     return {};
   }
 
+  // Runs on a restored backup of the first region, so `pairing_` is still that region's view. The
+  // roles of self and peer are swapped here.
   Result<void> join() {
     TRY(check_join(text("name"), number("copied_until")));
     Pairing next = lineage();
@@ -235,6 +262,8 @@ class RegionRules {
     return {};
   }
 
+  // Ends the pairing. With `may_promote`, this counts as a take-over unless this region is the
+  // primary and has a valid lease. A restored backup passes false, and never takes over.
   Result<void> remove(bool may_promote) {
     if (!may_promote && MUTANT(region_restore_stays_paired)) return {};
     const Home home = home_of(state_.homes, default_home);
@@ -254,6 +283,8 @@ class RegionRules {
     pairing_.arbiter = text("arbiter");
     if (pairing_.arbiter.size() > arbiter_bytes_max)
       return fail(Errc::invalid_argument, "the name of the arbiter is longer than 128 bytes");
+    // Without an arbiter, a heartbeat extends only a lease that has not expired. After an expiry,
+    // the peer may have taken over. `asked_at` is set if the arbiter has confirmed this region.
     const bool is_valid = pairing_.lease_until_millis != 0 || MUTANT(region_lease_renewed_alone);
     if (pairing_.arbiter.empty() && is_valid)
       extend_lease(pairing_, lease_time(pairing_, now_), now_);
@@ -311,6 +342,8 @@ class RegionRules {
     return {};
   }
 
+  // Gives the peer all homes that this region holds. With "back", it gives only the homes that
+  // belong to the peer.
   Result<void> hand_over() {
     const bool back = json::flag_at(given_, "back");
     bool gave = false;
@@ -367,6 +400,7 @@ class RegionRules {
     TRY(check_times({pairing_.times.hold_ms, wanted.lease_ms, wanted.silence_ms}));
     TRY(check_holder(state_, default_home, now_, "change the times of the pair"));
     WantedTimes& stored = state_.homes[default_home].times;
+    // Default times never replace times that an operator has chosen.
     if (wanted.are_defaults && !stored.are_defaults)
       return region_conflict("an operator has set the times of this pair");
     stored = wanted;
@@ -402,7 +436,8 @@ RegionState after_page(const StateReader& view, RegionState state, const Page& p
   // have taken over yet, so the lease starts here.
   if ((!pairing.has_joined() && !pairing.has_heard_peer()) || MUTANT(region_lease_from_any_page))
     extend_lease(pairing, lease_time(pairing, now), now);
-  // The acknowledgement counts only if all commits that the peer made before it have been merged.
+  // The page acknowledges this region's commits. That counts only if the whole page was merged, so
+  // that all commits that the peer made before the acknowledgement are here.
   if (merged.position == page.end) {
     pairing.acknowledged = std::max(pairing.acknowledged, page.acknowledged);
     pairing.position_millis = std::max(pairing.position_millis, page.end_millis);
@@ -417,6 +452,7 @@ RegionState after_page(const StateReader& view, RegionState state, const Page& p
   pairing.heard_millis = std::max<std::uint64_t>(now.millis, 1);
   pairing.peer_clock_millis = page.clock_millis;
   pairing.peer_floor_millis = page.floor_millis;
+  // Records the first merge after a take-over, which shows that the lost peer is back.
   if (pairing.taken_at != 0 && pairing.returned_at == 0) pairing.returned_at = now.revision;
   if (merged.has_default_home && home_of(state.homes, default_home).holder == pairing.self)
     become_primary(pairing, now);
@@ -428,6 +464,8 @@ Result<void> check_holder(const RegionState& state, std::string_view collection,
                           const RegionMoment& now, std::string_view deed) {
   const Pairing& pairing = state.pairing;
   const RegionNumber holder = home_of(state.homes, collection).holder;
+  // The first region needs no lease until it has merged a page, because the peer cannot take over
+  // before then.
   const bool is_unopposed = !pairing.has_joined() && !pairing.has_heard_peer();
   const bool has_lease =
       (now.is_confirmed || is_unopposed) && pairing.has_lease(lease_time(pairing, now));

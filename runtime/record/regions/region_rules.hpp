@@ -1,5 +1,10 @@
-// Computes how each region command changes the pairing and the homes (the regions' rights to
-// write). All functions are pure. This header is private to this directory.
+// Computes how each region command changes the state of a pair of regions. All functions are pure.
+// This header is private to this directory.
+//
+// The state consists of the pairing and the homes. A home is a region's right to write to a
+// collection, and the region with the default home is the primary. A region can use its homes only
+// while it has a lease. A merge applies a page, which is a batch of commits from the other region
+// (the peer).
 #pragma once
 
 #include <cstdint>
@@ -37,7 +42,8 @@ inline bool carries_page(const Command& command) {
 
 // The time and revision of the commit that will store the new state.
 struct RegionMoment {
-  std::uint64_t millis = 0;  // The log entry's time, which advances even if `stamp` does not.
+  // The log entry's time, which advances even if `stamp` stands still after the clocks went back.
+  std::uint64_t millis = 0;
   bool is_confirmed = true;  // Whether a majority of the clocks has confirmed the time.
   HlcStamp stamp;
   Revision revision = 0;
@@ -50,6 +56,7 @@ Result<RegionState> after_command(const StateReader& view, RegionState state,
 
 // The result of merging a page, or a part of it.
 struct Merged {
+  // The peer's revision up to which its commits were merged.
   Revision position = 0;
   // The newest timestamp of the merged versions, excluding timestamps later than the peer's clock.
   HlcStamp newest_stamp;
@@ -59,8 +66,8 @@ struct Merged {
 RegionState after_page(const StateReader& view, RegionState state, const Page& page,
                        const Merged& merged, const RegionMoment& now);
 
-// Checks that this region holds the home of `collection` and has a valid lease. `deed` is the
-// action for the error message, where it follows "cannot". Errors: wrong_region.
+// Checks that this region holds the home of `collection` and has a valid lease. `deed` describes
+// the attempted action for the error message, as in "cannot hand over". Errors: wrong_region.
 Result<void> check_holder(const RegionState& state, std::string_view collection,
                           const RegionMoment& now, std::string_view deed);
 

@@ -10,27 +10,35 @@
 
 namespace mainstay::record {
 
-// The number of homes is limited, because one commit must be able to change all of them. Each
-// region may add this many concurrently with the other region.
+// The number of homes is limited, because one commit must be able to change all of them. A region
+// adds homes only up to `own_homes_max`. Both regions may do so at the same time, so a merge
+// accepts twice that number plus the default home.
 inline constexpr std::size_t own_homes_max = 100;
 inline constexpr std::size_t merged_homes_max = 2 * own_homes_max + 1;
 
 struct RegionState {
   Pairing pairing;
   Homes homes;
-  Revision distinct_since = 0;  // See read_distinct_since().
+  // The revision since which both regions have used separate ranges of record version numbers
+  // (version_ranges.hpp), or 0.
+  Revision distinct_since = 0;
 };
 
+// The pairing is stored as two records. The progress record holds the fields that change with every
+// merge or heartbeat.
 json::Value pairing_row(const Pairing& pairing);
 json::Value progress_row(const Pairing& pairing);
 json::Value home_row(const Home& home);
 Home home_of_row(const json::Value& row);
 
-// Returns the minimum timestamp of a version that this region writes in the commit `revision`.
+// Returns the minimum timestamp of a record version that this region writes in the commit
+// `revision`. It is at least `commit_stamp`, and is later if versions from the other region had
+// later timestamps.
 HlcStamp version_stamp(const Pairing& pairing, Revision revision, HlcStamp commit_stamp);
 
-// Works like check_page() in page.hpp, for a pairing that has already been read. An empty
-// `receiver.cluster` is not compared.
+// Returns the reason why a page (a batch of the other region's commits) must not be merged, if
+// there is one. Unlike check_page() in page.hpp, it takes a pairing that has already been read. An
+// empty `receiver.cluster` is not compared.
 std::optional<PageRefusal> check_page(const Pairing& pairing, const Counters& counters,
                                       const RegionFacts& receiver, const Page& page);
 

@@ -78,8 +78,9 @@ Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, cons
                                               std::size_t most, const Applied& applied) {
   TRY_ASSIGN(const InForcePtr rules, in_force(action.collection, applied));
   if (rules == nullptr || rules->declaration.schema == nullptr) return 0;
-  // Skip commands that were already applied, so that a retried batch gets further than its first
-  // attempt.
+  // The command may be a retry that was already applied, and then needs no check. Skipping it lets
+  // a retried batch get further than its first attempt. The lookup is slow, so it is done only for
+  // a collection that has had an expensive value.
   if (rules->is_expensive && applied.is_known(operation)) return 0;
   Lookup before;
   if (action.kind == ActionKind::patch) {
@@ -89,7 +90,9 @@ Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, cons
   if (!value) return 0;
   auto steps = steps_of(*rules->declaration.schema, *value, most);
   if (!steps || *steps > expensive_steps) rules->is_expensive = true;
-  // The apply step would also give up after this much work, so use its wording.
+  // invalid_argument means that the check has reached its own step limit. The apply step would
+  // reject the value for the same reason, so the message gets the same "at POINTER" prefix as
+  // there.
   if (!steps && steps.error().code == Errc::invalid_argument)
     return fail(
         Errc::invalid_argument,
@@ -120,6 +123,7 @@ Result<std::size_t> CostGuard::steps_of_declaration(const Action& action, const 
 
 bool CostGuard::is_free(const Command& command, const Applied& applied) {
   return std::all_of(command.actions.begin(), command.actions.end(), [&](const Action& action) {
+    // Deletions need no check, but a declaration always does.
     if (!has_value(action)) return action.kind != ActionKind::declare;
     const auto found = applied.look_up(system_collection::collections, action.collection);
     if (!found || !found->record) return false;
@@ -141,6 +145,7 @@ Result<Forecast> CostGuard::forecast(const Command& command, const Applied& appl
       forecast.steps += *steps;
       continue;
     }
+    // These two errors reject the command. Any other error is a failed lookup.
     const Errc code = steps.error().code;
     if (code != Errc::too_large && code != Errc::invalid_argument) return Failure{steps.error()};
     if (applied.is_known(command.operation)) return Forecast{};

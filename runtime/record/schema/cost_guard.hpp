@@ -34,15 +34,17 @@ struct Applied {
 // Thread-safe.
 class CostGuard {
  public:
-  // Estimates the cost of a command, which takes as long as its schema checks. A command that has
-  // already been applied, perhaps by an older release, is never rejected, because it only gets its
-  // stored outcome. Errors: those of `look_up`.
+  // Estimates the cost of a command by running its schema checks, so the call takes as long as
+  // those checks. A command that has already been applied, perhaps by an older release, is never
+  // rejected, because it only gets its stored outcome. Errors: any error that `applied.look_up`
+  // returns.
   Result<Forecast> forecast(const Command& command, const Applied& applied);
   // Returns true if the declarations cached by earlier forecasts show that the command needs no
   // schema check. This call is cheap.
   bool is_free(const Command& command, const Applied& applied);
 
  private:
+  // The cached current declaration of a collection.
   struct InForce {
     Revision revision = 0;  // The revision of the declaration.
     Declaration declaration;

@@ -11,9 +11,10 @@ namespace {
 
 constexpr std::int64_t memory_bytes = 512 * 1024;
 
-// These constants were measured with RE2 of 2022 on random texts. Up to this pattern width (see
-// PatternSize), all automaton states fit in RE2's cache, and each byte costs one lookup. For a
-// wider pattern, RE2 tracks each active pattern character separately.
+// These constants were measured with RE2 of 2022 on random texts. A pattern's width is the number
+// of its characters that can be active at the same time. Up to `width_remembered`, all automaton
+// states fit in RE2's cache, and each byte costs one lookup. For a wider pattern, RE2 tracks each
+// active character separately, at `steps_per_character` steps each.
 constexpr std::size_t width_remembered = 10;
 constexpr std::size_t steps_per_character = 2;
 // Large character classes such as \p{L} must be searched, so the program size adds to the cost.
@@ -28,11 +29,14 @@ Pattern::Pattern(std::string text, std::unique_ptr<RE2> expression)
   const PatternSize size = size_of(text_);
   steps_per_byte_ = static_cast<std::size_t>(expression_->ProgramSize()) / instructions_per_step;
   if (size.width > width_remembered) steps_per_byte_ += size.width * steps_per_character;
+  // `size.reach` counts characters, and is SIZE_MAX if a match can examine the whole text.
   const bool ends = size.reach < SIZE_MAX / character_bytes_max;
   reach_ = ends ? (size.reach + 1) * character_bytes_max : SIZE_MAX;
 }
 
 Result<Pattern> Pattern::compile(const std::string& text) {
+  // All nodes must match the same strings, so a newer RE2 gets a translation that behaves as the
+  // pattern does in RE2 of 2022.
   const Result<std::string> source = has_newer_re2() ? translate_for_newer_re2(text) : text;
   if (!source) return fail(source.error().code, source.error().message);
   RE2::Options options;

@@ -1,6 +1,7 @@
 // A regular expression of a JSON schema, with an upper bound on the cost of matching it. RE2 takes
-// time proportional to the length of the text, but the factor grows with counted repetitions. It is
-// a thousand for `[a-z]{1,500}x`, and one for `^[a-z]{1,500}$`.
+// time proportional to the length of the text, but the factor grows with counted repetitions. The
+// factor is about a thousand for `[a-z]{1,500}x`, because a match can start at any position. It is
+// about one for the anchored `^[a-z]{1,500}$`.
 #pragma once
 
 #include <cstddef>

@@ -1,3 +1,7 @@
+// To find the affected tokens, this file repeats the two steps with which RE2 simplifies a list of
+// alternatives (branches). First, a common prefix of adjacent branches is factored out, so `xa|xb`
+// becomes `x(a|b)`. Then adjacent branches of one character are merged into a class, so `a|b`
+// becomes `[ab]`. The bug occurs in the second step, and note_if_lost() detects it.
 #include "runtime/record/schema/pattern_alternatives.hpp"
 
 #include <algorithm>
@@ -17,11 +21,13 @@ constexpr std::uint32_t long_s = 0x17f;
 // Returns the lowercase letter if the token matches exactly one ASCII letter in both cases.
 std::optional<char> letter_in_either_case(const PatternToken& token) {
   if (token.is_negated || !token.classes.empty() || token.ranges.empty()) return std::nullopt;
+  // Setting the bit `case_distance` (0x20) converts an ASCII letter to lowercase.
   const std::uint32_t small = token.ranges.front().first | case_distance;
   if (small < 'a' || small > 'z') return std::nullopt;
   for (const CodeRange& range : token.ranges)
     if (range.first != range.last || (range.first | case_distance) != small) return std::nullopt;
-  // With case folding, 'k' and 's' also match a third character (Kelvin sign, long s).
+  // The token is a letter under (?i), or a class such as [aA]. Under (?i), 'k' and 's' do not
+  // qualify, because they also match a third character (Kelvin sign, long s).
   const bool has_both =
       token.ignores_case ? small != 'k' && small != 's' : token.ranges.size() == 2;
   return has_both ? std::optional{static_cast<char>(small)} : std::nullopt;
@@ -34,6 +40,7 @@ class AlternativeMerger {
       : tokens_{tokens}, matches_{matches} {}
 
   std::map<std::size_t, char> run() {
+    // A stack of the open groups. The first stands for the whole pattern.
     std::vector<Group> open(1);
     for (std::size_t at = 0; at < tokens_.size(); ++at) {
       if (tokens_[at].kind == Kind::open) {
@@ -53,6 +60,7 @@ class AlternativeMerger {
  private:
   using Kind = PatternToken::Kind;
 
+  // One item of a branch, such as a character, a repetition or a group.
   struct Element {
     // One token, or the tokens of a merged class. Empty for a more complex element.
     std::vector<std::size_t> tokens;
@@ -61,10 +69,12 @@ class AlternativeMerger {
   using Branch = std::vector<Element>;
   using Branches = std::vector<Branch>;
 
+  // A group that is being parsed, with its finished branches and its current branch.
   struct Group {
     Branches finished;
     Branch current;
-    // The alternatives of an inner group, while `current` contains only that group.
+    // The branches of an inner group, while `current` contains only that group. If the branch ends
+    // there, they become branches of this group, so `(a|b)|c` is treated as `a|b|c`.
     Branches nested;
     // The index in `current` of the first element that a following repetition applies to.
     std::size_t last_start = 0;
@@ -80,6 +90,8 @@ class AlternativeMerger {
     group.current.push_back({{at}, {}});
   }
 
+  // Replaces the last item with its repetition. Only a fixed repetition of one character, such as
+  // `a{3}`, keeps its tokens and can therefore be part of a common prefix.
   void repeat_last(Group& group, std::string_view count) const {
     Element repeated;
     const bool is_fixed = count.starts_with('{') && count.find(',') == std::string_view::npos;
@@ -89,6 +101,8 @@ class AlternativeMerger {
     group.current.push_back(std::move(repeated));
   }
 
+  // Appends a closed inner group. A group with one branch is inlined, and any other group becomes
+  // one complex element.
   static void add_group(Group& group, Branches inner) {
     group.nested.clear();
     group.last_start = group.current.size();
@@ -110,12 +124,15 @@ class AlternativeMerger {
     group.nested.clear();
   }
 
+  // Ends the group, and returns its simplified branches.
   Branches finish(Group group) {
     const bool has_alternatives = !group.finished.empty();
     end_branch(group);
     return has_alternatives ? simplify(std::move(group.finished)) : std::move(group.finished);
   }
 
+  // Factors each run of adjacent branches that begin with the same element, and then merges
+  // characters.
   Branches simplify(Branches branches) {
     Branches factored;
     for (auto first = branches.begin(); first != branches.end();) {
@@ -163,8 +180,9 @@ class AlternativeMerger {
     return merged;
   }
 
-  // RE2 adds the lowercase letter, its third form (if any) and the uppercase letter in this order.
-  // It stops at the first of these that the class already contains.
+  // Records the token `at` if it loses its uppercase form when it is added to the class `members`.
+  // The old RE2 adds the lowercase letter, its third form (for 'k' and 's') and the uppercase
+  // letter in this order. It stops at the first of these that the class already contains.
   void note_if_lost(std::size_t at, const std::vector<std::size_t>& members) {
     const std::optional<char> letter = letter_in_either_case(tokens_[at]);
     if (!letter) return;
@@ -208,8 +226,8 @@ class AlternativeMerger {
 
 std::map<std::size_t, char> lost_capitals(const std::vector<PatternToken>& tokens,
                                           const TokenMatches& matches) {
-  // If the whole pattern ignores case, every class with the lowercase letter also has the uppercase
-  // letter.
+  // The bug needs both a letter in either case and a case-sensitive token. If the whole pattern
+  // ignores case, every class with the lowercase letter also has the uppercase letter.
   const auto has = [&](const auto& test) {
     return std::any_of(tokens.begin(), tokens.end(), test);
   };

@@ -1,7 +1,8 @@
 // Reproduces a bug of RE2 before 2024. RE2 merges adjacent single-character alternatives into a
-// class. When it added a case-insensitive letter to a class that already had the lowercase form, it
-// dropped the uppercase form, so `a|[aA]` does not match "A". Released nodes behave this way, so
-// all nodes must. The function is pure.
+// character class. When the old RE2 added a case-insensitive letter to a class that already had the
+// lowercase form, it dropped the uppercase form. For example, `a|[aA]` does not match "A". All
+// nodes must accept the same records, and released nodes have this bug, so nodes with a newer RE2
+// must imitate it. The function is pure.
 #pragma once
 
 #include <cstddef>

@@ -19,7 +19,13 @@ namespace mainstay::record {
 
 namespace {
 
-// The characters that Unicode 15.1 added. No older character changed its classes.
+// The translation undoes four differences between the reference ("old") RE2 and newer versions:
+// - Newer versions accept some syntax that the old one rejects (old_syntax_error()).
+// - Unicode 15.1 added characters to classes such as \p{Han} (`new_characters`).
+// - Unicode 15.1 made more characters equal when case is ignored (`new_case_pairs`).
+// - Newer versions have fixed a bug that drops an uppercase letter (lost_capitals()).
+//
+// These are the characters that Unicode 15.1 added. No older character changed its classes.
 constexpr auto new_characters =
     std::to_array<CodeRange>({{0x2ffc, 0x2fff}, {0x31ef, 0x31ef}, {0x2ebf0, 0x2ee5d}});
 
@@ -35,6 +41,8 @@ struct SyntaxError {
   std::string message;
 };
 
+// Returns the linked RE2's syntax error, if any. The tiny memory limit makes RE2 stop after
+// parsing, so the error "pattern too large" means that the syntax is valid.
 std::optional<SyntaxError> syntax_error_of(const std::string& pattern) {
   constexpr std::int64_t too_little_to_compile = 3;
   RE2::Options options{RE2::Quiet};
@@ -96,6 +104,7 @@ std::optional<UnicodeClass> unicode_class(std::string_view text) {
   return found;
 }
 
+// Returns the ranges as the contents of a character class, such as \x{61}-\x{7a}.
 std::string spelled(std::span<const CodeRange> ranges) {
   std::string text;
   for (const CodeRange& range : ranges)
@@ -107,8 +116,9 @@ std::string case_sensitive(std::uint32_t code) {
   return fmt::format("(?-i:\\x{{{:x}}})", code);
 }
 
-// The surrogate in the class never matches any text. It only prevents RE2 from factoring the letter
-// out of the adjacent alternatives.
+// Returns a pattern that matches only the lowercase letter. The surrogate U+D800 in the class never
+// matches any text. It only prevents RE2 from factoring the letter out of the adjacent
+// alternatives.
 std::string small_letter_only(char letter) {
   return fmt::format("(?-i:[{}\\x{{d800}}])", letter);
 }
@@ -128,7 +138,8 @@ std::vector<CodeRange> ranges_without(std::span<const CodeRange> ranges,
   return left;
 }
 
-// Rewrites a character token as alternatives, which RE2 merges into one class again. The compiled
+// Rewrites a token that matches one character, so that it matches the same characters as in the old
+// RE2. The result is a group of alternatives, which RE2 merges into one class again. The compiled
 // program then has the same size as in the old RE2, so the same patterns exceed the size limit.
 class ClassTranslator {
  public:
@@ -151,16 +162,22 @@ class ClassTranslator {
   }
 
  private:
+  // Returns the alternatives for a token that is not negated.
   std::vector<std::string> parts(const PatternToken& token) {
     std::vector<std::string> result;
     const bool has_new = classes_have_new_characters(token);
     if (has_new) result.push_back("[" + new_characters_ + "]");
+    // If the old classes contained the new characters, these were added above. Otherwise, they are
+    // removed from each Unicode class by a double negation. For example, \p{Han} becomes
+    // [^\P{Han}NEW], where NEW lists the new characters.
     for (const std::string_view text : std::set(token.classes.begin(), token.classes.end())) {
       const auto unicode = has_new ? std::nullopt : unicode_class(text);
       result.push_back(unicode ? fmt::format("[^\\{}{{{}}}{}]", unicode->is_negated ? 'p' : 'P',
                                              unicode->name, new_characters_)
                                : fmt::format("[{}]", text));
     }
+    // A character of a new case pair is matched case-sensitively, so that its partner does not
+    // match.
     const std::vector<CodeRange> halves = case_pair_halves(token, true);
     for (const CodeRange& half : halves) result.push_back(case_sensitive(half.first));
     const std::vector<CodeRange> rest = ranges_without(token.ranges, halves);
@@ -173,6 +190,9 @@ class ClassTranslator {
     return result;
   }
 
+  // Returns the alternatives for a negated token. The first excludes the token's members and all
+  // new characters. The others add back the new characters and the case partners that the old RE2
+  // matched.
   std::vector<std::string> negated_parts(const PatternToken& token) {
     std::string excluded = spelled(token.ranges) + new_characters_;
     for (const std::string_view text : token.classes) excluded += text;
@@ -185,8 +205,9 @@ class ClassTranslator {
     return result;
   }
 
-  // Considers the pairs in `new_case_pairs` of which the token lists only one character. Returns
-  // these characters if `listed` is set, and their partners otherwise.
+  // Finds the pairs in `new_case_pairs` of which a case-insensitive token lists exactly one
+  // character. Returns the listed character of each such pair if `listed` is set, and its partner
+  // otherwise.
   static std::vector<CodeRange> case_pair_halves(const PatternToken& token, bool listed) {
     std::vector<CodeRange> halves;
     if (!token.ignores_case) return halves;
@@ -226,6 +247,7 @@ class ClassTranslator {
 }  // namespace
 
 bool has_newer_re2() {
+  // Only a newer RE2 accepts this group syntax, or knows this character of Unicode 15.1.
   static const bool is_newer =
       !syntax_error_of("(?<name>a)") || RE2::FullMatch("\U0002ebf0", "\\p{Han}");
   return is_newer;
@@ -245,6 +267,7 @@ Result<std::string> translate_for_newer_re2(const std::string& pattern) {
     const auto letter = lost.find(at);
     const std::string text =
         letter == lost.end() ? classes.translate(token) : small_letter_only(letter->second);
+    // Text between \Q and \E is literal, so the quoting is interrupted for a rewritten token.
     result += token.is_quoted && text != token.text ? "\\E" + text + "\\Q" : text;
   }
   return result;

@@ -10,6 +10,7 @@
 
 namespace mainstay::record {
 
+// Returns whether the linked RE2 differs from that reference, so that patterns need translating.
 bool has_newer_re2();
 
 // Returns an equivalent pattern that has the same meaning in every RE2 up to Unicode 15.1. Most

@@ -1,3 +1,6 @@
+// Reader parses the pattern and describes each subexpression with a PatternPart. The functions
+// sequence(), either() and repeated() combine the parts for `ab`, `a|b` and `a{n,m}`. A pattern
+// character is a literal, a class or the dot. It is active if a partial match has reached it.
 #include "runtime/record/schema/pattern_size.hpp"
 
 #include <algorithm>
@@ -11,6 +14,7 @@ namespace mainstay::record {
 
 namespace {
 
+// Stands for "unbounded". sum() and product() saturate at this value.
 constexpr std::size_t without_end = SIZE_MAX;
 
 std::size_t sum(std::size_t a, std::size_t b) {
@@ -23,7 +27,7 @@ std::size_t product(std::size_t a, std::size_t b) {
 // The size of a subexpression. All counts are in characters.
 struct PatternPart {
   std::size_t all = 0;  // The number of pattern characters, with repetitions expanded.
-  // How many of them can be active at once, if it starts at one text position.
+  // How many of them can be active at once, if the subexpression starts at only one text position.
   std::size_t at_once = 0;
   std::size_t shortest = 0;  // The length of the shortest text that it matches.
   std::size_t longest = 0;
@@ -35,10 +39,14 @@ struct PatternPart {
   }
 };
 
+// The parts for one pattern character, and for the anchor `^`.
 constexpr PatternPart character{1, 1, 1, 1, false};
 constexpr PatternPart start{0, 0, 0, 0, true};
 
 PatternPart sequence(const PatternPart& a, const PatternPart& b) {
+  // `b` can start at a.spread() text positions, and each start keeps up to `b.at_once` characters
+  // active. If `a` has a fixed length, it ends before `b` starts, so the two are never active
+  // together.
   const std::size_t behind = std::min(b.all, product(b.at_once, a.spread()));
   return {sum(a.all, b.all), a.spread() == 1 ? std::max(a.at_once, behind) : sum(a.at_once, behind),
           sum(a.shortest, b.shortest), sum(a.longest, b.longest),
@@ -117,11 +125,13 @@ class Reader {
       } else if (opens_group()) {
         open.emplace_back();
       } else {
+        // A flag setting such as (?i) matches no characters.
         append(with_repetitions({}));
       }
     }
   }
 
+  // Applies any repetition operators that follow a subexpression.
   PatternPart with_repetitions(PatternPart found) {
     while (at_ < text_.size()) {
       if (take("*"))
@@ -136,6 +146,7 @@ class Reader {
     return found;
   }
 
+  // Parses the literal text between \Q and \E.
   PatternPart quoted() {
     PatternPart found;
     while (at_ < text_.size() && !take("\\E")) {
@@ -194,6 +205,7 @@ class Reader {
     return true;
   }
 
+  // Skips a character class after its '['. The class counts as one pattern character.
   PatternPart one_of() {
     take("^");
     take("]");  // A leading ']' is a literal.
@@ -208,6 +220,8 @@ class Reader {
     return character;
   }
 
+  // Parses an escape sequence. \A is the start anchor, and \z, \b and \B match no characters. Every
+  // other escape, such as \p{L}, \x41 or the octal \101, counts as one character.
   PatternPart escaped() {
     take("\\");
     if (take("A")) return start;

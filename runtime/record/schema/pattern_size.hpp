@@ -1,6 +1,6 @@
-// Estimates the size of a regular expression's automaton from the pattern text. RE2 reports only
-// its number of instructions, which is a poor measure. One character class can have a thousand
-// instructions and still be cheap to match.
+// Estimates the size of a regular expression's automaton from the pattern text, in order to bound
+// the cost of matching. RE2 reports only its number of instructions, which is a poor measure. One
+// character class can have a thousand instructions and still be cheap to match.
 #pragma once
 
 #include <cstddef>
@@ -9,8 +9,9 @@
 namespace mainstay::record {
 
 struct PatternSize {
-  // The number of pattern characters that can be active at the same time, with repetitions
-  // expanded.
+  // The number of pattern characters at which a partial match can be at the same time, with
+  // repetitions expanded. It is 3 for `a{3}`, which can start anywhere in the text, and 1 for
+  // `^a{3}`.
   std::size_t width = 0;
   // The number of characters from the start of the text that a match can examine. SIZE_MAX means
   // all of them.

@@ -68,6 +68,7 @@ class PatternTokenizer {
     }
     if (take("|")) return Kind::bar;
     if (take_one_of("", "*+?") || take_count()) {
+      // A following '?' makes the repetition non-greedy, and belongs to the same token.
       take("?");
       return Kind::repetition;
     }
@@ -88,6 +89,8 @@ class PatternTokenizer {
     return Kind::characters;
   }
 
+  // Parses the text after '('. It can be a name as in (?P<name>, flags for a group as in (?i:, or
+  // flags for the rest of the enclosing group as in (?i).
   Kind read_group_start() {
     bool ignores_case = ignores_case_.back();
     if (take("?P<")) {
@@ -96,6 +99,7 @@ class PatternTokenizer {
       const std::string_view from = rest_;
       skip(rest_.find_first_not_of("imsU-"));
       const std::string_view flags = read_since(from);
+      // A flag after '-' is switched off, as in (?-i).
       if (const std::size_t at = flags.rfind('i'); at != std::string_view::npos)
         ignores_case = at < flags.find('-');
       if (take(")")) {
@@ -130,6 +134,7 @@ class PatternTokenizer {
     if (take("[")) {
       read_brackets(token);
     } else if (take(".")) {
+      // The dot is treated as the class of all characters except the newline.
       token.is_negated = true;
       token.ranges = {{'\n', '\n'}};
     } else if (!take_escaped_class(token)) {
@@ -172,6 +177,8 @@ class PatternTokenizer {
     return true;
   }
 
+  // Consumes one literal character, which may be an escape such as \x41, \101 or \t, and returns
+  // its code point.
   std::uint32_t character() {
     if (!take("\\")) return plain_character();
     if (take("x{")) {
@@ -181,7 +188,8 @@ class PatternTokenizer {
     }
     if (take("x")) return number(16, 2);
     if (!rest_.empty() && rest_.front() >= '0' && rest_.front() <= '7') return number(8, 3);
-    // The escape letters of U+0007 to U+000D. '_' replaces 'b', because \b is an assertion.
+    // The letters of the escapes for U+0007 to U+000D, in order, so \a is U+0007 and \t is U+0009.
+    // '_' is a placeholder for 'b', because \b is an assertion and not a backspace here.
     constexpr std::string_view controls = "a_tnvfr";
     const std::uint32_t code = plain_character();
     const std::size_t at = code >= 'a' && code <= 'z' ? controls.find(static_cast<char>(code))

@@ -24,7 +24,7 @@ struct PatternToken {
     open,  // An opening parenthesis, including the group's name or flags.
     close,
     bar,
-    setting,  // (?i), \Q, \E
+    setting,  // Only changes the parser's mode: (?i), \Q, \E
   };
 
   Kind kind = Kind::characters;

@@ -45,6 +45,12 @@ std::optional<std::string> unescaped(std::string_view text) {
   return out;
 }
 
+// Compiles a schema into a flat vector with one node for each subschema. Nodes refer to each other
+// by index, and the root has index 0. A $ref may point forward, so references are resolved after
+// all nodes exist.
+//
+// Each on_ function compiles one keyword. `at` is the index of the node that has the keyword, and
+// `pointer` is the keyword's JSON pointer in the schema, for errors and for resolving $ref.
 class Compiler {
  public:
   Result<SchemaNodes> compile(const Value& schema) {
@@ -67,6 +73,7 @@ class Compiler {
     return fail(Errc::invalid_argument, "at '" + pointer + "': " + std::string{what});
   }
 
+  // Compiles a subschema, and returns the index of its node.
   Result<std::size_t> node(const Value& schema, Pointer pointer) {
     const std::size_t at = nodes_.size();
     nodes_.emplace_back();
@@ -158,6 +165,8 @@ class Compiler {
     constexpr std::int64_t digits_max = 15;
     if (value.is(Type::number)) {
       const json::Number number = json::number_of(value.text());
+      // The number is 0.`digits` * 10^`point`, so padding the digits to `point` places gives the
+      // integer.
       if (number.is_integer() && !number.negative && number.point <= digits_max) {
         std::string digits = number.digits;
         digits.resize(static_cast<std::size_t>(number.point), '0');
@@ -187,6 +196,8 @@ class Compiler {
   Result<void> on_type(std::size_t at, const Value& value, Pointer pointer) {
     SchemaNode& node = nodes_[at];
     node.types = 0;
+    // Adds one type name, and returns false if it is unknown. "integer" is not a JSON type, so it
+    // has its own flag.
     const auto take = [&](const Value& name) {
       if (!name.is(Type::string)) return false;
       node.types_text += (node.types_text.empty() ? "" : " or ") + name.text();
@@ -239,6 +250,7 @@ class Compiler {
       TRY(node_only(schema, pointer + json::step_to(name)));
     return {};
   }
+  // Compiles a subschema that is used only through $ref.
   Result<void> node_only(const Value& schema, Pointer pointer) {
     TRY_ASSIGN([[maybe_unused]] const std::size_t made, node(schema, pointer));
     return {};
@@ -322,7 +334,8 @@ class Compiler {
     return {};
   }
 
-  // Returns the subschemas that apply to the same value as their parent.
+  // Returns the subschemas that apply to the same value as their parent, such as those of allOf or
+  // $ref. In contrast, the subschemas of `items` or `properties` apply to a part of the value.
   std::vector<std::size_t> same_value(const SchemaNode& node) const {
     std::vector<std::size_t> next;
     for (const auto* list : {&node.all_of, &node.any_of, &node.one_of})
@@ -363,6 +376,7 @@ class Compiler {
     return {};
   }
 
+  // An unresolved $ref, with its node, the JSON pointer that it refers to, and its own location.
   struct Ref {
     std::size_t from;
     std::string target;

@@ -22,6 +22,7 @@ constexpr std::size_t steps_max = 2'000'000;
 constexpr std::size_t bytes_per_step = 16;
 constexpr const char* exhausted_text = "takes more steps to check than allowed";
 
+// Counts the UTF-8 characters, by skipping continuation bytes (10xxxxxx).
 std::size_t code_points(std::string_view text) {
   return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
     return (static_cast<unsigned char>(c) & 0xc0) != 0x80;
@@ -31,7 +32,9 @@ std::size_t code_points(std::string_view text) {
 using Wide = unsigned __int128;
 
 // Returns whether `value` is an integer multiple of `step`. Both are normalized, so their digits
-// have no trailing zeros.
+// have no trailing zeros. Each is its digits, read as an integer, times a power of ten. The test is
+// thus whether value.digits * 10^shift is divisible by step.digits, where `shift` is the difference
+// of the exponents.
 bool is_multiple(const Number& value, const Number& step) {
   if (value.is_zero()) return true;
   const auto exponent = [](const Number& n) {
@@ -43,6 +46,7 @@ bool is_multiple(const Number& value, const Number& step) {
   Wide rest = 0;
   for (const char digit : value.digits)
     rest = (rest * 10 + static_cast<Wide>(digit - '0')) % modulus;
+  // Multiplies the remainder by 10^shift with square-and-multiply, because `shift` can be huge.
   Wide factor = 10 % modulus;
   for (auto left = static_cast<std::uint64_t>(shift); left != 0; left >>= 1) {
     if ((left & 1) != 0) rest = rest * factor % modulus;
@@ -83,8 +87,8 @@ std::string shown(const Pattern& pattern) {
 // and so on).
 class Check {
  public:
-  // Without an allowance, the cost of patterns is not limited. The apply step passes none, so that
-  // its results stay the same across releases.
+  // Without an allowance, the cost of patterns is not limited. The state machine passes none when
+  // it applies a write, because replicas of all releases must accept the same values.
   explicit Check(const SchemaNodes& nodes, Allowance* allowance = nullptr)
       : nodes_{nodes}, allowance_{allowance} {}
 
@@ -97,6 +101,7 @@ class Check {
   bool is_exhausted() const { return exhausted_; }
 
  private:
+  // Records a violation unless a trial is running or one is already recorded. Always returns false.
   bool wrong(std::string message) {
     if (trials_ == 0 && !first_) first_ = Violation{path_, std::move(message)};
     return false;
@@ -115,6 +120,8 @@ class Check {
     return read(text) && affords(pattern, text) && pattern.matches(text);
   }
 
+  // Subtracts the cost of matching from the allowance. If the allowance is too small, it ends the
+  // check without running the pattern.
   bool affords(const Pattern& pattern, const std::string& text) {
     if (allowance_ == nullptr) return true;
     const std::size_t steps = pattern.steps(text.size());
@@ -138,6 +145,7 @@ class Check {
     return good;
   }
 
+  // Validates the value against the subschema with the index `at`.
   bool node(std::size_t at, const Value& value) {
     if (!spend(1)) return false;
     const SchemaNode& schema = nodes_[at];
@@ -170,6 +178,8 @@ class Check {
                  schema.types_text);
   }
 
+  // Checks `const` and `enum`. Within a trial, the message is not built, because it would be
+  // discarded.
   bool fixed(const SchemaNode& schema, const Value& value) {
     if (schema.constant && *schema.constant != value)
       return trials_ == 0 && wrong("is not " + json::to_text(*schema.constant));
@@ -183,6 +193,7 @@ class Check {
     return wrong("is none of " + allowed);
   }
 
+  // Checks allOf, anyOf, oneOf, not and if/then/else.
   bool combined(const SchemaNode& schema, const Value& value) {
     for (const std::size_t each : schema.all_of)
       if (!node(each, value)) return false;
@@ -293,6 +304,7 @@ class Check {
   }
 
   bool required(const SchemaNode& schema, const Value& value) {
+    // Looking up a field scans the object, which costs one step for every 8 fields.
     const auto there = [&](const std::string& name) {
       return spend(1 + value.members().size() / 8) && value.find(name) != nullptr;
     };
@@ -340,6 +352,8 @@ std::optional<Violation> check_schema(const SchemaNodes& nodes, const Value& val
   return Check{nodes}.run(value);
 }
 
+// Runs a check and returns its cost in steps, which is the sum of the pattern matching and all
+// other work. Fails if the cost exceeds `most`.
 Result<std::size_t> count_steps(const SchemaNodes& nodes, const Value& value, std::size_t most) {
   Allowance allowance{most, {}};
   Check check{nodes, &allowance};
@@ -352,6 +366,8 @@ Result<std::size_t> count_steps(const SchemaNodes& nodes, const Value& value, st
   return steps;
 }
 
+// Rejects a pattern that would be too expensive for a string of `pattern_text_bytes`, or of
+// maxLength if that is less.
 Result<void> check_patterns(const SchemaNodes& nodes) {
   const auto check = [](const Pattern& pattern, std::size_t text_bytes) -> Result<void> {
     if (pattern.steps(text_bytes) <= schema_steps_max) return {};

@@ -70,7 +70,9 @@ using SchemaNodes = std::vector<SchemaNode>;
 
 // Returns the first violation of `value` against the root node, which has index 0.
 std::optional<Violation> check_schema(const SchemaNodes& nodes, const json::Value& value);
-// These implement steps_of() and check_patterns() of schema_cost.hpp.
+// count_steps() returns the cost of checking `value`, and fails if it exceeds `most`.
+// check_patterns() rejects a schema whose patterns are too expensive for long strings.
+// schema_cost.hpp lists their errors.
 Result<std::size_t> count_steps(const SchemaNodes& nodes, const json::Value& value,
                                 std::size_t most);
 Result<void> check_patterns(const SchemaNodes& nodes);

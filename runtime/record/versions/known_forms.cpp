@@ -5,7 +5,8 @@
 
 namespace mainstay::record {
 
-// The test release "next" (tests/next) replaces this file with its own.
+// Upgrade tests build a pretended future release (tests/next), which replaces this file with its
+// own.
 RecordForms known_forms() {
   return own_forms;
 }

@@ -9,7 +9,7 @@
 
 namespace mainstay::record {
 
-// The record conversion of each version.
+// The record conversion of each version. So far, no version changes the form of records.
 inline constexpr std::array own_forms{same_form, same_form, same_form, same_form};
 
 // The first release that supports each version.

@@ -8,6 +8,7 @@ namespace mainstay::record {
 
 bool convert(Record& record, RecordForms forms, ClusterVersion from, ClusterVersion to) {
   bool is_lossy = false;
+  // `forms[0]` converts between versions 1 and 2, so version N has the index N - 2.
   for (; from < to; ++from) forms[from - 1].take(record, NodeId{});
   for (; from > to; --from) is_lossy = forms[from - 2].leave(record) || is_lossy;
   return is_lossy;

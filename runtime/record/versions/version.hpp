@@ -15,8 +15,9 @@ class StateReader;
 
 using ClusterVersion = std::uint32_t;
 
-// From this cluster version on, superseded record versions are stored in the order in which they
-// were superseded. Every `history_by_key_every`-th version is still stored by record key.
+// From this cluster version on, the history table stores most superseded record versions in commit
+// order, which makes writes cheaper. Every `history_by_key_every`-th version is still stored by
+// record key, as a starting point for reads.
 inline constexpr ClusterVersion history_in_order_version = 2;
 inline constexpr Version history_by_key_every = 8;
 
