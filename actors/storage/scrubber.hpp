@@ -1,3 +1,7 @@
+// The scrubber actor periodically rereads all stored data and verifies it against its checksums and
+// the state hash. This is needed because the incrementally updated hash cannot detect a bit that
+// flips on disk.
+//
 // The node does not repair corruption by itself. It reports a different state hash (a hash of all
 // records) from then on, and the majority decides which node is right (guarantee P6 in
 // docs/guarantees.md). The actor has its own thread, because it reads all data from disk.

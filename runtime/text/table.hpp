@@ -134,8 +134,8 @@ class Table {
   struct Sheet {
     SheetRows rows;
     std::deque<SheetRow> ahead = {};  // The rows that were read ahead to find the header.
-    std::vector<std::uint32_t> sheet_columns =
-        {};                                 // Maps each table column to its column in the sheet.
+    // Maps each table column to its column in the sheet.
+    std::vector<std::uint32_t> sheet_columns = {};
     std::vector<std::uint32_t> boxes = {};  // The columns of merged notes beside the header.
   };
 

@@ -110,10 +110,9 @@ struct EffectRow {
   std::string detail;
   HlcStamp source_stamp = {};
   std::uint32_t source_region = 0;
-  std::string results =
-      // The collection that receives the operation's result. It is set when the operation is
-      // acknowledged or becomes a dead letter.
-      {};
+  // The collection that receives the operation's result. It is set when the operation is
+  // acknowledged or becomes a dead letter.
+  std::string results = {};
 
   SourceOrder source_order() const { return {source_revision, source_stamp, source_region}; }
   void set_source_order(const SourceOrder& order) {
