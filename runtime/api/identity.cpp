@@ -16,9 +16,10 @@ namespace {
 
 using json::Value;
 
-// A GrantRule lists the built-in collections whose access a route's handler checks. A route uses
-// the first rule whose text is a prefix of "METHOD PATTERN" or of "PATTERN". A test compares the
-// rules with the handlers.
+// Some handlers check the caller's access to built-in collections. The rules repeat these checks,
+// so that this route can predict whether a request would be allowed. A route uses the first rule
+// whose `route` is a prefix of its path pattern, with or without the method in front. A test
+// compares the rules with the handlers.
 struct GrantRule {
   std::string_view route;
   std::vector<const char*> collections;
@@ -64,8 +65,8 @@ std::string route_name(const Access& access) {
   return fmt::format("{} {}", http::to_string(access.method), access.pattern);
 }
 
-// Returns the collections that the route needs access to. `asked` is the collection in the caller's
-// query, or "".
+// Returns the collections that the route needs access to. `asked` is the value of ?collection=, or
+// "". It stands for the collection in the path of any route that has such a part.
 std::vector<std::string> collections_needed(const Access& access, const std::string& asked) {
   if (access.collection && !asked.empty()) return {asked};
   for (const GrantRule& rule : grant_rules())
@@ -74,9 +75,12 @@ std::vector<std::string> collections_needed(const Access& access, const std::str
   return {};
 }
 
+// Predicts whether the principal may use the route, and gives the reason if not. It runs the checks
+// of a real request. The principal is a copy, because enter() modifies it.
 Value permission_value(Principal principal, const Access& access, const std::string& asked) {
   Value value = Value::object({{"role", Value::string(std::string{to_string(access.role)})},
                                {"allowed", Value::boolean(true)}});
+  // A token's permission to call actor methods applies regardless of its role and collections.
   if (principal.enters_by_calls(access, asked)) return value;
   const auto deny = [&value](const char* reason, const Error& error) {
     value.set("allowed", Value::boolean(false));
@@ -87,6 +91,7 @@ Value permission_value(Principal principal, const Access& access, const std::str
     deny("role", allowed.error());
     return value;
   }
+  // Some routes affect all collections, and are denied to a token that is limited to a few.
   if (const auto allowed = principal.need_scope(access); !allowed) {
     deny("collection", allowed.error());
     value.set("collection", Value::string("*"));

@@ -1,3 +1,12 @@
+// An index key is a tag byte for the value's type, followed by the encoded value. For a string,
+// that is its text, so the key of a time is the tag and text such as "2026-11-30T08:00:00+01:00".
+//
+// A TimeParts describes how a time is written. Its `separators` are the characters between the
+// numbers, such as "--" for a plain date and "--T::" for a date with a time of day. Its `zone` is
+// empty if the text has no UTC offset. A "clock" is the date and time as written, without regard to
+// the offset.
+//
+// The warnings do not scan the index. They sample it with a few calls of `seek`.
 #include "runtime/api/index_bounds.hpp"
 
 #include <algorithm>
@@ -15,12 +24,15 @@ namespace mainstay::api {
 namespace {
 
 constexpr char number_key_tag = '\x04', text_key_tag = '\x05';
+// The lengths of a key up to the end of the date and of the minutes, including the tag.
 constexpr std::size_t day_key_bytes = 11, minute_key_bytes = 17;
 constexpr int samples_per_digit = 16, years_sampled_max = 200;
 // No two time zones differ by more than this, so a more distant time compares correctly in any
 // format.
 constexpr std::chrono::hours zone_distance_max{26};
 
+// Returns the date or time that the key holds. Returns nullopt if the key is truncated, or is not
+// an ISO 8601 date with an optional time after 'T' or a space.
 std::optional<TimeParts> time_in_key(std::string_view key) {
   if (!key.starts_with(text_key_tag) || key.size() >= record::index_value_bytes_max) return {};
   auto time = time_parts_of(key.substr(1));
@@ -47,6 +59,7 @@ Millis clock_as_written(const TimeParts& time) {
 std::string key_of_clock(Millis clock) {
   const auto day = std::chrono::floor<std::chrono::days>(clock);
   const std::chrono::year_month_day date{std::chrono::sys_days{day}};
+  // The character ':' sorts after all digits, and so after all dates.
   if (date.year() > std::chrono::year{9999}) return {text_key_tag, ':'};
   const auto second = (clock - day).count() / 1000;
   const std::string key =
@@ -56,10 +69,11 @@ std::string key_of_clock(Millis clock) {
   return key.substr(0, second % 60 == 0 ? minute_key_bytes : key.size());
 }
 
-// Returns true if the two values are compared as times, and false if they are compared as text. The
-// stored offset must be UTC or the bound's offset. With any other offset, matching keys could lie
-// anywhere within two days, which is too much to scan. A bound without a time of day is compared as
-// text, because programs use it to end a range before that day.
+// Returns true if the two values are compared as times, and false if they are compared as text. To
+// be compared as times, both or neither must have a zone, and the stored offset must be UTC or the
+// bound's offset. With any other offset, matching keys could lie anywhere within two days, which is
+// too much to scan. A bound without a time of day is compared as text, because programs use it to
+// end a range before that day.
 bool compares_as_time(const TimeParts& stored, const TimeParts& bound) {
   return has_iso_clock(bound) && (has_iso_clock(stored) || is_plain_day(stored)) &&
          stored.zone.empty() == bound.zone.empty() &&
@@ -70,6 +84,9 @@ bool compares_as_time(const TimeParts& stored, const TimeParts& bound) {
 // as times.
 bool spelling_misleads(const TimeParts& stored, const TimeParts& bound, bool is_upper) {
   if (stored.zone.empty() != bound.zone.empty() || stored.offset != bound.offset) return true;
+  // With equal offsets, only different formats on the same day can mislead. For example, the upper
+  // bound "2026-11-30" excludes "2026-11-30T08:00". As a lower bound, a plain date correctly
+  // includes the whole day.
   return stored.date == bound.date && stored.separators != bound.separators &&
          (is_upper || !is_plain_day(bound));
 }
@@ -77,14 +94,17 @@ bool spelling_misleads(const TimeParts& stored, const TimeParts& bound, bool is_
 // Returns true if the index has text that cannot be an ISO 8601 date. Each iteration skips all keys
 // of one year.
 bool has_undated_text(const SeekIndex& seek) {
+  // This starts at the first string that is not empty.
   std::string key = seek({text_key_tag, '\x01'});
   for (int i = 0; i < years_sampled_max && !key.empty(); ++i) {
     if (key.size() < 6 || key[5] != '-' || !all_digits(key.substr(1, 4))) return true;
-    // A date whose month lacks the leading zero sorts directly after one of these prefixes.
+    // Three more samples look for a month without the leading zero, as in 2026-9-5. Such a date
+    // sorts directly after the year followed by one of these prefixes.
     for (const char* month : {"-", "-1", "-2"})
       if (const std::string one = seek(key.substr(0, 5) + month);
           !one.empty() && text::is_local_date(std::string_view{one}.substr(1)))
         return true;
+    // The character '.' follows '-' in ASCII, so this finds the first key after the year.
     key = seek(key.substr(0, 5) + '.');
   }
   return false;
@@ -99,12 +119,16 @@ IndexBound::IndexBound(json::Value scalar)
 
 std::string IndexBound::first_key() const {
   if (!time_ || !has_iso_clock(*time_)) return key_;
+  // A stored time is comparable if it is in UTC or has the bound's offset, so the range starts at
+  // the earlier of these two spellings. At midnight, it starts at the plain date, which sorts
+  // first.
   const std::string key = key_of_clock(std::min(time_->unix_time(), clock_as_written(*time_)));
   return key.substr(0, key.ends_with("T00:00") ? day_key_bytes : key.size());
 }
 
 std::string IndexBound::last_key() const {
   if (!time_ || !has_iso_clock(*time_)) return key_;
+  // The range ends after all keys in the minute of the later spelling.
   return key_of_clock(std::max(time_->unix_time(), clock_as_written(*time_)))
              .substr(0, minute_key_bytes) +
          '\x7f';
@@ -112,6 +136,8 @@ std::string IndexBound::last_key() const {
 
 std::strong_ordering IndexBound::order_of(std::string_view key,
                                           const std::function<json::Value()>& whole) const {
+  // The pair holds the milliseconds, and the fraction's digits without trailing zeros to break
+  // ties.
   const auto exact = [](const TimeParts& time) {
     return std::pair{time.unix_time().count(),
                      time.fraction.substr(0, time.fraction.find_last_not_of('0') + 1)};
@@ -128,6 +154,9 @@ std::string IndexBound::warning(const SeekIndex& seek, bool is_equality, bool is
   if (value_.is(json::Type::null)) return {};
   if (std::string found = type_warning(seek, is_equality); !found.empty()) return found;
   if (std::string found = time_warning(seek, is_upper); !found.empty()) return found;
+  // If the bound is an ISO date or a month such as 2026-11, the stored values must be ISO dates
+  // too. Otherwise, the warning is for a range whose bound is a date in a local format, such as
+  // 30/11/2026.
   if (time_ || time_in_key(key_ + "-01")
           ? has_undated_text(seek)
           : !is_equality && key_.starts_with(text_key_tag) && text::is_local_date(value_.text()))
@@ -136,8 +165,10 @@ std::string IndexBound::warning(const SeekIndex& seek, bool is_equality, bool is
   return is_equality ? "" : digits_warning(seek);
 }
 
+// Warns if the bound's JSON type differs from that of stored values.
 std::string IndexBound::type_warning(const SeekIndex& seek, bool is_equality) const {
   const bool is_text = value_.is(json::Type::string);
+  // An equality query first looks for the same value in the other type, such as 42 for "42".
   if (is_equality) {
     const json::Value other_type_value = is_text
                                              ? json::parse(value_.text()).value_or(json::Value{})
@@ -150,6 +181,7 @@ std::string IndexBound::type_warning(const SeekIndex& seek, bool is_equality) co
                          seek(key_) == key_ ? "doubt" : "mismatch",
                          is_text ? "a number or a boolean" : "text");
   }
+  // has() tells whether the index has any value of a type. `has_own` is for the bound's type.
   const auto has = [&seek](char tag) { return seek({tag}).starts_with(tag); };
   if (!has(is_text ? number_key_tag : text_key_tag)) return {};
   const bool has_own = has(key_.front());
@@ -173,6 +205,8 @@ std::string IndexBound::order_warning(std::string_view key) const {
          "store numbers";
 }
 
+// Samples the first few strings that start with each digit or '-', and returns the first warning of
+// order_warning().
 std::string IndexBound::digits_warning(const SeekIndex& seek) const {
   if (!is_digits()) return {};
   for (const char first : std::string_view{"-0123456789"}) {
@@ -195,6 +229,10 @@ std::string IndexBound::blank_warning(const SeekIndex& seek) const {
   return {};
 }
 
+// Warns if stored times near the bound are compared with it as text, and the result may be wrong.
+// It samples the index at several distances from the bound, because another zone shifts the text by
+// some hours. The warning is a "mismatch" only if the bound has a zone and all samples lack one, or
+// the reverse. A plain date among the samples also makes it a "doubt".
 std::string IndexBound::time_warning(const SeekIndex& seek, bool is_upper) const {
   if (!time_) return {};
   const TimeParts& bound = *time_;

@@ -1,7 +1,10 @@
 // Interprets the bounds of an index query, and warns if they may not select what the user intends.
-// An index sorts values by type and then as text, whereas users expect amounts and times to compare
-// by value. All rules are here, because only the node has both the bounds and the stored values.
-// The command-line tool and the client libraries only display the warning. Internal to runtime/api.
+// An index sorts values by type, and sorts strings as text. Users, however, expect strings that
+// hold amounts or times to compare by value. For example, "9" sorts after "10", and one instant has
+// a different text in each time zone.
+//
+// All rules are here, because only the node has both the bounds and the stored values. The
+// command-line tool and the client libraries only display the warning. Internal to runtime/api.
 // This code does no I/O.
 #pragma once
 
@@ -26,8 +29,9 @@ class IndexBound {
  public:
   explicit IndexBound(json::Value scalar);
 
-  // These return the key range in which order_of() is needed. All keys before first_key() are below
-  // the bound, and all keys after last_key() are above it.
+  // A time can be written in several ways, so a bound corresponds to a range of keys. All keys
+  // before first_key() are below the bound, and all keys after last_key() are above it. Keys in
+  // between must be compared with order_of(). For other values, both return the bound's own key.
   std::string first_key() const;
   std::string last_key() const;
   // Compares a stored value, given by its key, with the bound. If the key is truncated, `whole` is
@@ -37,7 +41,8 @@ class IndexBound {
 
   // Returns a warning in ASCII, based on a limited number of samples from the index, or "". The
   // form "mismatch: TEXT" means that the stored values need a bound of another form. The form
-  // "doubt: TEXT" means that some values may be compared wrongly.
+  // "doubt: TEXT" means that some values may be compared wrongly. `is_equality` is set if the query
+  // asks for exactly this value, and `is_upper` if this is its upper bound.
   std::string warning(const SeekIndex& seek, bool is_equality, bool is_upper) const;
   // Returns true if the bound is a string that contains a number.
   bool is_digits() const;

@@ -1,3 +1,7 @@
+// An index entry consists of an encoded value and the key of a record that has it. Entries are
+// sorted by value, and then by key. A query scans the entries from the first key of its lower
+// IndexBound to the last key of its upper one. That range can be slightly too wide, so each entry
+// is also compared with both bounds.
 #include "runtime/api/index_query.hpp"
 
 #include <algorithm>
@@ -82,6 +86,7 @@ Result<std::string> pointer_of(const record::StateReader& view, const std::strin
   return fail(Errc::not_ready, "index '" + index + "' is being changed. Retry later");
 }
 
+// Returns the value of the record's indexed field, or null if it has none that can be indexed.
 json::Value indexed_value(const std::optional<record::Record>& record, const std::string& pointer) {
   if (!record) return {};
   const auto value = json::parse(record->value.view());
@@ -157,6 +162,8 @@ Result<void> scan_query(const record::StateReader& view, const std::string& coll
                   [&](std::string_view value, std::string_view key) {
                     if (value > end || page.full() || !page.take_row()) return false;
                     last = index_position_of(value, key);
+                    // The index truncates long values. order_of() calls this function if it needs
+                    // the complete value.
                     const auto whole = [&] {
                       return indexed_value(view.find_record(collection, key), pointer);
                     };
@@ -187,6 +194,9 @@ std::string warning_about(const record::StateReader& view, const record::Collect
   std::string upper = query.to ? IndexBound{*query.to}.warning(seek, is_equality, true) : "";
   if (is_equality) return upper;
   const IndexBound from{query.from.value_or(json::Value{})}, to{query.to.value_or(json::Value{})};
+  // Each end of the range is checked. A missing lower bound has its own warning, because the range
+  // then includes null and "". The upper bound's warning is preferred, unless the lower one is a
+  // "mismatch", which is more severe than a "doubt".
   const std::string lower = query.from ? from.warning(seek, false, false) : to.blank_warning(seek);
   std::string warning = upper.empty() || lower.starts_with("mismatch") ? lower : upper;
   const std::string end = query.to ? to.last_key() : "\xff";
@@ -194,6 +204,8 @@ std::string warning_about(const record::StateReader& view, const record::Collect
     return "doubt: the range is empty, because its lower bound sorts after its upper bound. As "
            "text, SN998 sorts after SN1001";
   if (!warning.empty() || !(from.is_digits() || to.is_digits())) return warning;
+  // A bound is a number in a string, and the samples gave no warning. The first entries of the
+  // range itself are checked too. std::max() picks a warning that is not empty.
   std::size_t rows = 0;
   view.scan_index(row.id, index->id, from.first_key(), "",
                   [&](std::string_view value, std::string_view) {

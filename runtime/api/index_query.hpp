@@ -24,8 +24,8 @@ Result<std::optional<IndexQuery>> index_query_of(const http::Request& request);
 using AddRecord = std::function<void(std::string_view key, const record::Record& record)>;
 
 // Fills the page in the order of the indexed values, and sets `next` to the cursor of the last
-// entry, as JSON. Errors: invalid_argument if there is no such index, or not_ready if it is still
-// being built.
+// entry, as JSON. `row` is the collection's metadata, which lists its indexes. Errors:
+// invalid_argument if there is no such index, or not_ready if it is still being built.
 Result<void> scan_query(const record::StateReader& view, const std::string& collection,
                         const std::optional<record::Collection>& row, const IndexQuery& query,
                         Page& page, std::string& next, const AddRecord& add);

@@ -1,5 +1,6 @@
 // The routes that show the history of an item's unit conversion factors, and delete a factor that
-// was entered wrongly.
+// was entered wrongly. An item is a record in the collection "items". A factor gives the size of
+// one of its units. For example, BX=120 says that the unit BX holds a quantity of 120.
 #include "runtime/integration/canonical/item_factors.hpp"
 
 #include "runtime/api/flows.hpp"
@@ -29,6 +30,7 @@ void show_item_factors(const CallPtr& call) {
     if (factors.current.empty())
       return fail(Errc::not_found, "collection 'items' has no record '" + key + "'");
     json::Value body = to_value(factors);
+    // The field "through" is internal. It holds the time of the newest item version that was read.
     body.erase("through");
     return http::json_response(200, json::to_text(body));
   });
@@ -58,13 +60,15 @@ void drop_item_factor(const CallPtr& call) {
               });
 }
 
-// First declares the hub's collection for the factors if it is missing, as it can be in a cluster
-// without adapters. The declaration needs a command of its own.
+// Calls drop_item_factor(), but first declares the hub's collection that stores the factors if it
+// is missing. That can happen in a cluster without adapters. The declaration needs a command of its
+// own.
 void provide_rows_and_drop_factor(const CallPtr& call) {
   const bool lacks_rows = [&call] {
     const auto view = call->backend().view();
     return view && !(*view)->find_collection(integration::hub::states);
   }();
+  // A request that drop_item_factor() will reject anyway must not declare the collection.
   if (!lacks_rows || !item_key_of(*call) || !call->request.query.empty() ||
       call->backend().cluster().cluster_version < integration::item_factors_version)
     return drop_item_factor(call);

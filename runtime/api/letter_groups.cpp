@@ -1,5 +1,11 @@
-// The routes that list, replay and discard groups of dead letters. A group consists of the dead
-// letters ("letters") of one adapter that have the same reason.
+// The routes that list, replay and discard groups of dead letters ("letters"). A dead letter is a
+// message or outbound operation that an adapter could not process. A group consists of the dead
+// letters of one adapter that have the same reason. A dead letter is "open" until it is resolved or
+// discarded, and "parked" while it waits for an operator.
+//
+// Changing a group takes two requests. A dry run (the "plan") returns the count and the current
+// revision. The real request sends that revision back, so that it affects only the dead letters
+// that the plan has covered.
 #include "runtime/integration/hub/letters/letter_groups.hpp"
 
 #include <algorithm>
@@ -171,6 +177,7 @@ Result<http::Response> plan_group_change(const Context& context, const record::S
   if (asked.is_replay)
     warn_if_paused(view, placement::adapters, asked.adapter, plan);
   else if (count != 0)
+    // The names of inbound dead letters begin with "in/".
     plan.warnings.push_back(discard_warning(selection.names.front().starts_with("in/")));
   if (selection.skipped != 0)
     plan.warnings.push_back(
@@ -186,10 +193,12 @@ Result<http::Response> plan_group_change(const Context& context, const record::S
   return plan.response();
 }
 
-// Replays or discards the dead letters of a group, in several commits. This is not delegated to the
-// adapter as a command, because an adapter of release 0.5 would ignore the group and replay every
-// dead letter. A retry of the request is safe, because each changed dead letter is newer than the
-// request's revision and is skipped.
+// Replays or discards the dead letters of a group, in batches of one commit each. It stops when all
+// are done or the time is up, and the response tells how many remain. A retry of the request is
+// safe, because each changed dead letter is newer than the request's revision and is skipped.
+//
+// The work is not delegated to the adapter as a command, because an adapter of release 0.5 would
+// ignore the group and replay every dead letter.
 class GroupChange : public std::enable_shared_from_this<GroupChange> {
  public:
   GroupChange(CallPtr call, GroupRequest asked)
@@ -197,6 +206,7 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
         asked_{std::move(asked)},
         stop_at_{now() + (call_->deadline - now()) / 2} {}
 
+  // Submits the next batch, once this node has applied all committed writes.
   void run() {
     call_->backend().read_barrier(
         {ReadLevel::linearizable, 0}, call_->deadline,
@@ -210,6 +220,7 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
 
  private:
   static constexpr std::size_t batch_letters_max = 100;
+  // How many rejected batches are retried before the request fails.
   static constexpr int conflicts_max = 5;
 
   MonotonicTime now() const { return call_->context->clock.monotonic(); }
@@ -220,6 +231,8 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
     std::size_t end = 0;  // The index in `names_` after the batch.
   };
 
+  // Builds the command for the dead letters from the index `next_` on, within the limits of one
+  // commit. The first call selects the group's dead letters.
   Result<Batch> next_batch() {
     TRY_ASSIGN(const auto view, call_->backend().view());
     TRY(check_placed(*view, placement::adapters, asked_.adapter));
@@ -231,8 +244,8 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
       const integration::LetterName name{asked_.adapter, names_[batch.end]};
       const auto stored = view->find_record(hub::letters, name.key());
       if (!stored || stored->revision > asked_.revision) continue;
-      // The size counts twice, because the dead letter's outbound operation is also read and is
-      // about as large.
+      // The size counts twice, because the change may also read the outbound operation that the
+      // dead letter belongs to, which is about as large.
       bytes += 2 * stored->value.size();
       if (batch.letters != 0 && bytes > integration::commit_bytes_max) break;
       TRY_ASSIGN(record::Command change,
@@ -241,6 +254,7 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
                      : integration::discard_letter(*view, name, call_->principal.name, time));
       if (batch.command.actions.size() + change.actions.size() > integration::commit_actions_max)
         break;
+      // The batch is rejected if the dead letter changes before the commit.
       change.checks.front().condition.version_is = stored->version;
       record::append(batch.command, std::move(change));
       ++batch.letters;
@@ -269,6 +283,7 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
     return {};
   }
 
+  // After a rejection, `next_` stays unchanged, so run() builds the batch again from current data.
   void on_outcome(const Result<record::Outcome>& outcome, std::size_t letters, std::size_t end) {
     if (!outcome) return finish(Failure{outcome.error()});
     if (!outcome->refused) {
@@ -281,6 +296,7 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
     run();
   }
 
+  // Responds, after writing an audit entry if any dead letters were selected.
   void finish(const Result<void>& result) {
     const auto answer = [self = shared_from_this(), result] {
       if (!result) return self->call_->refuse(result.error());

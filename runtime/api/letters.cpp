@@ -1,5 +1,9 @@
-// The routes that list, show, edit, replay and discard dead letters ("letters"). A dead letter's
-// name is its key without the adapter's prefix, such as "in/order-17" or "out/shipment%2FS-1".
+// The routes that list, show, edit, replay and discard dead letters ("letters"). A dead letter is a
+// message, outbound operation or record change that an adapter could not process. It is "parked"
+// while it waits for an operator, and "open" until it is resolved or discarded.
+//
+// A dead letter's name is its key without the adapter's prefix, such as "in/order-17" or
+// "out/shipment%2FS-1".
 #include "runtime/integration/hub/letters/letters.hpp"
 
 #include "runtime/api/body.hpp"
@@ -44,7 +48,8 @@ Value shown(std::string_view letter, Value row, bool with_body) {
 struct LetterList {
   std::string adapter, state;
   std::string group, search;
-  Value wanted = Value::object();  // The filters, in the same form as a replay's arguments.
+  // The filters on the dead letter's fields, for integration::is_meant().
+  Value wanted = Value::object();
   ListRequest page;
 };
 
@@ -84,6 +89,8 @@ Result<LetterList> letter_list_of(const Call& call) {
   return list;
 }
 
+// Returns true if the dead letter passes the list's filters on its state and its fields, and
+// contains the search text.
 bool wanted(const LetterList& list, const Value& row) {
   const auto letter = integration::letter_row(row);
   if (!letter) return false;
@@ -161,6 +168,7 @@ void show_letter(const CallPtr& call) {
   });
 }
 
+// Parses a replay or discard request, which has no fields in its body.
 Result<LetterName> bare_change_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
   TRY(check_no_members(call.request, wrong_at));
@@ -170,8 +178,8 @@ Result<LetterName> bare_change_of(const Call& call, std::string& wrong_at) {
 using PlanLetterChange =
     std::function<Result<record::Command>(const record::StateReader& view, const std::string& now)>;
 
-// Checks that the dead letter is waiting for an operator (state `parked`). The command has the same
-// condition, but its error would not explain what to do.
+// Checks that the dead letter is waiting for an operator (state `parked`). The write that changes
+// the dead letter has the same condition, but its error would not explain what to do.
 Result<void> check_parked(const record::StateReader& view, const LetterName& name) {
   TRY_ASSIGN(const Value row, integration::letter_named(view, name));
   const auto state = integration::letter_state_of(row);
@@ -183,6 +191,8 @@ Result<void> check_parked(const record::StateReader& view, const LetterName& nam
   return fail(Errc::precondition_failed, "dead letter '" + name.letter + "' is " + why);
 }
 
+// Commits the change that `plan` computes for a parked dead letter. `what` names the action in the
+// audit log, and `describe` supplies the response to a dry run.
 void change_letter(const CallPtr& call, const char* what, const LetterName& name,
                    PlanLetterChange plan, DescribeChange describe = {}) {
   const std::string now = time_text(sys::millis_of(call->context->clock.wall()));
@@ -190,6 +200,7 @@ void change_letter(const CallPtr& call, const char* what, const LetterName& name
       call, what, name.key(),
       [name, now, plan = std::move(plan)](const record::StateReader& view,
                                           const std::string& operation) -> Result<Write> {
+        // A retry skips the check, because its first attempt may already have changed the state.
         if (!record::find_outcome(view, operation)) TRY(check_parked(view, name));
         Write write;
         TRY_ASSIGN(write.command, plan(view, now));
@@ -268,6 +279,8 @@ void edit_letter(const CallPtr& call) {
                                                const std::string&) -> Result<record::Command> {
                   TRY_ASSIGN(record::Command command,
                              integration::edit_letter(view, name, asked.edit));
+                  // The dead letter's field "revision" counts its edits. This condition keeps the
+                  // client from overwriting an edit that it has not seen.
                   if (asked.revision)
                     command.checks.back().condition.fields.push_back(
                         {"/revision", Bytes{std::to_string(*asked.revision)}});

@@ -22,6 +22,8 @@ namespace {
 constexpr int long_reads_max = 4;
 std::atomic<int> long_reads{0};
 
+// A query that reads every page of a list route, one page per slice. It counts the items, and
+// collects them as rows if the client wants CSV.
 class WholeList final : public answers::Question {
  public:
   WholeList(answers::Asker who, http::Request request, PagedList list)
@@ -50,6 +52,7 @@ class WholeList final : public answers::Question {
     }
     for (const auto& [name, value] : response->headers)
       if (name == warning_header) warning_ = value;
+    // Spending the slice's whole budget ends the slice after this page.
     spend(answers::slice_cost);
     const answers::Raw page{response->body.view()};
     page[list_.field].items([this](answers::Raw item) {
@@ -64,6 +67,8 @@ class WholeList final : public answers::Question {
       });
       add_row(row);
     });
+    // The page's cursor becomes the parameter `after` of the next request. The last page has no
+    // cursor.
     if (request_.query.back().first != "after") request_.query.emplace_back("after", "");
     request_.query.back().second = page["next"].text();
     return request_.query.back().second.empty();
@@ -75,9 +80,12 @@ class WholeList final : public answers::Question {
   std::size_t total_ = 0;
 };
 
+// Runs one query slice by slice, and posts each further slice to the HTTP thread's queue.
 class LongRead : public std::enable_shared_from_this<LongRead> {
  public:
   LongRead(CallPtr call, Pose pose) : call_{std::move(call)}, pose_{std::move(pose)} {
+    // Unless the client has set a deadline, a long read gets the longest time that a request may
+    // take.
     deadline_ = call_->request.headers.count(deadline_header) != 0
                     ? call_->deadline
                     : call_->context->clock.monotonic() + Millis{limits::request_ms_max};
@@ -94,6 +102,7 @@ class LongRead : public std::enable_shared_from_this<LongRead> {
   }
 
  private:
+  // Runs one slice, and returns true if the result is ready. The first call creates the query.
   Result<bool> slice() {
     TRY_ASSIGN(const auto view, call_->backend().view());
     revision_ = view->counters().revision;
@@ -110,6 +119,8 @@ class LongRead : public std::enable_shared_from_this<LongRead> {
     }
     TRY_ASSIGN(const bool is_ready, question_->advance(*view));
     if (is_ready) return true;
+    // A read counts towards the limit only once it needs a second slice. The destructor releases
+    // it.
     if (!std::exchange(is_counted_, true) && ++long_reads > long_reads_max)
       return fail(Errc::busy, "this node is already computing four long answers. Retry shortly");
     if (call_->context->clock.monotonic() >= deadline_)

@@ -1,5 +1,6 @@
-// Runs long reads in slices, each with its own read view, so that the HTTP thread can serve other
-// requests in between. Internal to runtime/api.
+// Runs long reads, such as reports and CSV exports, in short steps called "slices". Each slice has
+// its own read view, so that the HTTP thread can serve other requests in between. Internal to
+// runtime/api.
 #pragma once
 
 #include <functional>
@@ -18,11 +19,13 @@ namespace mainstay::api {
 Result<std::string> choice_parameter(const http::Request& request, std::string_view name,
                                      std::initializer_list<std::string_view> choices);
 
-// A Pose creates the query (an answers::Question) from the request and the first view.
-// answer_question() runs that query and responds with its result. It also handles the parameters
-// `level` and `format`.
+// An answers::Question is a query that can run in slices. A Pose is a function that creates it from
+// the request and the first slice's view. `asker` holds the client's permissions and output
+// options.
 using Pose = std::function<Result<answers::QuestionPtr>(
     const Call& call, const record::StateReader& view, answers::Asker asker)>;
+// Runs the query that `pose` creates, and responds with its result. It also handles the parameters
+// `level` and `format`.
 void answer_question(const CallPtr& call, Pose pose);
 
 // Describes a paginated list route.

@@ -15,6 +15,8 @@ using json::Value;
 using metrics::LoadSample;
 using Measure = std::optional<double>;
 
+// Returns a quantile of the latency histogram, or nullopt if it is empty. A `share` of 0.99 gives
+// the 99th percentile.
 Measure latency_ms(const metrics::BucketCounts& counts, double share) {
   const Measure seconds = metrics::quantile_of(counts, share);
   return seconds ? Measure{*seconds * 1000} : std::nullopt;
@@ -49,6 +51,9 @@ Value measure_value(Measure measure) {
                                        : fmt::format("{:.0f}", *measure));
 }
 
+// Returns an object with one array per metric, which has one value per point in time. The array
+// "nodes" tells how many nodes have contributed to each point. A point without any is null in all
+// arrays.
 Value columns_value(const std::vector<metrics::HistoryPoint>& points) {
   json::Array nodes;
   for (const metrics::HistoryPoint& point : points)

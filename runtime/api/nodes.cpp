@@ -1,4 +1,8 @@
 // The route GET /v1/nodes, and the dry runs of administrative actions on nodes.
+//
+// The route asks no other node. It uses a "survey", which combines the list of members with the
+// latest status report that this node has received from each of them. doctor::Params is a list of
+// named values that converts to a JSON object.
 #include "runtime/api/nodes.hpp"
 
 #include <map>
@@ -31,6 +35,8 @@ Workloads workloads_of(const Call& call, const placement::Tables& tables) {
   record::scan_rows(**view, tables.nodes, "", [&](std::string_view, const Value& row) {
     const auto node = placement::node_of(tables, row);
     if (!node) return true;
+    // A candidate is an adapter or service that the node could run. It runs there if it is not
+    // paused, and is either assigned to this node or runs on every node.
     for (const placement::Candidate& one : node->candidates) {
       const placement::Placement placed = placement::find_placement(**view, tables, one.name);
       if (!placed.paused && (one.everywhere || placed.node == node->node))
@@ -60,6 +66,7 @@ Value links_json(const ClusterView& view) {
   return Value::array(std::move(links));
 }
 
+// A "branch" is one entry in a node's supervision tree, such as an actor or a worker process.
 Value branch_json(const cluster::Branch& branch) {
   Value value = to_json(
       Params{{"name", branch.name},
@@ -72,6 +79,9 @@ Value branch_json(const cluster::Branch& branch) {
   return value;
 }
 
+// Lists the node's actors with their supervisors. Only built-in actors appear in
+// `report.supervisors`, so any other actor is a service. `with_branches` adds the tree's entries
+// for adapters and services, which not every caller may see.
 Value actors_json(const cluster::NodeReport& report, bool with_branches) {
   json::Array actors;
   for (const ActorView& actor : report.view.actors) {

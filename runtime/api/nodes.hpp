@@ -8,6 +8,7 @@
 
 namespace mainstay::api {
 
+// Returns the state of all nodes as this node sees it, based on their latest status reports.
 doctor::Survey survey_nodes(const Context& context);
 
 // Responds with a dry run of the command, and changes nothing. REQUIRES: the command is not

@@ -36,6 +36,7 @@ void list_notices(const CallPtr& call) {
        });
 }
 
+// Selects the notices to dismiss. An unset `kind` or `document` matches every notice.
 struct Dismissal {
   std::string adapter;
   std::optional<std::string> kind, document;
@@ -54,6 +55,7 @@ Result<Dismissal> dismissal_of(const Call& call, std::string& wrong_at) {
   return dismissal;
 }
 
+// Returns the write that dismisses the matching notices, up to the limit of one commit.
 Result<Write> dismissal_write(const record::StateReader& view, const Dismissal& wanted) {
   Write write;
   std::vector<record::Action>& actions = write.command.actions;

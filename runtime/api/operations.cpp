@@ -1,6 +1,12 @@
-// The routes that look up the outcome of a write by its idempotency key, and that fence a key.
-// Fencing guarantees that a write that has not been applied yet never will be, which makes its
-// outcome certain.
+// The routes that look up the outcome of a write by its idempotency key, and that fence a key. The
+// code calls that key the "operation" or its `id`. Fencing guarantees that a write that has not
+// been applied yet never will be, which makes its outcome certain.
+//
+// The cluster stores one row per key (record::Operation), with the outcome of the write or the
+// fence. Keys have no owner, so two clients may use the same key. A token that is restricted to
+// some collections therefore sets a "limited" fence, which blocks only the writes within its
+// "scope". A scope is a list of patterns for collections and actor methods, and an empty scope
+// means no limit.
 #include <algorithm>
 #include <charconv>
 
@@ -23,10 +29,10 @@ namespace {
 
 using http::Response;
 
-// Returns true if the caller may see the outcome's details. The operation may have affected
-// collections that the token cannot read, and its sender is not stored. For a committed write, the
-// commit lists these collections. For a rejected write they are unknown, so only a token that may
-// read all collections gets the details.
+// Returns true if the caller may see the outcome's details. The row does not say who sent the
+// write, and the write may have affected collections that the caller cannot read. For a committed
+// write, the commit lists these collections. For a rejected write they are unknown, so only a token
+// that may read all collections gets the details.
 bool may_see_whole(const Principal& principal, const record::StateReader& view,
                    const record::Outcome& outcome) {
   if (principal.covers_reading("*")) return true;
@@ -55,6 +61,8 @@ record::FenceScope fence_scope_of(const Principal& principal) {
   if (only_calls) return scope;
   if (principal.covers("*")) return {};
   scope.insert(scope.end(), principal.collections->begin(), principal.collections->end());
+  // The scope also has the internal collections that the token's role can change through other
+  // routes, such as by resolving a conflict or retrying an actor's dead letter.
   scope.emplace_back(record::system_collection::conflicts);
   if (principal.role == Role::admin) scope.emplace_back(record::system_collection::tokens);
   if (principal.need(Role::operating)) {
@@ -67,9 +75,9 @@ record::FenceScope fence_scope_of(const Principal& principal) {
   return scope;
 }
 
-// Looks up the idempotency key among the calls to durable actors, whose results are stored in each
-// kind's mail collection. One key may have reached several actors. A call that took effect is then
-// preferred to a rejected one.
+// Looks up the idempotency key among the calls to durable actors. Each kind of actor stores its
+// messages and their results ("receipts") in its own "mail" collection. One key may have reached
+// several actors. A call that took effect is then preferred to a rejected one.
 std::optional<record::Operation> find_call_of(const Principal& principal,
                                               const record::StateReader& view,
                                               const std::string& id) {
@@ -106,8 +114,14 @@ bool is_outside_scope(const record::FenceScope& scope, const record::StateReader
   return is_outside;
 }
 
-// Returns the outcome of this caller's request with the idempotency key `id`. A fence that is
-// limited to some collections counts only if it covers the caller's whole scope.
+// Returns the outcome of this caller's request with the idempotency key `id`, or nullopt if there
+// is none. It takes the first of these that applies:
+//
+//   1. A committed write within the caller's scope.
+//   2. A call to an actor.
+//   3. A rejection, or a fence without a limit.
+//   4. Limited fences that together cover the caller's whole scope.
+//   5. A committed write outside that scope (`is_foreign`), which another client has sent.
 std::optional<record::Operation> operation_for_caller(const Principal& principal,
                                                       const record::StateReader& view,
                                                       const std::string& id) {
@@ -128,10 +142,12 @@ std::optional<record::Operation> operation_for_caller(const Principal& principal
   return row;
 }
 
-// Fails if the key was fenced too late to prove that the write never happened, because its outcome
-// may already have expired. The age is taken from the key. The client libraries and the
-// command-line tool generate keys from a prefix and at least 32 hexadecimal digits, of which the
-// first 12 are the Unix time in milliseconds.
+// Fails if the key was fenced too late to prove that the write never happened. Outcomes expire
+// after the retention window, so an old write may have been applied and forgotten before the fence.
+//
+// The write's age is taken from its key. The client libraries and the command-line tool generate
+// keys from a prefix and at least 32 hexadecimal digits, of which the first 12 are the Unix time in
+// milliseconds.
 Result<void> check_fence_in_time(const record::StateReader& view, std::string_view id,
                                  const record::Outcome& outcome) {
   if (outcome.refused != Errc::operation_fenced) return {};
@@ -183,14 +199,17 @@ void read_operation(const CallPtr& call) {
        });
 }
 
-// Returns true if confirming a fence could hide a duplicate write. Released clients send a
-// replacement for a fenced write. If the lost peer region has applied the original, only a recent
-// cluster version reports the duplicate as a conflict.
+// Returns true if confirming a fence could hide a duplicate write. After a take-over, the lost
+// region may have applied the write without this region knowing it yet. A client that is told
+// "fenced" sends the write again, so it would then exist twice. Only a recent cluster version
+// reports such a duplicate as a conflict when the lost region returns.
 bool would_hide_duplicate(const Call& call, const record::StateReader& view) {
   return record::read_pairing(view).awaits_return() &&
          call.backend().cluster().cluster_version < record::distinct_histories_version;
 }
 
+// Responds to a fence request. `outcome` is the result of the fence command. It is replaced if the
+// key has a more specific outcome for this caller, such as that of a call to an actor.
 void answer_fence(const CallPtr& call, const std::string& id, record::Outcome outcome) {
   const auto view = call->backend().view();
   if (!view) return call->refuse(view.error(), id);

@@ -29,6 +29,8 @@ cluster::CodedText node_warning(const char* code, std::uint64_t node, std::strin
   return {code, {{"node", json::Value::number(node)}}, fmt::format("node {} {}", node, what)};
 }
 
+// Warns if the adapter has outbound operations ("effects") that still wait to be sent. Counting
+// stops at a limit.
 void warn_about_queue(const record::StateReader& view, const std::string& adapter,
                       PlannedChange& plan) {
   constexpr std::uint64_t limit = integration::counted_operations_max;
@@ -72,6 +74,7 @@ http::Response PlannedChange::response() const {
   json::Array all;
   for (const cluster::CodedText& effect : effects)
     summary += (summary.empty() ? "" : "; then ") + effect.text;
+  // The response has one array for the effects and the warnings, with a flag that tells them apart.
   for (const auto* list : {&effects, &warnings})
     for (const cluster::CodedText& one : *list)
       all.emplace_back(one.to_value()).set("warning", Value::boolean(list == &warnings));
@@ -158,6 +161,7 @@ PlannedChange plan_move(const record::StateReader& view, const placement::Tables
                         {"to", Value::number(to)}},
                        fmt::format("move {} {} to {}", tables.one, name, where)}}};
   warn_if_paused(view, tables, name, plan);
+  // The "hosts" are the nodes that have the definition, by node ID.
   const auto hosts = placement::health_of(view, tables, {})[name].hosts;
   const auto source = hosts.find(from), target = hosts.find(to);
   if (!hosts.empty() && hosts.begin()->second.candidate.everywhere)

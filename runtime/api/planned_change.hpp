@@ -1,5 +1,7 @@
 // The response to a dry run (?dry_run=true), which describes the effects of an action without
-// performing it. Internal to runtime/api.
+// performing it. A cluster::CodedText is a message with a stable code, its parameters and an
+// English text. A parameter `tables` selects whether `name` is an adapter or a service. Internal to
+// runtime/api.
 #pragma once
 
 #include <initializer_list>
@@ -39,9 +41,10 @@ void warn_if_paused(const record::StateReader& view, const placement::Tables& ta
 // (outbound).
 cluster::CodedText discard_warning(bool is_inbound);
 
+// Describes pausing the adapter or service, or resuming it if `paused` is false.
 PlannedChange plan_pause(const record::StateReader& view, const placement::Tables& tables,
                          const std::string& name, bool paused);
-// `to` is the target node, or 0 for any node.
+// Describes moving the adapter or service to the node `to`, where 0 means any node.
 PlannedChange plan_move(const record::StateReader& view, const placement::Tables& tables,
                         const std::string& name, std::uint64_t to);
 

@@ -34,6 +34,8 @@ Result<record::Action> previewed_action_of(const http::Request& request, std::st
                         key, Bytes{value.value_or("")}};
 }
 
+// Removes the outbound operations and the warnings from the preview, for a caller that may not read
+// the hub's collections.
 void hide_exports(ReplayPreview& preview) {
   if (preview.sends.empty() && preview.warnings.empty()) return;
   preview.outcome = ReplayPreview::Outcome::unknown;
@@ -45,6 +47,7 @@ void hide_exports(ReplayPreview& preview) {
                               "needs access to the hub-* collections"});
 }
 
+// Shows what the adapters would send if the record were written or deleted as requested.
 void preview_record_change(const CallPtr& call) {
   namespace hub = integration::hub;
   std::string wrong_at;
@@ -66,6 +69,7 @@ void preview_record_change(const CallPtr& call) {
 }  // namespace
 
 Value replay_preview_value(const ReplayPreview& preview) {
+  // The names are in the order of ReplayPreview::Outcome.
   constexpr std::array outcomes{"accepted", "fails", "sends", "unknown"};
   json::Array writes, sends, warnings;
   for (const ReplayPreview::Write& write : preview.writes)

@@ -1,9 +1,13 @@
-// The routes that purge old records, erase personal data, and set the age at which an adapter's
-// rows are shrunk.
+// The routes that remove data in three ways:
 //
-// A client requests each page of a purge twice. The first response contains the records, which the
-// client archives. The second request carries the digest of the archived data, and the node deletes
-// the page only if the digest still matches.
+//   Purge:  deletes old records, and leaves marks that keep adapters from bringing them back.
+//   Erase:  removes a text, such as a person's name, from the stored data.
+//   Shrink: drops the documents of an adapter's outbound operations once they reach an age.
+//
+// Purging and erasing work page by page. A client requests each page of a purge twice. The first
+// response contains the records, which the client archives. The second request carries the SHA-256
+// digest of the archived data in the field "archived", and the node deletes the page only if the
+// digest still matches.
 #include "runtime/api/purge.hpp"
 
 #include <algorithm>
@@ -93,6 +97,8 @@ Result<std::string> short_text_in(Members& members, const char* name, std::size_
   return given.value_or("");
 }
 
+// Returns a function that tells whether goods at a location still count as the plant's stock. That
+// holds for locations inside the plant and for goods in transit.
 std::function<bool(const std::string&)> stock_locations_in(const record::StateReader& view) {
   answers::Locations locations;
   view.scan_records("locations", "", "",
@@ -106,14 +112,17 @@ std::function<bool(const std::string&)> stock_locations_in(const record::StateRe
   };
 }
 
+// Parses which records to purge.
 Result<integration::PurgeSelection> purge_selection_of(const Call& call,
                                                        const record::StateReader& view,
                                                        Members& members) {
   integration::PurgeSelection selection{std::string{call.request.captures.at(0)}};
   selection.marks_lots =
       call.backend().cluster().cluster_version >= integration::marked_lots_version;
+  // The status of a lot that is still in stock must not be purged.
   if (selection.collection == "lot_status") selection.holds_stock = stock_locations_in(view);
   TRY(check_writable(selection.collection));
+  // The records of these related collections are purged too, so the caller needs access to them.
   for (const std::string& facts : integration::fact_collections(selection.collection))
     TRY(call.principal.need_collection(facts));
   TRY_ASSIGN(selection.key, short_text_in(members, "key", limits::record_key_bytes_max));
@@ -144,6 +153,8 @@ Result<integration::PurgeSelection> purge_selection_of(const Call& call,
   return selection;
 }
 
+// Computes one page of the purge. A record is left out if an adapter still has unfinished work for
+// it (OpenWork), so this function first lists all adapters that may run again.
 Result<integration::PurgePage> purge_page_in(const Call& call, const record::StateReader& view,
                                              const integration::PurgeSelection& selection) {
   TRY(collection_in(view, selection.collection));
@@ -159,8 +170,8 @@ Result<integration::PurgePage> purge_page_in(const Call& call, const record::Sta
   std::set<std::string> adapters;
   for (const auto& definition : definitions->usable) adapters.insert(definition->name);
   for (const auto& [name, mistake] : definitions->mistakes) adapters.insert(name);
-  // An adapter without a definition counts as retired only if it is paused, because the definition
-  // may be missing by accident.
+  // An empty `kind` means that no node defines the adapter. Such an adapter counts as retired only
+  // if it is also paused, because the definition may be missing by accident.
   std::set<std::string> undefined;
   for (const auto& [name, health] : adapter_health_in(*call.context, view)) {
     if (health.kind.empty() && health.hosting.placed.paused) continue;
@@ -189,6 +200,7 @@ Value purge_page_value(const integration::PurgePage& page, bool with_lines) {
 }
 
 Result<void> serve_purge(const CallPtr& call, Members& members) {
+  // The cache of links between orders is shared, and must be locked before the view is opened.
   auto lock = call->context->order_links->lock();
   TRY_ASSIGN(auto view, call->backend().view());
   TRY_ASSIGN(const auto selection, purge_selection_of(*call, *view, members));
@@ -207,6 +219,8 @@ Result<void> serve_purge(const CallPtr& call, Members& members) {
     return fail(Errc::precondition_failed,
                 "nothing was purged, because the records differ from those that were archived. "
                 "Read and archive the page again");
+  // The second request commits the page. The first one only returns the records, but declares the
+  // collection for the purge marks if it is missing.
   const Value response = purge_page_value(page, !archived);
   if (archived)
     commit_page(call, std::move(page.command), response, "purge records", target);
@@ -219,6 +233,7 @@ Result<void> serve_purge(const CallPtr& call, Members& members) {
   return {};
 }
 
+// Rejects erasing an account name that several people have used, because it is ambiguous.
 Result<void> check_one_holder(const record::StateReader& view, const std::string& account) {
   const auto names = integration::holders_of_account(view, account);
   if (names.empty()) return {};
@@ -254,6 +269,7 @@ Result<void> check_no_tokens(const record::StateReader& view, const std::string&
 Result<void> serve_erase(const CallPtr& call, Members& members) {
   TRY_ASSIGN(const std::string wanted, short_text_in(members, "text", limits::kib));
   TRY_ASSIGN(const std::string after, short_text_in(members, "after", limits::kib));
+  // The cursor has the form COLLECTION/KEY.
   if (after.size() - (after.find('/') + 1) > limits::record_key_bytes_max) return foreign_cursor();
   TRY_ASSIGN(const bool is_dry_run, members.flag("dry_run"));
   TRY_ASSIGN(const bool ends_history, members.flag("history"));
@@ -263,8 +279,8 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
                 "erasing a record's history needs cluster version 5. Run `mainstay upgrade "
                 "finalize` first");
   TRY_ASSIGN(auto view, call->backend().view());
-  // A short text is checked only on the first page, because that page may erase the account that
-  // makes it valid.
+  // A text below the minimum length is accepted only if it is a person's account. That is checked
+  // only on the first page, because that page may erase the account itself.
   if (const std::size_t size = trimmed(wanted, " \\").size();
       size == 0 || (size < integration::erased_text_bytes_min && after.empty() &&
                     !integration::is_account(*view, wanted)))

@@ -12,13 +12,15 @@ namespace mainstay::api {
 void add_purge_routes(Routes& routes);
 void add_actor_deletion_routes(Routes& routes);
 
-// Commits one page of deletions, writes the audit entry, and responds with `page`. The client's
-// idempotency key is not used, because a retry computes the page again from the current data.
+// Commits `command`, which deletes or erases one page of records, and responds with the JSON
+// `page`. `what` and `target` describe the action in the audit log. The client's idempotency key is
+// not used, because a retry computes the page again from the current data.
 void commit_page(const CallPtr& call, record::Command command, const json::Value& page,
                  const char* what, const std::string& target);
 
-// Adds warnings about the risks of running `release`, if it predates purging and data has been
-// purged or shrunk.
+// Adds warnings for a change to `release`, if that release does not know about purged records or
+// shrunk outbound operations and the cluster may have some. A shrunk operation has lost its
+// document.
 void warn_about_removed_data(const record::StateReader& view, const std::string& release,
                              std::vector<cluster::CodedText>& warnings);
 

@@ -45,6 +45,7 @@ void read(const CallPtr& call, ReadNeed need, Reading reading) {
 
 Result<std::optional<record::Collection>> collection_in(const record::StateReader& view,
                                                         const std::string& name) {
+  // "Canonical" collections are the integration hub's standard collections, such as the orders.
   auto row = view.find_collection(name);
   if (row || record::system_declaration(name) != nullptr) return row;
   if (std::ranges::count(integration::canonical_collections(), name,

@@ -72,6 +72,8 @@ void list_discrepancies(const CallPtr& call) {
                     [&](std::string_view, Value row) {
                       if (list.state != "all" && list.state != text_of(row, "state"))
                         return Value{};
+                      // The field "open" is internal. It holds the adapter's name while the
+                      // discrepancy is open.
                       row.erase("open");
                       return row;
                     });
@@ -80,6 +82,7 @@ void list_discrepancies(const CallPtr& call) {
 
 // --- Explaining and reopening ---
 
+// A request to explain or reopen the discrepancy `key` of the reconciliation `name`.
 struct Explanation {
   std::string adapter, name, key;
   std::string reason;  // If it is empty, the discrepancy is reopened.
@@ -106,6 +109,7 @@ Result<Explanation> explanation_of(const Call& call, bool holds, std::string& wr
   return explanation;
 }
 
+// Returns the JSON merge patch for the discrepancy's row. A null value removes a field.
 Value patch_of(const Explanation& explanation, const std::string& who, const std::string& now) {
   if (explanation.holds())
     return Value::object({{"state", Value::string("explained")},
@@ -131,6 +135,7 @@ Result<Write> explained_write(const record::StateReader& view, const Explanation
                                      explanation.adapter + "' has no discrepancy '" +
                                      explanation.key + "'");
   Write write;
+  // The last argument is the state that the discrepancy must have before the change.
   record::add_patch(write.command, hub::discrepancies, key, patch_of(explanation, who, now),
                     explanation.holds() ? "open" : "explained");
   // This condition makes the write fail if a reconciliation has changed the discrepancy since it

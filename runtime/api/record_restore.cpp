@@ -21,6 +21,7 @@ struct RecordRestore {
   std::string collection, key;
   RecordMoment moment;
   record::Condition condition;
+  // If true, an actor's state is restored even if its later turns (handler runs) had side effects.
   bool is_state_only = false;
 };
 
@@ -77,6 +78,9 @@ std::string restore_command_of(const RecordRestore& restore, record::Revision re
       {"restore", "record", "--revision", number, "--", restore.collection, restore.key});
 }
 
+// If the record is the state of a durable actor, returns the reason not to restore it. The actor
+// may since have caused side effects, such as messages, that a restore does not undo. Returns "" if
+// there is no such reason.
 std::string actor_objection(const record::StateReader& view, const RecordRestore& restore,
                             const record::Record& target) {
   const RecordMoment& moment = restore.moment;
@@ -86,6 +90,7 @@ std::string actor_objection(const record::StateReader& view, const RecordRestore
                               point.value_or(target.revision));
 }
 
+// Describes the restore for a dry run.
 Result<PlannedChange> plan_record_restore(const Call& call, const record::StateReader& view,
                                           const RecordRestore& restore) {
   TRY_ASSIGN(const record::Record target,
@@ -121,6 +126,8 @@ Result<PlannedChange> plan_record_restore(const Call& call, const record::StateR
   return plan;
 }
 
+// Writes the earlier value as a further version of the record. The first callback builds that
+// write, and the second one describes it for a dry run.
 void restore_record(const CallPtr& call) {
   std::string wrong_at;
   const auto restore = record_restore_of(call->request, wrong_at);

@@ -1,5 +1,9 @@
 // The routes that put, patch, delete and list records, and that read a record's current or earlier
 // version.
+//
+// A read of one record takes the cheapest path that works. answer_briefly() tries a lookup that
+// never blocks. If that fails, answer_patiently() tries a lookup that may block, and finally opens
+// a read view. Both lookups respond through answer_newest().
 #include <algorithm>
 
 #include "runtime/answers/filter.hpp"
@@ -121,7 +125,8 @@ Response value_response(const record::Record& record, const ReadRequest& read,
 // wait for a commit. Returns false without responding if the record is missing or a view is needed.
 bool answer_newest(const Call& call, const ReadRequest& read, const Result<record::Lookup>& found) {
   if (!found || !found->record || found->record->tombstone) return false;
-  // Resolving a person's name needs a view.
+  // If a person wrote the record, the author's name is stored separately, and reading it needs a
+  // view.
   if (!record::person_key(found->record->author).empty()) return false;
   Response response = value_response(*found->record, read, call.instance());
   response.headers.emplace_back(session_header, session_of(found->revision));
@@ -226,7 +231,11 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
         record::find_value(view, record::system_collection::collections, list.collection);
     TRY(list.filter.check(declared.value_or(json::Value{})));
   }
+  // A count pages through the records like a list, with an empty object for each match.
+  // answer_whole_list() then adds up the items of all pages.
   Page page{"records", list.only_count ? page_scanned_max : list.limit};
+  // The size of the records that were read but are not in the response. It also ends the page,
+  // which bounds the work of a count or a selective filter.
   std::size_t unlisted_bytes = 0;
   std::string next, warning;
   const auto add = [&](std::string_view key, const record::Record& record) {
@@ -247,6 +256,7 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
     TRY(scan_query(view, list.collection, row, *list.query, page, next, add));
     if (auto bounds = row ? warning_about(view, *row, *list.query) : ""; !bounds.empty())
       warning = std::move(bounds);
+    // The scan is skipped if deleted records are wanted and the collection has none.
   } else if (!list.deleted || !row || row->tombstones != 0) {
     const auto times = list.deleted ? record::read_time_state(view) : record::TimeState{};
     std::string last;
@@ -283,6 +293,8 @@ void list_records(const CallPtr& call) {
 
 }  // namespace
 
+// Returns true for a call to an actor, and for a path of the form /v1/collections/NAME/records/KEY.
+// Such requests are quick to handle. It is declared in api.hpp.
 bool is_brief(const http::Request& head) {
   constexpr std::string_view collections = "/v1/collections/", records = "/records/";
   std::string_view path = head.path();

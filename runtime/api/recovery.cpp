@@ -32,10 +32,13 @@ Value exposure_value(const backups::Exposure& exposure) {
        {"text", Value::string(exposure.text())}});
 }
 
+// Describes one backup service. Its "listing" is the content of its repository as the service last
+// stored it, including the time windows that can be restored.
 Value service_recovery_value(const record::StateReader& view, const backups::SavedState& saved,
                              const backups::Exposure& exposure) {
   backups::Listing listing = backups::listing_of(
       record::find_value(view, backups::listings, exposure.service).value_or(Value::object()));
+  // A listing of another cluster or of a former repository is ignored.
   if (listing.cluster != saved.cluster || listing.repository != saved.repository) listing = {};
   backups::extend_newest_window(listing, saved, exposure);
   Value value = to_value(listing);
@@ -48,6 +51,7 @@ Value service_recovery_value(const record::StateReader& view, const backups::Sav
 http::Response recovery_response(const record::StateReader& view, const Context& context,
                                  ReadLevel level, std::optional<WallTime> now) {
   const ClusterView cluster = context.backend.cluster();
+  // The cluster's overall exposure is that of its best backup service.
   backups::Exposure best = backups::exposure_of({}, now);
   json::Array listed;
   for (const auto& [name, service] : services_in(view, freshness_of(context, level))) {

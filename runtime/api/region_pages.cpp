@@ -26,8 +26,8 @@ class PagePoll : public std::enable_shared_from_this<PagePoll> {
            Millis wait)
       : call_{std::move(call)}, source_{request, after_millis}, until_{now() + wait} {}
 
-  // If this node is a follower, it may first have to catch up with the position that the other
-  // region reached through another node.
+  // Starts the poll. The other region may have received its last page from a node that is ahead of
+  // this one. In that case, the poll first waits until this node has reached the same revision.
   void begin() {
     if (source_.scanned() <= call_->backend().revision()) return poll();
     wait(source_.scanned() - 1, until_, &PagePoll::poll);
@@ -36,6 +36,8 @@ class PagePoll : public std::enable_shared_from_this<PagePoll> {
  private:
   MonotonicTime now() const { return call_->context->clock.monotonic(); }
 
+  // Scans the commits since the last scan, and responds if there is a page. At the time `until_`,
+  // there is always a page, which may be empty.
   void poll() {
     const auto view = call_->backend().view();
     if (!view) return call_->refuse(view.error());
@@ -53,6 +55,7 @@ class PagePoll : public std::enable_shared_from_this<PagePoll> {
 
   void wait_for_commit() { wait(source_.scanned(), until_, &PagePoll::poll); }
 
+  // Calls the member function `then` once this node has a revision after `after`, or at `until`.
   void wait(record::Revision after, MonotonicTime until, void (PagePoll::*then)()) {
     call_->backend().wait_revision(
         after, until, [self = shared_from_this(), then](const Result<record::Revision>& newest) {

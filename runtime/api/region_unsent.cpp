@@ -17,6 +17,8 @@ namespace {
 
 struct UnsentRequest {
   std::string collection, key;  // The last record of the previous page.
+  // Only writes after this revision are listed. The default is the last revision that the other
+  // region has acknowledged.
   std::optional<record::Revision> since;
   std::size_t limit = 0;
   ReadNeed need;
@@ -39,6 +41,8 @@ Result<UnsentRequest> unsent_request_of(const http::Request& request) {
   return asked;
 }
 
+// Checks that `since` is 0 or a revision of this region. Each region numbers its revisions in its
+// own range, and last_restore() returns the start of that range.
 Result<void> check_own_revision(const record::StateReader& view, const record::Pairing& pairing,
                                 record::Revision since) {
   const record::Revision first = record::last_restore(pairing.started_at);
@@ -52,6 +56,8 @@ Result<void> check_own_revision(const record::StateReader& view, const record::P
                           since, pairing.self_name, first, last, pairing.peer_name));
 }
 
+// Returns true if the caller may see this token or collection declaration. Other records always
+// pass, because their collections were already filtered.
 bool may_list_unsent(const Principal& principal, std::string_view collection, std::string_view key,
                      const record::Record& record) {
   // A revoked token is listed for every caller, because its tombstone reveals only the ID. If the
@@ -81,8 +87,9 @@ void append_unsent(std::string& out, std::string_view collection, std::string_vi
 }
 
 // Returns true if the tombstones of all deletions after `since` still exist. Tombstones normally
-// expire with the retention window. Only a paired region with a recent cluster version keeps the
-// unacknowledged ones for longer.
+// expire with the retention window, and `floor` is the revision up to which they may be gone. From
+// the revision `kept_since` on, both regions have a cluster version that keeps a tombstone until
+// the other region has acknowledged it.
 bool has_all_deletions(const record::StateReader& view, const record::Pairing& pairing,
                        record::Revision since) {
   if (view.counters().floor <= since) return true;
@@ -91,8 +98,9 @@ bool has_all_deletions(const record::StateReader& view, const record::Pairing& p
          std::max(kept_since, pairing.acknowledged) <= since;
 }
 
-// The stored pairing keeps its last values after the regions are unpaired, so this route also works
-// on a cluster that was restored from a backup.
+// Scans all replicated collections in name order, and lists the records that this region last wrote
+// after the revision `since`. The stored pairing keeps its last values after the regions are
+// unpaired, so this route also works on a cluster that was restored from a backup.
 Result<http::Response> unsent_response(const record::StateReader& view, const UnsentRequest& asked,
                                        const Principal& principal) {
   const record::Pairing pairing = record::read_pairing(view);

@@ -1,4 +1,16 @@
-// The routes that show the status of a pair of regions and run administrative actions on it.
+// The routes that show the status of a pair of regions and run administrative actions on it. The
+// other region is the "peer". docs/sites.md explains these terms in full:
+//
+//   home:      a region's right to write to a collection.
+//   lease:     a short-lived permission that a region needs to use its homes.
+//   hand-over: a planned move of the homes to the other region.
+//   take-over: a forced move of the homes after the peer has failed.
+//   silence:   how long the peer must be silent before a take-over is allowed.
+//   hold:      how long a region keeps the changes that the peer has not acknowledged.
+//
+// Each route parses its request into a PlannedAction, whose arguments are a name, the audit log's
+// target, the equivalent command line and a planning function. run_planned_action() calls that
+// function on current data, and then either commits the plan or, in a dry run, describes it.
 #include "runtime/api/regions.hpp"
 
 #include <algorithm>
@@ -112,7 +124,8 @@ void submit_plan(const CallPtr& call, const PlannedAction& action, region::Plan 
       audited(call, action.name, action.target));
 }
 
-// `identity` carries only the idempotency key and the request hash.
+// Plans the action, and then describes or submits it. A retry gets the stored outcome instead.
+// `identity` is a command that carries only the request's idempotency key and hash.
 void plan_and_act(const CallPtr& call, const PlannedAction& action, bool is_dry_run,
                   const record::Command& identity) {
   auto view = call->backend().view();
@@ -226,6 +239,7 @@ Result<PlannedAction> take_over_action_of(const Call& call, std::string& wrong_a
   TRY_ASSIGN(const bool is_dry_run, asks_for_plan(call.request));
   return PlannedAction{
       "take over", "all homes", "mainstay region take-over --peer-is-stopped",
+      // The operator must confirm that the peer is stopped. A dry run assumes that confirmation.
       [is_confirmed = is_stopped || is_dry_run](const auto& view, const auto& here) {
         return region::plan_take_over(view, here.now_millis, is_confirmed);
       }};
@@ -269,6 +283,7 @@ void run_region_action(const CallPtr& call) {
 
 record::RegionFacts region_facts_of(const Call& call) {
   const ClusterView cluster = call.backend().cluster();
+  // `newest` becomes the highest cluster version that all nodes support.
   record::ClusterVersion newest = record::newest_version();
   for (const MemberView& member : cluster.members)
     if (member.id != cluster.self) newest = std::min(newest, member.cluster_version_max);
@@ -297,8 +312,9 @@ void run_planned_action(const CallPtr& call, ActionReader read_action) {
   record::Command identity;
   identity.kind = record::CommandKind::fence;
   identity.operation = *std::move(operation);
-  // The idempotency key is looked up before the real command exists, so it needs its own
-  // validation. A fence command serves for that, because it consists only of a key.
+  // plan_and_act() looks up the idempotency key before the real command exists, so the key must be
+  // validated here. A command of the kind `fence` consists only of a key, so validating it checks
+  // just that.
   if (auto valid = record::validate(identity); !valid) return call->refuse(valid.error());
   identity.request_hash =
       request_hash({http::to_string(request.method), request.path(), request.body.view()});

@@ -80,6 +80,8 @@ Result<record::Version> version_to_match(std::string_view list) {
   return tags.front().version;
 }
 
+// Appends the part after its length (8 bytes, little-endian), so that the parts "ab", "c" and "a",
+// "bc" give different hashes.
 void append_part(std::string& whole, std::string_view part) {
   const std::uint64_t size = part.size();
   for (int shift = 0; shift < 64; shift += 8) whole += static_cast<char>(size >> shift & 0xff);
@@ -169,6 +171,7 @@ Result<ReadNeed> need_of(const http::Request& request) {
                 "level=session requires the Mainstay-Session header from an earlier response");
   ReadNeed need{ReadLevel::session, 0};
   const char* end = session->data() + session->size();
+  // A session token is 'r' followed by a revision, such as r17.
   bool formed = session->size() > 1 && session->front() == 'r';
   if (formed) {
     auto [rest, error] = std::from_chars(session->data() + 1, end, need.at_least);

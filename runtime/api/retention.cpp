@@ -28,6 +28,7 @@ std::uint64_t retention_hours_in(const record::StateReader& view) {
 http::Response retention_response(const record::StateReader& view) {
   using json::Value;
   Value oldest;
+  // Commits up to the revision `floor` have expired, so the next commit is the oldest change.
   view.scan_commits(view.counters().floor, [&](const record::Commit& commit) {
     oldest = Value::string(time_text(record::read_time_state(view).time_of(commit)));
     return false;
@@ -74,6 +75,7 @@ Result<Write> retention_write_of(const Call& call, const RetentionChange& change
                             "and run `mainstay upgrade finalize`",
                             version));
   const std::uint64_t before = retention_hours_in(*view);
+  // A retry needs no confirmation, because it only returns the outcome of its first attempt.
   const bool is_retry = record::find_outcome(*view, change.operation).has_value();
   if (change.hours < before && !change.accept_loss && !is_retry)
     return fail(
@@ -89,8 +91,8 @@ Result<Write> retention_write_of(const Call& call, const RetentionChange& change
   return write;
 }
 
-// Wraps `audit` to give a clear error if a concurrent downgrade has removed the collection that
-// stores the setting.
+// Wraps the callback `audit` to give a clear error if the write was rejected with not_found. That
+// happens if a concurrent downgrade has removed the collection that stores the setting.
 Afterwards reporting_downgrade(const CallPtr& call, Afterwards audit) {
   return [call, audit = std::move(audit)](const Result<record::Outcome>& outcome,
                                           const std::string& operation,

@@ -1,5 +1,11 @@
-// The routes that list, retry and discard the dead letters ("letters") of services. A dead letter
-// is either a change that a service failed to process, or a failed message of a durable actor.
+// The routes that list, retry and discard the dead letters ("letters") of services. There are two
+// types, which are stored in different places:
+//
+//   - A record change that a service failed to process (namespace dead_letters).
+//   - A failed message of a durable actor (namespace mail).
+//
+// Each kind of actor runs as a service with the kind's name. Its "mail" collection holds its
+// messages, timers and dead letters.
 #include <algorithm>
 
 #include "runtime/api/body.hpp"
@@ -51,6 +57,9 @@ json::Value service_letter_value(const record::StateReader& view, dead_letters::
   return value;
 }
 
+// Returns an actor's dead letter as JSON, and flags it if a retry would be out of order.
+// "Overtaken" means that the actor may already have handled a later message. "Superseded" means
+// that the retry would reorder one sender's messages, or deliver an outdated record.
 json::Value actor_letter_value(const std::string& kind, const mail::Row& letter,
                                mail::Retry retry) {
   json::Value value = mail::letter_value(kind, letter);
@@ -63,6 +72,7 @@ json::Value actor_letter_value(const std::string& kind, const mail::Row& letter,
   return value;
 }
 
+// Lists the service's failed changes, and then its failed actor messages.
 Result<http::Response> service_letters_page(const record::StateReader& view,
                                             const ServiceLettersRequest& asked) {
   if (!asked.sees_changes && !view.find_collection(mail::collection_of(asked.service)))
@@ -79,6 +89,8 @@ Result<http::Response> service_letters_page(const record::StateReader& view,
   const auto retries = mail::judge_retries(view, asked.service);
   mail::scan(view, asked.service, queue_prefix(mail::Lane::dead),
              [&](std::string_view queue, std::string_view name) {
+               // A dead letter's ID is its sort key `queue` without the two-character prefix of its
+               // type.
                if (queue.substr(2) <= asked.list.after) return true;
                const auto letter = mail::find(view, asked.service, std::string{name});
                if (!letter || !page.take_row()) return false;
@@ -111,6 +123,9 @@ std::vector<mail::Row> actor_letters(const record::StateReader& view, const std:
   return rows;
 }
 
+// Retries or discards the dead letter in the path. The ID is tried as a failed change first, and
+// then as failed actor messages, of which a retry may name several. A discard may also name an
+// actor's message that is still waiting.
 void change_service_letter(const CallPtr& call, bool is_retry) {
   std::string wrong_at;
   const auto service = service_of_letter(*call, wrong_at);
@@ -130,8 +145,9 @@ void change_service_letter(const CallPtr& call, bool is_retry) {
       write.command = mail::discard_and_note(view, service, rows.front());
       record::append(write.command, mail::pass_on_mark(view, service, rows));
     } else if (record::find_outcome(view, operation)) {
-      // This is a retry, whose first attempt has removed the dead letter. The command is only a
-      // placeholder, because deduplication returns the first outcome without running it.
+      // The client has repeated the request, and its first attempt has removed the dead letter. The
+      // command is only a placeholder, because the cluster recognizes the idempotency key and
+      // returns the first outcome without running the command.
       write.command = record::single(record::remove_action(dead_letters::collection, service));
     } else {
       const auto waiting = mail::find_waiting(view, service, id);

@@ -1,5 +1,8 @@
 // The routes that list the services with their nodes and health, and that pause, resume, move and
 // forget a service.
+//
+// The "placement" of a service is the row that assigns it to a node. Each kind of durable actor
+// also runs as a service, and its "mail" collection holds its waiting messages and timers.
 #include "runtime/api/services.hpp"
 
 #include "runtime/api/flows.hpp"
@@ -115,6 +118,8 @@ void add_placement(Value& object, const placement::Health& health) {
   record::set_if_any(object, "quarantine", quarantine_of(placed).value_or(""));
   if (placed.prefer != 0) object.set("prefer", Value::number(placed.prefer));
   record::set_if_any(object, "since", placed.since);
+  // The "candidates" are the nodes that have the definition. The "mistakes" are configuration
+  // errors in a node's definition file.
   json::Array nodes, mistakes;
   for (const auto& [node, host] : health.hosts) {
     nodes.push_back(Value::object({{"node", Value::number(node)},

@@ -13,14 +13,17 @@
 
 namespace mainstay::api {
 
-// Returns how current the data is for a view that was read at `level`, and which nodes are down by
-// the doctor's criteria.
+// Returns whether a view that was read at `level` is up to date, how old each node's status report
+// is, and which nodes are down. The health of services and adapters is judged with this
+// information.
 placement::Freshness freshness_of(const Context& context, ReadLevel level = ReadLevel::local);
 
+// Returns the health of all services, by name.
 std::map<std::string, placement::Health> services_in(const record::StateReader& view,
                                                      const placement::Freshness& freshness = {});
 
-// Adds the JSON fields about placement, which services and adapters have in common.
+// Adds the JSON fields that tell where a service or adapter runs, whether it is paused, and which
+// nodes could run it.
 void add_placement(json::Value& object, const placement::Health& health);
 
 // Returns the status of a backup service. It reads at most `commits_max` of the commits that are

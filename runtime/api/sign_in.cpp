@@ -1,3 +1,8 @@
+// Single sign-on uses the OpenID Connect authorization code flow in two requests. POST
+// /v1/sign-in/start returns the identity provider's URL and a secret "verifier". After the person
+// has signed in there, the client sends the provider's code and the verifier to POST /v1/sign-in.
+// The node then creates a "session", which is a stored token with an expiry time and the person's
+// ID at the provider (`subject`). The node keeps no state between the two requests.
 #include "runtime/api/sign_in.hpp"
 
 #include <memory>
@@ -25,7 +30,8 @@ namespace {
 constexpr std::size_t sign_in_bytes_max = 16 * limits::kib;
 constexpr std::size_t ended_sessions_max = 16;
 constexpr std::size_t stand_in_name_bytes_max = 64;
-// Earlier releases ignore a session's `grants`.
+// The first cluster version whose nodes all honor the field `grants` of a session token. Earlier
+// releases ignore that field.
 constexpr record::ClusterVersion session_grants_version = 5;
 
 CallPtr sign_in_call(const ContextPtr& context, http::Request request,
@@ -73,6 +79,7 @@ void remove_ended_sessions(const Call& call) {
   call.backend().submit(std::move(command), call.deadline, [](const Result<record::Outcome>&) {});
 }
 
+// Returns the person's name, or a stand-in from their ID if the name is missing or reserved.
 std::string name_of_person(const oidc::Person& person) {
   if (!person.name.empty() && !is_reserved_name(person.name)) return person.name;
   return beginning_of("user " + person.subject, stand_in_name_bytes_max);
@@ -93,6 +100,7 @@ NewToken session_token(const oidc::Person& person, std::uint64_t now,
   return draw_token(std::move(token));
 }
 
+// Responds with the token `made`, once the write that stores it has its `outcome`.
 void answer_session(const CallPtr& call, const NewToken& made,
                     const Result<record::Outcome>& outcome) {
   const std::string target =
@@ -118,6 +126,8 @@ void answer_session(const CallPtr& call, const NewToken& made,
 // Creates the session token. Its write gets a fresh deadline, because the exchange with the
 // identity provider may have used up the deadline of `asked`.
 void open_session(const Call& asked, const oidc::Attempt& attempt, const oidc::Person& person) {
+  // Returns a call whose principal is the person, so that the audit log names them. `token` is the
+  // ID of their session token, or "".
   const auto call_with = [&](const std::string& token) {
     Principal caller{name_of_person(person), Role::open, {}, {}, token};
     return sign_in_call(asked.context, asked.request, asked.responder, std::move(caller));
@@ -131,6 +141,7 @@ void open_session(const Call& asked, const oidc::Attempt& attempt, const oidc::P
   record::Command command = made.write.command;
   command.operation = "sign-in-" + tls::hmac_sha256_hex(attempt.verifier, "operation");
   command.request_hash = request_hash({"sign-in", made.record.hash});
+  // list_person() stores the person's name, and then runs the callback.
   list_person(call, [call, made, command] {
     call->backend().submit(
         command, call->deadline, [call, made](const Result<record::Outcome>& outcome) {
@@ -206,8 +217,8 @@ void sign_out(const CallPtr& call) {
 
 }  // namespace
 
-// The sign-in routes bypass Routes::add(), which would give the caller of an open route the role
-// admin. Here, the caller has no permissions.
+// The sign-in routes bypass Routes::add(), because it runs routes that need no token as a principal
+// with the role admin. Here, the caller is nobody(), who has no permissions.
 void add_sign_in_routes(http::Router& router, const ContextPtr& context, oidc::Provider* provider) {
   const auto add = [&](http::Method method, std::string_view pattern, SignInStep step) {
     router.add(

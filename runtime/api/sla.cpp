@@ -29,6 +29,9 @@ Result<SlaRequest> sla_request_of(const Call& call) {
   return SlaRequest{*month, need};
 }
 
+// Builds the report from the stored "spans", which are the periods in which the cluster was
+// available. If there is no data or the clocks were wrong, the result says why the month was not
+// measured.
 Value sla_value(const Call& call, const record::StateReader& view, const levels::Month& month) {
   std::vector<levels::Span> served;
   record::scan_rows(view, levels::spans, "", [&served](std::string_view, const Value& row) {

@@ -38,7 +38,8 @@ Result<Write> placement_write(const record::StateReader& view, const Tables& tab
   return write;
 }
 
-// All shards of a definition pause and resume in one transaction.
+// Returns the write that pauses or resumes the adapter or service. A service may be split into
+// shards, each with its own placement. All of them change in one transaction.
 Result<Write> pause_write(const record::StateReader& view, const Tables& tables,
                           const std::string& name, bool paused) {
   TRY(check_placed(view, tables, name));
@@ -49,6 +50,7 @@ Result<Write> pause_write(const record::StateReader& view, const Tables& tables,
                                pause_patch(placement::find_placement(view, tables, shard), paused));
     if (!one) continue;  // There is no such shard.
     record::append(write.command, std::move(one->command));
+    // These actions pass the pause or resume on to the other region, if there is one.
     for (record::Action& action : placement::share_pause(view, tables, shard, paused))
       write.command.actions.push_back(std::move(action));
   }
@@ -116,10 +118,14 @@ Result<std::string> placed_name_of(const http::Request& request, const Tables& t
 Result<void> check_placed(const record::StateReader& view, const Tables& tables,
                           const std::string& name) {
   const placement::Placement placed = placement::find_placement(view, tables, name);
+  // forget_write() leaves a placement with an epoch but no node. Such a row does not prove that the
+  // adapter or service exists, unless a restore has paused it or it belongs to a shard.
   const bool is_forgotten = placed.node == 0 && placed.epoch != 0 &&
                             placed.paused_by != placement::by_restore &&
                             placement::definition_name(name) == name;
   bool is_known = !is_forgotten && record::find_value(view, tables.placed, name).has_value();
+  // Each node's row lists the definitions that it has loaded, and under "mistakes" those that have
+  // errors.
   record::scan_rows(view, tables.nodes, "", [&](std::string_view, const Value& row) {
     for (const char* list : {tables.many, "mistakes"}) {
       const Value* things = row.find(list);
@@ -177,6 +183,7 @@ Result<Write> forget_write(const record::StateReader& view, const Tables& tables
     ++row.epoch;
     write.command = record::guarded_put(view, tables.placed, name, to_value(tables, row));
   }
+  // A backup service also leaves rows about its state, which are removed.
   for (const char* collection :
        {backups::states, backups::requests, backups::listings, backups::drills})
     if (is_for_services(tables) && record::find_value(view, collection, name))
@@ -217,6 +224,7 @@ void move_placed(const CallPtr& call, const Tables& tables) {
                               const std::string&) -> Result<Write> {
         TRY(check_placed(view, tables, move.name));
         if (move.to != 0) TRY(check_target(view, tables, move));
+        // The request only records the preferred node. The cluster then moves the placement.
         return placement_write(
             view, tables, move.name,
             Value::object({{"prefer", move.to == 0 ? Value{} : Value::number(move.to)}}));

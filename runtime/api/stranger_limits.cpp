@@ -18,6 +18,7 @@ void StrangerLimits::end_recheck() {
 }
 
 std::optional<std::size_t> StrangerLimits::admit_denial(MonotonicTime now) {
+  // The bucket gains one entry per interval of this length.
   constexpr Millis one{limits::denial_entry_ms};
   const std::lock_guard lock{mutex_};
   const auto earned = (now - counted_) / one;

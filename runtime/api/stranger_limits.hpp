@@ -13,8 +13,9 @@ namespace mainstay::api {
 
 class StrangerLimits {
  public:
-  // Reserves a slot for a second lookup of an unknown token. Returns false if all slots are in use.
-  // Each successful call must be followed by `end_recheck()`.
+  // Reserves a slot for a second lookup of a token that this node does not know. Another node may
+  // have just created the token, so that lookup first waits until this node is up to date. Returns
+  // false if all slots are in use. Each successful call must be followed by `end_recheck()`.
   bool begin_recheck();
   void end_recheck();
 

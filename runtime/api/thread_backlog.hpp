@@ -13,17 +13,20 @@ class ThreadBacklog {
  public:
   static constexpr Millis wait_max{100}, tolerated_for{1000};
 
-  // Returns true if a request that waited for the thread since `queued` should be rejected. That
-  // requires waits above `wait_max` to have continued for `tolerated_for`, so a single stall
-  // rejects no request.
+  // Returns true if a request that has waited for the thread since `queued` should be rejected. A
+  // request is "late" if it has waited longer than `wait_max`. A late request is rejected only if
+  // it was queued more than `tolerated_for` after the current series of late requests began. A
+  // single stall therefore rejects no request.
   bool is_excess(MonotonicTime queued, MonotonicTime now) {
     if (now - queued <= wait_max) return false;
+    // A series begins anew if no request has been late for a while.
     if (queued - last_late_ > 3 * wait_max) late_since_ = now;
     last_late_ = now;
     return queued - late_since_ > tolerated_for;
   }
 
  private:
+  // When the current series of late requests began, and when its latest request was handled.
   MonotonicTime late_since_, last_late_;
 };
 

@@ -41,6 +41,8 @@ std::string random_text(std::size_t count, std::string_view alphabet) {
   return text;
 }
 
+// Appends the items of the array `field` to `taken`. Each "grant" is a collection's name, or a
+// prefix followed by '*'.
 Result<void> take_grants(std::vector<std::string>& taken, Members& members, const char* field) {
   if (!members.has(field)) return {};
   TRY_ASSIGN(const json::Array* grants, members.array(field, grants_max));
@@ -57,6 +59,7 @@ Result<void> take_grants(std::vector<std::string>& taken, Members& members, cons
   return {};
 }
 
+// Appends the actor methods that the token may call to `taken`.
 Result<void> take_calls(std::vector<std::string>& taken, Members& members) {
   if (!members.has("calls")) return {};
   TRY_ASSIGN(const json::Array* grants, members.array("calls", grants_max));
@@ -113,6 +116,7 @@ Result<TokenRecord> token_of(const Request& request, std::uint64_t now, std::str
   if (is_reserved_name(token.name))
     return members.at("name").wrong(
         "is reserved for other callers in the audit log. Choose another name");
+  // The field "role" is required, except for a token that lists `calls`, which defaults to reader.
   std::string role = "reader";
   if (members.has("role") || !members.has("calls")) {
     TRY_ASSIGN(role, members.text("role"));
@@ -139,8 +143,9 @@ Result<NewToken> new_token_of(const Call& call, std::string& wrong_at) {
   return made;
 }
 
-// Returns true if the token that this request generated is stored. A replayed outcome can belong to
-// this very request, because the node resends a write whose outcome it did not learn.
+// Returns true if the token that this request generated is stored. The outcome of a write is marked
+// as replayed if its idempotency key was seen before. That does not prove an earlier request,
+// because the node itself resends a write whose outcome it did not learn.
 bool is_ours(const Call& call, const NewToken& made) {
   const auto found = call.backend().look_up(tokens, made.id);
   return found && found->record && !found->record->tombstone;
@@ -241,6 +246,8 @@ void delete_token(const CallPtr& call) {
   const auto revoke = [call, id, write = std::move(*write)] {
     submit(call, write, written_response, audited(call, "delete token", id));
   };
+  // An admin without restrictions may revoke any token. An ID of the wrong size matches no token,
+  // so it needs no check either.
   if (call->principal.covers("*") || id.size() != token_id_size) return revoke();
   // A linearizable read is needed, because another node may have created the token a moment ago.
   when_shown(call, {ReadLevel::linearizable, 0}, [call, id, revoke] {

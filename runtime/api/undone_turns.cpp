@@ -1,3 +1,7 @@
+// A "turn" is one run of an actor's handler. It commits the actor's state together with its side
+// effects. The state is the record KIND/KEY, and the kind's "mail" collection holds its messages
+// and timers. The check walks back through the versions of the state after `target`, and looks for
+// side effects in the commit of each version.
 #include "runtime/api/undone_turns.hpp"
 
 #include <set>
@@ -26,6 +30,7 @@ void add_turn_effects(const record::StateReader& view, const record::Commit& com
       else if (!change.collection.starts_with("hub-") && !change.collection.starts_with('_') &&
                change.collection + "/" + change.key != actor)
         effects.insert("writes to other records");
+      // In a mail collection, the keys of messages begin with 'm'.
     } else if (change.kind == record::ChangeKind::put && change.key.starts_with('m')) {
       const auto row = record::record_at(view, change.collection, change.key, commit.revision);
       if (row && *row && mail::row_of(change.key, (*row)->value.view()).sender == actor)
@@ -43,6 +48,8 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
   const std::string actor = kind + "/" + key;
   const auto declared =
       view.find_record(record::system_collection::collections, mail::collection_of(kind));
+  // The actor is deleted, and its kind's mail collection was removed or created again after
+  // `target`.
   if (current->tombstone && declared &&
       (declared->tombstone ? declared->revision : declared->created_revision) > target)
     return "the actor " + actor +
@@ -50,6 +57,8 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
   if (!view.find_collection(mail::collection_of(kind))) return {};
   std::set<std::string> effects;
   bool is_unknown = false;
+  // Collects the side effects of one version, and returns true to continue with the next older one.
+  // Commits up to the revision `floor` have expired, so their effects are unknown.
   const auto undo = [&](const record::Record& version) {
     if (version.revision <= target) return false;
     const auto author = record::decode_author(version.author.view());

@@ -1,5 +1,14 @@
 // The routes that show, start, pause, resume, roll back and finalize a rolling upgrade of the
 // nodes.
+//
+// The routes do not restart nodes. They write the "plan", which is the row that describes the
+// upgrade, and the nodes carry it out. Each node reports its progress in a row of its own
+// (upgrade::Host). An upgrade is "open" until it is finalized or rolled back. A change to an older
+// release may first have to lower the cluster version, which is the version of the stored data's
+// format.
+//
+// A dry run also returns a PlannedChange, which is only a description for the client. The functions
+// named warn_about_…() add the risks of going back to an older release to it.
 #include <algorithm>
 #include <array>
 
@@ -30,6 +39,7 @@ namespace {
 using http::Method;
 using json::Value;
 
+// How long each node is monitored after it has started the target release.
 constexpr std::uint64_t watch_default_ms = 120'000;
 constexpr std::uint64_t watch_most_ms = 24 * 3'600'000;
 
@@ -79,17 +89,19 @@ Value release_figures_value(const std::optional<upgrade::ReleaseFigures>& figure
                         {"windows", Value::number(figures->windows)}});
 }
 
+// Compares the node's latency and memory use under the former and the target release.
 Value release_comparison_value(const upgrade::Plan& plan, const upgrade::Facts& facts,
                                const upgrade::Host& host) {
   using upgrade::Verdict;
+  // The names are in the order of upgrade::Verdict.
   constexpr std::array verdicts{"unknown", "incomparable", "as_good",
                                 "slower",  "unclear",      "leaking"};
   const upgrade::Judgement judgement = upgrade::judge(facts.hosts, host.node, plan.to);
   const auto ratio = [](bool is_known, double times) {
     return is_known ? Value::number(fmt::format("{:.2f}", times)) : Value{};
   };
-  // A memory leak can be detected before the latency has been measured. Both latency ratios are
-  // then exactly 1.
+  // The verdicts from `as_good` on come with latency ratios. The exception is a memory leak that
+  // was detected before the latency was measured. Both ratios are then exactly 1.
   const bool has_latency = judgement.verdict >= Verdict::as_good &&
                            (judgement.verdict != Verdict::leaking || judgement.reads != 1);
   return Value::object(
@@ -114,6 +126,8 @@ Value node_progress_value(const std::optional<upgrade::Plan>& plan, const upgrad
        {"connected", Value::boolean(is_connected)},
        {"step", Value::string(std::string{upgrade::step_of(plan, host, is_connected)})},
        {"figures", plan ? release_comparison_value(*plan, facts, host) : Value{}}});
+  // These are the reasons for a rollback, a differing read result and a failed start or rehearsal.
+  // The last one that is not empty is shown.
   for (const std::string* problem : {&host.why, &host.differs, &host.problem})
     record::set_if_any(value, "problem", *problem);
   return value;
@@ -179,6 +193,7 @@ void show_upgrade_progress(const CallPtr& call) {
   });
 }
 
+// Parses the request to start an upgrade.
 Result<upgrade::UpgradeRequest> wish_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
   TRY(need_flows(call.principal, {upgrade::rows}));
@@ -227,6 +242,7 @@ std::string upgrade_command_of(const upgrade::UpgradeRequest& wish, bool lowers_
   return command;
 }
 
+// Warns if adapter definitions use settings of cluster version 5, which `release` does not know.
 void warn_about_new_settings(const Context& context, const std::string& release,
                              PlannedChange& planned) {
   if (upgrade::version_known_by(release) >= integration::beginnings_version) return;
@@ -245,6 +261,8 @@ void warn_about_new_settings(const Context& context, const std::string& release,
                      release, adapters)});
 }
 
+// Warns about the production lots whose status "hold" or "rejected" was not calculated by the hub.
+// Releases before 0.8.0 lift such a block when the lot has a passed quality test.
 void warn_about_held_lots(const Call& call, const record::StateReader& view,
                           const std::string& release, PlannedChange& planned) {
   if (!upgrade::is_older(release, "0.8.0")) return;
@@ -270,6 +288,8 @@ void warn_about_held_lots(const Call& call, const record::StateReader& view,
                    release, lots)});
 }
 
+// Warns about the kinds of actors that follow the changes of a collection. The collection
+// "hub-follows" shares their progress between the regions, which releases before 0.8.0 do not use.
 void warn_about_followers(const record::StateReader& view, const std::string& release,
                           PlannedChange& planned) {
   if (!upgrade::is_older(release, "0.8.0")) return;
@@ -356,6 +376,7 @@ void begin_upgrade(const CallPtr& call) {
         const ClusterView cluster = call->backend().cluster();
         const upgrade::Facts facts = upgrade::facts_of(cluster, hosts_in(view));
         TRY_ASSIGN(upgrade::Plan plan, upgrade::make_plan(wanted, facts, cluster.leader.value));
+        // `version` is set only if the cluster version must be lowered for the target release.
         const auto version = upgrade::version_needed_by(plan.to, facts);
         if (version) TRY(record::check_regions_allow(view, *version));
         if (version) TRY(record::check_retention_allows(view, *version));
@@ -371,9 +392,10 @@ void begin_upgrade(const CallPtr& call) {
       });
 }
 
-// Finalizing makes a rollback impossible, so it is rejected if the other region would keep it from
-// finishing. The highest reported version is used, because an unreachable node reports none but
-// runs the same release as the others.
+// Finalizing raises the cluster version and makes a rollback impossible. It is therefore rejected
+// in advance if the other region does not allow that version. The target version is the highest
+// that any node reports, because an unreachable node reports none but runs the same release as the
+// others.
 Result<void> check_peer_allows_finalizing(const Call& call, const record::StateReader& view) {
   const ClusterView cluster = call.backend().cluster();
   record::ClusterVersion newest = 0;
@@ -383,6 +405,7 @@ Result<void> check_peer_allows_finalizing(const Call& call, const record::StateR
   return record::check_regions_allow(view, newest);
 }
 
+// Handles a request to pause, resume, roll back or finalize the upgrade, as selected by `ask`.
 template <upgrade::Ask ask>
 void steer_upgrade(const CallPtr& call) {
   std::string wrong_at;

@@ -32,11 +32,14 @@ std::string holder_for(const record::StateReader* view, const record::Command& c
   if (!pairing.is_paired()) return {};
   const std::string& collection = command.actions[outcome->position].collection;
   const record::RegionNumber holder = record::home_of(record::read_homes(*view), collection).holder;
-  // The other region has been unreachable and may have taken over, so the holder is unknown.
+  // This region holds the home, but the other region has been unreachable and may have taken it
+  // over. The holder is then unknown.
   if (holder == pairing.self && pairing.is_peer_silent(view->counters().stamp.millis)) return {};
   return pairing.name_of(holder);
 }
 
+// Builds the response for the outcome. `holder` is the result of holder_for(). If it is not empty,
+// the problem document names that region, so that the client can retry there.
 http::Response response_of(const Call& call, const Write& write,
                            const Result<record::Outcome>& outcome, const Render& render,
                            const std::string& holder) {
@@ -180,6 +183,7 @@ void submit(const CallPtr& call, Write write, Render render, Afterwards afterwar
   if (!author) return call->refuse(author.error());
   record::Command command = write.command;
   command.author = *std::move(author);
+  // The callbacks share this data, which must live until the response is sent.
   struct Submission {
     Write write;
     Render render;
@@ -191,7 +195,7 @@ void submit(const CallPtr& call, Write write, Render render, Afterwards afterwar
                                                        kept](Result<record::Outcome> outcome) {
     const auto result = std::make_shared<Result<record::Outcome>>(std::move(outcome));
     // The response is built on the request's thread, to keep that work off the thread that reports
-    // the outcome.
+    // the outcome. After a rejection with wrong_region, a view is requested too, for holder_for().
     check_for_duplicates(
         call, refused_for_space(*result) || is_for_other_region(*result),
         [call, kept, result](const record::StateReader* view) {
@@ -204,6 +208,8 @@ void submit(const CallPtr& call, Write write, Render render, Afterwards afterwar
         });
   };
   const WriteSize size = write_size_of(*call);
+  // The fast path submits without blocking. A person's write cannot take it, because
+  // stored_author() may have to read from the disk.
   if (size == WriteSize::small && !call->principal.is_person &&
       call->backend().submit_briefly(command, call->deadline, done))
     return;

@@ -31,12 +31,14 @@ Result<void> check_writable(const std::string& collection);
 // Returns the request's header Idempotency-Key, or a generated key if there is none.
 Result<std::string> operation_for(const Call& call);
 
-// Prepares the check for duplicates. When the cluster is low on disk space, the leader rejects
-// writes without checking whether they are retries of applied writes. Set `any_refused_so` if that
-// happened. `then` is called on the request's thread. It receives a linearizable view if
-// `any_refused_so` is set and the read succeeds, and otherwise null.
+// Gets the view that as_the_first_time() needs, and passes it to `then` on the request's thread.
+// When the cluster is low on disk space, the leader rejects writes without checking whether they
+// are retries of applied writes, so this node must check that itself. Set `any_refused_so` if a
+// write was rejected in that way. `then` receives a linearizable view if the flag is set and the
+// read succeeds, and otherwise null.
 void check_for_duplicates(const CallPtr& call, bool any_refused_so,
                           std::function<void(const record::StateReader*)> then);
+// Returns true if the write was rejected because the cluster is low on disk space.
 bool refused_for_space(const Result<record::Outcome>& outcome);
 // If the write was rejected for lack of space but is a retry, returns the outcome of its first
 // attempt. Otherwise, returns `outcome`. `view` comes from `check_for_duplicates()`.
@@ -56,12 +58,14 @@ void add_leader_headers(const Call& call, http::Response& response);
 // Validates and submits the write. It responds with the result of `render`, or with a problem
 // document. REQUIRES: the command is complete. The caller need not call record::validate().
 void submit(const CallPtr& call, Write write, Render render);
-// The second submit() also calls `afterwards` with the outcome before it responds. `afterwards`
-// must call `answer` exactly once to send the response.
+// A callback that receives the outcome before the response is sent, for example to write an audit
+// entry. It must call `answer` exactly once to send the response.
 using Afterwards = std::function<void(const Result<record::Outcome>& outcome,
                                       const std::string& operation, std::function<void()> answer)>;
+// Like the submit() above, but passes the outcome to `afterwards` first.
 void submit(const CallPtr& call, Write write, Render render, Afterwards afterwards);
 
+// Classifies the request as a small or a bulk write by the size of its body, for overload control.
 WriteSize write_size_of(const Call& call);
 // If the cluster is overloaded, rejects the call and returns true. It is for routes that write
 // clients' data.

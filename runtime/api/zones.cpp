@@ -1,5 +1,9 @@
 // The routes that list the availability zones, and that isolate a zone from the network for a
 // failure drill.
+//
+// Starting a drill takes three steps. isolation_of() checks that the cluster can lose the zone. A
+// "reservation" record is then committed, so that no second drill starts at the same time. Finally,
+// isolate_reserved_zone() cuts the zone off for the requested time.
 #include "runtime/doctor/zones.hpp"
 
 #include <algorithm>
@@ -91,7 +95,8 @@ Result<record::Command> zone_reservation_for(const Call& call, const std::string
       call.context->clock.wall() - Millis{call.backend().standing().clock_difference_ms};
   if (const auto row = record::find_value(*view, upgrade::rows, zone_reservation_key)) {
     const auto left = WallTime{Millis{json::number_at(*row, "until")}} - now;
-    // An expiry far in the future means that the cluster time was set back.
+    // A reservation with an expiry far in the future is ignored. It means that the cluster time was
+    // set back, and would otherwise block drills for a long time.
     if (left > Millis{0} && left <= 2 * zone_reservation_lasts)
       return Failure{isolation_error(
           Errc::conflict, zone,
@@ -200,6 +205,7 @@ void start_isolation(const CallPtr& call) {
     write_before_isolation(call, isolation, isolation.reservation,
                            [call, isolation] { isolate_reserved_zone(call, isolation); });
   };
+  // The collection for the reservation is declared first if it does not exist.
   if (const auto view = call->backend().view(); view && (*view)->find_collection(upgrade::rows))
     return reserve();
   write_before_isolation(call, *checked, record::declare_rows(upgrade::rows, upgrade::declaration),

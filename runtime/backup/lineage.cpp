@@ -11,6 +11,9 @@ namespace mainstay::backup {
 
 namespace {
 
+// Sets `seen.end`, `seen.mark` and `seen.last_activity` from the archived log. That log consists of
+// files called "segments". A "receipt" is a small file that confirms a segment, and the "head" is
+// the last segment with a receipt.
 Result<void> add_end_of_log(Storage& storage, ClusterSeen& seen) {
   TRY_ASSIGN(auto head, read_head(storage, seen.cluster));
   if (head) {
@@ -29,8 +32,9 @@ Result<void> add_end_of_log(Storage& storage, ClusterSeen& seen) {
   return {};
 }
 
-// Decides the succession by timestamps. This is the rule of release 0.6.0, and it still applies to
-// that release's restores, which record no restore point.
+// Returns true if the timestamps suggest that `later` started after `earlier` had stopped. Release
+// 0.6.0 records no position for its restores, so only this rule can decide whether they succeed
+// their ancestor.
 bool began_after(const ClusterSeen& later, const ClusterSeen& earlier) {
   if (!later.has_backup) return later.last_activity > earlier.last_activity;
   // The times in backup names are rounded down to whole seconds.
@@ -38,7 +42,8 @@ bool began_after(const ClusterSeen& later, const ClusterSeen& earlier) {
 }
 
 // Returns true if `earlier` has archived user writes after the restore that `ancestry` describes.
-// Returns false if that restore recorded no position.
+// Such writes lie beyond both the restored position (`inherited`) and the end of its archive at the
+// time of the restore (`offered`). Returns false if that restore recorded no position.
 bool wrote_since_restore(const ClusterSeen& earlier, const Ancestry& ancestry) {
   const auto ends_within = [&earlier](const Positions& positions) {
     const auto found = positions.find(earlier.cluster);
@@ -59,6 +64,7 @@ bool ClusterSeen::descends_from(ClusterId other) const {
 }
 
 bool ClusterSeen::succeeds(const ClusterSeen& other) const {
+  // If `other` has recorded this cluster or one of its ancestors as a copy, this is a copy too.
   const auto is_origin = [this](ClusterId copy) { return copy == cluster || descends_from(copy); };
   if (is_retired || end == 0 || !descends_from(other.cluster)) return false;
   if (other.is_retired) return true;
@@ -85,12 +91,14 @@ Result<ClusterSeen> survey_cluster(Storage& storage, ClusterId cluster) {
   for (const SetName& set : listing.sets) {
     seen.first_backup = set.taken_at;  // The list ends with the oldest backup.
     seen.last_activity = std::max(seen.last_activity, set.taken_at);
+    // The mark describes the end of the log, so it does not apply if a backup goes further.
     if (set.entry > seen.end) seen.mark.reset();
     seen.end = std::max(seen.end, set.entry);
   }
   TRY_ASSIGN(seen.ancestry, read_ancestors(storage, cluster));
   TRY_ASSIGN(seen.copies, read_copies(storage, cluster));
   TRY_ASSIGN(const auto retirement, read_retirement(storage, cluster));
+  // A retirement no longer counts if the cluster has archived user writes since.
   seen.is_retired = retirement && seen.ends_by(*retirement);
   return seen;
 }
@@ -137,6 +145,8 @@ Result<std::vector<ClusterId>> find_rivals(Storage& storage, ClusterId own) {
   std::vector<ClusterId> rivals;
   if (ids.size() < 2) return rivals;
   TRY_ASSIGN(const Ancestry own_ancestry, read_ancestors(storage, own));
+  // The `family` consists of `own`, its ancestors, and all clusters that were restored from any of
+  // these.
   const auto is_in_line = [own, &own_ancestry](ClusterId id) {
     return id == own || own_ancestry.inherited.contains(id);
   };

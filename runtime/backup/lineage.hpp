@@ -1,9 +1,14 @@
 // Decides which of the clusters in a backup repository has the current data.
 //
-// Every restore creates a cluster with its own ID, which records how much of each ancestor's
-// history it inherited. The restored cluster replaces an ancestor if two conditions hold. The
-// ancestor has archived no user writes since the restore, and it has not recorded the restored
-// cluster as a copy that started while it was still running. Otherwise, an operator must choose.
+// Every restore creates a cluster with its own ID. The cluster whose backup was restored is its
+// "ancestor", and the restored cluster records how much of each ancestor's history it inherited.
+// The restored cluster "replaces" an ancestor if two conditions hold:
+//
+//   - The ancestor has archived no user writes since the restore.
+//   - The ancestor has not recorded it as a "copy", which started while the ancestor still ran.
+//
+// Otherwise, an operator must choose. An operator can also "retire" a cluster, which gives up its
+// data.
 //
 // No private key is needed. All functions that take a Storage (the backup storage) can fail with
 // its errors.
@@ -22,8 +27,9 @@ struct ClusterSeen {
   Ancestry ancestry;
   WallTime first_backup{}, last_activity{};
   bool has_backup = false;
-  consensus::Index end = 0;            // The last entry in its archived log or in a backup.
-  std::optional<Mark> mark = {};       // The Mark at that entry, if it is known.
+  consensus::Index end = 0;  // The last entry in its archived log or in a backup.
+  // The revisions of the last commit and of the last user write at that entry, if they are known.
+  std::optional<Mark> mark = {};
   std::vector<ClusterId> copies = {};  // Descendants that started while it was still archiving.
   bool is_retired = false;
 
@@ -38,6 +44,7 @@ struct ClusterSeen {
 };
 using Clusters = std::vector<ClusterSeen>;
 
+// Reads the repository's information about one cluster.
 Result<ClusterSeen> survey_cluster(Storage& storage, ClusterId cluster);
 // Returns the current end of the cluster's archive, or zero if it cannot be read.
 Position archived_position(Storage& storage, ClusterId cluster);

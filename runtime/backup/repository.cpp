@@ -29,11 +29,13 @@ Result<SetListing> list_sets_of(Storage& storage, ClusterId cluster) {
     if (!name) continue;
     const auto finished = is_finished(storage, *name);
     if (!finished && finished.error().code != Errc::unauthorized) return Failure{finished.error()};
+    // A backup whose folder this user may not read counts as finished.
     if (finished.value_or(true)) all.push_back(*name);
   }
   sort_newest_first(all);
   SetListing listing;
   for (const SetName& one : all) {
+    // Only a differential backup has a `full_entry`, which identifies its full backup.
     const bool is_orphan =
         one.full_entry && std::none_of(all.begin(), all.end(), [&one](const SetName& other) {
           return other.is_full_of(one);

@@ -1,8 +1,11 @@
-// Computes the consequences of retiring a cluster in a backup repository. A retired cluster
-// replaces no other, so the cluster that it was restored from becomes current again. That is
-// correct after a test restore, but wrong after a restore to a time before that source cluster
-// existed. The repository looks the same in both cases, and a retirement lets backups expire, so
-// the operator must decide. This code does no I/O.
+// Computes the consequences of retiring a cluster in a backup repository. An operator retires a
+// cluster to give up its data, after which its backups can expire.
+//
+// Suppose that cluster B was restored from cluster A, and has replaced it as the current cluster.
+// If B is retired, A becomes current again. That is correct if B was only a test restore. It is
+// wrong if the operator has since restored a third cluster from a time before A existed, because A
+// is then obsolete too. The repository looks the same in both cases, so the operator must decide.
+// This code does no I/O.
 #pragma once
 
 #include <vector>

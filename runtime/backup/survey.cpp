@@ -57,6 +57,7 @@ Result<std::string> damage_by_contents(Storage& storage, const SetName& set,
   return std::string{};
 }
 
+// Like check_set(), but does not check the full backup that a differential backup is based on.
 Result<SetCheck> check_own_files(Storage& storage, const SetName& set, Depth depth) {
   SetCheck check;
   auto contents = read_contents(storage, set);
@@ -77,8 +78,9 @@ Result<SetCheck> check_own_files(Storage& storage, const SetName& set, Depth dep
 }
 
 // Returns the gap between a backup and the start of the archived log, if there is one. Pruning
-// always leaves a log that begins at a backup. If the log instead begins some time after a running
-// cluster's backup, its first files have been lost.
+// always leaves a log that begins at a backup. If no backup connects to the first segment, the
+// log's first files have therefore been lost. The gap then starts at the latest earlier backup that
+// is not a rescue.
 Result<std::optional<Hole>> gap_before_log(Storage& storage, const Archive& archive) {
   const SegmentName& first = archive.segments.front();
   const SetName* before = nullptr;
@@ -114,8 +116,9 @@ Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const 
   const auto is_whole = storage.has_size(segment.path(), file.bytes);
   if (is_whole && *is_whole) return {};
   if (!is_whole && is_whole.error().code != Errc::not_found) return Failure{is_whole.error()};
-  // A file with the wrong size is removed, because the next session would consider it archived. If
-  // that fails, a receipt with the right size exposes the damage.
+  // A file with the wrong size is removed, because the backup service would later see its name and
+  // consider its entries archived. If the removal fails, a receipt with the right size is written,
+  // so that later checks find the mismatch.
   if (is_whole && !storage.remove(segment.path())) TRY(write_receipt(storage, segment, file));
   return fail(Errc::corrupt, "'" + storage.text() + "' accepted the file '" + segment.path() +
                                  "', but the file " +
@@ -126,6 +129,8 @@ Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const 
 Result<void> add_catalogue(Storage& storage, ClusterId cluster, Archive& archive) {
   TRY_ASSIGN(archive.fork, read_fork(storage, cluster));
   TRY_ASSIGN(const auto head, read_head(storage, cluster));
+  // The last segment with a receipt is added to `lost`, which lists files that are known to have
+  // existed. The planner then notices if the listed log ends before it.
   if (head && !MUTANT(head_ignored)) archive.lost.push_back(*head);
   return {};
 }
@@ -146,6 +151,8 @@ Result<std::vector<Hole>> find_gaps(Storage& storage, const Archive& archive) {
     TRY_ASSIGN(const auto gap, gap_before_log(storage, archive));
     if (gap) gaps.push_back(*gap);
   }
+  // A "stretch" is a contiguous range of the log. A gap between two stretches matters only if a
+  // backup precedes it.
   const std::vector<Stretch> stretches = stretches_of(archive.segments);
   for (std::size_t i = 1; i < stretches.size(); ++i) {
     const Hole gap{stretches[i - 1].end, stretches[i].first};
@@ -153,6 +160,7 @@ Result<std::vector<Hole>> find_gaps(Storage& storage, const Archive& archive) {
                     [&gap](const SetName& set) { return set.entry <= gap.until.entry; }))
       gaps.push_back(gap);
   }
+  // Planning a restore of the latest state also reveals entries that are missing at the log's end.
   const auto newest = make_plan(archive, {});
   if (newest && newest->hole && (gaps.empty() || gaps.back().until.entry < newest->end.entry))
     gaps.push_back(*newest->hole);
@@ -165,6 +173,7 @@ Result<Base> find_base(Storage& storage, std::vector<SetName> sets,
     return std::tie(a.entry, a.taken_at) > std::tie(b.entry, b.taken_at);
   });
   Base base;
+  // The newest backup that a service made decides the result, even if it is unusable.
   for (const SetName& set : sets) {
     const auto check = check_set(storage, set, Depth::sizes);
     if (!check && check.error().code == Errc::unauthorized) continue;  // Another user made it.
@@ -184,6 +193,8 @@ Result<std::vector<SegmentName>> list_log_since(Storage& storage, ClusterId clus
                                                 SegmentSizes& sizes) {
   TRY_ASSIGN(const std::vector<std::string> days, list_log_days(storage, cluster));
   std::vector<SegmentName> segments;
+  // The log has one folder per day. They are read newest first, until the last contiguous range of
+  // segments reaches from the backup to `head`.
   for (auto day = days.rbegin(); day != days.rend(); ++day) {
     TRY_ASSIGN(const auto more, list_segments(storage, cluster, *day, &sizes));
     segments.insert(segments.end(), more.begin(), more.end());
@@ -198,6 +209,7 @@ Result<std::vector<SegmentName>> list_log_since(Storage& storage, ClusterId clus
 Result<std::string> SizeCheck::find_damage(Storage& storage,
                                            const std::vector<SegmentName>& segments,
                                            const SegmentSizes& listed, Index after) {
+  // No valid encrypted file is smaller than this.
   constexpr std::uint64_t age_file_bytes_min = 200;
   int receipts_left = 32;  // The other receipts are read in later calls.
   std::erase_if(known_, [&listed](const auto& one) { return !listed.contains(one.first); });

@@ -1,11 +1,13 @@
 // Determines what a backup repository can restore, without a private key. It reads the file
-// listings and the unencrypted catalogue, and leaves the decisions to the restore planner
-// (rebuild_plan.hpp). The backup service and the commands verify, prune and restore all use it. All
-// functions can fail with the errors of Storage, the backup storage.
+// listings and the "catalogue", which consists of the unencrypted files that describe the backups
+// and the archived log. It leaves the decisions to the restore planner (rebuild_plan.hpp). The
+// backup service and the commands verify, prune and restore all use it. All functions can fail with
+// the errors of Storage, the backup storage.
 //
 // A "set" is one backup. A "segment" is one file of the archived log, and its "receipt" is the
 // catalogue file with its size and checksum. A "rescue" is a backup made from a stopped node's
-// disk.
+// disk. A "fork" is the point after which two clusters with the same ID have archived different
+// logs.
 #pragma once
 
 #include <optional>
@@ -28,6 +30,8 @@ struct SetCheck {
   // True if all files, including those of its full backup, were found to match the catalogue.
   bool is_proven = false;
 };
+// Compares the files of the backup, and of its full backup if it is differential, with the
+// catalogue. `depth` selects whether only their sizes or also their checksums are compared.
 Result<SetCheck> check_set(Storage& storage, const SetName& set, Depth depth);
 
 // Returns true if the segment has a receipt and matches it. This reads the whole file.
@@ -51,6 +55,7 @@ Result<std::vector<Hole>> find_gaps(Storage& storage, const Archive& archive);
 struct Base {
   std::optional<SetName> set;  // The newest backup that a service made, if it is usable.
   std::string damage;  // The reason why that backup is unusable, if files are missing or damaged.
+  // True if that backup is encrypted for other public keys than the requested ones.
   bool has_other_keys = false;
   std::optional<Hole> gap;  // The gap in the log after that backup, if any.
 };

@@ -18,7 +18,7 @@ using consensus::Index;
 
 namespace {
 
-// One call of save() writes at most this many files, so that the caller can report progress.
+// One call of save() runs save_piece() at most this often, so that the caller can report progress.
 constexpr int pieces_max = 16;
 // Fewer small files than this are not worth merging.
 constexpr std::size_t small_files_max = 8;
@@ -48,6 +48,8 @@ void Archiver::continue_after(const std::vector<SegmentName>& segments,
     found.end = {sets.front().entry, sets.front().term, sets.front().taken_at};
   }
   goal_.reset();
+  // If the repository ends where this archiver has left it, the state for merging files stays
+  // valid.
   if (found.end.entry != 0 && found.end == log_.end) {
     log_.first = found.first;
     return;
@@ -75,6 +77,7 @@ Result<Archiver::Goal> Archiver::begin() {
   TRY_ASSIGN(const auto view, parts_.node->records().read());
   const record::Counters applied = view->state().counters();
   mark_ = mark_of(view->state(), mark_);
+  // If the repository is empty, the archived log starts after the last applied entry.
   if (log_.end.entry == 0) {
     const auto at = Millis{static_cast<Millis::rep>(applied.stamp.millis)};
     log_.end = large_end_ = {applied.applied_index, applied.applied_term, WallTime{at}};
@@ -97,12 +100,14 @@ Result<void> Archiver::announce_downgrades(const std::vector<Entry>& entries) co
 Result<bool> Archiver::save_piece(const Goal& goal) {
   if (log_.end.entry >= goal.entry) return false;
   auto entries = parts_.node->log().read(log_.end.entry + 1, goal.entry + 1, parts_.file_bytes);
+  // The node has already discarded the next entries from its log.
   if (!entries && entries.error().code == Errc::not_found) {
     pass_hole();
     return true;
   }
   if (!entries) return Failure{entries.error()};
   if (entries->empty()) return fail(Errc::unavailable, "the log of this node is not available yet");
+  // If only unimportant entries remain, they are left for the next file.
   if (entries->back().index == goal.entry && !is_worth_a_file(*entries)) return false;
   TRY(announce_downgrades(*entries));
   for (const Entry& entry : *entries) small_bytes_ += entry.bytes();
@@ -126,9 +131,12 @@ Result<void> Archiver::write(const LogPoint& before, std::vector<Entry> entries,
   return {};
 }
 
+// Writes the entries of the recent small files again as one large file, if enough bytes or time
+// have accumulated. The node's log must keep these entries until then. Advancing `log_.needed_from`
+// allows the node to discard them.
 Result<void> Archiver::write_large(const Goal& goal) {
-  // An entry that changes the cluster version is released at once, because a downgrade waits until
-  // the node has discarded that entry from its log.
+  // An entry that changes the cluster version makes this step due at once, because a downgrade
+  // waits until the node has discarded that entry from its log.
   const Index changed = parts_.node->log().version_changed();
   const bool holds_change =
       changed >= log_.needed_from && changed <= log_.end.entry && !MUTANT(version_entry_held);

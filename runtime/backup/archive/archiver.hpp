@@ -1,7 +1,10 @@
-// Copies this node's applied log entries to the backup repository, in order, as segment files. It
-// writes only the entries that the repository lacks. After a failure, another Archiver on any node
-// finds the end of the archived log from the file names. The class starts no threads, and is not
-// thread-safe.
+// Copies this node's applied log entries to the backup repository, in order, as files called
+// "segments". It writes only the entries that the repository lacks. After a failure, another
+// Archiver on any node finds the end of the archived log from the file names. The class starts no
+// threads, and is not thread-safe.
+//
+// Archiving proceeds in "rounds". A round saves all entries that the node had applied when the
+// round began, and may take several calls of save().
 #pragma once
 
 #include <atomic>
@@ -67,9 +70,9 @@ class Archiver {
   void continue_after(const std::vector<SegmentName>& segments, const std::vector<SetName>& sets);
 
   struct Saved {
-    // True if the repository has all entries that were applied when this round of save() calls
-    // began. If it is false, call save() again to continue the round. That needs no further
-    // linearizable read.
+    // True if the round is finished, so the repository has all entries that were applied when it
+    // began. If it is false, call save() again to continue the round. The round's goal is fixed, so
+    // the caller need not wait for the node to catch up with the leader again.
     bool complete = false;
     consensus::Index entry = 0;     // The last applied entry at the start of the round.
     record::Revision revision = 0;  // The revision of the last commit at that time.
@@ -80,7 +83,8 @@ class Archiver {
 
   const SavedLog& log() const { return log_; }
 
-  // Returns the Mark for the end of the log. It is valid after a complete save().
+  // Returns the Mark for the end of the log, which is a fingerprint of the last commit and the
+  // revision of the last user write. It is valid after a complete save().
   const Mark& mark() const { return mark_; }
   // Supplies an earlier Mark of this cluster, so that the first save() need not read the commits
   // before it.
@@ -90,7 +94,9 @@ class Archiver {
 
   struct Written {
     SegmentName name;
-    std::optional<FileEntry> file;  // The result of write_segment().
+    // The file's size and checksum. It is unset if another writer had already stored the segment.
+    std::optional<FileEntry> file;
+    // True if the segment merges the entries of several small ones.
     bool is_large = false;
   };
   // Returns the segments that were written since the last call.
@@ -104,12 +110,15 @@ class Archiver {
     record::Revision revision = 0;
   };
 
+  // Starts a round, whose goal is the node's last applied entry.
   Result<Goal> begin();
   Result<void> announce_downgrades(const std::vector<consensus::Entry>& entries) const;
   // Writes one file, and returns true if there is more to save.
   Result<bool> save_piece(const Goal& goal);
+  // Writes `entries`, which follow the point `before`, as one segment, and sets `end` to its end.
   Result<void> write(const LogPoint& before, std::vector<consensus::Entry> entries,
                      const Goal& goal, LogPoint& end);
+  // Merges the recent small segments into a large one if that is due.
   Result<void> write_large(const Goal& goal);
   std::vector<consensus::Entry> entries_behind(consensus::Index entry) const;
   void pass_hole();

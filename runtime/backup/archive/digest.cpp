@@ -117,6 +117,7 @@ Result<DigestReader> DigestReader::open(const sys::Path& path) {
 Result<void> DigestReader::advance() {
   row_.reset();
   TRY_ASSIGN(std::string_view rest, ahead(row_head_bytes));
+  // The file may end only between two rows, and with a complete zstd frame.
   if (rest.empty()) return unpacker_.is_whole() ? Result<void>{} : damaged();
   if (rest.size() < row_head_bytes) return damaged();
   const std::size_t key_bytes = store::get_little<std::uint16_t>(rest.data() + 1);

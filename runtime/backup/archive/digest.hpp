@@ -22,7 +22,9 @@ namespace mainstay::backup {
 
 struct DigestHead {
   SetName full;
-  std::string terms;  // One line with the settings that a differential backup must share with it.
+  // One line with the settings, such as the public keys, that a differential backup must share with
+  // `full`.
+  std::string terms;
 };
 
 // Writes a digest to a temporary file. The previous digest stays valid until finish().
@@ -37,6 +39,7 @@ class DigestWriter {
 
  private:
   explicit DigestWriter(sys::Path path) : path_{std::move(path)} {}
+  // Writes the compressed data in `packed_` to the file, if there are at least `bytes_min` bytes.
   Result<void> write(std::size_t bytes_min);
 
   sys::Path path_;
@@ -59,6 +62,7 @@ class DigestReader {
     std::uint64_t hash = 0;
 
     std::pair<std::uint8_t, std::string_view> position() const { return {table, key}; }
+    // Returns true if the row's hash matches `value`, so the row is unchanged.
     bool has(std::string_view value) const;
   };
   // Moves to the next row. The first call moves to the first row. Errors: corrupt, which may be

@@ -119,17 +119,20 @@ void Guard::remember_token() {
   if (is_among(writers, parts_.token)) return;
   writers.push_back(parts_.token);
   if (writers.size() <= remembered_writers_max) return;
+  // The oldest token is dropped, unless it wrote the last claim, which would then look foreign.
   const bool oldest_is_needed = last_ && last_->writer == writers.front();
   writers.erase(writers.begin() + (oldest_is_needed ? 1 : 0));
 }
 
 Result<bool> Guard::claim(Storage& storage, Index applied) {
-  // A copy that has just claimed the repository has not archived anything yet, so the log still
-  // belongs to this instance's previous claim.
+  // `before` is the claim under which the existing log was written. A copy that has just claimed
+  // the repository has not archived anything yet, so in that case it is this instance's previous
+  // claim.
   const std::optional<Claim>& before = is_challenged_ ? mine_ : last_;
-  // The existing log is continued only if its writer is known. A cluster without a stored claim,
-  // such as the second cluster from one restore plan, may find a log that is too old to be compared
-  // with its own.
+  // The existing log is continued only if this cluster is known to have written it, with the same
+  // keys. Otherwise, the claim requires a fresh backup at or after the entry `applied`. For
+  // example, a second cluster from the same restore plan has the same ID but no stored claim. The
+  // log that it finds may be too old to be compared with its own.
   const bool log_continues =
       !parts_.remembered.needs_backup && before && before->number >= parts_.remembered.claim &&
       (is_challenged_ || is_among(parts_.remembered.writers, before->writer) ||
@@ -184,9 +187,10 @@ Failure Guard::refuse_foreign_log(Storage& storage, Index common, const std::str
 
 Failure Guard::shared_with_copy(Storage& storage, const std::string& evidence) {
   is_diverged_ = true;
-  // The refusal is recorded so that a restore learns of both clusters, because a stopped original
-  // cannot be distinguished from its copy. An instance whose claim was superseded is certainly the
-  // copy, so it records nothing. If the write fails, the next attempt repeats it.
+  // This cluster may be the original that was stopped while its copy took over, which cannot be
+  // told from here. The refusal is therefore recorded, so that a restore learns that there are two
+  // clusters. An instance that had a claim and lost it is certainly the copy, so it records
+  // nothing. If the write fails, the next attempt repeats it.
   if (!mine_ && !MUTANT(refusal_not_recorded))
     static_cast<void>(write_refusal(storage, parts_.cluster, parts_.remembered.head));
   return fail(

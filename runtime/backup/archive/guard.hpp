@@ -1,12 +1,14 @@
 // Keeps a backup service from writing to the wrong repository, and from sharing its repository with
-// a copy (clone) of its own cluster. A Guard lives as long as one instance of the service. It is
-// not thread-safe.
+// a "copy" of its own cluster. A copy, such as a set of cloned hosts, has the same cluster ID. A
+// Guard lives as long as one instance of the service. It is not thread-safe.
 //
 // Every instance has a random token. It commits the token to the cluster (Remembered::writers), and
-// then writes a claim file with that token to the repository. A claim whose token is not stored in
-// the cluster therefore comes from a copy. After writing its claim, a starting instance waits. This
-// gives a running original the time to write a later claim with a fresh token, which locks the copy
-// out.
+// then writes a numbered "claim" file with that token to the repository. A claim whose token is not
+// stored in the cluster therefore comes from a copy.
+//
+// After writing its claim, a starting instance waits. If it belongs to a copy, the original's
+// running instance (the "incumbent") sees the foreign claim in the meantime, and is "challenged".
+// It responds with a later claim that has a fresh token, which locks the copy out.
 #pragma once
 
 #include <cstdint>
@@ -51,12 +53,15 @@ class Guard {
   const Remembered& remembered() const { return parts_.remembered; }
   // Makes the next `inspect()` accept any repository, unless a copy of this cluster has claimed it.
   void forget();
+  // Records that another cluster wrote this segment, which is a file of the archived log.
   void note_foreign(const SegmentName& segment) {
     parts_.remembered.foreign_segment = segment.text();
   }
   // Records that this instance has written a log segment.
   void note_archived() { has_archived_ = true; }
+  // Makes the next claim require a fresh backup, instead of continuing the archived log.
   void distrust_log() { parts_.remembered.needs_backup = true; }
+  // Records the last log entry that was archived.
   void note_head(consensus::Index entry) { parts_.remembered.head = entry; }
 
   // Reads the repository's ID and its last claim. Errors: conflict, if it is the wrong repository
@@ -78,9 +83,10 @@ class Guard {
   // caller must wait and call `inspect()` again before it writes.
   Result<bool> claim(Storage& storage, consensus::Index applied);
 
-  // Returns Claim::sets_from of this instance's claim. REQUIRES for this and the following
-  // functions: has_claim().
+  // Returns the log entry from which backups are usable under this instance's claim. A restore must
+  // start from a backup at or after it. REQUIRES for this and the following functions: has_claim().
   consensus::Index sets_from() const { return mine_ ? mine_->sets_from : 0; }
+  // Raises sets_from() to `entry` by writing a further claim, if it is lower.
   Result<void> require_sets_from(Storage& storage, consensus::Index entry);
   // Two quick checks that the claim still holds. If either returns false, the caller must call
   // `inspect()` again.
@@ -94,13 +100,17 @@ class Guard {
                              const std::string& evidence);
 
  private:
+  // Checks that this is the remembered repository. On the first contact, it adopts the repository's
+  // ID, or gives it one.
   Result<void> identify(Storage& storage);
   bool is_foreign(const Claim& claim) const;
   void remember_token();
   Result<void> put_claim(Storage& storage, std::uint64_t number, consensus::Index sets_from);
+  // Returns the error that stops the backups because a copy may use the repository.
   Failure shared_with_copy(Storage& storage, const std::string& evidence);
 
   Parts parts_;
+  // The last claim in the repository, and the last claim that this instance wrote.
   std::optional<Claim> last_, mine_;
   bool is_incumbent_ = false;  // True once this instance's claim has survived the waiting period.
   bool is_challenged_ = false;

@@ -33,6 +33,9 @@ KeyChoice choose_keys(const json::Value* stored, NodeId node,
                       const std::vector<Recipient>& configured, bool nodes_agree) {
   KeyChoice choice{configured, true, {}};
   const json::Value own = key_list(configured);
+  // The stored value has the keys "in_use", the "node" that made the previous choice, and the keys
+  // that were "configured" on that node. If this is the same node and its keys differ, an operator
+  // has edited the file. Otherwise, the keys in use stay.
   if (stored != nullptr && !nodes_agree && !MUTANT(keys_follow_the_node)) {
     const bool was_edited = json::number_at(*stored, "node") == node.value &&
                             key_list(keys_at(*stored, "configured")) != own;

@@ -20,7 +20,9 @@ struct KeyChoice {
   json::Value stored;         // The value to store in the field "keys" of the service's row.
 };
 
-// `stored` is KeyChoice::stored from the previous choice, or null if it is unknown.
+// `stored` is KeyChoice::stored from the previous choice, or null if it is unknown. `configured`
+// are the keys in the file of this `node`, and `nodes_agree` is true if all nodes have the same
+// file.
 KeyChoice choose_keys(const json::Value* stored, NodeId node,
                       const std::vector<Recipient>& configured, bool nodes_agree);
 

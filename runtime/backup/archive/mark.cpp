@@ -37,6 +37,7 @@ bool changes_user_data(const record::Change& change) {
   if (change.collection == "hub-letters" ||
       (internal != nullptr && internal->owner == record::InternalCollection::Owner::actors))
     return change.kind == record::ChangeKind::put;
+  // A change to a collection's declaration counts as a change to that collection.
   const std::string& name =
       change.collection == record::system_collection::collections ? change.key : change.collection;
   return name == record::system_collection::tokens || MUTANT(status_counts_as_write) ||
@@ -58,7 +59,8 @@ Revision last_user_write(const record::StateReader& view, const Mark& earlier) {
     if (found != 0) return found;
     end = after;
   }
-  // A commit that expired before it could be checked may have been a user write.
+  // No retained commit since `earlier` has changed user data. Commits up to `floor` have expired.
+  // If some of them were never checked, they may have been user writes.
   return earlier.revision < now.floor ? now.floor : earlier.last_write;
 }
 

@@ -1,8 +1,11 @@
-// Computes and checks Marks, which identify a cluster's history by its content. Two copies of a
-// cluster can reach the same log indexes, terms and revisions with different writes, so these
-// numbers do not prove which cluster wrote an archived log. The receipt of a log segment therefore
-// holds a fingerprint of the last commit. The cluster can compare it with its own commit of that
-// revision, without a private key.
+// Computes and checks Marks, which identify a cluster's history by its content. A Mark holds a
+// revision, a fingerprint of the commit with that revision, and the revision of the last write of
+// user data.
+//
+// Two copies of a cluster can reach the same log indexes, terms and revisions with different
+// writes, so these numbers do not prove which cluster wrote an archived log. A Mark is therefore
+// stored unencrypted with the files of that log. The cluster can compare it with its own commit of
+// that revision, without a private key.
 #pragma once
 
 #include <optional>

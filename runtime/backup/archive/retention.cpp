@@ -1,3 +1,11 @@
+// Pruning is built around the "base", which is the newest backup from before the retention window.
+// The base and the log after it can restore every point in the window, so older backups and
+// segments can go. Segments are also dispensable if a larger, merged segment holds the same
+// entries.
+//
+// plan_pruning() verifies checksums before it relies on a file. A candidate for the base that fails
+// this check is "doubtful", and an older backup takes its place. A "receipt" is the unencrypted
+// file with a segment's checksum.
 #include "runtime/backup/archive/retention.hpp"
 
 #include <algorithm>
@@ -20,13 +28,15 @@ bool is_older(const SetName& a, const SetName& b) {
   return std::tie(a.taken_at, a.entry) < std::tie(b.taken_at, b.entry);
 }
 
-// Returns true if the archived log certainly continues from the backup. A backup of a stopped node
-// may end with uncommitted entries. These have an earlier term than the entries that later replaced
-// them in the log.
+// Returns true if the archived log continues the same history as the backup, as far as the Raft
+// terms show. A backup of a stopped node may end with uncommitted entries, which a later leader has
+// replaced. The log then has a later term than the backup at the same entry.
 bool is_continued_by_log(const SetName& set, const std::vector<SegmentName>& segments) {
   bool is_doubtful = false;
   for (const SegmentName& one : segments) {
     if (one.end.entry <= set.entry && one.end.term > set.term) return false;
+    // A segment's name has only the term of its last entry. If the segment contains the backup's
+    // entry but ends in another term, the term at that entry is unknown.
     if (one.first > set.entry || one.end.entry < set.entry) continue;
     if (one.end.term == set.term) return true;
     is_doubtful = true;
@@ -79,6 +89,8 @@ Result<std::vector<SetName>> doubtful_sets(Storage& storage, const Archive& arch
     const consensus::Index full = base->full_entry.value_or(base->entry);
     if (!check.damage.empty()) {
       pruning.damage.push_back("the backup " + base->text() + " is damaged: " + check.damage);
+      // A backup of a stopped node (a "rescue") is always doubtful. Any other backup ends the
+      // search if it is verified, or if a newer unverifiable candidate had a different full backup.
     } else if (!check.contents || !check.contents->is_rescue) {
       if (check.is_proven || unproven_full.value_or(full) != full) break;
       unproven_full = full;
@@ -88,12 +100,14 @@ Result<std::vector<SetName>> doubtful_sets(Storage& storage, const Archive& arch
   return doubtful;
 }
 
-// Removes a segment from the deletion list `segments` if it ends after the entry `behind`, unless
-// the larger segments that hold its entries have verified checksums.
+// Takes segments off the deletion list `segments` if their replacement is not verified. `behind` is
+// the base's log entry. A segment that ends after it is on the list because larger segments hold
+// its entries, so these must have matching checksums.
 Result<void> keep_unreplaced(Storage& storage, const Archive& archive, consensus::Index behind,
                              std::vector<SegmentName>& segments) {
   if (MUTANT(prune_trusts_large_file)) return {};
   std::vector<SegmentName> going;
+  // fewest() returns the smallest list of segments that covers the log after `behind`.
   const std::vector<SegmentName> kept = fewest(archive.segments, behind, UINT64_MAX);
   std::vector<std::optional<bool>> proven(kept.size());
   std::size_t from = 0;  // Both lists are sorted by first entry.
@@ -136,6 +150,7 @@ std::vector<SetName> sets_to_keep(const std::vector<SetName>& sets, const SetNam
   return kept;
 }
 
+// Returns true for the temporary file of an unfinished upload.
 bool is_part(const StorageEntry& file) {
   return !file.is_folder && file.name.ends_with(".part");
 }
@@ -201,6 +216,8 @@ Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chron
   std::vector<SegmentName> segments = archive.segments;
   sort(segments);
   const consensus::Index behind = base == nullptr ? 0 : base->entry;
+  // `enough` is the smallest list of segments that covers the log after the base. Any other segment
+  // can go if it ends before the base, or is more than a day old.
   const std::vector<SegmentName> enough = fewest(segments, behind, UINT64_MAX);
   // Both lists are sorted, so one pass compares them.
   auto next = enough.begin();
@@ -264,6 +281,7 @@ Result<std::optional<Pruning>> plan_expiry(Storage& storage, const Clusters& all
   const WallTime begin = now - window - clocks_differ_max;
   if (former.last_activity > begin) return std::optional<Pruning>{};
   TRY_ASSIGN(const auto fork, read_fork(storage, former.cluster));
+  // If two clusters with this ID have archived different logs, only a retirement allows deletion.
   if (fork && !former.is_retired) return std::optional<Pruning>{};
   Pruning pruning;
   const std::string root = to_string(former.cluster);

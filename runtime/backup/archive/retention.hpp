@@ -31,7 +31,7 @@ Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chron
 // deleted backup looks complete.
 struct Pruning {
   std::vector<std::string> files;
-  // The numbers of objects that `files` belong to.
+  // How many backups, segments and unfinished uploads the `files` belong to.
   std::size_t sets = 0, segments = 0, unfinished = 0;
   std::vector<std::string> damage;  // Reasons why more is kept than the window needs.
 };

@@ -1,3 +1,7 @@
+// inspect() lists the repository, but does not judge the log that it finds. The next save() does
+// that in check_history(), because the node must first have applied everything that was committed
+// before the listing. A segment that does not fit the node's own log or commits then proves that a
+// copy of the cluster, with the same ID, has written to the repository.
 #include "runtime/backup/archive/session.hpp"
 
 #include <algorithm>
@@ -75,6 +79,8 @@ Result<RepositorySession::Seen> RepositorySession::inspect() {
   TRY_ASSIGN(SetListing listing, list_sets_of(*storage_, cluster_));
   seen.sets = std::move(listing.sets);
   TRY_ASSIGN(seen.base, find_base(*storage_, seen.sets, recipients_));
+  // The "head" is the last segment with a receipt. `known` is the last entry that the cluster or
+  // the repository has recorded as archived.
   TRY_ASSIGN(const auto head, read_head(*storage_, cluster_));
   const Index known = std::max(guard_->remembered().head, head ? head->end.entry : 0);
   SegmentSizes sizes;
@@ -102,9 +108,10 @@ Result<RepositorySession::Seen> RepositorySession::inspect() {
   return seen;
 }
 
-// Reads the marks of the last segments that other writers have added, for check_content(). Checking
-// only the newest segment is not enough. A host that is resumed from a memory snapshot keeps its
-// claim and its term, and soon writes the newest segment itself.
+// Reads the marks of the last segments that this session did not write, for check_content().
+// Checking only the newest segment is not enough. A host that is resumed from a memory snapshot
+// keeps its claim and its term, and soon writes the newest segment itself, which hides the foreign
+// ones.
 Result<void> RepositorySession::read_marks(const std::optional<SegmentName>& head) {
   std::vector<SegmentName> added;
   for (const SegmentName& segment : unchecked_)
@@ -124,18 +131,21 @@ Result<void> RepositorySession::read_marks(const std::optional<SegmentName>& hea
 
 Result<void> RepositorySession::check_content(const record::StateReader& view) {
   for (const auto& [segment, mark] : std::exchange(marks_, {})) {
+    // The result is unset if the mark's commit has expired, and the mark is then accepted.
     const auto is_own = is_own_mark(view, mark);
     if (is_own.value_or(false)) archiver_.learn(mark);
     if (is_own.value_or(true) || MUTANT(content_not_compared)) continue;
-    // The segment is remembered, because the commit that proves it foreign will expire.
+    // The segment is remembered as foreign, because the proof is lost once this cluster's own
+    // commit with that revision expires.
     guard_->note_foreign(segment);
     return guard_->refuse_foreign_log(
         *storage_, common_,
         fmt::format("the repository has a write with revision {} that this cluster never made",
                     mark.revision));
   }
-  // A commit precedes each claim, so every backup of this cluster has an earlier entry than the
-  // view.
+  // An instance commits its token before its first claim. Until that claim, every backup that this
+  // cluster has made therefore ends before the view's last entry. A later backup is another
+  // cluster's.
   const record::Counters own = view.counters();
   if (!guard_->has_claim() && base_ &&
       (base_->entry >= own.applied_index || base_->term > own.applied_term))
@@ -144,10 +154,12 @@ Result<void> RepositorySession::check_content(const record::StateReader& view) {
   return {};
 }
 
-// Records each restored descendant that appears while this cluster is still archiving as a copy,
-// rather than a successor. A descendant that already exists when the session starts is not
-// recorded, because this cluster may be a site that restarts after it was replaced. The check runs
+// Records a cluster that was restored from this one as a "copy" if its folder appears while this
+// cluster is still archiving. A copy is not treated as this cluster's successor. The check runs
 // with every save(), because nothing else distinguishes a brief test restore from a real recovery.
+//
+// A restored cluster that already exists when the session starts is not recorded, because this
+// cluster may be a failed site that restarts after it was replaced.
 Result<void> RepositorySession::note_copies() {
   TRY_ASSIGN(const auto clusters, list_clusters(*storage_));
   if (!known_clusters_) known_clusters_ = clusters;

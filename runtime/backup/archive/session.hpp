@@ -3,7 +3,10 @@
 // from. After an error, the service continues with a fresh session and the same Guard. The class
 // starts no threads, and is not thread-safe.
 //
-// A "read point" is the log position that a linearizable read waits for.
+// A "read point" is the log position that a linearizable read waits for. A "segment" is one file of
+// the archived log. Its "receipt" is an unencrypted file that confirms it, and may hold a "mark",
+// which is a fingerprint of the last commit. A "claim" is the file with which an instance of the
+// service marks the repository as its own.
 #pragma once
 
 #include <memory>
@@ -25,9 +28,12 @@ class RepositorySession {
 
   struct Seen {
     std::vector<SetName> sets;  // The backups of this cluster.
+    // The backup that a restore would start from, or the reason why there is none.
     Base base;
-    ClaimsByService other_keys;  // The result of Guard::find_other_keys().
-    // The result of find_rivals(). It is unset if that failed.
+    // The last claims of this cluster's other backup services that encrypt with different keys.
+    ClaimsByService other_keys;
+    // Other clusters in the repository that may hold the current data instead of this one. It is
+    // unset if they could not be determined.
     std::optional<std::vector<ClusterId>> rivals;
     bool lost_head = false;    // True if the archived log ends before its last recorded entry.
     bool needs_claim = false;  // True if State::remembered must be committed before save().
@@ -55,17 +61,23 @@ class RepositorySession {
   struct State {
     Remembered remembered;
     SavedLog log;
-    consensus::Index sets_from = 0;  // See Claim::sets_from.
+    // A restore must start from a backup at or after this log entry.
+    consensus::Index sets_from = 0;
   };
   State state() const { return {guard_->remembered(), archiver_.log(), guard_->sets_from()}; }
 
  private:
+  // Returns `parts` with a callback for downgrades. It records that a restore must start from a
+  // backup after the downgrade.
   static ArchiverParts guarded(ArchiverParts parts, const std::shared_ptr<Guard>& guard);
   // Checks that the listed segments belong to this cluster, and returns the last applied entry.
   Result<consensus::Index> check_history();
   Result<void> read_marks(const std::optional<SegmentName>& head);
+  // Checks that the collected marks and the base backup belong to this cluster's history.
   Result<void> check_content(const record::StateReader& view);
   Result<void> note_copies();
+  // Returns true if this instance's claim and the last receipt still exist, and no later claim
+  // does.
   Result<bool> is_undisturbed();
   Result<void> write_receipts(bool is_complete);
 
@@ -81,6 +93,7 @@ class RepositorySession {
   // The newest segment, if it has no receipt yet.
   std::optional<Archiver::Written> without_receipt_;
   SizeCheck size_check_;
+  // The path of the newest receipt, or "".
   std::string last_receipt_;
 
   // The data that `inspect()` has collected for check_content().

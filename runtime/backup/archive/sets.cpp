@@ -42,6 +42,7 @@ Result<MadeSet> make_set(Storage& storage, store::NodeStore& node, const SetOrde
   sys::let_others_to_the_disk_first();
   const auto go_on = [&order] { return !*order.stopping; };
   store::CopyPace pace;
+  // The backup pauses now and then while the node is busy applying writes.
   const auto go_on_paced = [&pace, &node, &go_on] {
     pace.rest_if_busy(node.records().applied());
     return go_on();
@@ -52,12 +53,14 @@ Result<MadeSet> make_set(Storage& storage, store::NodeStore& node, const SetOrde
     TRY_ASSIGN(options.full, SetWriter::find_full(storage, order.digest));
   }
   if (order.uploads_in_background) options.spool = Spool{go_on};
+  // The tracked changes can be used only if they start from the same full backup as the digest.
   const bool is_tracked = options.full && order.tracked && order.tracked->changes->is_running() &&
                           options.full->head().full == SetName::of(order.tracked->full);
   if (!is_tracked) store::LiveRows::prefetch(node, go_on);
 
-  // `rows` is closed at the end of the block, so that the applier stops recording changes for it
-  // before finish() waits for the last uploads.
+  // The rows are read from one consistent state while writes continue. For that, the thread that
+  // applies the log records its changes for as long as `rows` is open. The block therefore closes
+  // `rows` before finish() waits for the last uploads.
   std::unique_ptr<SetWriter> set;
   MadeSet made;
   {

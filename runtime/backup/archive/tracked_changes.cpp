@@ -7,7 +7,9 @@ namespace mainstay::backup {
 
 namespace {
 
-// Returns the full backup's state hash, row counts and size with the changes applied.
+// Returns the full backup's state hash, row counts and size with the changes applied. The state
+// hash is the sum of the rows' hashes, so each change subtracts the former row and adds the current
+// one. `old_bytes` is 0 for a row that did not exist in the full backup.
 Result<Manifest> totals_after(Manifest totals, const std::vector<store::ChangedRow>& changes,
                               store::LiveRows& rows) {
   Hash128& hash = totals.counters.hash;

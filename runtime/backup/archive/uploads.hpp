@@ -1,6 +1,6 @@
-// Writes the row files of one backup to the repository, in order. With a Spool, the files are
-// queued in memory, and a background thread uploads them while the caller builds the next files.
-// Private to runtime/backup.
+// Writes the row files of one backup to the repository, in order. A Spool holds the options for
+// uploading in the background. If one is given, the files are queued in memory, and a thread
+// uploads them while the caller builds the next files. Private to runtime/backup.
 #pragma once
 
 #include <condition_variable>

@@ -69,7 +69,9 @@ Result<std::string> open_age(std::string sealed, const std::vector<SecretKey>& k
   const std::string key = payload_key(
       header.file_key, std::string_view{sealed}.substr(header.bytes, payload_nonce_bytes));
   std::size_t at = std::min(header.bytes + payload_nonce_bytes, sealed.size());
+  // The decrypted text is written to the start of the same buffer, and `opened` is its size so far.
   std::size_t opened = 0;
+  // Even an empty file has one chunk, and only that chunk may be empty.
   for (std::uint64_t number = 0; number == 0 || at < sealed.size(); ++number) {
     const std::string_view chunk = std::string_view{sealed}.substr(at, sealed_chunk_bytes);
     const bool last = at + chunk.size() == sealed.size();

@@ -1,3 +1,6 @@
+// Each stanza is made by an X25519 key exchange between a fresh ephemeral key and one recipient.
+// The ephemeral public key is the "share", and is stored in the stanza. The shared secret yields
+// the "wrapping key", which encrypts the file's key. A public key is also called a `point`.
 #include "runtime/backup/format/age_header.hpp"
 
 #include <algorithm>
@@ -50,6 +53,7 @@ Failure damaged_header() {
   return fail(Errc::corrupt, "is corrupted: its encryption header is invalid");
 }
 
+// Returns true if the text is not empty and has only printable ASCII characters other than space.
 bool is_visible(std::string_view text) {
   return !text.empty() &&
          std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 127; });
@@ -100,6 +104,7 @@ Result<ParsedHeader> parse_header(std::string_view begin) {
     if (!mac || mac->size() != crypto::key_bytes) break;
     header.mac = *mac;
     header.bytes = lines.at();
+    // The MAC covers the header up to and including "---".
     header.covered = begin.substr(0, static_cast<std::size_t>(line->data() - begin.data()) + 3);
     return header;
   }
@@ -107,8 +112,8 @@ Result<ParsedHeader> parse_header(std::string_view begin) {
 }
 
 // Returns true if a passphrase (scrypt) stanza is mixed with other stanzas, which the format
-// forbids. A passphrase implies that the file's author knew it, but any other recipient could have
-// forged the file.
+// forbids. A reader who opens a file with a passphrase assumes that its author knew the passphrase.
+// With a second stanza, that other recipient would know the file's key and could forge the content.
 bool mixes_passphrase(const std::vector<Stanza>& stanzas) {
   return stanzas.size() > 1 &&
          std::any_of(stanzas.begin(), stanzas.end(),

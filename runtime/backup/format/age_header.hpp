@@ -24,6 +24,7 @@ inline constexpr std::size_t age_file_key_bytes = 16;
 std::string make_age_header(const std::vector<Recipient>& recipients, std::string_view file_key);
 
 struct AgeHeader {
+  // The size of the header in the file.
   std::size_t bytes = 0;
   std::string file_key;
 };

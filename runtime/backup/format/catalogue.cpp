@@ -17,8 +17,8 @@ namespace {
 
 constexpr std::size_t catalogue_file_bytes_max = 16 * limits::mib;
 constexpr std::string_view json_suffix = ".json";
-// The folders of receipts are named by log entry rather than by date, because the cluster's time
-// can be set back.
+// Receipts are stored in two levels of folders. The folders are named by log entry rather than by
+// date, because the cluster's time can be set back.
 constexpr int receipt_folder_levels = 2;
 
 std::string catalogue_folder(ClusterId cluster) {
@@ -58,6 +58,7 @@ Result<std::vector<std::uint64_t>> numbered_files(Storage& storage, ClusterId cl
   return numbers;
 }
 
+// Returns the services that have a claim file, whose name is "claim-<service>-<number>.json".
 Result<std::set<std::string>> claiming_services(Storage& storage, ClusterId cluster) {
   TRY_ASSIGN(const auto files, storage.list(catalogue_folder(cluster)));
   std::set<std::string> services;
@@ -113,7 +114,9 @@ std::optional<FileEntry> checksum_in(const json::Value& document) {
   return FileEntry{json::number_at(document, "bytes"), *hash};
 }
 
-// Adds the receipts below `folder` to `found`, starting with the newest subfolder.
+// Adds the receipts below `folder` to `found`, starting with the newest subfolder. `levels` is the
+// number of folder levels that remain. With `only_newest`, it stops after the first folder that has
+// receipts.
 Result<void> collect_receipts(Storage& storage, ClusterId cluster, const std::string& folder,
                               int levels, bool only_newest, std::vector<SegmentName>& found) {
   TRY_ASSIGN(const auto files, storage.list(folder));
@@ -192,6 +195,7 @@ Result<std::optional<SetContents>> read_contents(Storage& storage, const SetName
     if (const auto file = checksum_in(item))
       contents.files.emplace_back(text_of(item, "name"), *file);
   if (files.empty() || contents.files.size() != files.size() ||
+      // Only a differential backup, whose name has a `full_entry`, must name a full backup.
       contents.full.has_value() != set.full_entry.has_value())
     return fail(Errc::corrupt, "'" + path + "' is corrupted");
   return std::optional{std::move(contents)};
@@ -345,6 +349,7 @@ Result<std::optional<Position>> read_retirement(Storage& storage, ClusterId clus
 
 std::string receipt_path(const SegmentName& segment) {
   const Index entry = segment.end.entry;
+  // The two folders are the upper bits of the entry, so each inner folder covers 65,536 entries.
   return fmt::format("{}/receipts/{:010x}/{:02x}/{}.json", catalogue_folder(segment.cluster),
                      entry >> 24, (entry >> 16) & 0xff, segment.text());
 }

@@ -39,6 +39,7 @@ Result<void> write_repository_id(Storage& storage, const std::string& id);
 
 inline constexpr std::string_view contents_file = "contents.json";
 
+// The content of a backup's contents.json, which lists its files with their sizes and checksums.
 struct SetContents {
   std::vector<std::string> recipients;
   // True if it was made from a stopped node, so its last entries may be uncommitted.
@@ -87,6 +88,7 @@ Result<consensus::Index> sets_required_from(Storage& storage, ClusterId cluster)
 
 // Records that two clusters with the same ID have written different logs after `common`.
 Result<void> write_fork(Storage& storage, ClusterId cluster, consensus::Index common);
+// Returns the lowest entry that write_fork() has recorded, or nullopt.
 Result<std::optional<consensus::Index>> read_fork(Storage& storage, ClusterId cluster);
 
 // Records that another cluster with this ID was denied the use of the repository. That cluster had
@@ -108,9 +110,9 @@ void add_positions(const json::Value& object, const char* name, Positions& posit
 // The origin of a restored cluster.
 struct Ancestry {
   std::vector<ClusterId> clusters;  // The clusters from whose backups it descends, oldest first.
-  // The position up to which each was restored. Release 0.6.0 does not record it.
+  // The position up to which each of these clusters was restored. Release 0.6.0 does not record it.
   Positions inherited = {};
-  Positions offered = {};  // The end of each one's archive at the time of the restore.
+  Positions offered = {};  // The end of each cluster's archive at the time of the restore.
 };
 Result<void> write_ancestors(Storage& storage, ClusterId cluster, const Ancestry& ancestry);
 Result<Ancestry> read_ancestors(Storage& storage, ClusterId cluster);
@@ -125,7 +127,8 @@ Result<std::optional<Position>> read_retirement(Storage& storage, ClusterId clus
 
 // --- The log ---
 
-// Identifies the last commit of the cluster at the end of a segment. See archive/mark.hpp.
+// Identifies the cluster's last commit at the end of a segment. A cluster compares it with its own
+// commit to tell its log from that of a clone with the same ID.
 struct Mark {
   std::uint64_t revision = 0;
   std::string commit;            // A fingerprint of the commit with that revision.

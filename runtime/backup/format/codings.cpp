@@ -22,6 +22,7 @@ std::uint32_t bech32_step(std::uint32_t sum, std::uint32_t digit) {
   return sum;
 }
 
+// Maps the 26 letters that start at `from` to those that start at `to`.
 std::string moved_case(std::string_view text, char from, char to) {
   std::string moved{text};
   for (char& c : moved)
@@ -62,6 +63,7 @@ std::optional<std::string> bytes_of_base64(std::string_view text) {
 }
 
 std::string bech32(std::string_view prefix, std::string_view bytes) {
+  // The checksum first covers the high bits of the prefix's characters, a zero, and their low bits.
   std::uint32_t sum = 1;
   for (const char c : prefix) sum = bech32_step(sum, static_cast<unsigned char>(c) >> 5);
   sum = bech32_step(sum, 0);
@@ -72,6 +74,7 @@ std::string bech32(std::string_view prefix, std::string_view bytes) {
     text += bech32_digits[digit];
     sum = bech32_step(sum, digit);
   };
+  // The bytes are regrouped into digits of 5 bits. The low `bits` of `word` are not yet written.
   std::uint32_t word = 0;
   unsigned bits = 0;
   for (const char c : bytes) {

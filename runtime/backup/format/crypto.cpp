@@ -23,6 +23,7 @@ using PrivateKeyPtr = std::unique_ptr<EVP_PKEY, OpenSslFreer>;
 using DerivationPtr = std::unique_ptr<EVP_PKEY_CTX, OpenSslFreer>;
 using CipherPtr = std::unique_ptr<EVP_CIPHER_CTX, OpenSslFreer>;
 
+// in() and out() convert strings to the byte pointers that OpenSSL expects.
 const unsigned char* in(std::string_view bytes) {
   return reinterpret_cast<const unsigned char*>(bytes.data());
 }

@@ -38,6 +38,7 @@ Result<Recipient> Recipient::parse(std::string_view text) {
                 "key from the comment in the key file");
   TRY(crypto::check_algorithms());
   const auto point = bytes_of_bech32(recipient_prefix, text);
+  // A trial key exchange rejects low-order points, for which the shared secret would not be secret.
   if (!point || point->size() != crypto::key_bytes ||
       !crypto::x25519(std::string(crypto::key_bytes, '\x01'), *point))
     return fail(Errc::invalid_argument,

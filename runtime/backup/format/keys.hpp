@@ -22,6 +22,7 @@ struct Recipient {
   bool operator==(const Recipient&) const = default;
 };
 
+// A private key. It decrypts the backups that were encrypted with its recipient().
 struct SecretKey {
   std::string secret;  // 32 bytes
 

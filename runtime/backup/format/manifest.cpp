@@ -200,6 +200,8 @@ Result<Manifest> Manifest::parse(std::string_view text) {
               [&](Fields member) { manifest.membership.members.push_back(member_of(member)); });
   if (const std::string full = fields.text("full"); !full.empty()) {
     manifest.full = SetName::parse(manifest.cluster, full);
+    // The named backup must be a full one. Only the name of a differential backup has a
+    // `full_entry`.
     if (!manifest.full || manifest.full->full_entry) fields.refuse("full");
   }
   Fields row_counts{fields.value("rows", json::Type::object), wrong};

@@ -23,6 +23,8 @@ Packer::Packer(int level) : context_{ZSTD_createCCtx()}, room_(ZSTD_CStreamOutSi
 void Packer::put(std::string_view bytes, bool end, std::string& out) {
   ZSTD_inBuffer in{bytes.data(), bytes.size(), 0};
   std::size_t left = 1;
+  // To end the frame, the loop runs until zstd has no output left. Otherwise, it runs until all
+  // input is consumed.
   while (end ? left != 0 : in.pos < in.size) {
     ZSTD_outBuffer to{room_.data(), room_.size(), 0};
     left = ZSTD_compressStream2(context_.get(), &to, &in, end ? ZSTD_e_end : ZSTD_e_continue);

@@ -39,15 +39,17 @@ struct FiledRow {
 };
 
 void append_row(std::string& out, const FiledRow& row);
+// Returns the number of bytes that append_row() writes for the row.
 std::size_t bytes_of(const FiledRow& row);
 
 // Reads the rows of one backup. A damaged, truncated or swapped file is rejected before any of its
 // rows is returned.
 class RowFiles {
  public:
-  // `folder` is the backup's folder, with a trailing '/'. `storage` must outlive this object. If
-  // `may_be_reencrypted` is set, a file with a different checksum is accepted if it decrypts and
-  // its rows are in order.
+  // `folder` is the backup's folder, with a trailing '/'. `storage` must outlive this object. Set
+  // `may_be_reencrypted` if the files may have been encrypted again with other keys, which changes
+  // their checksums. A file with a different checksum is then accepted if it decrypts and its rows
+  // are in order.
   RowFiles(Storage& storage, std::string folder, std::vector<FileEntry> files,
            std::vector<SecretKey> keys, bool may_be_reencrypted)
       : storage_{&storage},

@@ -71,6 +71,8 @@ Result<void> DeployedSite::save() const {
 bool is_same_directory(const fs::path& one, const fs::path& other) {
   std::error_code error;
   return fs::equivalent(one, other, error) ||
+         // Directories that do not exist yet are compared by path. Appending "" gives both paths a
+         // trailing slash.
          fs::absolute(one / "", error).lexically_normal() ==
              fs::absolute(other / "", error).lexically_normal();
 }

@@ -1,5 +1,6 @@
-// The state that `mainstay deploy` keeps about a cluster, in the file deployment.json of its
-// deployment directory.
+// The state that `mainstay deploy` keeps about a "site", which is one cluster with its hosts. The
+// state is the file deployment.json in the site's deployment directory, the local directory that
+// holds its certificates and configuration files.
 #pragma once
 
 #include <set>
@@ -19,15 +20,18 @@ struct DeployedSite {
   // The deployment directories of the other region and of the arbiter, or empty. The file stores
   // relative paths, so that the directories can be moved together.
   std::filesystem::path peer = {}, arbiter = {};
-  // The deployment directory whose definitions this site shares.
+  // The deployment directory of the other region, if this site takes its service and adapter
+  // definitions from there. Otherwise empty.
   std::filesystem::path definitions = {};
-  bool has_backups = false;           // True once --backup has been given, even if that run failed.
-  std::set<std::string> shares = {};  // The backup directories that have been checked.
+  bool has_backups = false;  // True once --backup has been given, even if that run failed.
+  // The backup repositories on shared mounts that a deployment has checked.
+  std::set<std::string> shares = {};
 
   // The next three members are set only while a join or a restore is unfinished.
   std::string unfinished = {};  // The options of the unfinished command.
-  std::string restored = {};    // The ID of the new cluster.
-  // The options of `region add` that keep the old pair's hold, lease and silence times.
+  std::string restored = {};    // The ID of the cluster that the command has restored.
+  // The options for `mainstay region add`, such as "--hold=…", that give a new pair of regions the
+  // time settings of the pair that it replaces.
   std::vector<std::string> times = {};
 
   // Reads deployment.json. A missing file gives the default state.

@@ -41,6 +41,8 @@ Result<std::vector<fs::path>> packages_in(const std::string& folder) {
   if (folder.empty()) return found;
   for (fs::directory_iterator at{folder, error}, end; !error && at != end; at.increment(error)) {
     const std::string name = at->path().filename();
+    // The wanted names are "mainstay_…" and "mainstay-" directly followed by a version number.
+    // Index 9 is the first character after "mainstay-".
     const bool wanted = name.starts_with("mainstay_") ||
                         (name.starts_with("mainstay-") && name.find_first_of("0123456789") == 9);
     if (wanted && name.ends_with(".deb")) found.push_back(at->path());
@@ -63,8 +65,10 @@ Result<void> copy_files(const fs::path& from, const fs::path& to) {
   return gather_definitions(from, {}, to);
 }
 
-// Sets the services and adapters directories in each node's configuration that lacks them. Shared
-// definitions contain paths, so the nodes must use the same directories as the nodes of `shared`.
+// Sets the services and adapters directories in each node's configuration that lacks them, and
+// returns the changed files. `shared` is the other region's deployment directory if this site uses
+// its definitions. Those definitions contain absolute paths, so this site's nodes must then use the
+// same directories as that region's nodes.
 Result<std::vector<std::string>> enable_definitions(const fs::path& folder,
                                                     const fs::path& shared) {
   TRY_ASSIGN(const config::Config model, first_configuration_in(shared.empty() ? folder : shared));
@@ -88,6 +92,7 @@ bool starts_or_restarts(const std::vector<std::string>& steps) {
   return repairs_node(steps) || restarts_ready_node(steps);
 }
 
+// Returns true for a step such as "write /etc/mainstay/node-1.pem".
 bool writes_certificate(const std::string& step) {
   return fs::path{step}.parent_path() == "write /etc/mainstay" && step.ends_with(".pem");
 }
@@ -134,14 +139,15 @@ Result<void> Deployment::write_files(const DeploySettings& settings) {
   if (settings.is_rebuilt) TRY(note_written(move_folder_to(folder_, site_.hosts)));
   TRY(note_written(complete_folder(*run_, folder_, settings.cluster, site_.hosts)));
   TRY(note_written(apply_site_options(settings.sites, folder_, site_.hosts)));
-  // A cluster that never used --backup or a rebuild keeps its own directory settings, which also
-  // avoids a restart.
+  // The rest sets up the directories of definitions and the backups. It is skipped for a cluster
+  // that never used --backup or a rebuild, because changing those settings would restart its nodes.
   if (!defines_backup && !settings.is_rebuilt && !site_.has_backups && site_.cluster.empty())
     return {};
   TRY(note_written(enable_definitions(folder_, site_.definitions)));
   if (defines_backup)
     TRY(note_written(define_backup(settings.backup, folder_, site_.peer, site_.directory)));
   for (const SiteBackup& one : backups_in(folder_).value_or(std::vector<SiteBackup>{})) {
+    // A repository with an absolute path instead of a URL is a share.
     if (!one.storage.url.starts_with('/')) continue;
     if (one.storage.url == settings.backup.url) asked_share_ = one.storage.url;
     shares_ += (shares_.empty() ? "" : "\n") + one.storage.url;
@@ -171,6 +177,7 @@ void Deployment::print_warnings() const {
     print_notice(*run_,
                  "warning: auth.bootstrap_token_hash differs between the files node-N.toml, so a "
                  "node may accept a revoked admin token. Use the same value in all files, or none");
+  // A trial parcel shows which files a host would get.
   const fs::path parcel = scratch_->path() / "carried";
   if (!pack(folder_, first.host, {}, true, parcel) ||
       !pack_definitions(definitions(), first.configuration, parcel))
@@ -223,8 +230,9 @@ Result<void> Deployment::check_none_left_out() const {
                   ". Deploy again when they are back");
 }
 
-// Returns the cluster ID that a majority of all hosts hold, or "". A minority is not enough,
-// because an old copy of the deployment directory could then bring back a replaced CA.
+// Returns the cluster ID that a majority of all hosts hold, or "". Only `trusted`, the hosts that
+// have accepted the directory's CA, are counted. An ID of all zeros means no cluster. A minority is
+// not enough, because an old copy of the deployment directory could then bring back a replaced CA.
 std::string Deployment::cluster_of_majority(const std::vector<HostSteps>& trusted) const {
   std::map<std::string, std::size_t> holders;
   for (const HostSteps& each : trusted) {
@@ -240,6 +248,8 @@ Result<void> Deployment::inspect_hosts(NodeStart start, bool may_leave_out) {
   start_ = start;
   std::string problems;
   Errc code{};
+  // `needs_all` becomes true if no host may be dropped. The code `wrong_cluster` means that a host
+  // has another CA.
   bool needs_all = !may_leave_out, has_other_ca = false;
   std::vector<HostSteps> reached;
   for (HostSteps& each : hosts_) {
@@ -257,8 +267,9 @@ Result<void> Deployment::inspect_hosts(NodeStart start, bool may_leave_out) {
     has_other_ca = true;
     code = Errc::conflict;
   }
-  // A host may have been down while the CA was replaced. The plan is repeated with the majority's
-  // cluster ID.
+  // A host may have another CA because it was down while the CA was replaced. The plan is then
+  // repeated with the majority's cluster ID in the parcel. A host that holds this ID accepts the
+  // new CA.
   if (has_other_ca && cluster_.empty()) {
     cluster_ = cluster_of_majority(reached);
     if (!cluster_.empty()) return inspect_hosts(start, may_leave_out);
@@ -271,8 +282,15 @@ Result<void> Deployment::inspect_hosts(NodeStart start, bool may_leave_out) {
   return {};
 }
 
-// Certificates and other changes that need no restart come first, because a node may need them to
-// join. Nodes that are down come next, because no other node is safe to stop until they are back.
+// The work has this order:
+//
+//   1. New certificates go to the running nodes that will be restarted later.
+//   2. Hosts that need no start or restart are updated.
+//   3. Nodes that are stopped or not ready are started.
+//   4. Ready nodes are restarted.
+//
+// Certificates come early, because a starting node may need the others to have them in order to
+// join. Ready nodes come last, because none of them is safe to stop until the other nodes are back.
 Result<void> Deployment::carry_out() {
   std::vector<HostSteps*> order;
   for (HostSteps& each : hosts_)
@@ -381,6 +399,8 @@ Result<void> Deployment::make_parcel(const HostSteps& each, bool named_only,
   const bool shares_unit = !site_.definitions.empty() && !fs::exists(folder_ / "unit.conf");
   TRY_ASSIGN(const std::string unit,
              read_optional_text((shares_unit ? site_.definitions : folder_) / "unit.conf"));
+  // host.sh reads these small files from the parcel, and its opening comment describes them.
+  // `group` is the administrator's group ID, which lets that user read the backups on a share.
   const std::string group = shares_.empty() || ::geteuid() == 0 ? "" : std::to_string(::getegid());
   for (const auto& [name, content] :
        {std::pair{"unit.conf", unit}, std::pair{"share", shares_},
@@ -393,13 +413,16 @@ Result<void> Deployment::make_parcel(const HostSteps& each, bool named_only,
   return pack_definitions(definitions(), each.configuration, parcel);
 }
 
-// Waits until the node is safe to stop, if the leader runs release 0.5. Normally host.sh queries
-// its own node for that. Such a leader cannot provide the information, so the script sees only
-// /readyz, which ignores lag in that release. The tool has the token and can therefore see the lag.
+// Waits until the node is safe to stop, but only if the leader runs release 0.5. With a later
+// leader, host.sh does this check itself. With a 0.5 leader, the script can only query /readyz,
+// which ignores replication lag in that release. The tool has the admin token, so it can read the
+// lag from the cluster's status instead.
 Result<void> Deployment::wait_until_old_leader_allows_stop(NodeId node) const {
   TRY_ASSIGN(const SiteClient site, SiteClient::open(*run_, folder_));
   const auto seen = fetch_cluster_status(site.run());
   const cluster::ClusterView* view = seen ? seen->newest() : nullptr;
+  // A leader reports the number of voters only from release 0.6.0 on, so `voters != 0` means that
+  // the leader is new enough.
   if (view == nullptr || !view->leader || view->voters != 0) return {};
   return wait_until_safe_to_stop(site.run(), node, std::chrono::seconds{ready_seconds}, false);
 }
@@ -411,6 +434,7 @@ Result<std::vector<std::string>> Deployment::run_on(const HostSteps& each, Deplo
   TRY(make_parcel(each, mode == DeployMode::plan || start == NodeStart::certificates,
                   directory / "parcel"));
   std::string arguments = arguments_of(each.host, each.configuration);
+  // The last argument of host.sh, indexed by NodeStart.
   constexpr const char* start_words[] = {"", " running", " none", " certificates"};
   arguments += start_words[static_cast<std::size_t>(start)];
   return set_up(each.host, mode, arguments, directory / "parcel", directory);

@@ -1,4 +1,9 @@
 // Installs the packages and files of one cluster on its hosts. It never changes stored records.
+//
+// prepare() completes the deployment directory, the local directory with the cluster's certificates
+// and configuration files. inspect_hosts() then asks each host which steps it needs, and
+// carry_out() applies them. A "step" is one line of the host script's output, such as "restart the
+// node". A "parcel" is the directory of files that is sent to one host.
 #pragma once
 
 #include <memory>
@@ -53,6 +58,7 @@ class Deployment {
   // for each host that rejects the deployment. With `may_leave_out`, an unreachable minority of
   // hosts is dropped, unless a node must start or restart.
   Result<void> inspect_hosts(NodeStart start, bool may_leave_out = false);
+  // Applies the steps that inspect_hosts() has collected, one host at a time.
   Result<void> carry_out();
   // Plans the steps with `inspect_hosts()` and then calls carry_out().
   Result<void> roll_out(NodeStart start);
@@ -75,10 +81,13 @@ class Deployment {
 
   Deployment(const Run& run, DeployedSite site, const std::filesystem::path& scratch);
   Result<void> write_files(const DeploySettings& settings);
+  // Adds `files` to `made_`, or passes on their error.
   Result<void> note_written(const Result<std::vector<std::string>>& files);
+  // Writes the host's parcel. With `named_only`, the packages are empty files with the right names.
   Result<void> make_parcel(const HostSteps& each, bool named_only,
                            const std::filesystem::path& parcel);
   Result<void> wait_until_old_leader_allows_stop(NodeId node) const;
+  // Runs the host script on one host, and returns the steps that it reports.
   Result<std::vector<std::string>> run_on(const HostSteps& each, DeployMode mode, NodeStart start);
   std::string cluster_of_majority(const std::vector<HostSteps>& trusted) const;
 
@@ -92,9 +101,11 @@ class Deployment {
   std::string shares_, share_marks_;
   std::string asked_share_;  // The share that --backup names.
   std::vector<std::filesystem::path> packages_;
+  // The files of the deployment directory that were created or changed.
   std::vector<std::string> made_;
   std::vector<HostSteps> hosts_;
   std::string cluster_;  // The cluster's ID, which is determined only if a host has another CA.
+  // One line for each dropped host, with the reason.
   std::string left_out_;
   NodeStart start_ = NodeStart::all;
 };

@@ -18,8 +18,8 @@ Result<SiteClient> SiteClient::open(const Run& run, const std::filesystem::path&
   for (const config::Config& node : nodes)
     flags.endpoints.push_back((node.api_tls_certificate.empty() ? "http://" : "https://") +
                               node.api_address());
-  // The user's CA may be meant for another cluster, so it is used only if ca.pem did not issue the
-  // API certificate.
+  // The CA from --ca or MAINSTAY_CA may be meant for another cluster. It is therefore used only if
+  // the directory's own ca.pem did not issue the API certificate.
   if (nodes.front().api_tls_certificate != "/etc/mainstay/api.pem" ||
       !tls::is_issued_by(folder / "api.pem", folder / "ca.pem"))
     flags.ca = given_ca(run);
@@ -36,9 +36,11 @@ Result<std::string> SiteClient::command(std::vector<std::string> words,
   for (const std::string& endpoint : flags.endpoints) words.push_back("--endpoint=" + endpoint);
   std::stringstream out, err;
   const World& outer = run_->world;
+  // The nested command gets its own output streams, an empty environment and no terminal.
   const World world{outer.in, out, err, {}, outer.clock, outer.random, false, false, outer.pause};
   const int code = tool::run(words, world, run_->version);
   Error error{Errc::internal, "`mainstay " + words.front() + "` failed"};
+  // With --json, each line on standard error is a JSON object with either an error or a notice.
   for (std::string line; std::getline(err, line);) {
     const json::Value printed = json::parse(line).value_or(json::Value::object());
     if (const auto known = errc_of(text_of(printed, "error")))

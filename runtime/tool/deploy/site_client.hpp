@@ -19,7 +19,8 @@ class SiteClient {
   static Result<SiteClient> open(const Run& run, const std::filesystem::path& folder);
 
   Run& run() const { return *run_; }
-  // Runs another command of the tool with --json, and returns its output.
+  // Runs another command of the tool in this process with --json, and returns its output. `notices`
+  // receives the notices that the command prints.
   Result<std::string> command(std::vector<std::string> words,
                               std::vector<std::string>* notices = nullptr) const;
   // Runs `token create` with these arguments, and saves the token.

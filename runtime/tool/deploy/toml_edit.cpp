@@ -43,6 +43,8 @@ std::vector<std::string> toml_assignments_of(const json::Value& table) {
 
 }  // namespace
 
+// Copies the text line by line. The new setting is written directly after the section's header, and
+// the lines of the old setting are omitted. A missing section is appended.
 std::string with_toml_option(const std::string& toml, const std::string& section,
                              const std::string& key, const std::string& value) {
   const std::string header = "[" + section + "]", setting = key + " = " + value + "\n";
@@ -57,6 +59,8 @@ std::string with_toml_option(const std::string& toml, const std::string& section
       continue;
     }
     result += line + "\n";
+    // Every header ends the previous section. ends_with() also matches a header that follows a
+    // byte-order mark.
     if (bare.starts_with('[') || bare.ends_with(header)) is_inside = bare.ends_with(header);
     if (is_inside && !std::exchange(is_set, true)) result += setting;
   }

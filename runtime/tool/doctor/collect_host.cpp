@@ -36,6 +36,7 @@ void read_named(HostSeen& host, const std::string& option, const std::string& pa
   if (path.empty()) return;
   auto content = sys::read_file(path, host_file_bytes_max);
   if (!content) {
+    // The last field is true if the cause is a lack of permission.
     host.missing.push_back({option, path, content.error().message, !denial_of(path).empty()});
     return;
   }
@@ -88,6 +89,8 @@ void check_node_access(HostSeen& host, const std::string& file, const config::Co
   auto files = files_of_node(config);
   if (unit) files.emplace_back("--config", file);
   const sys::NodeUser user{unit, config.data_directory};
+  // While `user` exists, a root process accesses files as the node's user. An empty name means that
+  // the user was not switched.
   if (user.name().empty()) return;
   for (const auto& [option, path] : files)
     if (!denial_of(path).empty())
@@ -98,6 +101,7 @@ void check_node_access(HostSeen& host, const std::string& file, const config::Co
                                   user.name()});
 }
 
+// Records the backup repositories that are on `device`, the disk of the data directory.
 void find_local_repositories(HostSeen& host, const config::Config& config, std::uint64_t device) {
   for (const auto& [option, file] : files_of_node(config)) {
     if (option != "services.directory") continue;
@@ -124,6 +128,7 @@ void check_port(HostSeen& host, const std::string& option, const std::string& ad
 std::uint64_t who_answers(const Evidence& evidence, const config::Config& config) {
   const std::string address = config.api_address();
   for (const NodeSeen& node : evidence.nodes)
+    // `barred` says whether the node rejected the token or has an untrusted certificate.
     if (node.barred == Barred::no && (node.address == address || node.address == config.api_listen))
       return node.view ? node.view->self.value : 0;
   auto endpoint = config::parse_endpoint(config.api_listen);

@@ -10,7 +10,8 @@
 namespace mainstay::tool::doctor {
 
 // Examines the node that `file` configures. `file` is "" if only the environment configures the
-// node. `HostSeen::answers` stays 0 until note_who_answers() sets it.
+// node. The result does not yet say which node responds at the API address. note_who_answers() adds
+// that.
 HostSeen inspect_host(const std::string& file, const config::Settings& environment);
 
 // Returns the configuration files to examine. These are the `given` files, or else the file of the

@@ -1,5 +1,9 @@
 // The doctor's checks of one host, which work whether or not its node is running. They cover the
 // configuration, files, ports and the data directory.
+//
+// Each function detects one condition of `host_table` at the end of the file. It reports a finding
+// with found.add(subject, observation, fix). `host.answers` is the ID of the node that responds at
+// the host's API address, or 0 if none does.
 #include <array>
 
 #include <fmt/format.h>
@@ -12,6 +16,7 @@ namespace mainstay::tool::doctor {
 
 namespace {
 
+// Returns true if the address is not a loopback address, so that other machines may reach it.
 bool listens_beyond(const std::string& address) {
   const auto endpoint = config::parse_endpoint(address);
   return endpoint && !is_loopback(endpoint->host);
@@ -233,6 +238,7 @@ void evidence_kept(const Evidence& evidence, Found& found) {
   }
 }
 
+// Each entry has a name, a severity, the meaning, the risk and the function that detects it.
 constexpr std::array host_table{
     Condition{"configuration-wrong", Severity::critical,
               "a configuration file is invalid, for example because of an unknown option or a "

@@ -89,11 +89,14 @@ void read_lock(const fs::path& path, DirectorySeen& seen) {
   const fs::path lock = path / "lock";
   seen.locked = is_locked(lock);
   if (!seen.locked) return;
+  // The lock file contains the process ID of its holder.
   if (const auto text = sys::read_file(lock, 64))
     seen.holder = std::strtoull(text->c_str(), nullptr, 10);
   seen.holder_name = program_of(seen.holder);
 }
 
+// Describes a missing or corrupted store, or returns "". `phase` is the progress of the directory's
+// initialization, as recorded in identity.json.
 std::string damage_of(const fs::path& path, store::Phase phase) {
   // Before the phase `ready`, the stores may be missing or incomplete, and the next start creates
   // them again.
@@ -137,6 +140,7 @@ EnvironmentHeader read_environment(const fs::path& data_file) {
     return header;
   }
   header.file_bytes = file->size().value_or(0);
+  // The first header gives the page size, which is the offset of the second header.
   const bool first = read_header(*file, 0, header);
   const std::uint32_t page = header.page_bytes;
   const bool sized = page >= page_bytes_min && page <= page_bytes_max;
@@ -157,6 +161,7 @@ DirectorySeen inspect_directory(const fs::path& directory) {
   read_lock(directory, seen);
   seen.evidence =
       fs::exists(directory / "evidence", error) && !fs::is_empty(directory / "evidence", error);
+  // The result is an error if identity.json is unreadable, and nullopt if it does not exist.
   auto identity = store::read_identity(directory);
   if (!identity) {
     seen.damage = identity.error().message;

@@ -25,6 +25,7 @@ struct EnvironmentHeader {
   std::uint64_t file_bytes = 0;
   std::string problem;  // A description of any detected problem, or "".
 };
+// Reads the header of the LMDB file data.mdb. A failure is reported in `problem`.
 EnvironmentHeader read_environment(const std::filesystem::path& data_file);
 
 }  // namespace mainstay::tool::doctor

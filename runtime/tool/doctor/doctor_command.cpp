@@ -1,5 +1,9 @@
 // Implements `mainstay doctor`, which finds problems and prints the evidence, the risk and the fix
 // for each.
+//
+// The findings have two sources, which are merged. The tool checks the nodes' status and the local
+// host itself. One node checks the "stored state", which is the data that the cluster keeps about
+// its collections, adapters, services, backups and regions.
 #include <algorithm>
 #include <ostream>
 
@@ -20,6 +24,7 @@ struct DoctorOptions {
   bool offline = false, list = false, strict = false;
 };
 
+// Takes two samples of the nodes' status and metrics, `interval` apart.
 void inspect_online(client::Session& session, const Run& run, Millis interval,
                     doctor::Evidence& evidence) {
   const ClusterStatus before = query_cluster(session, run.status_wait(), true);
@@ -43,8 +48,9 @@ Result<std::vector<doctor::Problem>> ask_for_findings(client::Session& session, 
   return doctor::problems_in(document);
 }
 
-// Returns a node's findings. If the node provides none, as in release 0.5, the stored state is read
-// into `evidence`, so that the tool can check it by the same rules.
+// Returns a node's findings about the stored state. A node of release 0.5 cannot provide them. If
+// the request fails, this returns no findings and reads the stored state into `evidence` instead,
+// so that the tool checks it by the same rules.
 std::vector<doctor::Problem> inspect_stored_state(client::Session& session, Run& run,
                                                   doctor::Evidence& evidence) {
   const doctor::Fetch fetch = [&run](const std::string& target) { return run.get(target); };
@@ -93,6 +99,7 @@ void warn_if_time_is_unchecked(Run& run, const doctor::Evidence& evidence) {
   const cluster::ClusterView* leader = doctor::leader_view(evidence);
   const doctor::NodeSeen* node =
       leader == nullptr ? nullptr : doctor::find_node(evidence, leader->self);
+  // A leader that reports metrics, but not the cluster time, is older than release 0.6.0.
   if (node != nullptr && node->metrics.contains("mainstay_uptime_seconds") &&
       !node->metrics.contains("mainstay_cluster_time_seconds"))
     print_notice(run,
@@ -130,6 +137,8 @@ Result<int> examine(Run& run, const DoctorOptions& options) {
     own.push_back(doctor::problem_of(finding));
   const auto findings =
       doctor::merge_problems(std::move(own), evidence, from_node, doctor::conditions());
+  // Any finding above a note makes the cluster unhealthy. An early warning, such as a disk
+  // forecast, still `passes`, which means that the exit code stays 0.
   bool healthy = true, passes = true;
   for (const doctor::Problem& finding : findings) {
     if (finding.severity == doctor::Severity::note) continue;
@@ -140,6 +149,7 @@ Result<int> examine(Run& run, const DoctorOptions& options) {
     run.world.out << json::to_text(document_of(findings, evidence, healthy)) << "\n";
   else
     print_findings(run.world.out, findings);
+  // The doctor is "barred" if the nodes reject its token or it does not trust their certificates.
   if (doctor::is_barred(evidence)) return exit_code_of(Errc::unauthorized);
   return passes ? 0 : 1;
 }

@@ -54,6 +54,7 @@ std::string listening_inode(std::uint16_t port) {
       std::string slot, local, remote, state, queues, timer, retransmits, user, timeout, inode;
       fields >> slot >> local >> remote >> state >> queues >> timer >> retransmits >> user >>
           timeout >> inode;
+      // `local` is "ADDRESS:PORT" in hexadecimal, and the state 0A is LISTEN.
       const std::size_t colon = local.rfind(':');
       if (state == "0A" && colon != std::string::npos &&
           std::stoul(local.substr(colon + 1), nullptr, 16) == port)
@@ -63,6 +64,7 @@ std::string listening_inode(std::uint16_t port) {
   return {};
 }
 
+// Returns true if the process, given as /proc/PID, has a file descriptor that points to `link`.
 bool holds(const fs::path& process, const std::string& link) {
   std::error_code error;
   for (fs::directory_iterator at{process / "fd", error}, end; !error && at != end;
@@ -78,6 +80,7 @@ bool holds(const fs::path& process, const std::string& link) {
 bool is_locked(const fs::path& file) {
   struct ::stat status {};
   if (::stat(file.c_str(), &status) != 0) return false;
+  // /proc/locks identifies a file as "MAJOR:MINOR:INODE". Only the inode is compared.
   const std::string end = ":" + std::to_string(status.st_ino);
   std::ifstream locks{"/proc/locks"};
   for (std::string line; std::getline(locks, line);) {

@@ -18,6 +18,8 @@ namespace {
 
 constexpr int failed = 1;
 
+// Returns a function that signs a report with the node's TLS key, or an empty function if no
+// configuration file is given.
 Result<backup::Sign> signature_of(const Run& run, const std::string& configuration) {
   if (configuration.empty()) return backup::Sign{};
   TRY_ASSIGN(const config::Config config, read_configuration(configuration, run.world.environment));

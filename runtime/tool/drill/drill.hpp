@@ -27,8 +27,8 @@ void add_evidence_options(CLI::App* command, DrillOptions& options);
 // Checks that the report can be signed and that the repository holds the cluster's backups. Call it
 // before a drill on a running cluster starts.
 Result<void> prepare_evidence(Run& run, DrillOptions& options);
-// Declares the collection of test records unless it exists. In a pair of regions, only the primary
-// can do that.
+// Declares the collection `probes`, which holds the drills' test records, unless it exists. In a
+// pair of regions, only the primary can do that.
 Result<void> declare_probes(Run& run);
 
 // The result of a drill. If the drill failed, `figures` holds the measurements up to the failure.

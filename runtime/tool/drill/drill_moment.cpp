@@ -11,10 +11,12 @@ namespace mainstay::tool {
 
 namespace {
 
+// Returns true if the user chose a point in time. Otherwise the drill picks a random one.
 bool asks_for_moment(const OpenedSource& source) {
   return !moment_text(source.moment).empty();
 }
 
+// Restores the data into `scratch`, and verifies it against a state hash that the cluster recorded.
 Result<backup::Rehearsed> practise_moment(const Run& run, const DrillOptions& options,
                                           const OpenedSource& source, const Scratch& scratch) {
   backup::Rehearsal::Parts parts;
@@ -50,10 +52,13 @@ Result<int> drill_moment(const Run& run, const DrillOptions& options) {
   try {
     TRY_ASSIGN(std::filesystem::path directory, make_own_directory(options.scratch));
     const Scratch scratch{std::move(directory)};
+    // Lowers the CPU and I/O priority, so that the drill does not slow down a node on this machine.
     sys::let_others_go_first();
     const auto done = practise_moment(run, options, *source, scratch);
     if (!done) return end_drill(run, options, "moment", at, done.error());
     const json::Value moment = backup::figures_of(*done, run.world.clock.monotonic() - began);
+    // Even a successful restore fails the drill if a backup file is corrupted, if some writes
+    // cannot be restored, or if the latest data belongs to a later cluster.
     std::string problem = source->damage->empty() ? done->damage : *source->damage;
     if (problem.empty()) problem = loss_text(*source, source->rebuild.plan().hole);
     if (problem.empty()) problem = source->successor;

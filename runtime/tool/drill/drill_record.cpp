@@ -20,6 +20,8 @@ Result<void> put_probe(Run& run, const std::string& key, const char* value,
 Result<void> practise_record(Run& run, const std::string& key) {
   TRY(declare_probes(run));
   TRY(put_probe(run, key, good, ""));
+  // `mistake` is the idempotency key of the bad write. bring_back() restores the value from before
+  // that write.
   const std::string mistake = new_operation_id(run);
   TRY(put_probe(run, key, corrupted_value, mistake));
   TRY(bring_back(run, probes, key, mistake));

@@ -1,6 +1,10 @@
 // Implements `mainstay drill region`, which tests a switchover, a paused link and a write conflict
-// on a running pair of regions. A "home" is a region's exclusive right to write to certain
-// collections, and a hand-over moves it to the other region.
+// on a running pair of regions.
+//
+// A "home" is a region's exclusive right to write to certain collections, and a hand-over moves it
+// to the other region. The "link" replicates writes between the regions. A "probe" is a test
+// record. A "duty" is an adapter or service that runs only in the primary region, and so moves with
+// the homes.
 #include <algorithm>
 #include <map>
 
@@ -19,6 +23,7 @@ namespace mainstay::tool {
 
 namespace {
 
+// A test collection to which only the holder of the default home may write.
 constexpr const char* home_probes = "drill-home-probes";
 // If the tool is killed, the link resumes by itself after this time.
 constexpr const char* drill_pause_body = R"({"seconds":60})";
@@ -38,6 +43,7 @@ Result<void> check_ready_for_drill(const RegionStatus& status) {
         fmt::format("{}region {} has {}. Run `mainstay region status` there", start, status.name,
                     status.link == "up" ? "no valid lease" : "a link that is " + status.link));
   for (const RegionStatus::Home& one : status.homes)
+    // `home` is the region that normally has the right to write, and `holder` has it at present.
     if (one.home != one.holder)
       return fail(Errc::conflict,
                   fmt::format("{}region {} holds a home of region {}. Run `mainstay region "
@@ -68,6 +74,7 @@ Result<DrilledDuties> drilled_duties(const Side& side) {
   DrilledDuties duties;
   for (const std::string noun : {"adapter", "service"})
     TRY(each_item(*side.run, "/v1/" + noun + "s", noun + "s", "", [&](const json::Value& one) {
+      // `candidates` lists the nodes that have a definition of the adapter or service.
       if (!flag_at(one, "paused") && !items_at(one, "candidates").empty() &&
           !placement::runs_in_both_regions(text_of(one, "kind")))
         duties.emplace(noun + " " + text_of(one, noun), one);
@@ -77,7 +84,7 @@ Result<DrilledDuties> drilled_duties(const Side& side) {
 }
 
 // Returns true if the adapter or service is running, and each of its paths has had a heartbeat
-// within `age_max`.
+// within `age_max`. A path is an adapter's source or one of its destinations.
 bool shows_life(const json::Value& duty, Millis age_max) {
   const std::string state = text_of(duty, "state");
   return (state == "running" || state == "verifying" || state == "misconfigured") &&
@@ -108,6 +115,7 @@ class RegionDrill {
     return drilled_;
   }
 
+  // Compares the data of the two regions. Any difference fails the drill.
   void compare() {
     const auto result = compare_regions(pair_, {});
     if (!result) return note(Failure{result.error()});
@@ -126,6 +134,7 @@ class RegionDrill {
   const Drilled& drilled() const { return drilled_; }
 
  private:
+  // Adds the error of a failed step to the drill's report.
   void note(const Result<void>& step) {
     if (!step) drilled_.problem += (drilled_.problem.empty() ? "" : "; ") + step.error().message;
   }
@@ -155,6 +164,8 @@ class RegionDrill {
     return await_duties(primary_);
   }
 
+  // Waits until all of `duties_` work in the region `side`. After a move, only heartbeats since the
+  // start of that move count, because older ones came from the other region.
   Result<void> await_duties(const Side& side) const {
     std::string obstacle;
     const auto all_work = [&](const RegionStatus&) {
@@ -164,6 +175,7 @@ class RegionDrill {
       obstacle = found ? "" : found.error().message;
       for (auto duty = duties_.begin(); duty != duties_.end() && obstacle.empty(); ++duty) {
         const auto seen = found->find(duty->first);
+        // A duty that had paths before the drill must report paths here too.
         if (seen == found->end() || !shows_life(seen->second, age_max) ||
             (items_at(seen->second, "paths").empty() && !items_at(duty->second, "paths").empty()))
           obstacle = fmt::format("{} did not work in region {} within --wait-max: {}", duty->first,
@@ -218,6 +230,7 @@ class RegionDrill {
   Result<void> hand_over() {
     moved_at_ = now();
     const auto sent = drill_write(primary_, http::Method::post, "/v1/region/hand-over", "{}");
+    // A request with an unknown outcome may have taken effect, so it must be undone too.
     is_handed_over_ = sent || sent.error().code == Errc::outcome_unknown;
     TRY(sent);
     return confirm_move(primary_, standby_);
@@ -260,6 +273,7 @@ class RegionDrill {
     return {};
   }
 
+  // Resumes the link, and checks that both regions keep the same one of the conflicting writes.
   Result<void> converge() {
     TRY(resume_link());
     TRY(pair_.catch_up());
@@ -283,6 +297,8 @@ class RegionDrill {
                 "region " + side.name + " does not list the conflict of the test record");
   }
 
+  // Checks that both regions list the conflict of the test record, and then drops the losing
+  // version.
   Result<void> settle_probe_conflict() {
     TRY(pair_.catch_up());
     TRY(find_probe_conflict(primary_));

@@ -40,6 +40,7 @@ Result<void> check_room(const std::filesystem::path& directory, const Room& want
                             directory.string(), size_text(disk), size_text(wanted.disk_bytes),
                             size_text(left_disk_bytes)));
   const std::uint64_t memory = sys::available_memory();
+  // A directory on tmpfs uses memory for its files. A `memory` of 0 means that it is unknown.
   const std::uint64_t taken =
       wanted.memory_bytes + (is_in_memory(directory) ? wanted.disk_bytes : 0);
   if (memory == 0 || memory >= taken + left_memory_bytes) return {};

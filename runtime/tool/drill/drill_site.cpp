@@ -85,6 +85,7 @@ Result<void> check_hashes(const ClusterStatus& seen) {
           "node {} has not confirmed that its state hash matches the other nodes' hashes",
           node.id.value));
     const std::uint64_t at = node.view->checked_index;
+    // `at` is the log entry of the node's last comparison. It must be the same on all nodes.
     if (at == 0 || at > node.view->applied || checked.value_or(at) != at)
       return not_yet("the new nodes have not finished checking that they hold the same records");
     checked = at;
@@ -92,7 +93,8 @@ Result<void> check_hashes(const ClusterStatus& seen) {
   return {};
 }
 
-// The temporary cluster of one drill, with the measurements that the drill reports.
+// The temporary cluster of one drill, with the measurements that the drill reports. Its node
+// processes are managed by torture::Lab, which `mainstay torture` also uses.
 class Site {
  public:
   Site(const Run& run, const SiteDrillOptions& options, fs::path directory, MonotonicTime began)
@@ -141,6 +143,7 @@ class Site {
   Result<void> restore(OpenedSource& source) {
     TRY_ASSIGN(const config::Config first,
                read_configuration((lab_->home(1) / "mainstayd.toml").string(), {}));
+    // Only node 1 is restored. The other nodes start empty and copy the data from it.
     TRY_ASSIGN(const RestoredCluster restored, restore_cluster(run_, first, source, nullptr));
     const backup::Plan& plan = source.rebuild.plan();
     const WallTime last_write = backup::last_write_of(restored.moment);
@@ -275,6 +278,7 @@ Result<void> make_kept(const std::string& directory) {
 // Runs the drill in `directory`, which must exist, and reports the result.
 Result<int> practise_in(const fs::path& directory, const Run& run, const SiteDrillOptions& options,
                         OpenedSource& source, WallTime at, MonotonicTime began) {
+  // Lowers the CPU and I/O priority of this process and of the nodes that it starts.
   sys::let_others_go_first();
   Site nodes{run, options, directory, began};
   const auto done = nodes.practise(source);

@@ -25,8 +25,8 @@ namespace {
 constexpr std::uint32_t zone_drill_seconds_min = 5;
 constexpr Millis zone_write_every{50};
 constexpr Millis zone_attempt_max{1'000};
-// The drill waits this long before it ends an isolation early, so that the request cannot overtake
-// the message that starts the isolation.
+// The drill waits this long before it asks the isolated nodes to end the isolation early. Otherwise
+// that request could reach a node before the message that starts the isolation.
 constexpr Millis zone_start_arrives_within{1'000};
 constexpr Millis zone_end_attempt_max{5'000};
 constexpr Millis zone_rejoin_max{120'000};
@@ -49,6 +49,7 @@ Result<json::Value> ask_for_isolation(Run& run, const ZoneDrillOptions& options,
                         {{"Content-Type", "application/json"}},
                         Bytes{fmt::format(R"({{"seconds":{}}})", options.seconds)}};
   TRY_ASSIGN(const http::Reply reply,
+             // The real request is not retried once it has been sent.
              run.ask(call, is_dry_run ? client::Repeat::always : client::Repeat::unless_sent));
   return object_of(reply);
 }
@@ -94,6 +95,7 @@ class ZoneDrill {
     write_during_isolation();
     const MonotonicTime ended = now();
     const Result<void> rejoined = wait_for_rejoin();
+    // is_ended() is true if the user has interrupted the command with a signal.
     if (is_ended()) {
       end_isolation();
       remove_records();
@@ -162,6 +164,8 @@ class ZoneDrill {
                           Bytes{json::to_text(json::Value::object({{"probe", text(key)}}))}};
     const MonotonicTime began = now();
     Result<http::Reply> reply = session_.ask_node(survivors_[at_], call, zone_attempt_max);
+    // Retries until the deadline. The elapsed time is taken from the clock or from the sum of the
+    // pauses, whichever is greater.
     for (Millis paused{0};
          !reply && !is_ended() && std::max(began + paused, now()) < began + run_.deadline;
          paused += zone_write_every) {
@@ -285,9 +289,12 @@ class ZoneDrill {
   std::map<std::string, std::string> addresses_;  // The address of each node, by node ID.
   std::vector<std::string> isolated_;             // The IDs of the zone's nodes.
   std::set<std::string> acknowledged_;
+  // The keys of the test records that verify_writes() found in the cluster.
   std::vector<std::string> stored_;
   std::size_t written_ = 0;
   std::size_t failed_ = 0;
+  // The number of acknowledged writes that are missing or wrong. It is unset until they are
+  // checked.
   std::optional<std::size_t> lost_;
   std::string last_failure_;
   Millis longest_pause_{0};

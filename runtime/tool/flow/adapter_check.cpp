@@ -28,7 +28,8 @@ struct AdapterCheckOptions {
 // The values are the exit codes.
 enum class CheckResult : std::uint8_t { ok = 0, warning = 1, error = 7 };
 
-// Returns true if one of the named lists in `settings` has a table for this message type.
+// Returns true if the settings configure this message type in one of the named arrays of TOML
+// tables. For example, the list "poll" means [[settings.poll]].
 bool has_table_for(const json::Value& settings, std::initializer_list<const char*> lists,
                    const std::string& type) {
   for (const char* list : lists)
@@ -43,12 +44,15 @@ class AdapterCheck {
   AdapterCheck(Run& run, const daemon::OneAdapter& from, integration::Adapter& adapter)
       : run_{run}, from_{from}, definition_{from.definition}, adapter_{adapter} {}
 
+  // Checks that incoming message types have a mapping, and outgoing types have a destination.
   void check_types();
   bool check_connection();  // Returns false if the connection has failed.
+  // Checks the database tables that the adapter reads and writes.
   void check_tables();
   void check_waiting_messages();
   Result<void> check_sample(const AdapterCheckOptions& options);
   void check_exports();
+  // Prints the report, and returns the exit code of the worst result.
   int finish() const;
 
  private:
@@ -88,6 +92,7 @@ void AdapterCheck::add(CheckResult result, const std::string& subject, const std
 void AdapterCheck::check_types() {
   add(CheckResult::ok, "definition",
       "adapter " + definition_.name + " of kind " + definition_.kind);
+  // For each kind of adapter, the settings that list its incoming and its outgoing message types.
   const std::map<std::string, std::pair<const char*, const char*>> lists{
       {"file", {"in", "out"}}, {"odbc", {"poll", "write"}}, {"postgres", {"outbox", "inbox"}}};
   if (!lists.contains(definition_.kind)) return;
@@ -141,6 +146,8 @@ void AdapterCheck::check_tables() {
             fmt::format("its {} was not checked, because that would run it", setting));
 }
 
+// Maps the messages, and reports the results with a few examples. It also warns about fields that a
+// mapping reads but that none of the messages has.
 void AdapterCheck::add_messages(const std::string& subject,
                                 const std::vector<daemon::TriedMessage>& messages) {
   std::map<std::string, FoundPaths> paths;  // The keys are the names of the mappings.
@@ -148,6 +155,7 @@ void AdapterCheck::add_messages(const std::string& subject,
   std::size_t accepted = 0, rejected = 0;
   const auto& types = definition_.source->types;
   for (const daemon::TriedMessage& message : messages) {
+    // The default result is a rejection, which applies if the message's type has no mapping.
     ShownMessage one{"message " + message.id + ": " +
                          (message.documents ? "type '" + message.type + "' has no mapping"
                                             : message.documents.error().message),
@@ -166,8 +174,9 @@ void AdapterCheck::add_messages(const std::string& subject,
       add(CheckResult::warning, "mapping " + mapping, empty);
 }
 
-// Tries the mappings on the first messages of each source. The messages are fetched with a
-// backfill, because a backfill from a table or an API does not acknowledge them.
+// Tries the mappings on the first messages of each source. The messages are fetched with a backfill
+// (a re-read of past messages), which does not acknowledge them, so the running adapter will still
+// receive them. Only database tables and the Tryton API are read in this way.
 void AdapterCheck::check_waiting_messages() {
   if (!definition_.source || !definition_.library.empty()) return;
   for (const auto& [type, mapping] : definition_.source->types) {

@@ -14,6 +14,7 @@ Result<int> print_when_started(Run& run, json::Value asked, const std::string& h
   const std::string target =
       record_target("hub-commands", adapter + "/" + text_of(asked, "command"));
   json::Value command;
+  // The command's record has the state "asked" until the adapter picks it up.
   std::string state = "asked";
   for (Millis waited{}; state == "asked" && waited < begin_wait_max; waited += poll) {
     run.world.pause(poll);

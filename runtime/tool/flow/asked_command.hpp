@@ -7,10 +7,9 @@
 
 namespace mainstay::tool {
 
-// Waits a few seconds for an adapter to start a command, and prints the command's state. `asked` is
-// the API's response, which names the adapter and the command. `hint` is a hint that is printed
-// after the state, such as where to follow the progress. If the command has failed, returns
-// `conflict` with the adapter's reason.
+// Waits a few seconds for an adapter to start a command, and prints the command's state followed by
+// `hint`, such as where to follow the progress. `asked` is the API's response, which names the
+// adapter and the command. If the command has failed, returns `conflict` with the adapter's reason.
 Result<int> print_when_started(Run& run, json::Value asked, const std::string& hint);
 
 }  // namespace mainstay::tool

@@ -23,6 +23,7 @@ class ClusterCopy final : public cluster::Port {
   Result<record::Outcome> commit(record::Command command) override {
     const std::uint64_t index = state_->counters().applied_index + 1;
     command.operation = "copy-" + std::to_string(index);
+    // The command is applied like a log entry, with placeholders for the node, boot and term.
     const record::LogBatch batch{sys::millis_of(wall()),
                                  {{NodeId{1}, BootId{1}, 1, {std::move(command)}}}};
     return record::apply(*state_, declarations_, index, 1, batch, {limits::retention_window_ms})
@@ -53,7 +54,8 @@ class ClusterCopy final : public cluster::Port {
 Result<void> ClusterCopy::load(const std::string& collection) {
   if (loaded_.contains(collection)) return {};
   auto& keys = loaded_[collection];
-  // Only the indexes are declared, so that a ledger can be copied like any other collection.
+  // The copy declares only the indexes of a standard collection. Without its other settings, even a
+  // ledger accepts the plain writes below.
   json::Array indexes;
   for (const integration::DeclaredCollection& standard : integration::canonical_collections())
     if (standard.name == collection)
@@ -83,6 +85,7 @@ Result<void> ClusterCopy::load(const std::string& collection) {
 Result<std::vector<std::string>> ClusterCopy::keys_since(const std::string& collection,
                                                          WallTime since) {
   const auto& all = loaded_.at(collection);
+  // Without a `since` time, the search is skipped and all keys are returned.
   std::size_t low = 0, high = since == WallTime{} ? 0 : all.size();
   while (low < high) {
     const std::size_t middle = (low + high) / 2;
@@ -101,6 +104,8 @@ Result<std::vector<std::string>> ClusterCopy::keys_since(const std::string& coll
   return keys;
 }
 
+// Returns the exports that are not running yet. An adapter that has never exported has no saved
+// position in the change feed, so all its exports are new.
 std::vector<integration::ExportDefinition> new_exports(
     const record::StateReader& view, const integration::AdapterDefinition& definition) {
   if (!view.find_record(integration::hub::positions, definition.name + "/feed"))
@@ -110,9 +115,13 @@ std::vector<integration::ExportDefinition> new_exports(
   return added;
 }
 
-// Records in `paths` whether `document` has each field that `table` uses as the source of a column.
-// `table` is a table of the adapter's settings, such as [[settings.out]] or
+// Records in `paths` whether `document`, the body of an outbound operation, has the fields that the
+// destination `table` reads. `table` is part of the adapter's settings, such as [[settings.out]] or
 // [[settings.write.lines]].
+//
+// The setting `rows` or `each` points to the array in the document whose items become rows. Without
+// either, the document is one row. `columns` or `parameters` gives the source of each value, as a
+// JSON pointer, a field name or a variable such as "$key". Variables are not checked.
 void note_columns(const json::Value& table, const json::Value& document, FoundPaths& paths) {
   const std::string list = text_of(table, "rows") + text_of(table, "each");
   const json::Value* rows = json::find(document, list);
@@ -120,6 +129,8 @@ void note_columns(const json::Value& table, const json::Value& document, FoundPa
   if (rows == nullptr) return;
   json::Array sources =
       items_at(table, table.find("columns") != nullptr ? "columns" : "parameters");
+  // A database destination maps column names to sources, and its pointers start at the document. In
+  // a plain list of sources, they start at the row.
   const json::Value* named = json::find(table, "columns", json::Type::object);
   if (named != nullptr)
     for (const auto& [column, source] : named->members()) sources.push_back(source);
@@ -134,8 +145,8 @@ void note_columns(const json::Value& table, const json::Value& document, FoundPa
   for (const json::Value& lines : items_at(table, "lines")) note_columns(lines, document, paths);
 }
 
-// Counts one row that the exporter would write, if it is a dead letter or an outbound operation (an
-// "effect").
+// Counts one record that the exporter would write, if it is a dead letter (`letters`) or an
+// outbound operation (`effects`).
 void tally_row(const record::Action& action, const json::Value& settings, ExportPreview& preview) {
   const json::Value row = json::parse(action.value.view()).value_or(json::Value{});
   if (action.collection == integration::hub::letters && preview.letters.count++ == 0)
@@ -155,12 +166,15 @@ Result<ExportPreview> preview_exports(Run& run, integration::AdapterDefinition d
   ClusterCopy copy{run};
   TRY(copy.load(integration::hub::positions));
   ExportPreview preview;
+  // The keys of the records that the exporter would write, so that each is counted once.
   std::set<std::string> planned;
   for (integration::ExportDefinition one : new_exports(copy.state(), definition)) {
     preview.has_new_exports = true;
     // The exporter looks up the orders and items that a record refers to.
     for (const char* collection : {one.collection.c_str(), "items", "orders", "purchase_orders"})
       TRY(copy.load(collection));
+    // keys_since() applies `since`. It is then cleared for the exporter, because the copied records
+    // do not have their original write times.
     TRY_ASSIGN(const auto keys, copy.keys_since(one.collection, std::exchange(one.since, {})));
     definition.exports = {one};
     integration::Exporter exporter{definition, {definition.name}, copy};
@@ -169,6 +183,7 @@ Result<ExportPreview> preview_exports(Run& run, integration::AdapterDefinition d
       if (const auto record = copy.state().find_record(one.collection, key))
         for (const record::Action& action :
              exporter.preview(copy.state(), one.collection, key, *record))
+          // The records in `states` are the exporter's own bookkeeping.
           if (action.collection != integration::hub::states && planned.insert(action.key).second)
             tally_row(action, definition.settings, preview);
     if (planned.size() == before && !keys.empty())

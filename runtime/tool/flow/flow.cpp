@@ -1,5 +1,10 @@
 // The `mainstay flow` commands monitor and control the integration hub's adapters, dead letters and
-// reconciliations, and trace documents. In this file, a `letter` is a dead letter.
+// reconciliations, and trace documents. A reconciliation compares Mainstay's records with an
+// external system, and finds discrepancies.
+//
+// In this file, a `letter` is a dead letter, and "parked" means that it waits in the dead-letter
+// queue. `subject` is the ordering key, `operation` is the idempotency key, and a `target` is the
+// path and query of an API request.
 #include <algorithm>
 #include <ostream>
 
@@ -73,7 +78,8 @@ Result<json::Value> send(Run& run, const FlowOptions& options, http::Method meth
   return object_of(reply);
 }
 
-// Sends a change and prints `done`. In a dry run, it only prints the plan.
+// Sends a request that takes effect at once, and prints `done`. A dry run prints `plan` instead.
+// For a POST request, it also asks the node for a preview.
 Result<int> change(Run& run, const FlowOptions& options, http::Method method,
                    const std::string& target, const json::Value& body, const std::string& plan,
                    const std::string& done) {
@@ -114,6 +120,7 @@ std::string letters_target(const FlowOptions& options, const std::string& state)
   return target;
 }
 
+// Prints the given fields of the rows as CSV.
 int print_sheet(const Run& run, const json::Array& rows, const std::vector<std::string>& columns) {
   answers::Sheet sheet{columns};
   for (json::Value row : rows) {
@@ -206,6 +213,8 @@ Result<int> resume(Run& run, const FlowOptions& options) {
                 "resume adapter " + options.adapter, "adapter " + options.adapter + " goes on");
 }
 
+// Ends the verification that follows a restore or take-over, during which the adapter is "in
+// doubt".
 Result<int> trust(Run& run, const FlowOptions& options) {
   return change(
       run, options, http::Method::post, adapter_target(options, "/trust"), {},
@@ -269,8 +278,9 @@ Result<int> reopen(Run& run, const FlowOptions& options) {
                 "the discrepancy is open again");
 }
 
-// Returns true if a replay by filters skips this dead letter. It skips a letter that needs an
-// explicit confirmation, and a letter that is not inbound and has only a truncated body.
+// Returns true if a replay by filters skips this dead letter. It skips a letter whose `barrier`
+// demands an explicit confirmation. It also skips a letter that is not inbound and has a truncated
+// body, which the presence of `body_hash` indicates.
 bool is_skipped_by_filters(const json::Value& letter) {
   return text_of(letter, "barrier").starts_with("confirm:") ||
          (letter.find("body_hash") != nullptr && text_of(letter, "direction") != "in");
@@ -327,24 +337,29 @@ class Commands {
   Commands(CLI::App& flow, Run& run) : flow_{flow}, run_{run} {}
 
   using Action = Result<int> (*)(Run&, const FlowOptions&);
+  // Adds a subcommand with the help text `what`.
   CLI::App* command(const char* name, const char* what, Action action) {
     CLI::App* made = flow_.add_subcommand(name, what);
     on(run_, made, [run = &run_, options = options_, action] { return action(*run, *options); });
     return made;
   }
+  // Adds a subcommand whose first argument is the name of an adapter.
   CLI::App* of_adapter(const char* name, const char* what, Action action) {
     CLI::App* made = command(name, what, action);
     made->add_option("adapter", options_->adapter, "Name of the adapter.")->required();
     return made;
   }
+  // Adds the options of a command that changes something: --operation and --dry-run.
   CLI::App* changing(CLI::App* command) {
     add_operation(run_, command, options_->operation);
     return command;
   }
+  // Adds a text option or argument that is stored in `member`.
   void text(CLI::App* command, const char* name, std::string FlowOptions::*member,
             const char* what) {
     command->add_option(name, options_.get()->*member, what);
   }
+  // Adds the argument that names a dead letter. It is required if `must` is true.
   void letter(CLI::App* command, bool must) {
     command
         ->add_option("letter", options_->letter,

@@ -8,6 +8,7 @@ namespace mainstay::tool {
 
 namespace {
 
+// Deletes the factor `mistyped`, if one is given, and lists the item's earlier factors.
 Result<int> show_factors(Run& run, const std::string& key, const std::string& mistyped) {
   const std::string target = "/v1/items/" + http::percent_encode(key) + "/factors";
   if (!mistyped.empty() && !run.plan)

@@ -71,7 +71,8 @@ Result<int> change_letter_group(Run& run, const std::string& adapter, const std:
                   http::percent_encode(group), verb);
   TRY_ASSIGN(const json::Value plan, post_json(run, target + "?dry_run=true", ""));
   if (run.plan) return print_planned_action(run, plan);
-  // The plan's revision limits the change to dead letters that have not changed since the plan.
+  // The dry run reports the cluster's revision. Passing it back limits the change to the dead
+  // letters that have not changed since, so the loop ends even if replayed letters fail again.
   const std::string body = fmt::format(R"({{"revision":{}}})", number_at(plan, "revision"));
   std::uint64_t changed = 0;
   for (bool has_more = true; has_more;) {

@@ -11,8 +11,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// Describes the files that are still waiting on one of an adapter's paths (its source or a
-// destination). Returns "" if there are none.
+// Describes the files that are still waiting on one of an adapter's paths. A "path" is the
+// adapter's source or one of its destinations. Returns "" if no file is waiting.
 std::string left_files_text(const json::Value& path) {
   const json::Value* oldest = json::find(path, "/files/names/0");
   if (oldest == nullptr) return "";
@@ -29,6 +29,7 @@ void print_overdue_files(const Run& run, const json::Value& adapter) {
       print_notice(run, "adapter " + text_of(adapter, "adapter") + ": " + left_files_text(path));
 }
 
+// Returns object[outer][inner], or null if it is missing.
 json::Value member_of(const json::Value& object, const char* outer, const char* inner) {
   const json::Value* part = object.find(outer);
   const json::Value* found = part != nullptr ? part->find(inner) : nullptr;
@@ -51,6 +52,7 @@ std::string worst_heartbeat(const json::Value& adapter) {
   return seconds_text(age) + (overdue ? " overdue" : "");
 }
 
+// Returns true if a circuit breaker has suspended the calls on any path.
 bool any_open_breaker(const json::Value& adapter) {
   const json::Array& paths = items_at(adapter, "paths");
   return std::any_of(paths.begin(), paths.end(),
@@ -61,6 +63,8 @@ bool any_open_breaker(const json::Value& adapter) {
 // nested and computed values are added as such fields.
 json::Value status_row(const json::Value& adapter) {
   json::Value row = adapter;
+  // The first state that applies is shown. "mistakes" are errors in the adapter's definition files.
+  // "doubt" is the verification after a restore or take-over. "placed" is the normal state.
   const bool is_mistaken = !items_at(adapter, "mistakes").empty();
   row.set("state", text(adapter.find("quarantine") != nullptr    ? "quarantined"
                         : is_mistaken                            ? "files wrong"
@@ -85,6 +89,7 @@ std::string path_line(const json::Value& path) {
   else
     line = "path " + text_of(path, "path") + ": no heartbeat yet";
   if (flag_at(path, "overdue")) line += ", overdue";
+  // The heartbeat has reached only the delivery worker ("lane"), and not the external system.
   if (text_of(path, "reached") == "lane")
     line +=
         " (checked only inside Mainstay, because this adapter cannot probe the external system)";

@@ -17,6 +17,8 @@ struct TraceOptions {
 // keep their identifier and their description in different JSON fields.
 json::Value short_event(json::Value event) {
   std::string name = text_of(event, "collection") + "/" + text_of(event, "key");
+  // An event is named after its own ID, its dead letter or its outbound operation ("effect"), in
+  // that order of preference. Without any of them, it is named after its record.
   for (const char* member : {"effect", "letter", "id"})
     if (!text_of(event, member).empty()) name = text_of(event, member);
   event.set("name", text(name));
@@ -32,8 +34,8 @@ std::string verdict_line(const json::Value& summary) {
   return status + ": " + (verdict != nullptr ? text_of(*verdict, "text") : "");
 }
 
-// Returns true if the document is blocked, or is delayed for a stated reason. The verdict for an
-// operation that is merely queued has no `detail`.
+// Returns true if the document is blocked, or is delayed for a reason that the verdict gives in
+// `detail`. An outbound operation that is merely queued has no `detail`, and does not count.
 bool is_held_up(const json::Value& summary) {
   const json::Value* params = json::find(summary, "/verdict/params");
   return text_of(summary, "status") == "blocked" ||
@@ -55,7 +57,9 @@ Result<int> trace_document(Run& run, const TraceOptions& options) {
   }
   const auto trace = run.get(target);
   if (!trace && trace.error().code != Errc::not_found) return Failure{trace.error()};
-  // The summary also finds a dead letter that has no trace ID. Release 0.5 has no summary.
+  // The summary's verdict is printed if the document is held up, or if no trace was found and the
+  // search was incomplete. The summary is requested even without a trace, because it also finds a
+  // dead letter that has no trace ID. Errors are ignored, because release 0.5 has no summary.
   if (const auto summary = run.get(target + "/summary");
       summary && (is_held_up(*summary) || (!trace && !json::flag_at(*summary, "complete", true))))
     print_notice(run, verdict_line(*summary));

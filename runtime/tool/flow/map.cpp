@@ -1,5 +1,9 @@
 // The command `mainstay map test` applies a mapping to a sample and shows the result. The sample is
 // a JSON document or a file in the external system's own format. No cluster is needed.
+//
+// A mapping is a set of rules that converts a document to records or to outbound operations, which
+// the output calls "effects". A file contains messages, and each message contains documents.
+// `paths` tracks which of the fields that the mapping reads were found in any document.
 #include "runtime/tool/flow/map.hpp"
 
 #include <algorithm>
@@ -84,8 +88,8 @@ struct Trial {
 Trial try_document(const Mapping& mapping, const json::Value& document,
                    integration::MapContext context, bool strict, FoundPaths& paths) {
   Trial trial{daemon::try_mapping(mapping, document, std::move(context))};
-  // Paths are checked only in documents that the mapping does not skip, because a skipped document
-  // may have any shape.
+  // `paths` is updated only if the mapping rejects the document or produces something. A document
+  // that the mapping skips may have any shape.
   if (trial.outcome.find("refused") != nullptr || !items_at(trial.outcome, "records").empty() ||
       !items_at(trial.outcome, "effects").empty())
     integration::note_paths(mapping, document, paths);
@@ -132,8 +136,9 @@ std::string message_lines_of(const json::Value& message) {
   return lines;
 }
 
-// If the definition assigns messages of this type to another mapping, returns that mapping's name.
-// Returns "" if the mapping under test should be applied.
+// A file may contain several message types, each with its own mapping. If the definition uses the
+// mapping under test, but assigns this `type` to another mapping, returns that other mapping's
+// name. Otherwise returns "", and the mapping under test is applied.
 std::string other_mapping(const integration::AdapterDefinition& definition, const Mapping& mapping,
                           const std::string& type) {
   if (!definition.source) return "";
@@ -150,6 +155,8 @@ void print_empty_paths(const Run& run, const FoundPaths& paths) {
   if (const std::string empty = empty_paths_text(paths); !empty.empty()) print_notice(run, empty);
 }
 
+// Splits the sample file into messages as the adapter would, and maps each of them. The exit code
+// is `refused_code` if none of the messages is for this mapping.
 Result<int> test_file(const Run& run, MapOptions options, const Mapping& mapping,
                       const daemon::OneAdapter& adapter) {
   TRY_ASSIGN(const std::string content, read_sample(run, options.document));
@@ -193,6 +200,7 @@ Result<int> test_mapping(const Run& run, MapOptions options) {
     return fail(Errc::invalid_argument, options.mapping + ": " + mapping.error().message);
   integration::ExportDefinition exported;
   if (adapter) {
+    // Unless the user has set --adapter, the definition's name is used.
     if (options.adapter == MapOptions{}.adapter) options.adapter = adapter->definition.name;
     for (const auto& one : adapter->definition.exports)
       if (one.mapping->name() == (*mapping)->name()) exported = one;
@@ -203,6 +211,8 @@ Result<int> test_mapping(const Run& run, MapOptions options) {
   TRY_ASSIGN(json::Value input,
              read_json(run, options.document,
                        ". To test a file in the external system's own format, add --definition"));
+  // Some export mappings read an "instruction" instead of the record. That is the record as the hub
+  // prepares it for one receiver, with an action and net quantities.
   if (exported.takes_instruction || integration::expects_instruction(**mapping)) {
     input = integration::sample_instruction(exported.collection, input, **mapping);
     if (input.is(json::Type::null)) {

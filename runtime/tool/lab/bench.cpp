@@ -19,7 +19,7 @@ namespace {
 
 constexpr bool is_quick_build = MAINSTAY_QUICK;
 constexpr std::size_t histogram_columns = 40;
-// The pause between rounds. Each round starts all requests that are due.
+// The pause between passes of the send loop. Each pass starts all requests that are due.
 constexpr Millis start_step{1};
 
 struct BenchOptions {
@@ -98,14 +98,15 @@ class Load {
   }
 
   const Tally& tally() const { return *tally_; }
+  // Returns the number of requests that were not sent because of the in-flight limit.
   std::uint64_t shed() const { return shed_; }
 
  private:
   void start(MonotonicTime begin) {
     const std::uint64_t n = count_++;
     const auto scheduled = begin + std::chrono::nanoseconds{n * 1'000'000'000 / options_.rate};
-    // A request above the in-flight limit is not sent. It counts as failed instead of being
-    // omitted.
+    // A request above the in-flight limit is not sent ("shed"). The report counts it as failed, so
+    // that an overload cannot improve the results.
     if (tally_->open() >= options_.in_flight_max) {
       ++shed_;
       return;

@@ -25,9 +25,9 @@ namespace fs = std::filesystem;
 
 constexpr int not_passed = 1;
 
-// A cluster keeps the outcome of each write for two days, and one of the test cluster's disks is in
-// memory. To limit memory use, a longer run is split over several clusters that run one after
-// another.
+// The nodes keep the outcome of each write for two days, so their data grows throughout a run. One
+// of the test cluster's disks is in memory, so that growth uses up memory. A longer run is
+// therefore split over several clusters that run one after another.
 constexpr double one_cluster_minutes_max = 20;
 constexpr Millis cleans_up_within{90'000};
 constexpr std::uint64_t verdict_bytes_max = 64ULL << 20U;
@@ -50,7 +50,9 @@ struct TortureOptions {
   std::string daemon, other_daemon, image;
   std::vector<std::string> faults;
   std::uint32_t image_node = 0;
+  // Counts a write that was never sent as acknowledged, to prove that the test can fail.
   bool lost_write = false;
+  // Runs this process as the test's worker program instead of starting a test.
   bool serves_accounts = false;
   double one_cluster_minutes = one_cluster_minutes_max;
 };
@@ -68,6 +70,8 @@ fs::path new_directory(std::uint64_t seed) {
   return found;
 }
 
+// Opens and verifies a copy of a node's data directory (an "image"), and prints the result. A run
+// does this in a child process.
 Result<int> open_one_image(const Run& run, const TortureOptions& options) {
   TRY_ASSIGN(const torture::Opened opened, torture::open_image(options.image, options.image_node));
   run.world.out << torture::to_line(opened) << "\n";
@@ -132,6 +136,7 @@ json::Value no_verdict(const torture::TortureOptions& one, const Error& error) {
                               {"error", text(error.message)}});
 }
 
+// Checks that the run's directory is unused, installs the signal handlers and prints the seed.
 Result<void> begin_run(const Run& run, const torture::TortureOptions& wanted) {
   if (fs::exists(wanted.directory))
     return fail(Errc::already_exists,
@@ -142,6 +147,7 @@ Result<void> begin_run(const Run& run, const torture::TortureOptions& wanted) {
   return {};
 }
 
+// Runs the clusters of a split run one after another, and reports their combined verdict.
 Result<int> torture_several(const Run& run, const torture::TortureOptions& wanted,
                             const std::vector<torture::TortureOptions>& clusters) {
   std::error_code error;

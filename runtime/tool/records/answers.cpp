@@ -28,6 +28,8 @@ struct QuestionCommand {
   std::map<std::string, std::string> query;
   bool csv = false;
 
+  // Adds an option whose value becomes the query parameter `parameter`. The default is the option's
+  // name without its leading dashes.
   CLI::Option* option(const std::string& name, const char* help, std::string parameter = {}) {
     if (parameter.empty()) parameter = name.substr(name.find_first_not_of('-'));
     return command->add_option_function<std::string>(
@@ -83,6 +85,8 @@ void print_recall_summary(const Run& run, const json::Value& answer) {
     if (table->size() > 1) run.world.err << table_text(*table) << "\n";
 }
 
+// Inserts a column with the display name after each column of codes, such as "item_name" after
+// "item".
 void add_name_columns(const json::Value& answer, json::Array& rows,
                       std::vector<std::string>& fields) {
   for (auto& [field, names] : names_of_codes(answer)) {
@@ -94,6 +98,7 @@ void add_name_columns(const json::Value& answer, json::Array& rows,
 }
 
 void print_answer_table(const Run& run, const json::Value& answer, const QuestionCommand& asked) {
+  // This prints nothing unless the response is that of a recall.
   print_recall_summary(run, answer);
   json::Array rows = items_at(answer, "rows");
   if (rows.empty()) return print_notice(run, "nothing matches");
@@ -148,9 +153,12 @@ Result<json::Value> ask_order_pages(Run& run, const std::string& target) {
   return answer;
 }
 
-// Returns 1 for an incomplete response, unless its only gap is the unknown history of lots in the
-// opening stock. That gap can never be closed. If it failed the command, scripts could not notice
-// the gaps that need a correction.
+// Returns the exit code, which is 1 for an incomplete response. The response's "gaps" give the
+// reasons why it is incomplete.
+//
+// The gap "opening_lots" alone gives 0. It means that some lots were already in stock when the
+// records began, so their history is unknown. Nobody can fix that. If it always failed the command,
+// scripts could not notice the gaps that need a correction.
 int exit_code_of_answer(const json::Value& answer) {
   const json::Array& gaps = items_at(answer, "gaps");
   const bool lacks_only_past = gaps.size() == 1 && text_of(gaps.front(), "code") == "opening_lots";
@@ -239,6 +247,7 @@ std::string print_page_warning(const Run& run, const http::Reply& reply,
                                const std::string& printed) {
   std::string warning = header_of(reply, "Mainstay-Warning");
   if (warning.empty() || warning == printed) return printed;
+  // The header is a code, a space and the text. Only the text is printed.
   print_notice(run, warning.substr(warning.find(' ') + 1));
   return warning;
 }

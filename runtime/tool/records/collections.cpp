@@ -60,6 +60,7 @@ void print_dropped_settings(Run& run, const record::Record& stored, const std::s
 }
 
 int print_declared(Run& run, const std::string& what, const json::Value& result) {
+  // A write that changes nothing has the revision 0.
   const bool unchanged = number_at(result, "revision") == 0;
   return print(
       run, result,
@@ -99,6 +100,7 @@ Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
     return print_declared(run, "declared " + options.name, result);
   }
   if (reply.error().code != Errc::precondition_failed) return Failure{reply.error()};
+  // The collection exists. The result is built like that of a write that changed nothing.
   TRY_ASSIGN(const json::Value found, run.get(collection_target(options.name)));
   return print_declared(run, "declared " + options.name,
                         json::Value::object({{"version", number(number_at(found, "version"))},

@@ -1,5 +1,6 @@
 // The command `mainstay export` writes a collection as NDJSON or CSV, one page at a time. With
-// --resume, it continues after the last complete line of an existing file.
+// --resume, it continues after the last complete line of an existing file. The code calls the
+// existing content of that file "held".
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
@@ -53,9 +54,9 @@ struct ExportOptions {
   std::string line_of(const std::vector<std::string>& cells) const {
     return spreadsheet ? answers::sheet_line(cells) + "\n" : text::table_line(cells, ',', "\n");
   }
-  // Returns the CSV header. With --spreadsheet, the key column's title always starts with an
-  // apostrophe. This marker makes `mainstay import` remove the protective apostrophes from the
-  // cells.
+  // Returns the CSV header. With --spreadsheet, text cells may get a leading apostrophe, which
+  // stops a spreadsheet from converting them. The key column's title then always starts with one,
+  // which tells `mainstay import` to remove these apostrophes.
   std::vector<std::string> header() const {
     std::vector<std::string> titles{spreadsheet ? "'" + key : key};
     for (const std::string& column : columns) titles.push_back(cell_of_text(column));
@@ -117,6 +118,8 @@ Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
   form.columns = titles;
   TRY_ASSIGN(auto rows, table_of(form));
   TRY(rows.next());
+  // `held.bytes` adds up the complete lines. A row that reaches the end of the file has no line
+  // break, so it is incomplete.
   Held held;
   held.bytes = (beginning == byte_order_mark ? byte_order_mark.size() : 0) +
                with_header->header_text().size() + 1;
@@ -152,8 +155,9 @@ Result<Held> read_held(ExportOptions& options) {
   return held;
 }
 
-// Returns the NDJSON line of a record. The author is nested inside the `revision` field. If it were
-// a fifth top-level field, earlier releases would import the whole line as the record's value.
+// Returns the NDJSON line of a record. The author is nested inside the `revision` field. Earlier
+// releases recognize an exported line by its four top-level fields. With a fifth field, their
+// import would store the whole line as the record's value.
 std::string ndjson_line(const json::Value& record) {
   const json::Value* author = record.find("author");
   const json::Value* revision = record.find("revision");
@@ -225,6 +229,7 @@ class Export {
   }
 
  private:
+  // Calls `take` for each record after the key `after`, until it returns false.
   Result<void> each(const std::string& after, const std::function<bool(const json::Value&)>& take) {
     std::string target = collection_target(options_.collection) +
                          (options_.ledger ? "/entries" : "/records") + "?limit=1000";
@@ -245,8 +250,9 @@ class Export {
     return kinds_.try_emplace(column, column).first->second;
   }
 
-  // Makes an extra pass over all records before the export, to find the CSV columns or the types of
-  // their values.
+  // Makes an extra pass over all records before a CSV export. With `finds_columns`, it adds a
+  // column for each field. With --spreadsheet, it also shows each column's values to its
+  // SheetColumn, which decides from them which cells need an apostrophe.
   Result<void> survey(bool finds_columns) {
     if (!finds_columns && !options_.spreadsheet) return {};
     const auto add = [&](const std::string& name, const json::Value& member) {
@@ -298,6 +304,8 @@ class Export {
         if (!columns_.contains(name)) left_out_.emplace(name, key);
   }
 
+  // Returns the CSV cell for one column of a record. A value that is not an object goes into the
+  // column "value".
   std::string field_of(const json::Value* value, const std::string& column) {
     if (value == nullptr) return {};
     const bool object = value->is(json::Type::object);
@@ -306,8 +314,8 @@ class Export {
     if (member == nullptr || member->is(json::Type::null)) return {};
     if (!member->is(json::Type::string)) typed_.insert(column);
     if (options_.spreadsheet) return kind_of(column).cell(*member);
-    // An import would treat 4.7E+3 as a number that a spreadsheet has truncated, so it is written
-    // in another form.
+    // An import rejects a number such as 4.7E+3, because spreadsheets write it when they drop
+    // digits. It is therefore written as 4700, or else with a lowercase "e".
     if (member->is(json::Type::number) && text::is_cut_number(member->text()))
       return integration::decimal_text(member->text(), {}).value_or(lower(member->text()));
     return member->is(json::Type::string) ? member->text() : json::to_text(*member);

@@ -51,6 +51,7 @@ Result<void> adapt_to_stored(ImportItem& item, ImportSource& source, ImportRevie
   return {};
 }
 
+// Reads the items of the file and writes them in batches. After each batch, it saves the position.
 class Import {
  public:
   // `newest` is the cluster's current revision.
@@ -85,6 +86,8 @@ class Import {
       TRY_ASSIGN(auto item, source_.next());
       if (!item) break;
       TRY(adapt_to_stored(*item, source_, review_));
+      // Without --keep-going, an invalid line stops the import, so all earlier lines are sent
+      // first.
       if (!item->fault.empty()) {
         TRY(options_.keep_going ? send() : send_all());
         TRY(writer_.refuse(item->line, item->key, {Errc::invalid_argument, item->fault}));
@@ -94,14 +97,16 @@ class Import {
       } else if (!item->is_skipped) {
         TRY(add(std::move(*item)));
       }
+      // The position must not move past a held-back entry, which is not written yet.
       if (held_.empty()) go_to(source_.position());
     }
     return send_all();
   }
 
-  // Returns true for an exported ledger entry that must be posted in its original order. An export
-  // is sorted by ID, so a withdrawal can precede the receipt that covers it, and a reversal can
-  // precede its original entry.
+  // Returns true for an exported ledger entry (one with a `revision`) that must be posted in its
+  // original order. An export is sorted by ID instead. In that order, a withdrawal could precede
+  // the receipt that covers it and violate the ledger's minimum balance (`never_below`). A reversal
+  // could also precede the entry that it reverses.
   bool depends_on_order(const ImportItem& item) const {
     const auto& ledger = options_.source.declaration.ledger;
     return item.revision != 0 && ((ledger && ledger->never_below) ||
@@ -120,6 +125,8 @@ class Import {
     return send();
   }
 
+  // Adds an item to the current batch. The batch is sent first if it is full or already has the
+  // item's key. Entries of one original transaction may exceed --batch, so that they stay together.
   Result<void> add(ImportItem item) {
     const std::size_t bytes = json::to_text(item.write).size();
     const bool continues_transaction =
@@ -220,12 +227,14 @@ Result<int> check_repeated_import(Run& run, const ImportCommand& options,
                                   ImportPosition before, std::uint64_t skipped) {
   ImportWriter::Tally tally;
   tally.refused = before.refused;
+  // Rejected and skipped lines were never stored, so they do not count as unchanged.
   tally.unchanged =
       std::min(review.matching(), before.items - std::min(before.items, before.refused + skipped));
   if (before.refused != 0) print_notice(run, "to try the refused lines again, use --restart");
   if (!options.source.ledger) TRY(reject_changed(run, options, review, before.ended));
   review.print_notices();
-  if (options.source.ledger) return print_tally(run, options, tally);  // entries never change
+  // Ledger entries never change, so no revision needs to be saved.
+  if (options.source.ledger) return print_tally(run, options, tally);
   TRY_ASSIGN(before.ended, newest_revision(run));
   if (const auto kept = position_file.write(before, options.source.collection); !kept)
     print_notice(run, kept.error().message);
@@ -266,6 +275,7 @@ Result<void> take_separator(ImportCommand& options) {
   return {};
 }
 
+// Returns the saved position of an earlier run, or the start of the file.
 Result<ImportPosition> where_to_begin(Run& run, const ImportCommand& options,
                                       const PositionFile& position_file) {
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
@@ -306,6 +316,7 @@ Result<int> import_file(Run& run, ImportCommand options) {
   TRY_ASSIGN(ImportPosition from, where_to_begin(run, options, position_file));
   TRY_ASSIGN(ImportSource source, ImportSource::open(options.source, run.world.in));
   ImportReview review{run, options.source, collection};
+  // To resume, the lines of the earlier run are read again and compared with the stored records.
   if (from.items != 0) {
     const auto pass = [&](ImportItem& item) -> Result<void> {
       TRY(review.look_up(item));
@@ -319,12 +330,14 @@ Result<int> import_file(Run& run, ImportCommand options) {
                           " already imported)");
   }
   if (run.plan) return plan_import(run, options, std::move(source), review);
+  // `ended` is set if an earlier run completed. Lines may have been appended to the file since.
   if (from.ended != 0) {
     TRY_ASSIGN(const bool more, source.has_more());
     if (!more)
       return check_repeated_import(run, options, position_file, review, from, source.skipped());
   }
   TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
+  // An interrupted import keeps its starting revision. Otherwise this is a new import.
   if (from.began == 0 || from.ended != 0) from.began = newest;
   from.ended = 0;
   return Import{run, options, std::move(source), review, position_file, from, newest}.all();

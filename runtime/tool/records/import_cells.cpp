@@ -1,9 +1,11 @@
-// The part of ImportSource that converts the cells of a table to JSON values. It also warns about
+// The part of ImportSource that converts the cells of a table to JSON values, starting at
+// read_cells(). The check_ functions change nothing. They add "notes", which are warnings about
 // cells that a spreadsheet may have damaged.
 //
-// The conversion runs after a line is hashed, so that import positions saved by earlier releases
-// stay valid. In this file, a "code" is an identifier such as an item or lot number, which must
-// stay text.
+// A "code" is an identifier such as an item or lot number, which must stay text.
+//
+// The saved position of an import contains a hash of its lines. The conversion runs after a line is
+// hashed, so that positions saved by earlier releases stay valid.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -96,6 +98,7 @@ const text::NumberDisplay& ImportSource::display_of(const std::string& column) c
 // applies only to numbers that are written as text.
 Result<json::Value> ImportSource::value_of_cell(const std::string& column,
                                                 const std::string& field) const {
+  // If the cell's format shows a number like a code, such as 012-345, `unmasked` has the number.
   if (const std::string& stored = display_of(column).unmasked; !stored.empty())
     return json::parse(stored);
   return is_number_cell(column) ? json::parse(field) : typed(column, field);
@@ -105,6 +108,7 @@ ImportSource::Note& ImportSource::note(const std::string& topic, std::string not
                                        std::uint64_t line) {
   const auto [at, is_new] = notes_.try_emplace(topic, Note{std::move(notice)});
   Note& one = at->second;
+  // Each later line is counted once as a repetition, and the first few are listed.
   if (std::exchange(one.last_line, line) != line && !is_new && line != 0 &&
       ++one.repeats <= repeated_lines_named_max)
     one.lines.append(one.repeats == 1 ? "" : ", ").append(std::to_string(line));
@@ -128,9 +132,12 @@ void ImportSource::note_conversion(const std::string& column, const std::string&
   if (one.repeats == 0 && !is_code(column)) one.needs_codes_in = column;
 }
 
+// Converts a quantity cell to decimal text. For a ledger, a numeric workbook cell with too many
+// decimal places is rounded if the sheet also displays it within the ledger's `scale`.
 Result<void> ImportSource::read_quantity(const std::string& column, json::Value& cell) {
   const std::string& unmasked = display_of(column).unmasked;
   std::string digits = unmasked.empty() ? cell.text() : unmasked;
+  // A number such as 007.5 is a valid decimal but not valid JSON, and is kept as written.
   const bool is_padded =
       !json::is_number(digits) && options_.decimal != "comma" && Decimal::parse(digits);
   if (cell.is(json::Type::string) && !is_padded) {
@@ -162,7 +169,8 @@ void ImportSource::check_code(const std::string& name, const std::string& code) 
 }
 
 // Checks all codes in a value for damage. It runs on the finished value, so it covers every file
-// format and also JSON inside cells.
+// format and also JSON inside cells. `has_dimensions` is true for a ledger entry, in which all
+// fields except `data` and `quantity` are codes.
 void ImportSource::check_codes(const json::Value& value, bool has_dimensions) {
   if (value.is(json::Type::array))
     for (const json::Value& one : value.items()) check_codes(one, false);
@@ -199,6 +207,8 @@ void ImportSource::check_dates(const text::TableRow& row) {
 void ImportSource::check_separators(const text::TableRow& row) {
   if (!row.fault.empty() || row.is_note) return;
   if (!row.doubt.empty()) note("quote", row.doubt + repair_advice(options_), row.line);
+  // `surplus` is the row's number of extra fields, and `wide` is the line to report. If this row
+  // has fewer extra fields than all earlier rows, the earlier minimum is reported instead.
   std::uint64_t wide = row.surplus > least_surplus_ ? row.line : 0;
   if (least_surplus_line_ == 0 || row.surplus < least_surplus_) {
     wide = std::exchange(least_surplus_line_, row.line);
@@ -212,10 +222,10 @@ void ImportSource::check_separators(const text::TableRow& row) {
          wide);
 }
 
-// Warns if the point in a number such as 1.234 may be a thousands separator. A tab or "|" as the
-// field separator gives no hint about the decimal mark. A comma suggests a decimal point, so the
-// warning then requires a decimal comma elsewhere in the file. typed() handles semicolon-separated
-// files and workbooks.
+// Warns if the point in a number such as 1.234 may be a thousands separator. In a file separated by
+// tabs or "|", the warning is always shown. A comma-separated file usually has decimal points, so
+// there it is shown only if the file also has a decimal comma. Semicolon-separated files and
+// workbooks are skipped, because typed() rejects ambiguous numbers in them.
 void ImportSource::check_thousands(const std::string& column, const std::string& field) {
   const auto& table = std::get<text::Table>(reader_);
   if (!options_.decimal.empty() || table.is_sheet() || table.separator() == ';' ||
@@ -269,6 +279,7 @@ void ImportSource::check_long_number(const std::string& column, const std::strin
 void ImportSource::check_layout(const json::Value& row, bool is_sum) {
   const json::Object& cells = row.members();
   const std::string key = json::text_of(row, options_.key);
+  // `filled` counts the cells that are not empty, and `titles` the cells that repeat a column name.
   std::size_t filled = 0, titles = 0;
   bool names_key = false, has_number = false;
   for (const auto& [column, cell] : cells) {
@@ -292,6 +303,8 @@ void ImportSource::check_layout(const json::Value& row, bool is_sum) {
               "it is one, delete the record, and check the rows below it");
 }
 
+// Converts each cell of a row according to the kind of its column. The columns of --as-json were
+// parsed earlier.
 Result<void> ImportSource::read_cells(json::Value& row) {
   const bool has_scaled = std::ranges::any_of(displays_, &text::NumberDisplay::is_scaled);
   for (auto& [column, cell] : row.members()) {
@@ -318,6 +331,7 @@ Result<void> ImportSource::read_cells(json::Value& row) {
     if (kind == ColumnKind::typed && column != options_.key) {
       TRY_ASSIGN(cell, value_of_cell(column, cell.text()));
     } else if (kind == ColumnKind::typed && is_whole_number(cell.text())) {
+      // A numeric key loses its leading zeros in the value, which JSON does not allow.
       const std::string& digits = cell.text();
       cell = json::Value::number(
           digits.substr(std::min(digits.find_first_not_of('0'), digits.size() - 1)));
@@ -329,6 +343,8 @@ Result<void> ImportSource::read_cells(json::Value& row) {
       const auto& schema = options_.declaration.schema;
       if (const auto data = json::parse(cell.text()); !data)
         note_cell(column, cell.text(), "is not valid JSON, so it is imported as text");
+      // check() returns a violation. The parsed value is used unless the schema rejects it and
+      // accepts the text.
       else if (!schema || !schema->check(*data) || schema->check(cell))
         cell = *data;
     } else {
@@ -338,6 +354,7 @@ Result<void> ImportSource::read_cells(json::Value& row) {
   return read_entry_time(row);
 }
 
+// Converts `data.time` of a ledger entry to UTC if the schema rejects it as written.
 Result<void> ImportSource::read_entry_time(json::Value& row) const {
   json::Value* data = options_.ledger && options_.declaration.schema ? row.find("data") : nullptr;
   json::Value* time =
@@ -350,8 +367,9 @@ Result<void> ImportSource::read_entry_time(json::Value& row) const {
   return {};
 }
 
-// In a file from `export --spreadsheet`, converts a text cell to the type of the stored field.
-// Returns false if the cell stands for an absent field.
+// In a file from `export --spreadsheet` (`has_text_cells_`), converts a text cell to the type of
+// the stored field. For example, "12" becomes a number again if the stored field is a number.
+// Returns false if the cell is empty and stands for an absent field, which the caller removes.
 bool ImportSource::keep_type(const std::string& column, json::Value& cell,
                              const json::Value* stored) {
   if (!has_text_cells_ || !cell.is(json::Type::string) ||
@@ -383,6 +401,7 @@ void ImportSource::fit_to_stored(ImportItem& item) {
   const json::Value given = value;
   if (!value.is(json::Type::object)) {
     keep_type("value", value, stored);
+    // A table with only the columns "key" and "value" holds whole values, which are left alone.
   } else if (options_.key != "key" || std::get<text::Table>(reader_).columns().size() != 2 ||
              !std::get<text::Table>(reader_).column("value")) {
     for (auto& [column, cell] : std::exchange(value.members(), {}))
@@ -392,6 +411,7 @@ void ImportSource::fit_to_stored(ImportItem& item) {
         key != nullptr && (*key == text(item.key) || json::to_text(*key) == item.key))
       value.set(options_.key, *key);
   }
+  // If the adjusted value violates the schema, the value from the file is used.
   if (options_.declaration.schema && options_.declaration.schema->check(value)) value = given;
 }
 

@@ -1,6 +1,6 @@
 // Finds the later changes to a collection's records, by reading the change feed. The import needs
-// this because a node responds to a repeated write with its stored outcome. That outcome does not
-// show whether the record has changed since.
+// this because a node answers a repeated idempotency key with the stored outcome of the first
+// write. That outcome does not show whether the record has changed since.
 #pragma once
 
 #include <cstdint>

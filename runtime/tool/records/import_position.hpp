@@ -12,8 +12,9 @@
 namespace mainstay::tool {
 
 struct ImportPosition {
+  // The amount of the file that has been processed. An item is one record or ledger entry.
   std::uint64_t bytes = 0, lines = 0, items = 0;
-  // A hash over all items so far. It detects a different file with the same name.
+  // `last` is a hash over all items so far. It detects a different file with the same name.
   std::string last;
   std::uint64_t refused = 0;  // The number of these items that were rejected.
   std::string cluster;        // The cluster's ID. A position is not valid for any other cluster.

@@ -17,6 +17,7 @@ namespace {
 
 // One request for a single record costs about as much as listing this many records.
 constexpr std::uint64_t records_per_read = 100;
+// print_reversed() always searches a ledger of up to this many entries.
 constexpr std::uint64_t entries_searched_min = 200'000;
 constexpr std::size_t reviewed_lines_named_max = 20, reviewed_fields_max = 200;
 constexpr std::size_t reviewed_value_bytes_max = 40;
@@ -63,7 +64,8 @@ Result<bool> ImportReview::each_stored(const std::string& query,
   auto more = each_item(run_, collection_target(options_.collection) + "/" + list + "?" + query,
                         list, "", take);
   if (more || more.error().code != Errc::internal) return more;
-  // A list can nest a value more deeply than the parser allows. That must not stop the import.
+  // A list response wraps each value in further levels, so a deeply nested value can exceed the
+  // depth limit of the JSON parser. That must not stop the import.
   if (!std::exchange(is_incomplete_, true))
     print_notice(run_, "some stored values cannot be read, so they are not compared with the file");
   return false;
@@ -101,6 +103,7 @@ Result<void> ImportReview::read_all() {
 
 Result<void> ImportReview::look_up(ImportItem& item) {
   if (!record::check_record_key(item.key)) return {};
+  // When the single requests have cost as much as a full listing, all records are loaded.
   if (reads_++ == (records_ + tombstones_) / records_per_read) TRY(read_all());
   if (!has_all_) {
     TRY(each_stored("limit=1&prefix=" + http::percent_encode(item.key),
@@ -162,6 +165,8 @@ bool ImportReview::matches_stored(const ImportItem& item) const {
   const json::Value* stored = item.stored.find(options_.ledger ? "entry" : "value");
   if (stored == nullptr) return false;
   if (!options_.ledger) return *stored == item.value();
+  // A ledger entry is compared in normalized form. Without a known declaration, that is not
+  // possible, and the entry counts as matching.
   if (!options_.declaration.ledger) return true;
   const auto entry = record::parse_entry(*options_.declaration.ledger, item.key,
                                          json::to_text(*json::find(item.write, "/post/entry")));

@@ -43,7 +43,8 @@ class ImportReview {
   void print_notices();
 
  private:
-  // How a line of the file affects one field of a stored record.
+  // How a line of the file affects one field of a stored record. `retypes` means that a number or
+  // another value becomes text.
   enum class Effect : std::uint8_t { changes, retypes, erases, adds };
   struct Replacements {
     std::uint64_t count = 0;
@@ -57,6 +58,7 @@ class ImportReview {
   Result<void> read_deleted(const std::string& key);
   Result<void> read_all();
   bool matches_stored(const ImportItem& item) const;
+  // Records the difference in one field, if there is any. A null pointer means an absent field.
   void compare(const ImportItem& item, const std::string& field, const json::Value* before,
                const json::Value* after);
   Result<void> print_reversed();
@@ -65,6 +67,8 @@ class ImportReview {
   const ImportOptions& options_;
   const std::uint64_t records_, tombstones_;
   std::uint64_t reads_ = 0, passed_ = 0;
+  // `has_all_` is true if all stored records have been copied to `spool_`, a temporary file.
+  // `is_incomplete_` is true if some of them could not be read.
   bool has_all_ = false, is_incomplete_ = false;
   workbook::Spool spool_;
   // The offset and size of each record in the spool, by the hash of its key.

@@ -26,7 +26,8 @@ void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportO
     return std::ranges::count(json::items_at(schema.source(), "required"),
                               json::Value::string(name)) != 0;
   };
-  // An export adds the column `key` to records that do not have such a field.
+  // The key field is removed unless the schema requires or describes it. A field named "key" is
+  // removed even if it is described, because an export adds that column to every record.
   if (!is_required(key) &&
       (key == "key" || json::find(schema.source(), "/properties" + json::step_to(key)) == nullptr))
     row.erase(key);
@@ -36,6 +37,7 @@ void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportO
   const auto may_yield = [&](const json::Member& field) {
     return field.first == key ? !is_required(key) : is_table && is_empty_cell(field.second);
   };
+  // Fixes one violation per pass, and stops at the first one that no such field has caused.
   while (std::ranges::any_of(row.members(), may_yield)) {
     const auto violation = schema.check(row);
     const auto cause = std::ranges::find_if(row.members(), [&](const json::Member& field) {
@@ -55,6 +57,7 @@ void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportO
   }
 }
 
+// Returns true if the JSON schema of a field does not allow a string.
 bool forbids_text(const json::Value& field) {
   if (!field.is(json::Type::object)) return false;
   if (const json::Value* type = field.find("type"))
@@ -68,6 +71,7 @@ bool forbids_text(const json::Value& field) {
                               [](const json::Value& one) { return one.is(json::Type::string); });
 }
 
+// Returns the JSON schema that applies to a column, or null. A local "$ref" is resolved.
 const json::Value* schema_of_column(const ImportOptions& options, const std::string& column) {
   const json::Value& schema = options.declaration.schema->source();
   const json::Value* field = json::find(schema, "/properties" + json::step_to(column));
@@ -134,10 +138,13 @@ json::Value content_of_row(json::Value row, const ImportOptions& options, bool i
     fit_to_schema(row, *schema, options, is_table);
   else
     row.erase(options.key);
+  // An indexed key field is put back, unless the schema then reports a violation.
   if (indexed_key && row.find(options.key) == nullptr) {
     row.set(options.key, *indexed_key);
     if (schema != nullptr && schema->check(row)) row.erase(options.key);
   }
+  // A ledger entry loses the posting time and its empty cells. An empty `data` cell stays unless
+  // the schema rejects it.
   if (options.ledger && is_table)
     std::erase_if(row.members(), [&](const auto& field) {
       const auto& [name, cell] = field;
@@ -150,6 +157,7 @@ json::Value content_of_row(json::Value row, const ImportOptions& options, bool i
 
 void add_missing_data(json::Value& entry, const record::Declaration& declaration) {
   if (declaration.ledger && declaration.schema && entry.is(json::Type::object) &&
+      // check({}) returns a violation if the schema rejects null.
       entry.find("data") == nullptr && declaration.schema->check({}))
     entry.set("data", json::Value::object());
 }

@@ -71,7 +71,7 @@ bool contains_table(const ImportOptions& options, std::string_view beginning) {
 
 bool is_workbook(const ImportOptions& options, std::string_view beginning) {
   if (!options.format.empty()) return options.format == "xlsx";
-  // The name alone is not enough, because some programs export CSV under a workbook's name.
+  // Some programs export CSV as .xlsx, so the content decides. D0 CF starts an old Office file.
   const std::string ending = lower(std::filesystem::path{options.file}.extension().string());
   return workbook::has_zip_signature(beginning) ||
          (ending == ".xlsx" && (beginning.empty() || beginning.starts_with("\xD0\xCF")));
@@ -275,6 +275,7 @@ Result<ImportSource> ImportSource::of_table(ImportOptions options, Result<text::
   if (!result.options_.keep_totals) result.report_.emplace(table.columns().size());
   const std::string key = as_written(result.options_.key);
   const std::string& first = table.columns().front();
+  // An apostrophe before the key's or the first title marks a file from `export --spreadsheet`.
   result.has_text_cells_ =
       (key.starts_with('\'') || (first.starts_with('\'') && !first.ends_with('\''))) &&
       !result.options_.key.starts_with('\'');
@@ -516,7 +517,6 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) {
   if (key != nullptr && is_table() && key->is(json::Type::string) &&
       key->text().find('\t') != std::string::npos)
     *key = text(std::string{trimmed(key->text(), " \t")});
-  // A JSON number is accepted as a key too.
   if (key != nullptr && (key->is(json::Type::string) || key->is(json::Type::number)))
     item.key = key->text();
   if (item.key.empty() && line.verdict.doubt.empty())

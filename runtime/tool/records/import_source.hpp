@@ -106,7 +106,8 @@ class ImportSource {
     std::uint64_t number = 0;
     std::string text;   // The content as JSON text, also for a row of a table.
     std::string fault;  // See ImportItem::fault.
-    // The remaining fields do not affect `text`, so that saved positions stay valid.
+    // The remaining fields do not affect `text`. The saved position contains a hash of `text`,
+    // which must stay the same between releases.
     text::RowVerdict verdict = {};
     std::string ignored_fault = {};
     std::vector<std::string> ignored_columns = {};
@@ -131,12 +132,14 @@ class ImportSource {
   static Result<ImportSource> open_workbook(ImportOptions options, std::string beginning,
                                             const text::Source::Read& read);
   static Result<ImportSource> of_table(ImportOptions options, Result<text::Table> opened);
+  // read_line() only reads a line. next_line() also advances the position and its hash.
   Result<std::optional<Line>> read_line();
   Result<std::optional<Line>> next_line();
   // Returns a cell's text without the protective apostrophe of `export --spreadsheet`.
   std::string text_of(std::string cell) const;
   Result<json::Value> typed(const std::string& column, const std::string& field) const;
   Result<json::Value> object_of(text::TableRow row) const;
+  // Sets the item's key, write and idempotency key from the line.
   Result<void> fill(ImportItem& item, const Line& line);
   bool is_number_cell(const std::string& column) const;
   Result<json::Value> value_of_cell(const std::string& column, const std::string& field) const;
@@ -170,8 +173,8 @@ class ImportSource {
   bool has_text_cells_ = false;
   std::optional<Line> ahead_;  // The line that has_more() has read ahead.
   ImportPosition position_;
-  // The position hash as release 0.6 computed it. That release rejected rows with a note beside the
-  // table.
+  // The position's hash as release 0.6 computed it, so that its saved positions are accepted too.
+  // That release rejected a row with a remark in a cell beside the table, and hashed the error.
   std::string released_last_;
   std::map<std::string, Note> notes_;  // The warnings, by topic.
   std::vector<bool> is_number_;  // For each column of the last row, whether its cell is numeric.
@@ -184,7 +187,9 @@ class ImportSource {
   // The smallest number of extra fields in any row so far.
   std::size_t least_surplus_ = 0;
   std::uint64_t least_surplus_line_ = 0;  // The first line with that number of extra fields.
+  // The first ignored remark beside the table, for a warning.
   std::string ignored_notice_;
+  // Detects totals and signature lines. It is unset with --keep-totals.
   std::optional<text::ReportRows> report_;
   std::vector<std::string> unused_columns_;
   std::uint64_t skipped_ = 0;

@@ -60,6 +60,7 @@ bool is_busy(const json::Value& outcome) {
 
 }  // namespace
 
+// Returns the item's idempotency key for this round.
 std::string ImportWriter::operation_of(const ImportItem& item, Round round) const {
   if (round == Round::first) return item.operation;
   const std::uint64_t since = round == Round::again ? began_.first : began_.again;
@@ -73,7 +74,9 @@ bool ImportWriter::is_unchanged(const ImportItem& item) {
   const json::Value* stored = item.stored.find("value");
   if (stored == nullptr) return false;
   const std::uint64_t key = xxh3_128(item.key)[0];
-  // Comparing the text lengths distinguishes 2.4 from 2.40, but ignores the order of the fields.
+  // The write is not skipped if this import has already changed the record. JSON equality ignores
+  // the order of the fields, but also treats 2.4 and 2.40 as equal. The text lengths tell those
+  // apart.
   if (!replaced_.contains(key) && number_at(item.stored, "revision") <= began_.first &&
       *stored == item.value() &&
       json::to_text(*stored).size() == json::to_text(item.value()).size())
@@ -121,6 +124,7 @@ Result<void> ImportWriter::retry_exported() {
 std::string ImportWriter::fate_of_others(const std::vector<ImportItem>& items) const {
   const ImportItem* first = refused_.front().first;
   if (first->revision != 0) return "Only a part of the export was imported";
+  // `later` counts the lines of the batch after the first rejected one that were imported.
   const std::size_t later = static_cast<std::size_t>(&items.back() - first) + 1 - refused_.size();
   if (later == 0) return "All earlier lines were imported";
   return "All earlier lines were imported, and also " + std::to_string(later) +
@@ -194,6 +198,7 @@ Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
 Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outcome, Round round) {
   if (number_at(outcome, "status") >= 400) {
     Error why = error_of(outcome);
+    // A reversal of an entry that does not exist is also the line's own fault.
     const bool lacks_original =
         why.code == Errc::not_found && json::find(item.write, "/post/entry/reverses") != nullptr;
     if (!is_lines_fault(why.code) && !lacks_original)
@@ -209,13 +214,16 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
       again_.push_back(&item);
     return {};
   }
+  // An outcome's revision shows when the write was applied: up to `began_.first` by an earlier
+  // import, up to `began_.again` by an interrupted run of this import, and otherwise by this run.
   const std::uint64_t revision = number_at(outcome, "revision");
   const bool is_of_earlier_import = revision <= began_.first;
   const bool is_changed = flag_at(outcome, "changed", true);
   // The stored outcome of an earlier run does not show whether the record has changed since.
   if (!options_.ledger && round != Round::anew && revision <= began_.again) {
     TRY_ASSIGN(const bool undone, changes_.undid(revision, item.key, item.value()));
-    // An earlier line of this run may have the same key.
+    // The line is written again if an earlier import wrote it, or if the record has changed during
+    // this run, for example through an earlier line with the same key.
     if (undone && (is_of_earlier_import || changes_.is_newer(item.key, began_.again))) {
       again_.push_back(&item);
       return {};

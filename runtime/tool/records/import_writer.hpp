@@ -46,21 +46,27 @@ class ImportWriter {
   const Tally& tally() const { return tally_; }
 
  private:
-  // A node responds to a known idempotency key with the stored outcome, which may be outdated. An
-  // item is therefore sent in up to three rounds, each with a different key.
+  // A node responds to a known idempotency key with the stored outcome, which may be outdated. For
+  // example, the line was rejected for a cause that has been fixed, or its record has changed
+  // since. Such a line is sent again with a different key, in up to three rounds.
   enum class Round : std::uint8_t {
     first,  // Uses the line's own key, so that the writes of an interrupted run are not repeated.
     // Resends lines that were rejected, or that an earlier import wrote and that have changed
-    // since.
+    // since. The key also depends on `Begin::first`, so earlier imports have not used it.
     again,
-    anew,  // Resends lines whose outcome may date from before the import was resumed.
+    // Resends lines whose outcome in `again` may stem from an interrupted run of this import. The
+    // key depends on `Begin::again` instead.
+    anew,
   };
   using Items = std::vector<const ImportItem*>;
   bool is_unchanged(const ImportItem& item);
   Result<void> send(const Items& items, Round round);
   Result<void> retry_exported();
+  // Describes which other lines of the batch were imported, for the error about a rejected line.
   std::string fate_of_others(const std::vector<ImportItem>& items) const;
+  // Sends one request, with retries, and returns the outcome of each item.
   Result<json::Array> deliver(const Items& items, Round round);
+  // Counts an item's outcome, or queues the item for the next round, or marks it as rejected.
   Result<void> judge(const ImportItem& item, const json::Value& outcome, Round round);
   std::string operation_of(const ImportItem& item, Round round) const;
 

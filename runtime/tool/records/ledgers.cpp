@@ -64,8 +64,8 @@ Result<json::Array> collect(Run& run, const std::string& member, const std::stri
     warning = print_page_warning(run, reply, warning);
     TRY_ASSIGN(const json::Value page, object_of(reply));
     const json::Array& more = items_at(page, member);
-    // With the highest limit, a node may return all totals at once. It obeys any lower limit, so
-    // the request is repeated with one.
+    // If `limit` is exactly `list_records_max`, a node may ignore it and return all totals at once.
+    // It obeys any lower limit, so the request is repeated with the maximum minus one.
     if (more.size() > wanted - items.size() && page_max == limits::list_records_max) {
       --page_max;
       continue;
@@ -123,6 +123,8 @@ Result<int> balances(Run& run, const LedgerOptions& options) {
   if (!items.empty())
     for (const auto& [name, value] : items.front().members())
       if (name != "quantity" && name != "revision")
+        // A dimension named "revision" is returned as "dimensions[revision]", because the name is
+        // taken.
         columns.push_back({name == "dimensions[revision]" ? "revision" : name, name});
   columns.push_back({"QUANTITY", "quantity"});
   columns.push_back({"REVISION", "revision"});

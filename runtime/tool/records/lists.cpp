@@ -94,8 +94,8 @@ Result<std::string> bounds_warning(Run& run, ListOptions options) {
 }
 
 // Returns the URL of the list. An index distinguishes the number 100234 from the text "100234", but
-// a command line does not. If the node warns that the types do not match, the bounds are tried as
-// text.
+// a command line does not. If the node warns that the index has values of another type, the bounds
+// (--value, --from and --to) are quoted and tried as text.
 Result<std::string> matching_target(Run& run, ListOptions options) {
   TRY_ASSIGN(const std::string warning, bounds_warning(run, options));
   if (warning.starts_with("mismatch")) {
@@ -209,6 +209,7 @@ void add_list_commands(CLI::App& app, Run& run) {
       ->check(CLI::IsMember({"linearizable", "local"}))
       ->capture_default_str();
   on(run, list_command, [&run, options, list_command] {
+    // An explicit --value '' searches for the empty string, which is sent in JSON quotes.
     if (list_command->count("--value") != 0 && !options->index.empty() && options->value.empty() &&
         options->from.empty() && options->to.empty())
       options->value = R"("")";

@@ -40,6 +40,7 @@ std::optional<std::chrono::seconds> age_in(const std::string& given) {
   return std::nullopt;
 }
 
+// Converts the value of --before, which is an age, a date or a time, to a point in time.
 Result<WallTime> purge_cutoff(const std::string& given, WallTime now) {
   if (const auto age = age_in(given))
     return WallTime{
@@ -150,10 +151,12 @@ struct PurgeTotals {
   }
 };
 
-// Returns false if the link to the other region is reported as up but does not respond. A link
-// counts as up for some seconds after it is cut. Only the acknowledgement of a revision that is
-// newer than this call proves contact. If the link is not up, this returns true and leaves the
-// decision to the node.
+// Checks that the other region is reachable, if there is one. The link's state is no proof, because
+// it stays "up" for some seconds after the link is cut. This therefore waits until the other region
+// acknowledges a revision that is newer than this call, and returns false if it does not.
+//
+// Returns true without waiting in a dry run, without a pair, or if the link is already known not to
+// be up. In the last case, the node itself decides whether to allow the purge.
 Result<bool> is_peer_responding(Run& run) {
   if (run.plan) return true;
   const auto first = run.get("/v1/region");
@@ -175,6 +178,7 @@ Result<bool> is_peer_responding(Run& run) {
 // Warns that purged records stay readable if the collection has a long history period. A purge
 // keeps that history, because the archive does not contain old versions.
 Result<void> print_kept_history(Run& run, const std::string& name) {
+  // The default retention window, for which every collection keeps its history.
   constexpr std::uint64_t window_hours = 48;
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(name)));
   const json::Value* retention = json::find(collection, "/declaration/retention");
@@ -228,6 +232,8 @@ Result<int> run_purge(Run& run, const PurgeOptions& options) {
                   " cannot be purged yet. Resolve the causes, and repeat the command");
 }
 
+// Returns advice for a record that contains the text but was not erased. `ends_history` is true
+// with --history.
 std::string erase_advice(const json::Value& match, bool ends_history) {
   const std::string collection = text_of(match, "collection");
   if (flag_at(match, "in_history"))
@@ -280,6 +286,8 @@ Result<int> run_erase(Run& run, const std::string& wanted, bool ends_history) {
   return print(run, {}, "no current record contains the text");
 }
 
+// Shows or sets the age at which an adapter's acknowledged outbound operations "shrink", which
+// means that their documents are deleted. 0 seconds means never.
 Result<int> run_shrink(Run& run, const std::string& adapter, const std::string& after) {
   const auto age = age_in(after).value_or(std::chrono::seconds{});
   if (age.count() == 0 && !after.empty() && after != "never")

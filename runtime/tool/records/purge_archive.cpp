@@ -38,6 +38,7 @@ Result<std::uint64_t> end_of_whole_lines(sys::File& file, const sys::Path& path)
   tail.erase(0, tail.rfind('\n') + 1);
   if (!starts_archive_line(head) || !starts_archive_line(tail)) return no_archive(path);
   if (tail.empty()) return size;
+  // A last line that lacks only its line break is completed.
   if (json::parse(tail)) {
     TRY(file.write_at(size, "\n"));
     return size + 1;

@@ -88,6 +88,7 @@ Result<int> get(Run& run, const RecordOptions& options) {
     return 0;
   }
   const std::string etag = header_of(reply, "ETag");
+  // The ETag is the version in double quotes.
   const std::string version = etag.size() > 2 ? etag.substr(1, etag.size() - 2) : "0";
   std::string key;
   json::append_string(key, options.key);

@@ -67,6 +67,7 @@ Result<json::Value> oldest_page(Run& run, WatchOptions& options) {
   constexpr int attempts_max = 100;
   auto page = next_page(run, options);
   for (int i = 0; i < attempts_max && !page && page.error().code == Errc::compacted; ++i) {
+    // held_from() returns the revision up to which the changes have expired.
     TRY_ASSIGN(const std::uint64_t floor, held_from(run));
     if (options.after == std::to_string(floor)) break;
     options.after = std::to_string(floor);

@@ -1,5 +1,6 @@
 // The `mainstay conflict` commands, which list, show and settle conflicting writes of two paired
-// regions.
+// regions. If both regions write a record at the same time, one version wins, and the losing
+// version is kept as a conflict. "take" restores the losing version, and "drop" discards it.
 #include <optional>
 
 #include <fmt/format.h>
@@ -23,6 +24,7 @@ std::string conflict_target(const std::string& id) {
   return "/v1/conflicts/" + http::percent_encode(id);
 }
 
+// Describes how long the conflict is kept.
 std::string conflict_fate(const json::Value& conflict) {
   return flag_at(conflict, "undecided") ? "until decided" : "until " + text_of(conflict, "expires");
 }

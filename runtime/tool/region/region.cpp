@@ -1,5 +1,8 @@
 // The `mainstay region` commands, which pair two clusters, monitor their link and fail over between
 // them. The tool only sends requests. The nodes plan and validate every action.
+//
+// The "peer" is the other region. A "home" is a region's exclusive right to write to certain
+// collections, and a region needs a valid "lease" to use it.
 #include <algorithm>
 #include <ostream>
 
@@ -27,7 +30,8 @@ using RegionOptionsPtr = std::shared_ptr<RegionOptions>;
 
 Result<int> show_region(Run& run) {
   auto document = get_region(run);
-  // Without a quorum, a node can still return its local status, which may be stale.
+  // Errors that share the exit code of `busy` mean that the cluster is temporarily unavailable, for
+  // example without a quorum. A node can then still return its local status, which may be stale.
   const bool is_current =
       document || exit_code_of(document.error().code) != exit_code_of(Errc::busy);
   if (!is_current) {
@@ -42,8 +46,11 @@ Result<int> show_region(Run& run) {
 }
 
 // Waits until the nodes have fresh information about the other region. They validate an action
-// against the last message from that region, which can be seconds old. The wait ends with a new
-// acknowledgement, or when the nodes have detected that the link is down.
+// against the last message from that region, which can be seconds old.
+//
+// The wait ends when that region has acknowledged the current revision, and at the latest after one
+// lease. If the link is not up, or that region's definitions or code do not match, the wait lasts
+// at least a third of the lease, in case the problem is about to disappear.
 Result<void> await_news_of_peer(Run& run) {
   TRY_ASSIGN(const json::Value first, get_region(run));
   const json::Value* lease = first.find("lease");
@@ -65,8 +72,11 @@ Result<void> await_news_of_peer(Run& run) {
   return {};
 }
 
+// Sends an action to /v1/region/`path`. Before an action that moves homes, it waits for fresh
+// information about the peer.
 Result<int> act_on_region(Run& run, const RegionOptions& options, http::Method method,
                           const std::string& path, const json::Value& body) {
+  // This request fails with a clear error if the nodes' release does not support regions.
   TRY(get_region(run, "?level=local"));
   if (!run.plan && (path == "hand-over" || path.starts_with("homes/")))
     TRY(await_news_of_peer(run));
@@ -81,6 +91,7 @@ Result<int> act_on_region(Run& run, const RegionOptions& options, http::Method m
 Result<void> set_region_duration(json::Value& body, const char* field, const char* option,
                                  const std::string& given) {
   if (given.empty()) return {};
+  // parse_duration() has no days, so the number is parsed as hours and multiplied by 24.
   const bool in_days = given.ends_with('d');
   const auto length =
       config::parse_duration(in_days ? given.substr(0, given.size() - 1) + "h" : given);
@@ -136,6 +147,7 @@ Result<int> export_unsent(Run& run, const RegionOptions& options) {
   }));
   print_notice(run, "exported " + count_text(count, "record") +
                         " that the other region has not acknowledged");
+  // The first page is requested again to read a flag that each_item() does not pass on.
   TRY_ASSIGN(const json::Value page, run.get(target));
   if (flag_at(page, "may_lack_deletions"))
     print_notice(run,
