@@ -72,7 +72,7 @@ void Worker::on_work_tick() {
     }
     if (*step == integration::Step::idle) {
       job_->show();
-      return rest();
+      return schedule_next_tick();
     }
     if (clock_.monotonic() >= until || !mailbox().empty()) break;
   }
@@ -83,7 +83,7 @@ void Worker::on_work_tick() {
 // Schedules the next WorkTick after an idle step. A job that follows the records is woken by the
 // next commit, or at the end of its pause. If the wait itself fails, it is retried after
 // `time_slice`.
-void Worker::rest() {
+void Worker::schedule_next_tick() {
   const Millis pause = std::max(job_->pause(), pause_min);
   if (!job_->follows_records()) {
     delayed_send(this, pause, WorkTick{});

@@ -50,7 +50,7 @@ class Worker final : public caf::event_based_actor {
 
  private:
   void on_work_tick();
-  void rest();
+  void schedule_next_tick();
 
   const std::string name_;
   const MakeJob make_job_;

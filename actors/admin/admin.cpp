@@ -113,8 +113,8 @@ void Admin::add_member(RunAdminRequest& request) {
         return request.done(Failure{good.error()});
     // The default success message says that the node is a learner, which would be wrong for a voter
     // that only gets other addresses.
-    const bool stays = !wanted.incarnation || wanted.incarnation == stored->incarnation;
-    if (stays && stored->role == consensus::MemberRole::voter)
+    const bool keeps_incarnation = !wanted.incarnation || wanted.incarnation == stored->incarnation;
+    if (keeps_incarnation && stored->role == consensus::MemberRole::voter)
       success = fmt::format(
           "node {} is a member: it remains a voter, with the addresses {} (for peers) and {} (for "
           "clients)",

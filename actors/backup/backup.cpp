@@ -412,7 +412,7 @@ void Backup::on_saved(const LogSaved& saved) {
   if (saved.step->next == Next::save) return save();
   log_busy_ = false;
   // Next::promise means that the log is archived up to the read barrier.
-  const bool went_on = std::exchange(is_log_current_, saved.step->next == Next::promise);
+  const bool was_log_current = std::exchange(is_log_current_, saved.step->next == Next::promise);
   if (is_log_current_) {
     report_restorable(saved.step->saved);
     if (new_set_)
@@ -425,7 +425,7 @@ void Backup::on_saved(const LogSaved& saved) {
   // The repository has changed, perhaps because a clone of this cluster has claimed it. A clone
   // waits only briefly before it starts to write, so the scan that leads to a counter-claim runs at
   // once.
-  if (saved.step->next == Next::inspect && went_on) return inspect_repository();
+  if (saved.step->next == Next::inspect && was_log_current) return inspect_repository();
   // After a claim, wait long enough for any other running instance to notice the claim when it next
   // archives or scans.
   const Millis noticed_within = std::min(settings_.log_every, save_every_max);

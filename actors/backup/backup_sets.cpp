@@ -83,14 +83,14 @@ void Backup::note_sets(const std::vector<SetName>& sets) {
     SetName& newest = set.full_entry ? increment : full;
     if (set.entry > newest.entry) newest = set;
   }
-  const auto show = [this](const char* kind, const SetName& set) {
+  const auto report_newest = [this](const char* kind, const SetName& set) {
     // Keep the existing entry for the same backup, which has more details if this service made it.
     const Value* known = report_.find(kind);
     if (known != nullptr && text_of(*known, "set") == set.text()) return;
     report_.set(kind, set.entry != 0 ? value_of(set) : Value{});
   };
-  show("full", full);
-  show("increment", increment);
+  report_newest("full", full);
+  report_newest("increment", increment);
   // If all backups are dated in the future, a time in 1970 is used as the last run, so that a
   // backup is due. Zero would mean "never ran", which makes the schedule wait a full period from
   // each start of the service.

@@ -141,7 +141,7 @@ Drill::Drill(service::Self& self, Outside outside)
     if (const auto at = time_of(text_of(*last, "at"))) due_.done(*at);
     if (!json::flag_at(*last, "passed")) again_ = kit::now_of(self_) + waits_.next();
   }
-  show_ends();
+  publish_result_times();
 }
 
 Result<void> Drill::check(const Value& settings) {
@@ -229,7 +229,7 @@ void Drill::begin(Part part) {
   });
 }
 
-std::string Drill::doubt(const backup::Rehearsed& done) const {
+std::string Drill::problem_with(const backup::Rehearsed& done) const {
   if (!done.damage.empty()) return done.damage;
   if (part_ != Part::newest || done.counters.revision >= promised_) return {};
   return fmt::format(
@@ -281,7 +281,7 @@ void Drill::on_drilled(const Drilled& drilled) {
   }
   std::string problem;
   if (drilled.done) {
-    problem = doubt(*drilled.done);
+    problem = problem_with(*drilled.done);
     if (problem.empty()) problem = stale.reason;
     result_.set(part_ == Part::newest ? "newest" : "moment",
                 backup::figures_of(*drilled.done, kit::now_of(self_) - began_));
@@ -308,11 +308,11 @@ void Drill::end() {
   report_.set("history", with_newest(result_, report_.find("history")));
   report_.set("last", result_);
   report_.write();
-  show_ends();
+  publish_result_times();
   keep_evidence();
 }
 
-void Drill::show_ends() {
+void Drill::publish_result_times() {
   const auto show = [this](const std::string& name, const std::string& help, const Value* at) {
     const auto time = at != nullptr ? time_of(at->text()) : std::nullopt;
     self_.show(name, help,

@@ -49,11 +49,11 @@ class Drill {
   void watch_thread();
   void note_revision();
   // Publishes the times of the last passed and the last failed drill as metrics.
-  void show_ends();
+  void publish_result_times();
   void keep_evidence();
   // Returns the problem with a restore that completed, such as corruption or missing writes.
   // Returns "" if there is none.
-  std::string doubt(const backup::Rehearsed& done) const;
+  std::string problem_with(const backup::Rehearsed& done) const;
   struct Staleness {
     std::string reason;         // Why the repository's newest state is too old, or "" if it is not.
     bool may_catch_up = false;  // True if the backup service reports no problem.

@@ -27,13 +27,13 @@ Report::Report(service::Self& self, const char* collection, const std::string& r
   if (known && text_of(*known, "cluster") == cluster) row_ = *known;
   // These fields describe the previous instance's run, so they are dropped. If the repository has
   // changed, the fields about the previous repository are dropped too.
-  for (const char* passing : {"running", "problem", "problem_since", "revision"})
-    row_.erase(passing);
+  for (const char* temporary_field : {"running", "problem", "problem_since", "revision"})
+    row_.erase(temporary_field);
   if (row_.find("repository") != nullptr && text_of(row_, "repository") != repository)
-    for (const char* of_another :
+    for (const char* repository_field :
          {"restorable_until", "entry", "archived_entry", "catalogue", "full", "increment", "hole",
           "last_gap", "rivals", "last", "passed_at"})
-      row_.erase(of_another);
+      row_.erase(repository_field);
   row_.set("cluster", Value::string(cluster));
   row_.set("repository", Value::string(repository));
 }

@@ -65,10 +65,10 @@ Result<Schedule> Schedule::parse(std::string_view text, integration::ZonePtr zon
 WallTime Schedule::next(WallTime after) const {
   if (every_ != Millis{}) return after + every_;
   const auto second = floor<std::chrono::seconds>(after);
-  const local_seconds shown{(second + zone_->offset_at(second)).time_since_epoch()};
+  const local_seconds local_time{(second + zone_->offset_at(second)).time_since_epoch()};
   // Start with the previous day, because after a large change of the UTC offset its scheduled time
   // may still be later than `after`.
-  for (local_days day = floor<days>(shown) - days{1};; day += days{1}) {
+  for (local_days day = floor<days>(local_time) - days{1};; day += days{1}) {
     const sys_seconds moment = zone_->moment_of(day + at_);
     if (moment > after && (!day_ || weekday{day} == *day_)) return moment;
   }

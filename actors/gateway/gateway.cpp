@@ -106,8 +106,8 @@ void Gateway::on_exit() {
 // message is lost if it is sent while the gateway restarts. The replica publishes its view before
 // it sends LeaderChanged, so the view is never older than such a message.
 void Gateway::refresh_leader() {
-  const auto shown = view_->get();
-  const consensus::Status& status = shown->status;
+  const auto published_view = view_->get();
+  const consensus::Status& status = published_view->status;
   if (status.term < leader_.term ||
       (status.term == leader_.term && status.leader == leader_.leader))
     return;
@@ -122,9 +122,9 @@ void Gateway::refresh_leader() {
 // messages that are addressed to another incarnation, so the gateway corrects the incarnation as
 // soon as that entry arrives.
 void Gateway::correct_leader_incarnation() {
-  const auto shown = view_->get();
-  if (shown->status.term != leader_.term) return;
-  const consensus::Member* member = shown->status.membership.find(leader_.leader);
+  const auto published_view = view_->get();
+  if (published_view->status.term != leader_.term) return;
+  const consensus::Member* member = published_view->status.membership.find(leader_.leader);
   if (member == nullptr || member->incarnation == leader_.incarnation) return;
   leader_.incarnation = member->incarnation;
   writes_->leader_changed(static_cast<bool>(leader_.leader), kit::now_of(*this));

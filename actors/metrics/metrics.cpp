@@ -70,17 +70,17 @@ void MetricsActor::on_metrics_tick() {
 // that a hanging write becomes visible.
 void MetricsActor::take_write_time() {
   // Both values are in nanoseconds. `began` is the start time of the running write, or 0 if none is
-  // running. `ended` is the duration of the slowest finished write.
+  // running. `slowest_finished` is the duration of the slowest finished write.
   const std::int64_t began = sources_.storage->log_write_began;
-  const std::int64_t ended = sources_.storage->log_write_slowest_ns.exchange(0);
+  const std::int64_t slowest_finished = sources_.storage->log_write_slowest_ns.exchange(0);
   const std::int64_t now = kit::now_of(*this).time_since_epoch().count();
-  const std::int64_t slowest = std::max(ended, began == 0 ? 0 : now - began);
+  const std::int64_t slowest = std::max(slowest_finished, began == 0 ? 0 : now - began);
   overview_.fsync_ms = static_cast<double>(slowest) / 1e6;
   metrics_.log_write_slowest.set(static_cast<double>(slowest) / 1e9);
-  show();
+  publish_overview();
 }
 
-void MetricsActor::show() {
+void MetricsActor::publish_overview() {
   sources_.overview->set(std::make_shared<const Overview>(overview_));
 }
 
@@ -107,7 +107,7 @@ void MetricsActor::take_links(const peer_link::LinkStatus& status) {
   metrics_.certificate_expires.set(static_cast<double>(status.certificate_expires_unix));
   metrics_.ca_certificate_expires.set(static_cast<double>(status.ca_expires_unix));
   overview_.links = status;
-  show();
+  publish_overview();
 }
 
 void MetricsActor::take_children(std::size_t supervisor, const kit::ChildList& list) {
@@ -119,7 +119,7 @@ void MetricsActor::take_children(std::size_t supervisor, const kit::ChildList& l
   overview_.actors.clear();
   for (const auto& [index, children] : children_)
     overview_.actors.insert(overview_.actors.end(), children.begin(), children.end());
-  show();
+  publish_overview();
 }
 
 }  // namespace mainstay::metrics

@@ -50,7 +50,7 @@ class MetricsActor final : public caf::event_based_actor {
   void take_children(std::size_t supervisor, const kit::ChildList& list);
   void take_write_time();
   // Publishes a copy of `overview_`.
-  void show();
+  void publish_overview();
 
   NodeMetrics& metrics_;
   const MetricsSources sources_;

@@ -75,14 +75,14 @@ void Bootstrap::begin() {
 
 void Bootstrap::on_peer_up(const peer_link::PeerUp& up) {
   up_[up.node] = up;
-  const bool its_formed = static_cast<bool>(up.cluster);
+  const bool peer_has_cluster = static_cast<bool>(up.cluster);
   if (store_.identity().cluster) {
-    if (!its_formed) offer_to(up);
+    if (!peer_has_cluster) offer_to(up);
     announce_restored(up);
     return;
   }
-  if (its_formed && !met_formed_) met_formed_ = kit::now_of(*this);
-  if (const auto formed = formation_.on_hello(up.node, up.incarnation, its_formed, random_)) {
+  if (peer_has_cluster && !met_formed_) met_formed_ = kit::now_of(*this);
+  if (const auto formed = formation_.on_hello(up.node, up.incarnation, peer_has_cluster, random_)) {
     become_formed(formed->cluster, formed->initial,
                   "this node formed the cluster with the other configured nodes");
     for (const auto& [node, peer] : up_) offer_to(peer);
@@ -114,7 +114,7 @@ void Bootstrap::on_bootstrap_tick() {
     announce_restored(peer);
   }
   report_missing_restored();
-  ask_to_be_taken_in();
+  request_membership();
   keep_links();
   store_new_addresses();
 }
@@ -161,7 +161,7 @@ void Bootstrap::join_if_due() {
 // This also covers a node that returns with its old data directory after the cluster has replaced
 // it with another incarnation. Such a node still lists itself as a member, but no leader contacts
 // it. It keeps its data and asks to join, as an empty node does.
-void Bootstrap::ask_to_be_taken_in() {
+void Bootstrap::request_membership() {
   const auto view = view_->get();
   // A zero `published` time means that the replica has not started yet.
   if (view->published == MonotonicTime{} || view->quarantined) return;
@@ -207,10 +207,11 @@ void Bootstrap::keep_links() {
         wanted.emplace(member.id, peer_link::Peer{member.id, member.peer_address});
     }
   };
-  const bool searches = !view->member || membership.find(view->status.leader) == nullptr;
+  const bool membership_may_be_stale =
+      !view->member || membership.find(view->status.leader) == nullptr;
   if (view->member) add(membership.members, true);
-  add(options_.listed, searches);
-  for (const auto& [node, peer] : up_) add(peer.hello.membership.members, searches);
+  add(options_.listed, membership_may_be_stale);
+  for (const auto& [node, peer] : up_) add(peer.hello.membership.members, membership_may_be_stale);
   peer_link::SetPeers peers;
   for (auto& [node, peer] : wanted)
     if (node != options_.self.id) peers.peers.push_back(std::move(peer));

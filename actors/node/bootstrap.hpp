@@ -86,7 +86,7 @@ class Bootstrap final : public caf::event_based_actor {
   void offer_to(const peer_link::PeerUp& peer);
   // Joins a peer's existing cluster if no offer has arrived within `offer_wait`.
   void join_if_due();
-  void ask_to_be_taken_in();
+  void request_membership();
   // Returns whether `membership` lists this node's ID with another incarnation. An incarnation is
   // the random ID of a node's data directory.
   bool is_replaced_in(const consensus::Membership& membership) const;

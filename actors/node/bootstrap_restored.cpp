@@ -71,22 +71,22 @@ void Bootstrap::report_missing_restored() {
 
 void Bootstrap::on_restored_frame(NodeId from, const wire::FormationOffer& frame) {
   const std::vector<consensus::Member>& waiting = frame.initial.members;
-  const bool waits = waiting.size() == 1 && waiting.front().id == from;
+  const bool sender_waits = waiting.size() == 1 && waiting.front().id == from;
   // Ignore a frame that does not have the format described at the top of this file.
-  if (frame.cluster.words[0] != 0 || (!waits && !waiting.empty())) return;
+  if (frame.cluster.words[0] != 0 || (!sender_waits && !waiting.empty())) return;
   if (!restored_) {
     // This node is not waiting. It tells a waiting sender that the cluster has formed, but only if
     // its own log proves this with an entry after the restored data.
-    if (waits && view_->get()->status.last > restored_entry_)
+    if (sender_waits && view_->get()->status.last > restored_entry_)
       ports_->send(from, restored_frame(fingerprint_));
     return;
   }
   const std::uint64_t fingerprint = frame.cluster.words[1];
-  if (!waits && (fingerprint == fingerprint_ || fingerprint == 0))
+  if (!sender_waits && (fingerprint == fingerprint_ || fingerprint == 0))
     return start_restored("another node has formed the restored cluster");
   // on_waiting() returns false if the sender's fingerprint differs. founders() returns a membership
   // only on the node with the lowest ID, once no node is missing.
-  if (waits && restored_->on_waiting(waiting.front(), fingerprint)) {
+  if (sender_waits && restored_->on_waiting(waiting.front(), fingerprint)) {
     if (const auto founders = restored_->founders()) form_restored(*founders);
   } else if (mismatched_.insert(from).second) {
     log_error(

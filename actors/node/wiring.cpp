@@ -70,8 +70,8 @@ void Node::Impl::wire_up() {
   replica_ports->leader_changed = gateway;
   // When the leader or the available members change, both hosts check which services and adapters
   // they must run.
-  replica_ports->standing_changed = [adapters = adapter_host, others = service_host] {
-    others.send(service_host::CheckSoon{});
+  replica_ports->standing_changed = [adapters = adapter_host, services_host = service_host] {
+    services_host.send(service_host::CheckSoon{});
     adapters.send(service_host::CheckSoon{});
   };
   replica_ports->administered = admin;

@@ -147,12 +147,12 @@ void Links::on_hello(Link& link, const wire::Frame& frame, const wire::Hello& he
   }
   if (is_isolated_from(hello)) return end_connection(link, isolation_reason);
   // The dialling node sends the first Hello. The accepting node replies to it with its own Hello.
-  const bool answer = !dials(link.report.node) && link.report.state == LinkState::joining;
+  const bool must_reply = !dials(link.report.node) && link.report.state == LinkState::joining;
   link.peer = Party{frame.from, frame.from_incarnation, frame.from_boot, frame.cluster};
   link.cluster = frame.cluster;
   link.hello = hello;
   link.version = common_version(hello);
-  if (answer) {
+  if (must_reply) {
     link.gateway = caf::actor_cast<caf::actor>(current_sender());
     if (!link.gateway)
       return end_connection(
@@ -179,20 +179,21 @@ void Links::on_hello(Link& link, const wire::Frame& frame, const wire::Hello& he
 }
 
 void Links::on_frame(Link& link, wire::Frame frame) {
-  // `wrong` holds the reason to drop the frame, and is empty if the frame is acceptable.
-  std::optional<std::string> wrong = "the message arrived before the peer identified itself";
-  if (link.report.state == LinkState::up) wrong = check_frame(self_, link.peer, frame);
-  if (!wrong && is_isolated_from(link.hello)) wrong = isolation_reason;
-  if (const auto* request = std::get_if<wire::Isolate>(&frame.body); request && !wrong)
+  // `drop_reason` holds the reason to drop the frame, and is empty if the frame is acceptable.
+  std::optional<std::string> drop_reason = "the message arrived before the peer identified itself";
+  if (link.report.state == LinkState::up) drop_reason = check_frame(self_, link.peer, frame);
+  if (!drop_reason && is_isolated_from(link.hello)) drop_reason = isolation_reason;
+  if (const auto* request = std::get_if<wire::Isolate>(&frame.body); request && !drop_reason)
     return isolate(request->seconds);
-  if (const auto* report = std::get_if<wire::ClockReport>(&frame.body); report && !wrong)
+  if (const auto* report = std::get_if<wire::ClockReport>(&frame.body); report && !drop_reason)
     return on_clock_report(link, *report);
   const auto receiver = receivers_.find(static_cast<BodyKind>(frame.body.index()));
-  if (!wrong && receiver == receivers_.end())
-    wrong = "this node does not handle this type of message";
-  if (wrong) {
+  if (!drop_reason && receiver == receivers_.end())
+    drop_reason = "this node does not handle this type of message";
+  if (drop_reason) {
     ++link.report.dropped_received;
-    log_debug(component, "dropped a message from node {}: {}", link.report.node.value, *wrong);
+    log_debug(component, "dropped a message from node {}: {}", link.report.node.value,
+              *drop_reason);
     return;
   }
   caf::anon_send(receiver->second, FrameReceived{std::move(frame)});

@@ -213,7 +213,7 @@ void Replica::compare_clocks() {
   if (options_.cluster_clock) options_.cluster_clock->set(majority_.offset());
 }
 
-void Replica::show_clock(const ClockStatus& clock) {
+void Replica::report_clock_status(const ClockStatus& clock) {
   const ClockStatus before = std::exchange(shown_clock_, clock);
   const auto is_far = [](std::int64_t millis) { return std::abs(millis) > clock_warning_ms; };
   // Warn only about an offset that is large and has also changed greatly since the last call, so
@@ -242,7 +242,7 @@ void Replica::publish() {
   view.published = clock_.monotonic();
   view.participation = participation_.update(view, storage_->applied, view.published);
   view.clock = majority_.status(view.published);
-  show_clock(view.clock);
+  report_clock_status(view.clock);
   storage_->suspect = driver_.suspect();
   // A follower whose records may differ from the leader's must not send them to other nodes.
   storage_->records_doubted =

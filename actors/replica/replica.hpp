@@ -84,7 +84,7 @@ class Replica final : public kit::NetworkActor, private Effects {
   // Recomputes the cluster time, on which a majority of the voters' clocks agree.
   void compare_clocks();
   // Updates the clock metrics, and warns about a wrong clock.
-  void show_clock(const ClockStatus& clock);
+  void report_clock_status(const ClockStatus& clock);
   void run_effects_soon();
   void publish();
   // These two functions update the metrics.

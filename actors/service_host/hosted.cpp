@@ -236,14 +236,14 @@ void Hosted::on_exit() {
 void Hosted::on_failure() {
   if (!instance_->check_open()) return;
   const std::string error = kit::text_of(fail_state_);
-  bool is_isolated = false;
+  bool is_exempt_from_budget = false;
   if (batch_ && batch_->is_received)
-    is_isolated =
+    is_exempt_from_budget =
         !batch_->met_outage &&
         (batch_->is_open ? follower_->on_failed(batch_->obstacle, error) : batch_->will_return);
   else if (timer_ && !collections_.empty() && !definition_->runs_actors())
-    is_isolated = health_->on_timer_failed(parts_.clock->monotonic(), *timer_, error);
-  if (is_isolated) fail_state_ = kit::restart_request(error);
+    is_exempt_from_budget = health_->on_timer_failed(parts_.clock->monotonic(), *timer_, error);
+  if (is_exempt_from_budget) fail_state_ = kit::restart_request(error);
 }
 
 // --- the cluster ---

@@ -147,14 +147,15 @@ void Instance::submit_fenced(record::Command command, MonotonicTime deadline,
       [self = shared_from_this(), fence_at, deadline, derived_ids, again = std::move(again),
        done = std::move(done)](Result<record::Outcome> outcome) mutable {
         --self->parts_.instances->commits_in_flight;
-        const bool is_over = outcome && outcome->refused == Errc::precondition_failed &&
-                             outcome->part == record::Part::check && outcome->position >= fence_at;
-        if (is_over && outcome->replayed && derived_ids < derived_ids_max) {
+        const bool is_fenced = outcome && outcome->refused == Errc::precondition_failed &&
+                               outcome->part == record::Part::check &&
+                               outcome->position >= fence_at;
+        if (is_fenced && outcome->replayed && derived_ids < derived_ids_max) {
           again.operation = next_operation_id(again.operation);
           return self->submit_fenced(std::move(again), deadline, std::move(done), derived_ids + 1);
         }
         done(std::move(outcome));
-        if (const caf::actor service = is_over ? self->service_actor() : caf::actor{})
+        if (const caf::actor service = is_fenced ? self->service_actor() : caf::actor{})
           caf::anon_send_exit(service, caf::exit_reason::user_shutdown);
       });
 }

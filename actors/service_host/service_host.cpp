@@ -466,8 +466,9 @@ std::vector<ServiceHost::Start> ServiceHost::stop_and_start(const record::StateR
       failed_.erase(failed);
     }
     // This is also true for a service that has not failed.
-    const bool may = !failed_.contains(service->name) || now >= failed_.at(service->name).again;
-    if (!epoch || !may || running_.contains(service->name)) continue;
+    const bool is_restart_due =
+        !failed_.contains(service->name) || now >= failed_.at(service->name).again;
+    if (!epoch || !is_restart_due || running_.contains(service->name)) continue;
     // An earlier instance could still write. A higher epoch makes the cluster reject its writes.
     if (is_ending(*service, *epoch)) {
       // There is no epoch to increment, so wait until the old instance is closed.

@@ -90,19 +90,19 @@ struct Shortage {
 Shortage shortage_of(const record::StateReader& view, const std::string& item,
                      integration::Amounts amounts, const Decimal& minimum) {
   std::erase_if(amounts, [](const auto& one) { return one.second.is_zero(); });
-  // `plain` adds the amounts without converting their units. `total` is in the base unit.
-  Decimal plain;
-  for (const auto& one : amounts) plain = plain.plus(one.second).value_or(plain);
+  // `unconverted` adds the amounts without converting their units. `total` is in the base unit.
+  Decimal unconverted;
+  for (const auto& one : amounts) unconverted = unconverted.plus(one.second).value_or(unconverted);
   integration::ItemUnits units{view, ""};
   const std::string base = units.base_unit(item);
   const auto total = units.sum(item, amounts, base);
   if (base.empty() || !total) {
-    if (amounts.size() < 2) return {plain, plain < minimum ? "open" : "", ""};
-    return {plain, plain < minimum ? "open" : "unknown",
+    if (amounts.size() < 2) return {unconverted, unconverted < minimum ? "open" : "", ""};
+    return {unconverted, unconverted < minimum ? "open" : "unknown",
             "the stock has several units, and the item lacks its unit or a factor"};
   }
-  if (amounts.size() == 1 && (plain < minimum) != (*total < minimum))
-    return {plain, plain < minimum ? "open" : "unknown",
+  if (amounts.size() == 1 && (unconverted < minimum) != (*total < minimum))
+    return {unconverted, unconverted < minimum ? "open" : "unknown",
             "on_hand is in " + amounts.begin()->first + ", but the minimum may be in " + base};
   return {*total, *total < minimum ? "open" : "", ""};
 }

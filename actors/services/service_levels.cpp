@@ -67,9 +67,9 @@ void ServiceLevels::ask() {
 // previous probe had failed.
 void ServiceLevels::on_answered(bool served) {
   const WallTime asked = *std::exchange(asked_, {}), now = self_.wall();
-  const bool went_on = std::exchange(goes_on_, served && now - asked <= answer_within);
+  const bool continues_span = std::exchange(goes_on_, served && now - asked <= answer_within);
   if (!goes_on_) return;
-  if (went_on) {
+  if (continues_span) {
     served_->until = now;
   } else {
     served_ = {asked, now};

@@ -42,7 +42,7 @@ caf::behavior Scrubber::make_behavior() {
 }
 
 // Removes the stored corruption marker after a clean scrub, even if an earlier process set it.
-void Scrubber::clear() {
+void Scrubber::clear_damage_marker() {
   if (!store_.met_damage()) return;
   log_info("scrubber", "verified the stored data and found no corruption");
   if (const auto forgotten = store_.forget_damage(); !forgotten)
@@ -92,7 +92,7 @@ bool Scrubber::scrub() {
   metrics_.scrubs.add();
   listeners_->scrubbed(Scrubbed{good.has_value()});
   if (good) {
-    clear();
+    clear_damage_marker();
     return true;
   }
   log_error("scrubber",

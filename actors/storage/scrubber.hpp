@@ -32,7 +32,7 @@ class Scrubber final : public caf::event_based_actor {
   void on_scrub_tick();
   void on_check_snapshot(const CheckSnapshot& request);
   bool scrub();
-  void clear();
+  void clear_damage_marker();
 
   const Millis every_;
   store::NodeStore& store_;

@@ -49,11 +49,11 @@ void Prober::read(cluster::Cluster& cluster, const sys::Clock& clock,
 }
 
 std::optional<upgrade::Window> Prober::probe(Millis length, const std::string& release) {
-  // `now` is the number of the current window, counted from the Unix epoch.
-  const std::uint64_t now =
+  // `current_window` is the number of the current window, counted from the Unix epoch.
+  const std::uint64_t current_window =
       sys::millis_of(clock_.wall()) / static_cast<std::uint64_t>(length.count());
   std::optional<upgrade::Window> ended;
-  if (now != window_) {
+  if (current_window != window_) {
     const auto answers = std::exchange(answers_, std::make_shared<Answers>());
     const std::lock_guard lock{answers->mutex};
     if (whole_)
@@ -64,7 +64,7 @@ std::optional<upgrade::Window> Prober::probe(Millis length, const std::string& r
                               .memory_kib = sys::process_memory() >> 10};
     // The first window began before the first probe, so it is incomplete and is not reported.
     whole_ = window_ != 0;
-    window_ = now;
+    window_ = current_window;
   }
   read(cluster_, clock_, answers_, reads_for_each_write);
   record::Command command = record::single(

@@ -72,15 +72,15 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
   const auto flows = integration::adapter_health(view, wall, {});
   for (const placement::Tables* tables : {&placement::services, &placement::adapters}) {
     // The nodes that run the other release. Their reports are ignored.
-    std::set<std::uint64_t> others;
-    record::scan_rows(view, tables->nodes, "",
-                      [&others, &plan, &release](std::string_view, const json::Value& row) {
-                        if (const auto node = number_at(row, "node");
-                            plan.release_for(node) != release)
-                          others.insert(node);
-                        return true;
-                      });
-    for (const auto& [name, health] : placement::health_of(view, *tables, others)) {
+    std::set<std::uint64_t> nodes_of_other_release;
+    record::scan_rows(
+        view, tables->nodes, "",
+        [&nodes_of_other_release, &plan, &release](std::string_view, const json::Value& row) {
+          if (const auto node = number_at(row, "node"); plan.release_for(node) != release)
+            nodes_of_other_release.insert(node);
+          return true;
+        });
+    for (const auto& [name, health] : placement::health_of(view, *tables, nodes_of_other_release)) {
       auto one = workload_of(health);
       if (!one || (health.hosts.empty() && release == plan.from)) continue;
       // An adapter's heartbeats (`flows`) refine its state. Release 0.6 reports no state for an

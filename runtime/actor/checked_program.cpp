@@ -178,10 +178,11 @@ void CheckedProgram::check(const std::stop_token& stop) {
   const Version version{installed_.table, files_hash,
                         hex_of(xxh3_128(installed_.hash + files_hash)).substr(0, 16)};
   // Whether two processes can run at once is tested only for a version that has not passed before.
-  bool* const to_learn = passed_ && passed_->hash == version.hash ? nullptr : &runs_alone;
-  const auto started = must_stop ? try_instead_of_worker(version.definition, stop, to_learn)
-                                 : try_out(version.definition,
-                                           settings_in(version.definition).program, stop, to_learn);
+  bool* const runs_alone_result = passed_ && passed_->hash == version.hash ? nullptr : &runs_alone;
+  const auto started = must_stop
+                           ? try_instead_of_worker(version.definition, stop, runs_alone_result)
+                           : try_out(version.definition, settings_in(version.definition).program,
+                                     stop, runs_alone_result);
   if (stop.stop_requested()) return;
   auto kept = started ? stage(version) : Result<void>{};
   if (is_being_deployed() || !has_stayed_unchanged(before)) return;

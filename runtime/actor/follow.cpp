@@ -280,22 +280,22 @@ class Following::Page {
     const std::string key = change.removed ? "" : actor_key(rule, change.key, change.value);
     // The actors that need no `deleted`, because a current rule still gives them the record or
     // because the loop below has already handled them.
-    std::set<std::string> settled;
+    std::set<std::string> handled_actors;
     for (const FollowRule& other : rules_)
       if (has_same_target(other, rule) && !change.removed)
-        settled.insert(actor_key(other, change.key, change.value));
+        handled_actors.insert(actor_key(other, change.key, change.value));
     // True if the record's actor has already received this version through a predecessor.
     bool has_arrived = false;
     for (const auto& [old, routed] : predecessors_) {
-      const record::Record held = last_routed(routed, change, stored);
-      const auto value = json::parse(held.value.view());
+      const record::Record delivered_version = last_routed(routed, change, stored);
+      const auto value = json::parse(delivered_version.value.view());
       const std::string former = value ? actor_key(old, change.key, *value) : "";
       if (!mail::check_key(former)) continue;
-      has_arrived = has_arrived || (former == key && held.revision == stored.revision);
+      has_arrived = has_arrived || (former == key && delivered_version.revision == stored.revision);
       // True if the predecessor is this same rule, which was removed and added again. Its entry in
       // `retired` is erased when this load ends, so no later load could notify its actors.
       const bool is_own = old.key == rule.key;
-      if (!(is_own || is_last_successor(rule)) || !settled.insert(former).second) continue;
+      if (!(is_own || is_last_successor(rule)) || !handled_actors.insert(former).second) continue;
       // A predecessor with another method may be unrelated to this rule. Its actor gets `deleted`
       // only if this rule would have selected the same actor for the value that was delivered. In
       // all other cases, an operator gets a notice.

@@ -286,9 +286,9 @@ std::vector<std::string> command_in_copy(const sys::Path& directory, const sys::
       word = (copy / name).string();
   }
   const bool is_python = runs_python(command);
-  const bool moves = is_frozen || needs_own_data(directory, copy, command);
+  const bool changes_directory = is_frozen || needs_own_data(directory, copy, command);
   for (std::string& word : command)
-    if (moves && word.starts_with("../")) word = (directory / word).string();
+    if (changes_directory && word.starts_with("../")) word = (directory / word).string();
   const sys::Path hook = copy / ".python/sitecustomize.py";
   std::error_code ignored;
   if (is_python) fs::create_directory(hook.parent_path(), ignored);
@@ -296,7 +296,7 @@ std::vector<std::string> command_in_copy(const sys::Path& directory, const sys::
       (fs::exists(hook, ignored) ||
        sys::write_file_durably(hook, std::string{early_file_notes}.append(import_redirection))))
     command.insert(command.begin(), {"env", "PYTHONPATH=" + hook.parent_path().string()});
-  if (moves) command.insert(command.begin(), {"env", "-C", copy.string()});
+  if (changes_directory) command.insert(command.begin(), {"env", "-C", copy.string()});
   return command;
 }
 

@@ -181,12 +181,12 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   next_timer_millis_ = first_timer_millis_ = never_millis;
   lag_ = timer_lag_ = Millis{0};
   // Each scan starts at a different slot, so that no slot starves when the window is full.
-  const std::uint32_t own = mail::slots / options_.shards;
-  scans_ = (scans_ + 1) % own;
+  const std::uint32_t slot_count = mail::slots / options_.shards;
+  scans_ = (scans_ + 1) % slot_count;
   const auto messages = used_slots(view, options_, mail::Lane::message);
   const auto timers = used_slots(view, options_, mail::Lane::timer);
-  for (std::uint32_t at = 0; at < own; ++at) {
-    SlotScan slot{(scans_ + at) % own * options_.shards + options_.shard, timers_before};
+  for (std::uint32_t at = 0; at < slot_count; ++at) {
+    SlotScan slot{(scans_ + at) % slot_count * options_.shards + options_.shard, timers_before};
     if (messages[slot.number]) scan_messages(view, slot);
     if (timers[slot.number]) scan_timers(view, slot);
   }
@@ -429,15 +429,15 @@ void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
 // Returns whether the next item is a call without a receipt that arrived after one of its actor's
 // timers was due.
 bool Shard::awaits_timer(Box box, Draft& draft) const {
-  const Mailbox& own = box->second;
-  const Item& item = own.items[own.submitted];
+  const Mailbox& slot_count = box->second;
+  const Item& item = slot_count.items[slot_count.submitted];
   if (!item.call || item.millis < first_timer_millis_ || item.call->key != box->first ||
       item.passes_timers || item.failures != 0)
     return false;
   const std::uint64_t arrived = std::min(item.millis, now_millis());
   bool is_overdue = false;
-  for (std::size_t at = 0; at < own.submitted; ++at)
-    is_overdue |= own.items[at].timer_millis <= arrived;
+  for (std::size_t at = 0; at < slot_count.submitted; ++at)
+    is_overdue |= slot_count.items[at].timer_millis <= arrived;
   std::size_t rows = 0;
   if (const auto view = records_.view())
     mail::scan(**view, options_.kind, queue_prefix(mail::Lane::timer, mail::slot_of(box->first)),

@@ -72,9 +72,9 @@ std::string read_credential(DefinitionTable& table, const std::string& name,
 }
 
 void check_url(DefinitionTable& table, const std::string& name, const std::string& url) {
-  const std::string small = lower(url);
-  if ((!small.starts_with("http://") && !small.starts_with("https://")) || has_control(url) ||
-      url.find_first_of(" #") != std::string::npos)
+  const std::string lowercase_url = lower(url);
+  if ((!lowercase_url.starts_with("http://") && !lowercase_url.starts_with("https://")) ||
+      has_control(url) || url.find_first_of(" #") != std::string::npos)
     table.problem(name,
                   "expected a URL that starts with https:// or http://, without spaces or '#'");
 }
@@ -194,9 +194,10 @@ Result<json::Value> read_toml_file(const std::string& file) {
 DefinitionPtr read_valid_channels(const std::string& file) {
   const auto content = read_toml_file(file);
   if (!content) return nullptr;
-  const auto rest = read_definition(file, *content, true);
+  const auto valid_part = read_definition(file, *content, true);
   const auto takes_messages = [](const Channel& one) { return one.kind != ChannelKind::heartbeat; };
-  return rest && std::ranges::any_of((*rest)->channels, takes_messages) ? *rest : nullptr;
+  return valid_part && std::ranges::any_of((*valid_part)->channels, takes_messages) ? *valid_part
+                                                                                    : nullptr;
 }
 
 }  // namespace
@@ -240,9 +241,9 @@ std::function<Result<DefinitionPtr>()> definition_loader(std::string services_di
       known->partial = nullptr;
     }
     if (loaded || known->is_complete) return loaded;
-    const DefinitionPtr rest = read_valid_channels(sys::Path{directory} / definition_file);
-    if (!rest || (known->partial && *rest == *known->partial)) return loaded;
-    return known->partial = rest;
+    const DefinitionPtr valid_part = read_valid_channels(sys::Path{directory} / definition_file);
+    if (!valid_part || (known->partial && *valid_part == *known->partial)) return loaded;
+    return known->partial = valid_part;
   };
 }
 

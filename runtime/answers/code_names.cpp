@@ -32,10 +32,12 @@ std::vector<std::string> key_prefixes_of(const record::StateReader& view, const 
                       });
     if (after.empty()) break;
     has_keys = true;
-    const std::size_t foreign = after.find_first_not_of("abcdefghijklmnopqrstuvwxyz_-");
+    const std::size_t first_non_name_character =
+        after.find_first_not_of("abcdefghijklmnopqrstuvwxyz_-");
     const std::size_t slash = after.find('/');
-    const bool skips = step > single_steps_max && (foreign == 0 || slash == std::string::npos);
-    const std::size_t last = skips ? foreign : slash;
+    const bool skips =
+        step > single_steps_max && (first_non_name_character == 0 || slash == std::string::npos);
+    const std::size_t last = skips ? first_non_name_character : slash;
     // This also covers npos. The next step then reads the following key.
     if (last >= limits::record_key_bytes_max - 1) continue;
     after.resize(last + 1);

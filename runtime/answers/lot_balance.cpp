@@ -126,23 +126,23 @@ Flows ProductionBook::uses() {
   listed = merged(std::move(listed), Merge::sum, &Flow::step);
   unbooked = merged(listed, Merge::largest, &Flow::document);
   for (Flow& flow : unbooked) flow.amount = flow.rest;
-  // `spare` becomes the issued material that no report has used up.
-  Flows spare = issues;
-  offset(spare, unbooked, by(&Flow::document));
+  // `unreported_issues` becomes the issued material that no report has used up.
+  Flows unreported_issues = issues;
+  offset(unreported_issues, unbooked, by(&Flow::document));
   const auto lacks_report = [&](const Flow& flow) {
     return !flow.document.empty() && !reporting.contains(flow.document);
   };
-  is_unreported = std::erase_if(spare, lacks_report) != 0;
-  offset(spare, unbooked, by(&Flow::item));
-  has_leftovers = std::ranges::any_of(spare, has_rest);
+  is_unreported = std::erase_if(unreported_issues, lacks_report) != 0;
+  offset(unreported_issues, unbooked, by(&Flow::item));
+  has_leftovers = std::ranges::any_of(unreported_issues, has_rest);
   // Material that left the job again, as a product or unused, is not at the production line.
   Flows back = made;
-  offset(spare, back, by(&Flow::document));
-  offset(spare, unused, by(&Flow::item));
+  offset(unreported_issues, back, by(&Flow::document));
+  offset(unreported_issues, unused, by(&Flow::item));
   // Issues that name no job are not counted here. They are returned to the caller as uses that
   // belong to no job.
-  std::erase_if(spare, [](const Flow& flow) { return flow.document.empty(); });
-  at_line = std::move(spare);
+  std::erase_if(unreported_issues, [](const Flow& flow) { return flow.document.empty(); });
+  at_line = std::move(unreported_issues);
   // A job's documented use is the larger of its reports and the quantity in its order.
   append(listed, merged(std::move(finished), Merge::sum, &Flow::key));
   listed = merged(std::move(listed), Merge::largest, &Flow::document);

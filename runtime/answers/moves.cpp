@@ -121,14 +121,14 @@ bool Reversals::is_out_of_force(std::string_view key, const Decimal& quantity) c
   Decimal rest = quantity;
   // The flag is true if the entry's reversals reduce the quantity. It alternates at each level,
   // because the reversal of a reversal restores the quantity.
-  std::vector<std::pair<std::string_view, bool>> open{{key, true}};
-  while (!open.empty()) {
-    const auto [reversed, counts] = open.back();
-    open.pop_back();
+  std::vector<std::pair<std::string_view, bool>> to_visit{{key, true}};
+  while (!to_visit.empty()) {
+    const auto [reversed, counts] = to_visit.back();
+    to_visit.pop_back();
     for (auto [at, end] = by_original_.equal_range(reversed); at != end; ++at) {
       const auto& [reversal, amount] = at->second;
       rest = rest.plus(counts ? amount.negated() : amount).value_or(rest);
-      open.emplace_back(reversal, !counts);
+      to_visit.emplace_back(reversal, !counts);
     }
   }
   return rest.is_zero();

@@ -71,23 +71,23 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
   const auto factor = [&](WallTime at) {
     return units.total(item, {{Decimal{1, 0}, unit, at}}, base).value_or(Decimal{});
   };
-  integration::Amounts left;
+  integration::Amounts stock_by_unit;
   std::set<std::string> arriving;  // The units in which goods have arrived.
   for (const auto& [name, periods] : found->second)
     for (const auto& [at, flows] : periods) {
-      left[name] = left[name].plus(flows.net).value_or(flows.net);
+      stock_by_unit[name] = stock_by_unit[name].plus(flows.net).value_or(flows.net);
       if (!flows.arrived.is_zero()) arriving.insert(name);
     }
   // A negative balance in some unit means that goods left in another unit than they arrived in.
   const bool is_repacked =
-      std::ranges::any_of(left, [](const auto& one) { return one.second.is_negative(); });
+      std::ranges::any_of(stock_by_unit, [](const auto& one) { return one.second.is_negative(); });
   // Goods without a lot are assumed to leave first in, first out, so the newest arrivals remain in
   // stock. The two maps hold the sizes of all arrivals and of the arrivals that are still in stock,
   // each with a period in which the size applied.
   std::map<Decimal, WallTime> arrived, stocked;
   std::set<Decimal> issued_later;
   bool is_doubtful = false;
-  Decimal rest = left[unit];
+  Decimal rest = stock_by_unit[unit];
   Periods own = found->second.at(unit);
   // Relabelled boxes count as having arrived when their earlier lots did. If those lots arrived in
   // several periods, the boxes may come from any of them.
@@ -112,7 +112,8 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
     if (stocked.empty() || rest > Decimal{}) stocked.emplace(size, period->first);
     if (lot.empty() || lot == "-") rest = rest.minus(period->second.arrived).value_or(rest);
   }
-  if (arrived.size() == 1 && !left[unit].is_negative() && (!is_repacked || arriving.size() == 1))
+  if (arrived.size() == 1 && !stock_by_unit[unit].is_negative() &&
+      (!is_repacked || arriving.size() == 1))
     return {arrived.begin()->second};
   if (stocked.size() == 1 && !is_repacked) return {stocked.begin()->second, true, is_doubtful};
   return {std::nullopt, false, is_doubtful || (arriving.empty() && issued_later.size() > 1)};

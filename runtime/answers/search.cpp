@@ -264,7 +264,7 @@ class Search final : public Question {
   // Adds gaps for purged records and for missing messages. Purged records may contain the number as
   // a field value, unless the hits show that it is only a document's own key.
   void check_missing() {
-    const auto is_shared = [](const Hit& hit) {
+    const auto occurs_in_other_records = [](const Hit& hit) {
       return hit.match == Match::field || hit.index == "customer" ||
              (hit.match == Match::key &&
               (is_master_data(hit.collection) || hit.collection == "lot_status"));
@@ -277,7 +277,8 @@ class Search final : public Question {
       else
         check_purged(collection, prefix);
     const std::set<std::string> meant = meanings();
-    if (hits_.empty() || hits_.front().match != Match::key || std::ranges::any_of(hits_, is_shared))
+    if (hits_.empty() || hits_.front().match != Match::key ||
+        std::ranges::any_of(hits_, occurs_in_other_records))
       for (const std::string& collection : searched_) check_purged_values(collection, meant);
     then_check_sources(searched_, spellings_);
   }

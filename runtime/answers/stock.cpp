@@ -321,7 +321,8 @@ class Stock final : public Question {
         note_netted_locations();
     Holding *source = add_end("from", entry), *target = add_end("to", entry);
     if (source == nullptr && target == nullptr) return;
-    if (time && query_.ledger == "stock_moves") note_order(id, entry, *time, source, target);
+    if (time && query_.ledger == "stock_moves")
+      note_opening_times(id, entry, *time, source, target);
     late_ += committed >= cut_off_.until ? 1 : 0;
     undated_ += time ? 0 : 1;
   }
@@ -340,8 +341,8 @@ class Stock final : public Question {
 
   // Records the times of opening stock and of other entries, to detect entries that are dated
   // before the opening stock.
-  void note_order(std::string_view id, const record::Record& entry, const TimeParts& time,
-                  Holding* source, Holding* target) {
+  void note_opening_times(std::string_view id, const record::Record& entry, const TimeParts& time,
+                          Holding* source, Holding* target) {
     const Raw data = move_.field("data");
     const bool is_opening = data["reason"].text() == "opening";
     if (is_opening && target != nullptr && is_in_force(id)) {
@@ -435,7 +436,7 @@ class Stock final : public Question {
       else if (one.is_kept || one.is_item)
         group_.append(value).push_back('\0');
     }
-    if ((!location.empty() || !area_.empty()) && !counts(location)) return nullptr;
+    if ((!location.empty() || !area_.empty()) && !is_location_included(location)) return nullptr;
     const auto [at, is_new] = holdings_.try_emplace(group_);
     Holding& holding = at->second;
     if (!is_new) return &holding;
@@ -558,7 +559,7 @@ class Stock final : public Question {
 
   // Returns whether stock at the location is part of the result. It must lie within the requested
   // area. Locations outside the plant count only if the query asks for them.
-  bool counts(const std::string& location) {
+  bool is_location_included(const std::string& location) {
     const auto [at, is_new] = counted_.try_emplace(location);
     if (!is_new) return at->second;
     keep(location.size());
@@ -592,7 +593,7 @@ class Stock final : public Question {
   std::vector<Dimension> dimensions_;
   std::string area_;  // The location in the query's filter, or "".
   Locations locations_;
-  // The cached results of `counts`(), by location.
+  // The cached results of `is_location_included`(), by location.
   std::unordered_map<std::string, bool> counted_;
   bool converts_ = false, reads_entries_ = false;
   bool may_net_locations_ = false;  // A row may mix locations inside and outside the plant.

@@ -241,9 +241,9 @@ bool Principal::has_call(const std::string& kind, const std::string& method) con
 Result<void> Principal::need(Role needed) const {
   // A token with the role `region` fits only its own routes and open routes. For any other token,
   // std::min() turns a required role `region` into `admin`.
-  const bool is_link = role == Role::region;
-  if (is_link ? needed == Role::region || needed == Role::open
-              : role >= std::min(needed, Role::admin))
+  const bool is_region_token = role == Role::region;
+  if (is_region_token ? needed == Role::region || needed == Role::open
+                      : role >= std::min(needed, Role::admin))
     return {};
   return fail(Errc::forbidden, "this request requires the role " + std::string{to_string(needed)} +
                                    ", but token '" + name + "' has the role " +

@@ -350,21 +350,22 @@ Result<http::Response> show_actor_call(const record::StateReader& view, const Ac
                 "the actor has no call with this ID. It has not been committed yet, or it is older "
                 "than the retention window");
   if (!principal.has_call(actor.kind, row->method)) TRY(principal.need_read(actor.kind));
-  std::string rest = R"("waiting")";
+  std::string state_fields = R"("waiting")";
   // The state "parked" means that the call has become a dead letter.
   if (row->error)
-    rest = fmt::format(R"("{}","error":{{"type":"{}","detail":{}}})",
-                       row->is(mail::Lane::dead) ? "parked"
-                       : row->has_failed         ? "failed"
-                                                 : "refused",
-                       http::problem_type(row->error->code), json_string(row->error->message));
+    state_fields =
+        fmt::format(R"("{}","error":{{"type":"{}","detail":{}}})",
+                    row->is(mail::Lane::dead) ? "parked"
+                    : row->has_failed         ? "failed"
+                                              : "refused",
+                    http::problem_type(row->error->code), json_string(row->error->message));
   else if (row->is(mail::Lane::receipt))
-    rest = R"("done","reply":)" + row->body;
+    state_fields = R"("done","reply":)" + row->body;
   if (const auto caller = record::decode_author(row->caller);
       caller && (caller->kind != record::AuthorKind::anonymous || !caller->note.empty()))
-    record::append_author_object(rest.append(R"(,"caller":)"), *caller);
+    record::append_author_object(state_fields.append(R"(,"caller":)"), *caller);
   return http::json_response(
-      200, fmt::format(R"({{"id":{},"state":{}}})", json_string(actor.operation), rest));
+      200, fmt::format(R"({{"id":{},"state":{}}})", json_string(actor.operation), state_fields));
 }
 
 }  // namespace

@@ -44,14 +44,15 @@ void answer_refused(const Request& request, const Responder& responder, const Er
 void audit_denial(const ContextPtr& context, const Request& request, const Responder& responder,
                   Principal principal, const Error& error) {
   const MonotonicTime now = context->clock.monotonic();
-  const auto left_out = context->strangers->admit_denial(now);
-  if (!left_out) return;
+  const auto skipped_denials = context->strangers->admit_denial(now);
+  if (!skipped_denials) return;
   AuditEntry entry;
   entry.what = "denied";
   entry.target = std::string{http::to_string(request.method)} + " " +
                  std::string{request.path().substr(0, target_bytes_max)};
   entry.outcome = to_string(error.code);
-  if (*left_out != 0) entry.outcome += "; " + std::to_string(*left_out) + " more before it";
+  if (*skipped_denials != 0)
+    entry.outcome += "; " + std::to_string(*skipped_denials) + " more before it";
   const auto call =
       std::make_shared<const Call>(Call{context, request, responder, std::move(principal),
                                         Role::open, now + context->options.deadline_default});
@@ -62,14 +63,15 @@ void audit_denial(const ContextPtr& context, const Request& request, const Respo
 // not secret and is the only way to identify a revoked token.
 void log_rejection(const Context& context, const Request& request, const Responder& responder,
                    const Error& error) {
-  const auto left_out = context.rejections->admit_denial(context.clock.monotonic());
-  if (!left_out) return;
+  const auto skipped_denials = context.rejections->admit_denial(context.clock.monotonic());
+  if (!skipped_denials) return;
   const std::string token = bearer_of(request).value_or("");
   const auto id = token_id_of(token);
   std::string line = fmt::format("rejected {} {} from {}{}{}: {}", http::to_string(request.method),
                                  request.path().substr(0, target_bytes_max), request.from,
                                  id ? " with token " : "", id.value_or(""), error.message);
-  if (*left_out != 0) line += fmt::format(" ({} earlier rejections were not logged)", *left_out);
+  if (*skipped_denials != 0)
+    line += fmt::format(" ({} earlier rejections were not logged)", *skipped_denials);
   // Writing to the log may block, so it is posted to an HTTP thread.
   responder.post([line = std::move(line)] { log_info("api", "{}", line); });
 }

@@ -58,7 +58,7 @@ void list_reports(const CallPtr& call) {
                                                      const ListRequest& list) {
                // Only a linearizable read proves that the view has every write that was
                // acknowledged before `now`.
-               const bool is_new = list.need.level == ReadLevel::linearizable;
+               const bool is_view_current = list.need.level == ReadLevel::linearizable;
                Page page{is_backup ? "backups" : "drills", list.limit};
                std::string last;
                for (const auto& [name, service] :
@@ -75,7 +75,7 @@ void list_reports(const CallPtr& call) {
                           service.placed.node == 0 ? Value{} : Value::number(service.placed.node));
                  if (is_backup)
                    add_exposure(item, backup_status(view, cluster, name, service, 1),
-                                is_new ? std::optional{now} : std::nullopt);
+                                is_view_current ? std::optional{now} : std::nullopt);
                  const Value row = reported_row(view, cluster, collection, name);
                  for (const auto& [field, value] : row.members())
                    if (item.find(field) == nullptr) item.set(field, value);

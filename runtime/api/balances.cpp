@@ -281,14 +281,14 @@ class OrderedGroups {
     }
     ++rows_;
     const bool matches = group_of(plan_, position).has_value();
-    failed_ = budget_.count(matches);
+    scan_result_ = budget_.count(matches);
     // The scan stops on an error, and continues past a balance that does not match.
-    if (!failed_ || !matches) return failed_.has_value();
+    if (!scan_result_ || !matches) return scan_result_.has_value();
     if (sum_)
-      failed_ = add(*sum_, balance, unit_of(plan_, position), mixes_units_);
+      scan_result_ = add(*sum_, balance, unit_of(plan_, position), mixes_units_);
     else if (page_.take_row())
       sum_ = GroupTotal{balance, std::string{unit_of(plan_, position)}};
-    return failed_ && !page_.full();
+    return scan_result_ && !page_.full();
   }
   // Ends the current group, and appends its total to the page if any of its balances matched.
   void close() {
@@ -298,7 +298,7 @@ class OrderedGroups {
   }
   // Returns the last group that was read to its end, whether or not it matched the filters.
   const std::string& last() const { return finished_; }
-  const Result<void>& result() const { return failed_; }
+  const Result<void>& result() const { return scan_result_; }
 
  private:
   const Plan& plan_;
@@ -308,7 +308,7 @@ class OrderedGroups {
   std::optional<GroupTotal> sum_;
   SumBudget budget_;
   std::size_t rows_ = 0;
-  Result<void> failed_;
+  Result<void> scan_result_;
 };
 
 // Fills the page with groups that are stored consecutively. Returns the last group that was read,

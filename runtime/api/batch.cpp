@@ -20,7 +20,7 @@ namespace {
 
 // The total time for submitting a batch's writes. It is enough for the largest batch, unless schema
 // validation is slow.
-constexpr Millis handing_on_max{1000};
+constexpr Millis batch_submit_time_max{1000};
 // The longest time for which a batch submits writes before its thread serves other requests.
 constexpr Millis turn_max{50};
 
@@ -108,7 +108,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
 
   // Submits the writes from index `next` on. Writes that cannot be submitted within the time `left`
   // fail with busy.
-  void hand_on(std::size_t next, Millis left) {
+  void submit_from(std::size_t next, Millis left) {
     const sys::Clock& clock = call_->context->clock;
     const WriteSize size = write_size_of(*call_);
     const MonotonicTime begin = clock.monotonic();
@@ -122,7 +122,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
     left -= std::chrono::duration_cast<Millis>(clock.monotonic() - begin);
     if (left > Millis{0})
       return call_->responder.post(
-          [batch = shared_from_this(), next, left] { batch->hand_on(next, left); });
+          [batch = shared_from_this(), next, left] { batch->submit_from(next, left); });
     for (; next < writes_.size(); ++next)
       done(next, fail(Errc::busy,
                       "this write was not run because the batch reached its time limit. Slow "
@@ -180,7 +180,7 @@ void run_batch(const CallPtr& call) {
   auto writes = writes_of(*call, *operation, wrong_at);
   if (!writes) return call->refuse(writes.error(), {}, wrong_at);
   const auto batch = std::make_shared<Batch>(call, *operation, std::move(*writes));
-  batch->hand_on(0, handing_on_max);
+  batch->submit_from(0, batch_submit_time_max);
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ namespace mainstay::api {
 namespace {
 
 // A chunk of a stream ends once it reaches this size. Its last change may exceed the limit.
-constexpr std::size_t piece_bytes = 256 * limits::kib;
+constexpr std::size_t feed_chunk_bytes = 256 * limits::kib;
 // A page never splits a commit. A commit that is larger than this can be read only as a stream.
 constexpr std::size_t commit_bytes_max = 16 * limits::mib;
 
@@ -116,7 +116,7 @@ bool Feed::wants(const std::string& collection) const {
 // commit.
 bool Feed::full(const std::string& text, bool whole, std::size_t items, std::size_t scanned) const {
   if (request_.form != FeedForm::page)
-    return text.size() >= piece_bytes || scanned >= page_scanned_max;
+    return text.size() >= feed_chunk_bytes || scanned >= page_scanned_max;
   return whole &&
          (items >= request_.limit || text.size() >= page_bytes_max || scanned >= page_scanned_max);
 }

@@ -86,10 +86,10 @@ void list_discrepancies(const CallPtr& call) {
 struct Explanation {
   std::string adapter, name, key;
   std::string reason;  // If it is empty, the discrepancy is reopened.
-  bool holds() const { return !reason.empty(); }
+  bool is_explaining() const { return !reason.empty(); }
 };
 
-Result<Explanation> explanation_of(const Call& call, bool holds, std::string& wrong_at) {
+Result<Explanation> explanation_of(const Call& call, bool is_explaining, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   TRY(need_flows(call.principal, {hub::discrepancies}));
   Explanation explanation;
@@ -98,7 +98,7 @@ Result<Explanation> explanation_of(const Call& call, bool holds, std::string& wr
   TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(explanation.name, members.text("name"));
   TRY_ASSIGN(explanation.key, members.text("key"));
-  if (holds) {
+  if (is_explaining) {
     TRY_ASSIGN(explanation.reason, members.text("reason"));
     if (explanation.reason.empty() ||
         explanation.reason.size() > integration::explanation_bytes_max)
@@ -111,7 +111,7 @@ Result<Explanation> explanation_of(const Call& call, bool holds, std::string& wr
 
 // Returns the JSON merge patch for the discrepancy's row. A null value removes a field.
 Value patch_of(const Explanation& explanation, const std::string& who, const std::string& now) {
-  if (explanation.holds())
+  if (explanation.is_explaining())
     return Value::object({{"state", Value::string("explained")},
                           {"explained_by", Value::string(who)},
                           {"explained_at", Value::string(now)},
@@ -137,7 +137,7 @@ Result<Write> explained_write(const record::StateReader& view, const Explanation
   Write write;
   // The last argument is the state that the discrepancy must have before the change.
   record::add_patch(write.command, hub::discrepancies, key, patch_of(explanation, who, now),
-                    explanation.holds() ? "open" : "explained");
+                    explanation.is_explaining() ? "open" : "explained");
   // This condition makes the write fail if a reconciliation has changed the discrepancy since it
   // was read.
   if (const Value* fields = row->find("fields"))
@@ -146,14 +146,14 @@ Result<Write> explained_write(const record::StateReader& view, const Explanation
   return write;
 }
 
-void change_explanation(const CallPtr& call, bool holds) {
+void change_explanation(const CallPtr& call, bool is_explaining) {
   std::string wrong_at;
-  const auto explanation = explanation_of(*call, holds, wrong_at);
+  const auto explanation = explanation_of(*call, is_explaining, wrong_at);
   if (!explanation) return call->refuse(explanation.error(), {}, wrong_at);
   const std::string now = time_text(sys::millis_of(call->context->clock.wall()));
   std::string target = explanation->adapter + "/" + explanation->name + "/" + explanation->key;
-  if (holds) target += ": " + explanation->reason;
-  change_rows(call, holds ? "explain discrepancy" : "reopen discrepancy", std::move(target),
+  if (is_explaining) target += ": " + explanation->reason;
+  change_rows(call, is_explaining ? "explain discrepancy" : "reopen discrepancy", std::move(target),
               [explanation = *explanation, now, who = call->principal.name](
                   const record::StateReader& view, const std::string&) {
                 return explained_write(view, explanation, who, now);

@@ -1,9 +1,9 @@
 // The routes that put, patch, delete and list records, and that read a record's current or earlier
 // version.
 //
-// A read of one record takes the cheapest path that works. answer_briefly() tries a lookup that
-// never blocks. If that fails, answer_patiently() tries a lookup that may block, and finally opens
-// a read view. Both lookups respond through answer_newest().
+// A read of one record takes the cheapest path that works. answer_without_blocking() tries a lookup
+// that never blocks. If that fails, answer_on_http_thread() tries a lookup that may block, and
+// finally opens a read view. Both lookups respond through answer_newest().
 #include <algorithm>
 
 #include "runtime/answers/filter.hpp"
@@ -135,7 +135,7 @@ bool answer_newest(const Call& call, const ReadRequest& read, const Result<recor
 }
 
 // Responds to a read. It may block, so it must run on an HTTP thread.
-void answer_patiently(const Call& call, const ReadRequest& read) {
+void answer_on_http_thread(const Call& call, const ReadRequest& read) {
   if (!read.moment.is_past() &&
       answer_newest(call, read, call.backend().look_up(read.collection, read.key)))
     return;
@@ -147,11 +147,11 @@ void answer_patiently(const Call& call, const ReadRequest& read) {
 }
 
 // Tries to respond without blocking, and otherwise posts the read to an HTTP thread.
-void answer_briefly(const CallPtr& call, const ReadRequest& read) {
+void answer_without_blocking(const CallPtr& call, const ReadRequest& read) {
   if (!read.moment.is_past() &&
       answer_newest(*call, read, call->backend().glance(read.collection, read.key)))
     return;
-  call->responder.post([call, read] { answer_patiently(*call, read); });
+  call->responder.post([call, read] { answer_on_http_thread(*call, read); });
 }
 
 void read_record(const CallPtr& call) {
@@ -160,7 +160,7 @@ void read_record(const CallPtr& call) {
   const ReadNeed need = request->need;
   await_need(call, need, [call, read = std::move(*request)](const Result<void>& ready) mutable {
     if (!ready) return call->refuse(ready.error());
-    call->responder.resume([call, read = std::move(read)] { answer_briefly(call, read); });
+    call->responder.resume([call, read = std::move(read)] { answer_without_blocking(call, read); });
   });
 }
 

@@ -226,10 +226,10 @@ Result<void> check_media(const http::Request& request, std::string_view also) {
   TRY_ASSIGN(const auto type, single(request, "Content-Type"));
   if (type) {
     const std::string_view media = trimmed(type->substr(0, type->find(';')), blanks);
-    const std::string small = lower(media);
+    const std::string lowercase_media = lower(media);
     // curl's default type, x-www-form-urlencoded, is accepted too. The body must still be JSON.
-    const bool json = small == "application/json" || small == also ||
-                      small == "application/x-www-form-urlencoded";
+    const bool json = lowercase_media == "application/json" || lowercase_media == also ||
+                      lowercase_media == "application/x-www-form-urlencoded";
     if (!json)
       return fail(Errc::unsupported, "Content-Type '" + std::string{media} +
                                          "' is not supported for this request. Send " +

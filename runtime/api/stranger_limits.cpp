@@ -19,11 +19,11 @@ void StrangerLimits::end_recheck() {
 
 std::optional<std::size_t> StrangerLimits::admit_denial(MonotonicTime now) {
   // The bucket gains one entry per interval of this length.
-  constexpr Millis one{limits::denial_entry_ms};
+  constexpr Millis refill_interval{limits::denial_entry_ms};
   const std::lock_guard lock{mutex_};
-  const auto earned = (now - counted_) / one;
+  const auto earned = (now - counted_) / refill_interval;
   entries_ = std::min(limits::denial_entries_max, entries_ + static_cast<std::size_t>(earned));
-  counted_ += earned * one;
+  counted_ += earned * refill_interval;
   if (entries_ == 0) {
     ++left_out_;
     return std::nullopt;

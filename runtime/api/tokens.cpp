@@ -50,8 +50,8 @@ Result<void> take_grants(std::vector<std::string>& taken, Members& members, cons
     const json::Value& grant = (*grants)[i];
     const BodyLocation location = members.at(field).at(i);
     const std::string text = grant.is(json::Type::string) ? grant.text() : "";
-    const bool open = text.ends_with('*');
-    const std::string name = open ? text.substr(0, text.size() - 1) : text;
+    const bool is_prefix = text.ends_with('*');
+    const std::string name = is_prefix ? text.substr(0, text.size() - 1) : text;
     if (text.empty() || (!name.empty() && !record::check_collection_name(name)))
       return location.wrong("must be a collection name, or a prefix followed by *, such as wms-*");
     taken.push_back(text);

@@ -59,7 +59,7 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
   bool is_unknown = false;
   // Collects the side effects of one version, and returns true to continue with the next older one.
   // Commits up to the revision `floor` have expired, so their effects are unknown.
-  const auto undo = [&](const record::Record& version) {
+  const auto inspect_version = [&](const record::Record& version) {
     if (version.revision <= target) return false;
     const auto author = record::decode_author(version.author.view());
     // Versions that no actor wrote have no side effects, except for a deletion by an operator,
@@ -75,7 +75,7 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
     });
     return true;
   };
-  if (undo(*current)) view.scan_history(kind, key, current->revision, undo);
+  if (inspect_version(*current)) view.scan_history(kind, key, current->revision, inspect_version);
   // A timer that has fired or was cancelled remains visible as a tombstone.
   view.scan_records(mail::collection_of(kind), mail::timer_name(key, ""), "",
                     [&](std::string_view, const record::Record& timer) {

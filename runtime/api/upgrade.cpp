@@ -194,7 +194,7 @@ void show_upgrade_progress(const CallPtr& call) {
 }
 
 // Parses the request to start an upgrade.
-Result<upgrade::UpgradeRequest> wish_of(const Call& call, std::string& wrong_at) {
+Result<upgrade::UpgradeRequest> upgrade_request_of(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {"dry_run"}));
   TRY(need_flows(call.principal, {upgrade::rows}));
   upgrade::UpgradeRequest wanted;
@@ -365,7 +365,7 @@ Result<PlannedChange> plan_upgrade_start(const Call& call, const record::StateRe
 
 void begin_upgrade(const CallPtr& call) {
   std::string wrong_at;
-  const auto wanted = wish_of(*call, wrong_at);
+  const auto wanted = upgrade_request_of(*call, wrong_at);
   if (!wanted) return call->refuse(wanted.error(), {}, wrong_at);
   change_rows(
       call, "upgrade", "to release " + wanted->to,

@@ -140,9 +140,9 @@ bool refused_for_space(const Result<record::Outcome>& outcome) {
   return !outcome && outcome.error().code == Errc::storage_full;
 }
 
-void check_for_duplicates(const CallPtr& call, bool any_refused_so,
+void check_for_duplicates(const CallPtr& call, bool needs_view,
                           std::function<void(const record::StateReader*)> then) {
-  if (!any_refused_so) {
+  if (!needs_view) {
     call->responder.resume([then = std::move(then)] { then(nullptr); });
     return;
   }

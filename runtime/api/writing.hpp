@@ -33,10 +33,10 @@ Result<std::string> operation_for(const Call& call);
 
 // Gets the view that as_the_first_time() needs, and passes it to `then` on the request's thread.
 // When the cluster is low on disk space, the leader rejects writes without checking whether they
-// are retries of applied writes, so this node must check that itself. Set `any_refused_so` if a
+// are retries of applied writes, so this node must check that itself. Set `needs_view` if a
 // write was rejected in that way. `then` receives a linearizable view if the flag is set and the
 // read succeeds, and otherwise null.
-void check_for_duplicates(const CallPtr& call, bool any_refused_so,
+void check_for_duplicates(const CallPtr& call, bool needs_view,
                           std::function<void(const record::StateReader*)> then);
 // Returns true if the write was rejected because the cluster is low on disk space.
 bool refused_for_space(const Result<record::Outcome>& outcome);

@@ -48,7 +48,7 @@ Result<Decimal> Decimal::parse(std::string_view text) {
   // Trailing zeros after the decimal point count toward the scale, so "1.50" has the scale 2.
   const std::size_t e = std::min(text.find_first_of("eE"), text.size());
   const std::size_t point = text.substr(0, e).find('.');
-  const std::size_t behind = point == std::string_view::npos ? 0 : e - point - 1;
+  const std::size_t fraction_digits = point == std::string_view::npos ? 0 : e - point - 1;
   const json::Number number = json::number_of(text);
   const std::string mantissa{text.substr(0, e)};
   // number_of() normalises a number to 0.DIGITS * 10^point. The exponent is thus the difference in
@@ -57,7 +57,8 @@ Result<Decimal> Decimal::parse(std::string_view text) {
   const json::Number plain = json::number_of(mantissa);
   std::int64_t exponent = number.point - plain.point;
   if (number.is_zero()) exponent = 0;
-  const auto scale = std::max<std::int64_t>(0, static_cast<std::int64_t>(behind) - exponent);
+  const auto scale =
+      std::max<std::int64_t>(0, static_cast<std::int64_t>(fraction_digits) - exponent);
   if (scale > scale_max)
     return fail(Errc::invalid_argument, "the number has more than " + std::to_string(scale_max) +
                                             " digits behind the point");

@@ -53,19 +53,19 @@ class Builder : public Listener {
   }
   bool on_array_begin(Code&) { return open(Value::array()); }
   bool on_array_end(std::size_t, Code&) { return close(); }
-  bool on_key_part(Text part, std::size_t, Code&) { return more(part); }
+  bool on_key_part(Text part, std::size_t, Code&) { return append_part(part); }
   bool on_key(Text part, std::size_t, Code&) {
-    more(part);
+    append_part(part);
     open_.back().name = std::move(text_);
     text_.clear();
     return true;
   }
-  bool on_string_part(Text part, std::size_t, Code&) { return more(part); }
+  bool on_string_part(Text part, std::size_t, Code&) { return append_part(part); }
   bool on_string(Text part, std::size_t, Code&) {
-    more(part);
-    return add(Value::string(taken()));
+    append_part(part);
+    return add(Value::string(take_text()));
   }
-  bool on_number_part(Text part, Code&) { return more(part); }
+  bool on_number_part(Text part, Code&) { return append_part(part); }
   bool on_int64(std::int64_t, Text part, Code&) { return number(part); }
   bool on_uint64(std::uint64_t, Text part, Code&) { return number(part); }
   bool on_double(double, Text part, Code&) { return number(part); }
@@ -81,18 +81,18 @@ class Builder : public Listener {
     std::string name;  // The name of the field whose value is parsed next.
   };
 
-  bool more(Text part) {
+  bool append_part(Text part) {
     text_.append(part.data(), part.size());
     return true;
   }
-  std::string taken() {
+  std::string take_text() {
     std::string text = std::move(text_);
     text_.clear();
     return text;
   }
   bool number(Text part) {
-    more(part);
-    return add(Value::number(taken()));
+    append_part(part);
+    return add(Value::number(take_text()));
   }
   bool open(Value value) {
     open_.push_back({std::move(value), {}});

@@ -80,13 +80,13 @@ StopSafety can_stop_safely(const ClusterView& view, NodeId node) {
   const MemberView* member = member_in(view, node);
   const bool takes_part =
       node == view.self ? view.takes_part : member != nullptr && member->takes_part;
-  const std::uint64_t others =
+  const std::uint64_t other_ready_voters =
       view.voters_taking_part - (takes_part && view.voters_taking_part > 0 ? 1 : 0);
   // A lagging follower may have been promoted without having applied that change, so its own member
   // list is not reliable. It counts as a non-voter only if all voters take part without it.
-  const bool voter = leads ? member != nullptr && member->voter : others < view.voters;
+  const bool voter = leads ? member != nullptr && member->voter : other_ready_voters < view.voters;
   if (!voter) return can_stop_non_voter_safely(node);
-  return can_stop_voter_safely(node, view.voters, others,
+  return can_stop_voter_safely(node, view.voters, other_ready_voters,
                                node == view.self ? view.space_needed : member->space_needed,
                                view.members.size());
 }

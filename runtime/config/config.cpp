@@ -46,13 +46,15 @@ void apply_environment(Config& config, const Settings& environment, Findings& fi
   constexpr std::string_view prefix = "MAINSTAY_";
   // These variables belong to the command-line parser and the tool. They are not options of the
   // node.
-  constexpr std::string_view others[] = {
+  constexpr std::string_view non_option_variables[] = {
       "MAINSTAY_CONFIG",       "MAINSTAY_ENDPOINTS", "MAINSTAY_CONTEXT",
       "MAINSTAY_CONTEXT_FILE", "MAINSTAY_TOKEN",     "MAINSTAY_TOKEN_FILE",
       "MAINSTAY_CA",           "MAINSTAY_STARTER",   "MAINSTAY_RELEASES"};
   for (const auto& [variable, value] : environment) {
     if (variable.substr(0, prefix.size()) != prefix) continue;
-    if (std::find(std::begin(others), std::end(others), variable) != std::end(others)) continue;
+    if (std::find(std::begin(non_option_variables), std::end(non_option_variables), variable) !=
+        std::end(non_option_variables))
+      continue;
     const auto all = options();
     auto at = std::find_if(all.begin(), all.end(), [&wanted = variable](const Option& option) {
       return environment_name(option.name) == wanted;
@@ -90,9 +92,10 @@ void check_peers(const Config& config, Findings& findings) {
 // The allowed characters are limited, because the name appears unescaped in the URI of
 // certificates.
 bool is_cluster_name(const std::string& name) {
-  constexpr std::string_view taken =
+  constexpr std::string_view allowed_characters =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._";
-  return !name.empty() && name.size() <= 63 && name.find_first_not_of(taken) == std::string::npos;
+  return !name.empty() && name.size() <= 63 &&
+         name.find_first_not_of(allowed_characters) == std::string::npos;
 }
 
 void check_api(const Config& config, Findings& findings) {

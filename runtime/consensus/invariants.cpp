@@ -69,9 +69,9 @@ std::string violation(const Status& before, const Status& after) {
     return at(after, "the node saw two leaders in one term");
   if (after.commit < before.commit) return at(after, "the node's commit index decreased");
   if (after.applied < before.applied) return at(after, "the node's applied index decreased");
-  const bool led_on = before.role == CoreRole::leader && after.role == CoreRole::leader &&
-                      before.term == after.term;
-  if (led_on && after.last < before.last)
+  const bool stayed_leader = before.role == CoreRole::leader && after.role == CoreRole::leader &&
+                             before.term == after.term;
+  if (stayed_leader && after.last < before.last)
     return at(after, "the leader removed entries from its own log");
   return {};
 }

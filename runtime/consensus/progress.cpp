@@ -35,7 +35,7 @@ void Progress::sent(Index last, std::size_t bytes) {
 }
 
 bool Progress::acknowledge(Index index) {
-  const bool news = index > match_;
+  const bool has_advanced = index > match_;
   match_ = std::max(match_, index);
   next_ = std::max(next_, match_ + 1);
   while (!in_flight_.empty() && in_flight_.front().last <= match_) {
@@ -44,7 +44,7 @@ bool Progress::acknowledge(Index index) {
   }
   if (state_ == ProgressState::probe) become_replicate();
   if (state_ == ProgressState::snapshot && match_ >= offered_.index) become_replicate();
-  return news;
+  return has_advanced;
 }
 
 bool Progress::reject(Index rejected, Index retry) {

@@ -18,16 +18,16 @@ Index committed_in(const std::vector<NodeId>& voters,
 
 VoteResult tally_of(const std::vector<NodeId>& voters, const std::map<NodeId, bool>& granted) {
   std::size_t yes = 0;
-  std::size_t open = 0;
+  std::size_t undecided = 0;
   for (NodeId voter : voters) {
     const auto answer = granted.find(voter);
     if (answer == granted.end())
-      ++open;
+      ++undecided;
     else if (answer->second)
       ++yes;
   }
   if (yes >= majority(voters.size())) return VoteResult::won;
-  return yes + open >= majority(voters.size()) ? VoteResult::pending : VoteResult::lost;
+  return yes + undecided >= majority(voters.size()) ? VoteResult::pending : VoteResult::lost;
 }
 
 }  // namespace

@@ -212,11 +212,11 @@ void read_half(std::string_view bytes, bool& good, Recording& recording) {
   while (reader.good() && !reader.at_end()) {
     Input input;
     reader(input);
-    const bool ticks_on = input.kind == Input::Kind::tick && !recording.inputs.empty() &&
-                          recording.inputs.back().kind == Input::Kind::tick;
+    const bool continues_ticks = input.kind == Input::Kind::tick && !recording.inputs.empty() &&
+                                 recording.inputs.back().kind == Input::Kind::tick;
     if (input.kind == Input::Kind::draw)
       recording.draws.push_back(input.number);
-    else if (ticks_on)
+    else if (continues_ticks)
       ++recording.inputs.back().number;
     else
       recording.inputs.push_back(std::move(input));

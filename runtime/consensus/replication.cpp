@@ -80,8 +80,9 @@ void Core::Impl::send_appends_to(NodeId id, Progress& member) {
     const bool has_entries = member.next() <= log.last();
     // A member in the probe state gets an append even if there are no entries to send. It may be a
     // new member, or its connection may have broken.
-    const bool has_question = member.state() == ProgressState::probe || member.commit_sent < commit;
-    if (!has_entries && !has_question) return;
+    const bool needs_empty_append =
+        member.state() == ProgressState::probe || member.commit_sent < commit;
+    if (!has_entries && !needs_empty_append) return;
     const Append kind = has_entries                              ? Append::entries
                         : member.state() == ProgressState::probe ? Append::probe
                                                                  : Append::notice;
@@ -279,10 +280,10 @@ void Core::Impl::on_append_rejected(const Message& message, Progress& member) {
 
 void Core::Impl::acknowledged(NodeId id, Progress& member, Index index) {
   const bool was_paused = member.paused();
-  const bool news = member.acknowledge(index);
-  if (news) advance_commit();
+  const bool has_advanced = member.acknowledge(index);
+  if (has_advanced) advance_commit();
   if (role != CoreRole::leader) return;  // The commit removed this node from the group.
-  if (news || was_paused) dirty = true;
+  if (has_advanced || was_paused) dirty = true;
   try_timeout_now(id, member);
 }
 

@@ -184,15 +184,15 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
       AdapterDefinition definition,
       read_definition(file, source, [this](const std::string& name) { return files_.read(name); }));
   // `definition.hash` covers the definition and its mappings. The content hash also covers the
-  // library and the EDI guides, which are files that the settings of an EDI adapter name. `named`
-  // collects the text of the mappings and guides for that hash.
-  std::map<std::string, std::string> named = source.mappings;
+  // library and the EDI guides, which are files that the settings of an EDI adapter name.
+  // `named_files` collects the text of the mappings and guides for that hash.
+  std::map<std::string, std::string> named_files = source.mappings;
   for (const json::Value& guide : json::items_at(definition.settings, "guides"))
     if (definition.kind == "edi" && guide.is(json::Type::string))
-      named[guide.text()] =
+      named_files[guide.text()] =
           files_.read((sys::Path{definition.directory} / guide.text()).string()).value_or("");
   const auto hash = [&] {
-    return content_hash(source.table, named, loader_.version_of(library_of(definition)));
+    return content_hash(source.table, named_files, loader_.version_of(library_of(definition)));
   };
   // An unchanged definition keeps its object, so that the running adapter is not restarted.
   const auto known = find_definition(*now_, definition.name);

@@ -80,8 +80,8 @@ sys::Path Libraries::copies_of(const sys::Path& file) const {
 Result<void> Libraries::load(const sys::Path& path, const Accept& accept) {
   std::error_code ignored;
   // The build for this release, which is preferred if it exists.
-  const sys::Path own = path.parent_path() / release_ / path.filename();
-  const sys::Path& file = std::filesystem::exists(own, ignored) ? own : path;
+  const sys::Path release_path = path.parent_path() / release_ / path.filename();
+  const sys::Path& file = std::filesystem::exists(release_path, ignored) ? release_path : path;
   auto loaded = load_and_keep(file, accept);
   if (loaded) {
     loaded_[path] = *loaded;
@@ -91,8 +91,8 @@ Result<void> Libraries::load(const sys::Path& path, const Accept& accept) {
   if (release_.empty()) return fail(Errc::unsupported, loaded.error().message);
   const auto kept = load_kept(file, accept);
   if (!kept)
-    return fail(Errc::unsupported,
-                fmt::format("{}, and install it as '{}'", loaded.error().message, own.string()));
+    return fail(Errc::unsupported, fmt::format("{}, and install it as '{}'", loaded.error().message,
+                                               release_path.string()));
   log_warn("mainstayd",
            "library '{}' was built for another release. The node uses the copy that release {} "
            "last accepted",

@@ -28,7 +28,7 @@ constexpr std::int64_t overdue_seconds_max = 24 * 3600;
 constexpr std::int64_t drill_overdue_seconds_max = 2 * 3600;
 
 // Returns how many seconds ago the given time was.
-std::int64_t seconds_behind(const Evidence& evidence, std::int64_t unix_seconds) {
+std::int64_t seconds_elapsed_since(const Evidence& evidence, std::int64_t unix_seconds) {
   return std::chrono::duration_cast<std::chrono::seconds>(evidence.now.time_since_epoch()).count() -
          unix_seconds;
 }
@@ -139,7 +139,7 @@ void backup_stands_still(const Evidence& evidence, Found& found) {
 void backup_overdue(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups)
     if (backup.full.at && backup.next_full && backup.running.empty() &&
-        seconds_behind(evidence, seconds_or_zero(backup.next_full)) > overdue_seconds_max)
+        seconds_elapsed_since(evidence, seconds_or_zero(backup.next_full)) > overdue_seconds_max)
       found.add(name_of(backup),
                 fmt::format("the last full backup was made at {}, and the next one was due at {}",
                             time_text(seconds_or_zero(backup.full.at)),
@@ -162,7 +162,7 @@ void drill_failed(const Evidence& evidence, Found& found) {
 
 void drill_old(const Evidence& evidence, Found& found) {
   for (const DrillSeen& drill : evidence.drills) {
-    if (drill.next == 0 || seconds_behind(evidence, drill.next) <= drill_overdue_seconds_max)
+    if (drill.next == 0 || seconds_elapsed_since(evidence, drill.next) <= drill_overdue_seconds_max)
       continue;
     const std::string last = drill.last == 0 ? "never" : time_text(drill.last);
     found.add("drill " + drill.name,

@@ -247,8 +247,9 @@ void leader_flapping(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) {
     const double all = sample(node.metrics, changes);
     const double hours = sample(node.metrics, "mainstay_uptime_seconds") / 3600;
-    const bool often = all >= flapping_changes_min && hours > 0 && all / hours > flapping_per_hour;
-    if (growth(node, changes) < flapping_growth_min && !often) continue;
+    const bool is_rate_high =
+        all >= flapping_changes_min && hours > 0 && all / hours > flapping_per_hour;
+    if (growth(node, changes) < flapping_growth_min && !is_rate_high) continue;
     found.add("cluster",
               fmt::format("{} saw {} leader changes in {:.1f} h, including {} during this check",
                           node_name(node.id), all, hours, growth(node, changes)),

@@ -247,10 +247,10 @@ void RowWatch::watch_upgrade(const upgrade::Plan& plan) {
   const bool is_new = !known || known->number != plan.number;
   // `checking` is the first state of an upgrade. An upgrade that is already further along in the
   // first view is not reported as started.
-  const bool has_begun = plan.state == upgrade::State::checking;
-  if (is_new && (has_begun || !is_first_))
+  const bool is_at_first_step = plan.state == upgrade::State::checking;
+  if (is_new && (is_at_first_step || !is_first_))
     found_.push_back(upgrade_event(plan, since, "upgrade_started", "started"));
-  if (!has_begun && (is_new || known->state != plan.state || known->moved != plan.moved))
+  if (!is_at_first_step && (is_new || known->state != plan.state || known->moved != plan.moved))
     found_.push_back(upgrade_step(plan, since));
   const bool goes_forward = plan.is_open() && plan.state != upgrade::State::returning;
   // Report a change of `paused`. A new upgrade counts as previously not paused.

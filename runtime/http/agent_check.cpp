@@ -113,7 +113,7 @@ class AgentListener::Core : public std::enable_shared_from_this<Core> {
     acceptor_.close(ignored);
     pause_.cancel();
     const auto all = open_;  // The set is copied, because close() removes entries from it.
-    for (const auto& question : all) question->close();
+    for (const auto& connection : all) connection->close();
   }
 
  private:
@@ -135,14 +135,14 @@ class AgentListener::Core : public std::enable_shared_from_this<Core> {
   }
 
   void answer(tcp::socket socket) {
-    auto question =
+    auto connection =
         std::make_shared<CheckConnection>(std::move(socket), agent_line(check_()),
                                           [self = weak_from_this()](CheckConnection* closed) {
                                             if (auto core = self.lock())
                                               core->open_.erase(closed->shared_from_this());
                                           });
-    open_.insert(question);
-    question->start();
+    open_.insert(connection);
+    connection->start();
   }
 
   const std::shared_ptr<IoThread> thread_;

@@ -36,8 +36,8 @@ namespace {
 constexpr std::size_t read_bytes = 16 * limits::kib;
 
 // One connection to a server, with its read buffer.
-struct Line {
-  explicit Line(asio::io_context& context) : transport{tcp::socket{context}} {}
+struct ServerConnection {
+  explicit ServerConnection(asio::io_context& context) : transport{tcp::socket{context}} {}
   Transport transport;
   boost::beast::flat_buffer buffer;
   bool used = false;  // The connection has already carried a call.
@@ -81,13 +81,14 @@ class Client::Core {
   void start(const std::shared_ptr<Exchange>& exchange);
   void close();
   // Removes and returns an idle connection that is still usable, or null if there is none.
-  std::shared_ptr<Line> take_idle(const std::string& name);
+  std::shared_ptr<ServerConnection> take_idle(const std::string& name);
 
   const ClientOptions options_;
   asio::io_context context_{1};
   asio::executor_work_guard<asio::io_context::executor_type> work_{context_.get_executor()};
   tcp::resolver resolver_{context_};
-  std::map<std::string, std::vector<std::shared_ptr<Line>>> idle_;  // Keyed by "host:port".
+  std::map<std::string, std::vector<std::shared_ptr<ServerConnection>>>
+      idle_;  // Keyed by "host:port".
   std::set<std::shared_ptr<Exchange>> open_;
   bool closed_ = false;
   std::thread thread_;
@@ -135,14 +136,14 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
 
  private:
   // Returns true once the call has finished, after which pending handlers must do nothing.
-  bool over() const { return done_ == nullptr; }
+  bool is_finished() const { return done_ == nullptr; }
 
   void set_timer(MonotonicTime when) {
     timer_.expires_at(when);
     timer_.async_wait([self = shared_from_this()](error_code error) {
       // The timer may have been set to a later time after this handler was already queued.
-      const bool moved = self->timer_.expiry() > sys::system_clock().monotonic();
-      if (!error && !moved) self->finish_overdue();
+      const bool was_postponed = self->timer_.expiry() > sys::system_clock().monotonic();
+      if (!error && !was_postponed) self->finish_overdue();
     });
   }
 
@@ -152,7 +153,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   }
 
   void connect() {
-    line_ = std::make_shared<Line>(core_.context_);
+    line_ = std::make_shared<ServerConnection>(core_.context_);
     error_code not_numeric;
     const auto address = asio::ip::make_address(endpoint_.host, not_numeric);
     if (!not_numeric) {  // A numeric address does not need the resolver's thread.
@@ -164,7 +165,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     core_.resolver_.async_resolve(
         endpoint_.host, std::to_string(endpoint_.port),
         [self = shared_from_this()](error_code error, tcp::resolver::results_type found) {
-          if (self->over()) return;
+          if (self->is_finished()) return;
           if (error) return self->on_connected(error);
           asio::async_connect(self->line_->transport.socket(), found,
                               [self, line = self->line_](error_code failed, const tcp::endpoint&) {
@@ -174,7 +175,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   }
 
   void on_connected(error_code error) {
-    if (over()) return;
+    if (is_finished()) return;
     if (error) {
       finish(fail(Errc::unavailable, name_ + " cannot be reached: " + error.message()));
       return;
@@ -189,7 +190,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     socket.native_non_blocking(true, ignored);
     line_->transport.secure(core_.options_.tls->dial(socket.native_handle(), endpoint_.host));
     line_->transport.handshake([self = shared_from_this(), line = line_](error_code failed) {
-      if (!self->over()) self->on_handshake(failed);
+      if (!self->is_finished()) self->on_handshake(failed);
     });
   }
 
@@ -215,7 +216,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
         [self = shared_from_this(), line = line_](error_code error) {
           // Read the response even after a write error. A server that rejects a large body responds
           // before it has read that body.
-          if (!self->over()) self->read(error);
+          if (!self->is_finished()) self->read(error);
         });
   }
 
@@ -241,7 +242,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     line_->transport.read_some(
         line_->buffer.prepare(read_bytes),
         [self = shared_from_this(), line = line_](error_code error, std::size_t size) {
-          if (self->over()) return;
+          if (self->is_finished()) return;
           line->buffer.commit(size);
           self->on_read(error);
         });
@@ -259,7 +260,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
         return;
       }
     } while (pass_over_interim());
-    if (over() || (takes_pieces() && !hand_over())) return;
+    if (is_finished() || (takes_pieces() && !hand_over())) return;
     if (parser_->is_done())
       finish_whole();
     else
@@ -334,7 +335,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
       finish(head());
       return false;
     }
-    if (over()) return false;  // The callback closed the client.
+    if (is_finished()) return false;  // The callback closed the client.
     set_timer(sys::system_clock().monotonic() + taking_.quiet_max);
     return true;
   }
@@ -385,7 +386,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   Taking taking_;
   Done done_;
   asio::steady_timer timer_;
-  std::shared_ptr<Line> line_;
+  std::shared_ptr<ServerConnection> line_;
   std::string head_;
   std::optional<beast_http::response_parser<beast_http::string_body>> parser_;
   error_code write_error_;
@@ -393,11 +394,11 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   bool answered_ = false;  // At least one byte of a response has arrived.
 };
 
-std::shared_ptr<Line> Client::Core::take_idle(const std::string& name) {
+std::shared_ptr<ServerConnection> Client::Core::take_idle(const std::string& name) {
   auto& idle = idle_[name];
   const MonotonicTime oldest = sys::system_clock().monotonic() - options_.idle_max;
   while (!idle.empty()) {
-    std::shared_ptr<Line> line = std::move(idle.back());
+    std::shared_ptr<ServerConnection> line = std::move(idle.back());
     idle.pop_back();
     if (line->idle_since > oldest && line->transport.is_quiet()) return line;
     line->transport.close();

@@ -166,10 +166,10 @@ void Connection::start() {
   transport_.socket().set_option(asio::ip::tcp::no_delay{true}, ignored);
   from_ = address_of(transport_.socket());
   thread_->adopt(shared_from_this());
-  error_code blocks;
-  transport_.socket().non_blocking(true, blocks);
+  error_code non_blocking_error;
+  transport_.socket().non_blocking(true, non_blocking_error);
   // The thread may have closed while this connection was being accepted.
-  if (blocks || thread_->is_closed()) {
+  if (non_blocking_error || thread_->is_closed()) {
     close();
     return;
   }

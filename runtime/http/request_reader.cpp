@@ -83,7 +83,7 @@ std::size_t RequestReader::put(boost::asio::const_buffer bytes) {
     bytes += used;
     taken += used;
     if (error && error != beast_http::error::need_more)
-      judge(error);
+      reject_for_parser_error(error);
     else if (error || used == 0)
       break;
     if (!bad_ && !has_header_ && parser_.is_header_done()) take_header();
@@ -91,7 +91,7 @@ std::size_t RequestReader::put(boost::asio::const_buffer bytes) {
   return taken;
 }
 
-void RequestReader::judge(error_code error) {
+void RequestReader::reject_for_parser_error(error_code error) {
   if (error == beast_http::error::header_limit)
     bad_ =
         BadRequest{Error{Errc::too_large, "the request's header is larger than " +

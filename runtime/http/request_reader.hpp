@@ -53,7 +53,7 @@ class RequestReader {
 
  private:
   // Sets `bad_` from an error of the parser.
-  void judge(boost::system::error_code error);
+  void reject_for_parser_error(boost::system::error_code error);
   void take_header();
   // Returns an error if the Host or Transfer-Encoding header is not acceptable.
   std::optional<BadRequest> wrong_header() const;

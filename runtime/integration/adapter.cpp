@@ -24,7 +24,7 @@ std::size_t topic_start(std::string_view content_type) {
   return std::min(content_type.find(topic_parameter), content_type.size());
 }
 
-Failure no(const char* what) {
+Failure adapter_cannot(const char* what) {
   return fail(Errc::unsupported, std::string{"this adapter cannot "} + what);
 }
 
@@ -96,10 +96,10 @@ bool is_known_otherwise(const EffectResult& result) {
 }
 
 Result<Page> Adapter::fetch(const std::string&, std::size_t) {
-  return no("fetch");
+  return adapter_cannot("fetch");
 }
 Result<bool> Adapter::wait_for_news(Millis) {
-  return no("wait for notifications about new messages");
+  return adapter_cannot("wait for notifications about new messages");
 }
 Result<void> Adapter::acknowledge(const std::string&) {
   return {};
@@ -109,16 +109,16 @@ EffectResult Adapter::apply(const Effect&) {
                               "this adapter does not support outbound operations");
 }
 Result<std::optional<json::Value>> Adapter::lookup(const Effect&) {
-  return no("look up outbound operations");
+  return adapter_cannot("look up outbound operations");
 }
 Result<void> Adapter::probe() {
-  return no("test its connection with a probe");
+  return adapter_cannot("test its connection with a probe");
 }
 Result<Page> Adapter::backfill(const Range&, const std::string&, std::size_t) {
-  return no("read past data for a backfill");
+  return adapter_cannot("read past data for a backfill");
 }
 Result<ObservedPage> Adapter::observe(const std::string&, const std::string&) {
-  return no("read data for reconciliation");
+  return adapter_cannot("read data for reconciliation");
 }
 
 Result<std::unique_ptr<Adapter>> AdapterKinds::make(std::string_view kind,

@@ -69,13 +69,13 @@ std::optional<Cell> after(const Call& call, const Cell& cell) {
 class Search {
  public:
   Search(std::vector<Call> calls, std::uint64_t steps_max)
-      : calls_{std::move(calls)}, left_{steps_max}, taken_(calls_.size(), '\0') {
+      : calls_{std::move(calls)}, steps_left_{steps_max}, taken_(calls_.size(), '\0') {
     for (const Call& call : calls_) open_ += call.answer != Call::Answer::none ? 1 : 0;
   }
 
   Judgement run() {
     if (explain(Cell{}, 0)) return {};
-    if (left_ == 0)
+    if (steps_left_ == 0)
       return {Judgement::Verdict::undecided,
               "the linearizability check reached its step limit before it could decide whether the "
               "history is valid"};
@@ -88,8 +88,8 @@ class Search {
   // can be ordered.
   bool explain(Cell cell, std::size_t first) {
     if (open_ == 0) return true;
-    if (left_ == 0 || !visit(cell)) return false;
-    --left_;
+    if (steps_left_ == 0 || !visit(cell)) return false;
+    --steps_left_;
     while (first < calls_.size() && taken_[first] != 0) ++first;
     const std::uint64_t horizon = earliest_answer(first);
     if (order_.size() > best_.size()) best_ = order_;
@@ -164,7 +164,7 @@ class Search {
   }
 
   std::vector<Call> calls_;
-  std::uint64_t left_;
+  std::uint64_t steps_left_;
   // For each call, 1 if it is in `order_`.
   std::vector<char> taken_;
   std::size_t open_ = 0;  // The number of calls that have a response and are not ordered yet.

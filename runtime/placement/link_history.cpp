@@ -59,18 +59,18 @@ bool LinkHistory::is_trusted(const Node& node, MonotonicTime now) const {
 std::set<std::string> LinkHistory::steer(PlanInput& input, MonotonicTime now) const {
   // A candidate (`offer`) is one node's offer to run a shard. The first loop collects the offers of
   // nodes with unreliable links, and the names of the shards that a reliable node can take.
-  std::set<std::string> wanted, leaving;
-  std::vector<std::pair<const Node*, Candidate*>> doubtful;
+  std::set<std::string> has_reliable_node, leaving;
+  std::vector<std::pair<const Node*, Candidate*>> unreliable_offers;
   for (Node& node : input.nodes)
     for (Candidate& offer : node.candidates) {
       if (offer.kind != actor_kind) continue;
       if (is_closed(node) || !(is_trusted(node, now) || holds_shard(input, node, offer.name)))
-        doubtful.emplace_back(&node, &offer);
+        unreliable_offers.emplace_back(&node, &offer);
       else if (input.alive.contains(node.node) && !node.draining && offer.declines.empty())
-        wanted.insert(offer.name);
+        has_reliable_node.insert(offer.name);
     }
-  for (const auto& [node, offer] : doubtful) {
-    if (!wanted.contains(offer->name)) continue;
+  for (const auto& [node, offer] : unreliable_offers) {
+    if (!has_reliable_node.contains(offer->name)) continue;
     offer->declines = "its link to the leader is unreliable";
     if (holds_shard(input, *node, offer->name)) leaving.insert(offer->name);
   }

@@ -165,14 +165,14 @@ void age_change(ApplyContext& context, ExpiryBudget& budget, const Commit& commi
   const auto later = [&](Expiry::Kind kind, Revision revision) {
     context.state.put_expiry({due, kind, change.collection, change.key, revision});
   };
-  bool waits = history_ms > context.window_ms;
+  bool is_deferred = history_ms > context.window_ms;
   if (change.previous != 0) {
-    waits = waits || !forget_history(context, budget, change.collection, change.key,
-                                     {change.previous, commit.revision});
-    if (waits) later(Expiry::Kind::history, change.previous);
+    is_deferred = is_deferred || !forget_history(context, budget, change.collection, change.key,
+                                                 {change.previous, commit.revision});
+    if (is_deferred) later(Expiry::Kind::history, change.previous);
   }
   if (change.kind != ChangeKind::remove) return;
-  if (waits)
+  if (is_deferred)
     later(Expiry::Kind::tombstone, commit.revision);
   else
     forget_tombstone(context, change.collection, change.key, commit.revision);

@@ -87,7 +87,7 @@ bool is_storable(const Command& command) {
 
 // Truncates a rejection's detail at a UTF-8 character boundary. The detail must be short, because
 // every replica stores it in its deduplication table.
-std::string cut(std::string text) {
+std::string truncated_detail(std::string text) {
   if (text.size() <= limits::refusal_bytes_max) return text;
   std::size_t end = limits::refusal_bytes_max;
   // A byte of the form 10xxxxxx continues a UTF-8 character.
@@ -99,7 +99,7 @@ std::string cut(std::string text) {
 Outcome refusal(Errc code, std::string detail, Part part = Part::whole, std::size_t position = 0) {
   Outcome outcome;
   outcome.refused = code;
-  outcome.detail = cut(std::move(detail));
+  outcome.detail = truncated_detail(std::move(detail));
   outcome.part = part;
   outcome.position = static_cast<std::uint32_t>(position);
   return outcome;
@@ -263,11 +263,11 @@ class CommandRunner {
     if (command.kind == CommandKind::region) return run_for_regions(command);
     Outcome outcome = draft(command);
     context_.bytes_read += draft_.bytes_read();
-    const bool half = outcome.refused && MUTANT(transaction_half_applied);
-    if ((!outcome.refused || half) && !draft_.is_empty()) {
+    const bool is_injected_partial_commit = outcome.refused && MUTANT(transaction_half_applied);
+    if ((!outcome.refused || is_injected_partial_commit) && !draft_.is_empty()) {
       const Revision revision = draft_.commit(command.operation);
-      if (!half) outcome.revision = revision;
-      if (!half) run_later_steps(command, outcome);
+      if (!is_injected_partial_commit) outcome.revision = revision;
+      if (!is_injected_partial_commit) run_later_steps(command, outcome);
       if (std::ranges::any_of(command.actions, writes_time)) context_.declarations.time_changed();
     }
     return outcome;
@@ -313,12 +313,12 @@ class CommandRunner {
   std::optional<Outcome> check_conditions(const Command& command) {
     for (std::size_t i = 0; i < command.checks.size(); ++i) {
       if (auto refused = check_record(draft_, command.checks[i]); refused)
-        return placed(*std::move(refused), Part::check, i);
+        return refusal_at_position(*std::move(refused), Part::check, i);
       if (reads_too_much()) return too_large(Part::check, i);
     }
     for (std::size_t i = 0; i < command.balances.size(); ++i)
       if (auto refused = check_balance(draft_, command.balances[i]); refused)
-        return placed(*std::move(refused), Part::balance, i);
+        return refusal_at_position(*std::move(refused), Part::balance, i);
     for (const RangeCheck& check : command.ranges) {
       if (auto refused = check_range(draft_, check)) return refused;
       if (reads_too_much()) return too_large(Part::whole, 0);
@@ -364,7 +364,7 @@ class CommandRunner {
   }
 
   // Adds the position of the failed condition within the command to its rejection.
-  static Outcome placed(Outcome refused, Part part, std::size_t position) {
+  static Outcome refusal_at_position(Outcome refused, Part part, std::size_t position) {
     Outcome outcome = refusal(*refused.refused, std::move(refused.detail), part, position);
     outcome.found_version = refused.found_version;
     return outcome;

@@ -16,7 +16,7 @@ namespace mainstay::record {
 
 namespace {
 
-Outcome not_held(Errc code, std::string detail, Version found = 0) {
+Outcome condition_rejection(Errc code, std::string detail, Version found = 0) {
   Outcome outcome;
   outcome.refused = code;
   outcome.detail = std::move(detail);
@@ -81,15 +81,15 @@ std::optional<Outcome> check_record(Draft& draft, const RecordCheck& check) {
   const auto wrong = wrong_with(draft, check);
   if (!wrong) return std::nullopt;
   const auto& record = draft.found(check.collection, check.key);
-  return not_held(Errc::precondition_failed,
-                  "record '" + check.key + "' of '" + check.collection + "' " + *wrong,
-                  is_live(record) ? record->version : 0);
+  return condition_rejection(Errc::precondition_failed,
+                             "record '" + check.key + "' of '" + check.collection + "' " + *wrong,
+                             is_live(record) ? record->version : 0);
 }
 
 std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check) {
   const OpenCollection& collection = draft.context().collections.find(check.collection);
   if (collection.declaration() == nullptr || !collection.declaration()->ledger)
-    return not_held(Errc::not_found, "there is no ledger '" + check.collection + "'");
+    return condition_rejection(Errc::not_found, "there is no ledger '" + check.collection + "'");
   const LedgerDeclaration& ledger = *collection.declaration()->ledger;
   // The client may give a balance's dimensions (such as item and location) in any order. They are
   // sorted into the declared order here and not on the node that received the request, because that
@@ -98,13 +98,14 @@ std::optional<Outcome> check_balance(Draft& draft, const BalanceCheck& check) {
       MUTANT(balance_position_as_given) ? check.dimensions : in_order(ledger, check.dimensions);
   // The position is the key of the balance. A balance of zero is not stored.
   const auto position = position_of(ledger, dimensions);
-  if (!position) return not_held(position.error().code, position.error().message);
+  if (!position) return condition_rejection(position.error().code, position.error().message);
   const auto balance = draft.context().state.find_balance(check.collection, *position);
   const Decimal quantity = balance ? balance->quantity : Decimal{0, ledger.scale};
   if (quantity >= check.at_least || MUTANT(balance_check_ignored)) return std::nullopt;
-  return not_held(Errc::precondition_failed, "the balance of " + text_of(dimensions) + " is " +
-                                                 quantity.to_string() + "; at least " +
-                                                 check.at_least.to_string() + " is needed");
+  return condition_rejection(Errc::precondition_failed,
+                             "the balance of " + text_of(dimensions) + " is " +
+                                 quantity.to_string() + "; at least " + check.at_least.to_string() +
+                                 " is needed");
 }
 
 // Checks that a query (`range`) still returns the same rows as when the client read it, by
@@ -117,8 +118,9 @@ std::optional<Outcome> check_range(Draft& draft, const RangeCheck& check) {
     if (rows) draft.charge(rows->cost);
     if (rows && rows->digest == check.digest) return std::nullopt;
   }
-  return not_held(Errc::precondition_failed,
-                  "the result of a query of '" + check.range.collection + "' has changed");
+  return condition_rejection(
+      Errc::precondition_failed,
+      "the result of a query of '" + check.range.collection + "' has changed");
 }
 
 Result<ActionResult> run_action(Draft& draft, const Action& action, std::size_t position) {

@@ -55,8 +55,9 @@ Result<ActionResult> declare(Draft& draft, const Action& action) {
     return fail(Errc::conflict, "there are " + std::to_string(limits::collections_max) +
                                     " collections, and no more are allowed");
   TRY(stage_declaration(draft, collection, std::move(declaration)));
-  OpenCollection& own = context.collections.find(system_collection::collections);
-  return draft.stage(own, action, before, std::move(text), std::nullopt);
+  OpenCollection& declarations_collection =
+      context.collections.find(system_collection::collections);
+  return draft.stage(declarations_collection, action, before, std::move(text), std::nullopt);
 }
 
 Result<ActionResult> undeclare(Draft& draft, const Action& action) {
@@ -82,8 +83,9 @@ Result<ActionResult> undeclare(Draft& draft, const Action& action) {
   Draft::StagedCollection change;
   change.collection = &collection;
   draft.stage_collection(std::move(change));
-  OpenCollection& own = context.collections.find(system_collection::collections);
-  draft.stage_removal(own, action, *before);
+  OpenCollection& declarations_collection =
+      context.collections.find(system_collection::collections);
+  draft.stage_removal(declarations_collection, action, *before);
   return ActionResult{version_after(context, action.collection, before), false, true};
 }
 

@@ -101,18 +101,18 @@ KeptUntil kept_until(ApplyContext& context, const Expiry& expiry) {
   if (expiry.kind == Expiry::Kind::tombstone)
     return until(later->revision == expiry.revision ? period_end(context, expiry.collection, *later)
                                                     : 0);
-  const auto own = old_version_at(context.state, expiry, expiry.revision);
-  if (!own) return until(0);
-  bytes += own->value.size();
-  // The period of the queued version (`own`) begins when its successor was written. The history can
-  // only be read backwards and may be long, so the successor is found by binary search. `later` is
-  // always a newer version than `own`, and moves closer to it.
-  for (Revision low = own->revision;
-       later->version != own->version + 1 && low + 1 < later->revision;) {
+  const auto queued_version = old_version_at(context.state, expiry, expiry.revision);
+  if (!queued_version) return until(0);
+  bytes += queued_version->value.size();
+  // The period of the queued version (`queued_version`) begins when its successor was written. The
+  // history can only be read backwards and may be long, so the successor is found by binary search.
+  // `later` is always a newer version than `queued_version`, and moves closer to it.
+  for (Revision low = queued_version->revision;
+       later->version != queued_version->version + 1 && low + 1 < later->revision;) {
     const Revision middle = low + (later->revision - low) / 2;
-    Record found = old_version_at(context.state, expiry, middle).value_or(*own);
+    Record found = old_version_at(context.state, expiry, middle).value_or(*queued_version);
     bytes += found.value.size();
-    if (found.revision == own->revision)
+    if (found.revision == queued_version->revision)
       low = middle;
     else
       later = std::move(found);

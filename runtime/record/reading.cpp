@@ -18,8 +18,8 @@ Failure compacted(std::string_view what) {
 }
 
 // Returns the newest superseded version at or before `revision`.
-std::optional<Record> held_at(const StateReader& state, std::string_view collection,
-                              std::string_view key, Revision revision) {
+std::optional<Record> old_version_at_revision(const StateReader& state, std::string_view collection,
+                                              std::string_view key, Revision revision) {
   std::optional<Record> found;
   state.scan_history(collection, key, revision, [&](const Record& record) {
     found = record;
@@ -29,10 +29,11 @@ std::optional<Record> held_at(const StateReader& state, std::string_view collect
 }
 
 // Returns the record version that the commit at `revision` wrote.
-std::optional<Record> made_by(const StateReader& state, const Change& change, Revision revision) {
+std::optional<Record> version_written_by(const StateReader& state, const Change& change,
+                                         Revision revision) {
   auto current = state.find_record(change.collection, change.key);
   if (current && current->revision == revision) return current;
-  auto held = held_at(state, change.collection, change.key, revision);
+  auto held = old_version_at_revision(state, change.collection, change.key, revision);
   if (held && held->revision == revision) return held;
   return std::nullopt;
 }
@@ -45,12 +46,12 @@ bool is_lost(const StateReader& state, Revision after) {
   const Counters counters = state.counters();
   if (counters.revision < restored_revisions) return false;
   if (after == counters.floor || after >= counters.revision) return false;
-  bool stands = false;
+  bool has_commit_nearby = false;
   state.scan_commits(after - 1, [&](const Commit& commit) {
-    stands = commit.revision <= after + 1;
+    has_commit_nearby = commit.revision <= after + 1;
     return false;
   });
-  return !stands;
+  return !has_commit_nearby;
 }
 
 }  // namespace
@@ -66,7 +67,7 @@ Result<std::optional<Record>> record_at(const StateReader& state, std::string_vi
   if (current && current->revision <= revision) return current;
   // A record's stored history has no gaps, so the newest version at or before the revision is
   // correct.
-  if (auto held = held_at(state, collection, key, revision); held) return held;
+  if (auto held = old_version_at_revision(state, collection, key, revision); held) return held;
   // Before `counters.floor`, the record may have had a version that has expired since.
   if (revision >= counters.floor) return std::optional<Record>{};
   return compacted("the state of the record at revision " + std::to_string(revision) +
@@ -95,7 +96,7 @@ Result<void> scan_changes_of(const std::function<bool(const std::string&)>& want
     const bool is_first = commit.revision == after + 1;
     for (std::size_t i = is_first ? skip : 0; i < commit.changes.size(); ++i) {
       auto record = wants(commit.changes[i].collection)
-                        ? made_by(state, commit.changes[i], commit.revision)
+                        ? version_written_by(state, commit.changes[i], commit.revision)
                         : Record{};
       if (!record) {
         result =

@@ -63,7 +63,7 @@ bool is_cut_off(const Fault& fault) {
 std::string early_take_over_text(const Status& status) {
   const record::Pairing& pairing = status.pairing;
   const std::string& peer = pairing.peer_name;
-  const std::uint64_t left =
+  const std::uint64_t seconds_until_silent =
       (pairing.heard_millis + pairing.times.silence_ms - status.now_millis) / 1000 + 1;
   if (status.homes_held_by(pairing.peer) == 0)
     return fmt::format(
@@ -78,17 +78,17 @@ std::string early_take_over_text(const Status& status) {
         "cannot take over yet. Region {} cannot connect to this region or the arbiter, so this "
         "region will take over automatically in about {} s. Wait, and then check with `mainstay "
         "region status`",
-        peer, left);
+        peer, seconds_until_silent);
   if (status.link != LinkState::up)
     return fmt::format(
         "cannot take over, because region {} responded recently. If it has stopped, try again in "
         "{} s. If it is running, restore the link",
-        peer, left);
+        peer, seconds_until_silent);
   if (peer_is_receiving(status))
     return fmt::format(
         "cannot take over, because region {} responded recently. If it has stopped, try again in "
         "{} s. If it is running, run `mainstay region hand-over` there",
-        peer, left);
+        peer, seconds_until_silent);
   return fmt::format(
       "cannot take over, because region {0} is running. It has not acknowledged the last {1} s of "
       "this region's writes, so restore its connections to this region. If you cannot, stop all "
@@ -157,9 +157,10 @@ class Planner {
            {{"to", json::Value::string(region)}});
     // Two different paths can lead to the same network share, so different directories do not
     // reject the action.
-    const Duties others = read_report(view_, pairing()).peer_duties.value_or(Duties{});
+    const Duties peer_duties_by_name = read_report(view_, pairing()).peer_duties.value_or(Duties{});
     for (const auto& [name, own] : duties_of(view_)) {
-      const std::string other = others.contains(name) ? others.at(name).directory : "";
+      const std::string other =
+          peer_duties_by_name.contains(name) ? peer_duties_by_name.at(name).directory : "";
       if (own.directory.empty() || other.empty() || own.directory == other) continue;
       warn("directory_differs",
            fmt::format("{} uses the directory {} here, but {} in region {}. Unless both are the "

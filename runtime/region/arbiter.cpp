@@ -159,9 +159,10 @@ bool ArbiterRounds::is_peer_gone(const Moment& moment, const std::string& arbite
   const record::Pairing& pairing = moment.pairing;
   // While the arbiter was unreachable, an operator may have resumed the peer's lease. Restart the
   // wait, so that the peer has time to increment its counter.
-  const bool was_away =
+  const bool missed_arbiter_reads =
       moment.now - std::exchange(watched_at_, moment.now) >= lease_duration(pairing);
-  if (std::tuple seen{arbiter, peer_counter, pairing.position}; seen != watched_ || was_away) {
+  if (std::tuple seen{arbiter, peer_counter, pairing.position};
+      seen != watched_ || missed_arbiter_reads) {
     watched_ = std::move(seen);
     watched_since_ = moment.now;
   }
@@ -180,11 +181,11 @@ void ArbiterRounds::check_fitness(const Moment& moment, const InStep& seen) {
   if (!in_step_) in_step_ = read_report(moment.view, pairing).in_step;
   // Returns the number of the peer's heartbeats since this region was last up to date. If that is
   // unknown, the result is the maximum.
-  const auto missed = [this, &seen] {
+  const auto missed_heartbeats = [this, &seen] {
     const bool is_known = in_step_->arbiter == seen.arbiter && in_step_->counter <= seen.counter;
     return is_known ? seen.counter - in_step_->counter : UINT64_MAX;
   };
-  if (missed() >= in_step_renewals && pairing.has_heard_peer() &&
+  if (missed_heartbeats() >= in_step_renewals && pairing.has_heard_peer() &&
       lag_ms_of(pairing, pairing.beat_millis) < pairing.times.lease_ms)
     in_step_ = seen;
   // The limit on the missed work, converted from milliseconds to heartbeats.
@@ -195,20 +196,20 @@ void ArbiterRounds::check_fitness(const Moment& moment, const InStep& seen) {
   if (peer_holds_a_home(moment))
     // The last two fields state whether the primary role would move to this region, and whether
     // this region is recent enough.
-    obstacle_ =
-        check_receiver(moment.view, pairing,
-                       {pairing.self, !record::is_primary(moment.view), missed() <= missed_max});
+    obstacle_ = check_receiver(
+        moment.view, pairing,
+        {pairing.self, !record::is_primary(moment.view), missed_heartbeats() <= missed_max});
 }
 
 // Tracks since when the peer has been unable to renew its lease. While this region is catching up,
 // the peer's pages carry old acknowledgements, so that time does not count.
 void ArbiterRounds::watch_renewals(const Moment& moment, std::uint64_t peer_counter) {
   const record::Pairing& pairing = moment.pairing;
-  const bool was_away = moment.now - watched_at_ >= lease_duration(pairing);
+  const bool missed_arbiter_reads = moment.now - watched_at_ >= lease_duration(pairing);
   const bool is_behind =
       pairing.peer_clock_millis >= pairing.position_millis + pairing.times.lease_ms;
   const std::pair seen{peer_counter, pairing.acknowledged};
-  if (seen == renewals_ && !was_away && !is_behind) return;
+  if (seen == renewals_ && !missed_arbiter_reads && !is_behind) return;
   renewals_ = seen;
   renewals_since_ = moment.now;
 }

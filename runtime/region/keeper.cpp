@@ -108,8 +108,9 @@ std::optional<record::Command> Keeper::follow_defaults(const Moment& moment) con
 record::Command Keeper::heartbeat(const Moment& moment, const std::optional<Verdict>& verdict) {
   const record::Pairing& pairing = moment.pairing;
   const std::string& configured = rounds_.last_arbiter();
-  const bool is_another = !has_arbiter_ || (!configured.empty() && configured != pairing.arbiter);
-  if (pairing.arbiter == changing_arbiter || (!pairing.arbiter.empty() && is_another))
+  const bool must_leave_arbiter =
+      !has_arbiter_ || (!configured.empty() && configured != pairing.arbiter);
+  if (pairing.arbiter == changing_arbiter || (!pairing.arbiter.empty() && must_leave_arbiter))
     return leave_arbiter(moment);
   changing_at_ = 0;
   if (verdict && renews_lease(*verdict, pairing))

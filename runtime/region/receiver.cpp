@@ -97,11 +97,11 @@ std::optional<Fault> check_receiver(const record::StateReader& view, const recor
 
 std::vector<std::string> differences_from_peer(const record::StateReader& view,
                                                const record::Pairing& pairing) {
-  const Duties others = read_report(view, pairing).peer_duties.value_or(Duties{});
+  const Duties reported_by_peer = read_report(view, pairing).peer_duties.value_or(Duties{});
   std::vector<std::string> differences;
   for (const auto& [name, own] : duties_of(view)) {
-    if (is_further_shard(name) || !others.contains(name)) continue;
-    const placement::Content& other = others.at(name);
+    if (is_further_shard(name) || !reported_by_peer.contains(name)) continue;
+    const placement::Content& other = reported_by_peer.at(name);
     if (other.cannot_start && !own.cannot_start)
       differences.push_back(
           fmt::format("{} cannot start in region {} ({})", name, pairing.peer_name, other.problem));

@@ -56,15 +56,15 @@ Result<std::optional<record::Page>> PageSource::poll(const record::StateReader& 
                     time_text(WallTime{} + Millis{pairing.paused_until_millis}));
   TRY(check_history(view, pairing));
   // While the request waits, only the commits that are not yet scanned are read.
-  record::PageRequest rest = request_;
-  if (!is_over) rest.after = scanned_;
-  TRY_ASSIGN(record::Page page, record::make_page(view, here, rest));
+  record::PageRequest unscanned = request_;
+  if (!is_over) unscanned.after = scanned_;
+  TRY_ASSIGN(record::Page page, record::make_page(view, here, unscanned));
   if (!is_over && !is_worth_sending(page)) {
     scanned_ = page.end;
     return std::optional<record::Page>{};
   }
   // The response must start where the peer asked, so the page is built again from there.
-  if (rest.after != request_.after) {
+  if (unscanned.after != request_.after) {
     TRY_ASSIGN(page, record::make_page(view, here, request_));
   }
   return std::optional{std::move(page)};

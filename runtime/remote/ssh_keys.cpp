@@ -24,7 +24,7 @@ constexpr std::array<std::string_view, 6> host_key_types = {
     "ssh-dss"};
 
 struct KnownKey {
-  bool other_port = false;  // The entry names the host without its port, which libssh2 accepts.
+  bool lacks_port = false;  // The entry names the host without its port, which libssh2 accepts.
   std::size_t type = 0;     // An index into host_key_types.
   std::string_view key;
 };
@@ -112,7 +112,7 @@ HostKeys host_keys_of(std::string_view known_hosts, std::string_view address) {
   const auto [host, name] = known_names_of(address);
   std::vector<KnownKey> keys = keys_of_host(known_hosts, lower(host), lower(name));
   std::stable_sort(keys.begin(), keys.end(), [](const KnownKey& a, const KnownKey& b) {
-    return std::tie(a.other_port, a.type) < std::tie(b.other_port, b.type);
+    return std::tie(a.lacks_port, a.type) < std::tie(b.lacks_port, b.type);
   });
   HostKeys found;
   for (const KnownKey& one : keys) {

@@ -493,7 +493,7 @@ void Driver::watch_leader() {
   const NodeId leader = core_->leader();
   if (leader == known_leader_.leader && core_->term() == known_leader_.term) return;
   deferral_.suspend();
-  const bool other = leader != known_leader_.leader;
+  const bool is_other_leader = leader != known_leader_.leader;
   const consensus::Member* member = core_->membership().find(leader);
   known_leader_ =
       LeaderChanged{leader, member != nullptr ? member->incarnation : Incarnation{}, core_->term()};
@@ -501,9 +501,9 @@ void Driver::watch_leader() {
     changed_since_check_ = true;
     version_known_at_ = core_->status().last;
     log_info("replica", "this node is the leader in term {}", core_->term());
-  } else if (other && leader) {
+  } else if (is_other_leader && leader) {
     log_info("replica", "following the leader, node {}, in term {}", leader.value, core_->term());
-  } else if (other) {
+  } else if (is_other_leader) {
     log_info("replica", "no leader is known in term {}", core_->term());
   }
   effects_.leader_changed(known_leader_);
@@ -523,12 +523,12 @@ void Driver::judge(const std::optional<record::Verdict>& verdict) {
               "the replicas have diverged: the nodes hold different data at log index {}, and no "
               "majority has the same state hash",
               verdict->index);
-  const auto names_this = [this](const std::vector<NodeId>& nodes) {
+  const auto includes_this_node = [this](const std::vector<NodeId>& nodes) {
     return std::find(nodes.begin(), nodes.end(), options_.core.id) != nodes.end();
   };
-  const bool differs = names_this(verdict->differing);
+  const bool differs = includes_this_node(verdict->differing);
   // A suspect node can discard its data if a majority agrees without it.
-  const bool is_dispensable = suspect() && !no_majority_ && !names_this(verdict->agreeing);
+  const bool is_dispensable = suspect() && !no_majority_ && !includes_this_node(verdict->agreeing);
   if (quarantined_ || (!differs && !is_dispensable)) return;
   if (!is_dispensable && !damaged_ && differs_by_release(*verdict)) {
     log_error(

@@ -26,15 +26,17 @@ std::uint32_t Driver::ticks_to_sleep() const {
 // followed the leader. This node then tries again only if the two nodes form a quorum. In a larger
 // cluster, a node that cannot win could otherwise disrupt every round of a viable candidate.
 void Driver::campaign_instead_of(const consensus::Message& pre_vote) {
-  const bool has_asked = core_->role() == consensus::CoreRole::pre_candidate &&
-                         consensus::majority(core_->membership().voters().size()) <= 2;
+  const bool may_repeat_pre_vote = core_->role() == consensus::CoreRole::pre_candidate &&
+                                   consensus::majority(core_->membership().voters().size()) <= 2;
   const bool follows = core_->role() == consensus::CoreRole::follower && core_->leader();
-  if (!options_.saves_wakeups || !(has_asked || follows) || pre_vote.term <= core_->term()) return;
+  if (!options_.saves_wakeups || !(may_repeat_pre_vote || follows) ||
+      pre_vote.term <= core_->term())
+    return;
   const consensus::ElectionTimer timer = core_->election_timer();
   // The core shortens the timeout below the normal minimum when the link to the leader is lost.
   const bool has_lost_link = timer.timeout < options_.core.election_ticks_min;
   const bool misses_leader =
-      has_asked || has_lost_link || timer.elapsed >= options_.core.election_ticks_min;
+      may_repeat_pre_vote || has_lost_link || timer.elapsed >= options_.core.election_ticks_min;
   if (!misses_leader || pre_vote.index >= core_->status().last) return;
   // Run the election timer down, which makes the core campaign.
   for (std::uint32_t tick = timer.elapsed; tick < timer.timeout; ++tick) core_.tick();

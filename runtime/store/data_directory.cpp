@@ -77,10 +77,10 @@ Result<void> check_fresh(const path& directory) {
 
 void clear_backups(const path& directory) {
   std::error_code none;
-  std::vector<path> left;
+  std::vector<path> leftovers;
   for (const auto& one : std::filesystem::directory_iterator{directory / "backups", none})
-    if (one.path().extension() != ".digest") left.push_back(one.path());
-  for (const path& one : left)
+    if (one.path().extension() != ".digest") leftovers.push_back(one.path());
+  for (const path& one : leftovers)
     if (const auto removed = sys::remove_durably(one); !removed)
       log_warn("store", "cannot remove the temporary files that a backup service left behind: {}",
                removed.error().message);

@@ -62,9 +62,10 @@ Result<IdentityFile> parse_fields(const boost::json::object& object) {
   IdentityFile file;
   TRY_ASSIGN(file.identity.cluster.words, words_of_hex({cluster->data(), cluster->size()}));
   // words_of_hex() parses 128 bits, so the 64-bit incarnation is padded with zeros.
-  TRY_ASSIGN(const auto life, words_of_hex("0000000000000000" +
-                                           std::string{incarnation->data(), incarnation->size()}));
-  file.identity.incarnation.value = life[1];
+  TRY_ASSIGN(
+      const auto incarnation_words,
+      words_of_hex("0000000000000000" + std::string{incarnation->data(), incarnation->size()}));
+  file.identity.incarnation.value = incarnation_words[1];
   file.identity.node.value = *node;
   file.phase = *phase;
   file.reason = std::string{reason->data(), reason->size()};

@@ -103,18 +103,19 @@ Counters TableRows<I>::counters() const {
 // --- detecting corrupted keys when a search finds nothing ---
 
 // Verifies that `key` is really absent, and returns the row before the gap where it would be.
-// `behind` is the row after the gap, which the cursor found instead of `key`.
+// `after_gap` is the row after the gap, which the cursor found instead of `key`.
 //
 // LMDB finds a key by comparing it with other keys, so a key that was corrupted on disk can make a
 // search miss that row and others. In that case, either the corrupted key is next to the position
 // where the search ends, or the keys at that position are out of order.
 template <class I>
 std::optional<Cursor::Row> TableRows<I>::before_gap(Table table, Cursor& cursor,
-                                                    const std::optional<Cursor::Row>& behind,
+                                                    const std::optional<Cursor::Row>& after_gap,
                                                     std::string_view key) const {
-  const auto before = need(behind ? cursor.previous() : cursor.last());
-  if ((behind && behind->key <= key) || (before && before->key >= key)) stop(damaged_key(table));
-  if (behind) check(table, *behind);
+  const auto before = need(after_gap ? cursor.previous() : cursor.last());
+  if ((after_gap && after_gap->key <= key) || (before && before->key >= key))
+    stop(damaged_key(table));
+  if (after_gap) check(table, *after_gap);
   if (before) check(table, *before);
   return before;
 }

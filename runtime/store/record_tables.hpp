@@ -141,8 +141,8 @@ class TableRows : public Interface {
  private:
   // Returns the last row up to and including `key`, if it starts with `prefix`.
   std::optional<Row> last_row(Table table, std::string_view key, std::string_view prefix) const;
-  std::optional<Row> before_gap(Table table, lmdb::Cursor& cursor, const std::optional<Row>& behind,
-                                std::string_view key) const;
+  std::optional<Row> before_gap(Table table, lmdb::Cursor& cursor,
+                                const std::optional<Row>& after_gap, std::string_view key) const;
   // Verifies with the row's checksum that its key is not corrupted.
   void check(Table table, const Row& row) const;
   // Returns the row with this key, or the next row. Verifies the neighbours of a missing key, as

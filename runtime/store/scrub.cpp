@@ -142,7 +142,7 @@ Result<void> Scrub::walk(Views& views, const GoOn& go_on) {
   for (bool over = false; !over;) {
     std::optional<Txn> txn;
     const auto begin = [&]() -> Result<void> {
-      TRY_ASSIGN(txn, next_moment(views));
+      TRY_ASSIGN(txn, catch_up_and_begin(views));
       return {};
     };
     // After the last table, one more transaction compares the hashes. It must begin between two
@@ -157,7 +157,7 @@ Result<void> Scrub::walk(Views& views, const GoOn& go_on) {
   return {};
 }
 
-Result<Txn> Scrub::next_moment(Views& views) {
+Result<Txn> Scrub::catch_up_and_begin(Views& views) {
   const std::lock_guard guard{mutex_};
   if (abandoned_)
     return fail(Errc::busy,

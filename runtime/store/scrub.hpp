@@ -76,7 +76,7 @@ class Scrub {
   Result<void> walk(Views& views, const GoOn& go_on);
   // Updates `sum_` with the changes that were committed since the last piece, and begins a read
   // transaction that sees exactly these changes.
-  Result<lmdb::Txn> next_moment(Views& views);
+  Result<lmdb::Txn> catch_up_and_begin(Views& views);
   // Adds the hashes of about `piece_bytes_` bytes of rows to `sum_`, and advances the position.
   Result<void> read_piece(const lmdb::Txn& txn, const RecordTables& tables, const GoOn& go_on);
   // Fails with `corrupt` if `sum_` differs from the stored state hash.

@@ -45,7 +45,7 @@ Result<std::vector<path>> files_with(const path& directory, const char* ending) 
   return found;
 }
 
-Failure gave_way() {
+Failure snapshot_interrupted() {
   return fail(Errc::busy, "the snapshot operation was interrupted before it finished");
 }
 
@@ -55,7 +55,7 @@ Result<Hash128> checksum_of_file(const path& file_path, const std::function<bool
   TRY_ASSIGN(const File file, File::open(file_path, File::Mode::read));
   Hash128Stream hash;
   for (std::uint64_t offset = 0;;) {
-    if (go_on && !go_on()) return gave_way();
+    if (go_on && !go_on()) return snapshot_interrupted();
     TRY_ASSIGN(const std::string block, file.read_at(offset, limits::mib));
     hash.update(block);
     offset += block.size();
@@ -124,7 +124,7 @@ Result<void> SnapshotFiles::write_copy(const lmdb::Env& env, std::uint64_t used_
   {
     const std::lock_guard guard{copy_mutex_};
     copying_ = nullptr;
-    if (!wanted || interrupted_) return gave_way();
+    if (!wanted || interrupted_) return snapshot_interrupted();
   }
   if (code != 0) return Failure{lmdb::error_of(code, "copy", env.directory())};
   return file.sync();

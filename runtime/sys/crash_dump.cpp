@@ -46,7 +46,7 @@ class CrashHandler {
       action.sa_flags = SA_SIGINFO | SA_ONSTACK;
       sigfillset(&action.sa_mask);
       for (std::size_t i = 0; i < fatal_signals.size(); ++i)
-        sigaction(fatal_signals[i], &action, &before[i]);
+        sigaction(fatal_signals[i], &action, &previous_handlers[i]);
     });
   }
 
@@ -83,12 +83,12 @@ class CrashHandler {
     // The signal is delivered again when this handler returns, and the previous handler then
     // receives it.
     for (std::size_t i = 0; i < fatal_signals.size(); ++i)
-      sigaction(fatal_signals[i], &before[i], nullptr);
+      sigaction(fatal_signals[i], &previous_handlers[i], nullptr);
     raise(signal);
   }
 
   static inline std::array<std::atomic<const CrashDump*>, crash_dumps_max> dumps{};
-  static inline std::array<struct sigaction, fatal_signals.size()> before{};
+  static inline std::array<struct sigaction, fatal_signals.size()> previous_handlers{};
   static inline std::atomic_flag entered;
 };
 

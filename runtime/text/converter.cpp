@@ -15,7 +15,7 @@ namespace {
 struct CharsetRow {
   std::string_view name, reading, writing;
   // The aliases in the form that plain() returns, each surrounded by spaces.
-  std::string_view others;
+  std::string_view aliases;
   bool pairs = false;
 };
 
@@ -71,16 +71,16 @@ Charset same(std::string name, const std::string& iconv_name) {
 }  // namespace
 
 std::optional<Charset> charset_of(std::string_view name) {
-  const std::string known = plain(name);
-  if (known.empty()) return std::nullopt;
+  const std::string normalized = plain(name);
+  if (normalized.empty()) return std::nullopt;
   for (const CharsetRow& row : charsets)
-    if (row.others.find(" " + known + " ") != std::string_view::npos)
+    if (row.aliases.find(" " + normalized + " ") != std::string_view::npos)
       return Charset{std::string{row.name}, std::string{row.reading}, std::string{row.writing},
                      row.pairs};
   for (const auto& [latin, part] : latins)
-    if (latin == known) return charset_of("iso8859" + std::to_string(part));
-  if (known.starts_with("iso8859")) {
-    const std::string part = known.substr(7);
+    if (latin == normalized) return charset_of("iso8859" + std::to_string(part));
+  if (normalized.starts_with("iso8859")) {
+    const std::string part = normalized.substr(7);
     const std::string iconv_name = "ISO-8859-" + part;
     // A host may lack the module of a standard encoding. Its name is still valid.
     const bool is_standard = (part.size() == 1 && part != "0") || part == "15";
@@ -89,11 +89,11 @@ std::optional<Charset> charset_of(std::string_view name) {
     return std::nullopt;
   }
   // A bare number is a code page. 874 and 1250 to 1258 are Windows code pages.
-  if (is_whole_number(known)) {
-    const bool windows =
-        known == "874" || (known.size() == 4 && known >= "1250" && known <= "1258");
-    if (!windows && !Converter::knows("CP" + known)) return std::nullopt;
-    return same((windows ? "windows-" : "cp") + known, "CP" + known);
+  if (is_whole_number(normalized)) {
+    const bool windows = normalized == "874" ||
+                         (normalized.size() == 4 && normalized >= "1250" && normalized <= "1258");
+    if (!windows && !Converter::knows("CP" + normalized)) return std::nullopt;
+    return same((windows ? "windows-" : "cp") + normalized, "CP" + normalized);
   }
   // Accept any other encoding that iconv supports, such as KOI8-R, MACINTOSH or IBM273.
   const std::string typed{name};

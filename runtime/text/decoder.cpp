@@ -247,13 +247,13 @@ bool Decoder::convert_some(std::size_t& at, bool last, std::string& out) {
     return good.bytes == bytes.size() || (good.cut && !last);
   }
   // The conversion stops before a byte that ISO 8859 does not define, so that the byte is reported.
-  const std::size_t known = std::min(windows_byte(bytes, charset_), bytes.size());
-  std::string_view left = bytes.substr(0, known);
+  const std::size_t defined_bytes = std::min(windows_byte(bytes, charset_), bytes.size());
+  std::string_view left = bytes.substr(0, defined_bytes);
   const Converter::Stop stop = converter_->convert(left, out);
-  at += known - left.size();
+  at += defined_bytes - left.size();
   const bool end = stop == Converter::Stop::end || (stop == Converter::Stop::cut && !last);
   if (end && last) converter_->finish(out);
-  return end && known == bytes.size();
+  return end && defined_bytes == bytes.size();
 }
 
 Result<void> Decoder::convert(bool last, std::string& out) {

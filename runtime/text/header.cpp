@@ -78,13 +78,13 @@ bool has_lower_level(const std::vector<Cells>& rows, std::size_t at, const Table
   // Each upper heading is counted as one of three kinds:
   //
   //   `groups`: It spans several lower cells.
-  //   `tall`: The cell below it is empty or equal, so the heading spans both rows.
-  //   `others`: It has one different cell below it, as it would above a data row.
-  std::size_t groups = 0, tall = 0, others = 0;
+  //   `spanning_both_rows`: The cell below it is empty or equal, so the heading spans both rows.
+  //   `above_single_cell`: It has one different cell below it, as it would above a data row.
+  std::size_t groups = 0, spanning_both_rows = 0, above_single_cell = 0;
   for (std::size_t i = 0; i < upper.size(); ++i) {
     if (upper[i].empty() || continues_group(i)) continue;
     const bool is_tall = cell_at(lower, i).empty() || lower[i] == upper[i];
-    ++(is_tall ? tall : continues_group(i + 1) ? groups : others);
+    ++(is_tall ? spanning_both_rows : continues_group(i + 1) ? groups : above_single_cell);
   }
   const bool repeats = !repeated_columns(lower).empty();
   if (groups == 0 && !repeats) return false;
@@ -94,8 +94,9 @@ bool has_lower_level(const std::vector<Cells>& rows, std::size_t at, const Table
   const std::size_t known_below = count_known(joined_levels(upper, lower), form);
   if (known_below != known) return known_below > known;
   const bool figures_follow = at + 2 < rows.size() && has_figure(rows[at + 2]);
-  if (repeats && groups > 1) return others == 0 || (tall != 0 && figures_follow);
-  return groups != 0 && others == 0 && tall != 0 && figures_follow;
+  if (repeats && groups > 1)
+    return above_single_cell == 0 || (spanning_both_rows != 0 && figures_follow);
+  return groups != 0 && above_single_cell == 0 && spanning_both_rows != 0 && figures_follow;
 }
 
 // A sentence has at least three spaces, or at least eight characters of three or more bytes. The
@@ -163,12 +164,12 @@ std::vector<std::size_t> note_columns(const std::vector<Cells>& rows, const Head
     if (names[i].empty() || !is_apart || is_known(names[i], form)) continue;
     // A note may continue with more text in the cells below it, so only a figure there counts as
     // data. Below any other heading, every different value counts as data.
-    const bool may_continue = introduces_note(names[i]);
+    const bool is_explicit_note = introduces_note(names[i]);
     const auto is_value = [&](const Cells& row) {
       const std::string cell = cell_at(row, i);
-      return may_continue ? is_figure(cell) : !cell.empty() && cell != names[i];
+      return is_explicit_note ? is_figure(cell) : !cell.empty() && cell != names[i];
     };
-    if ((may_continue || is_sentence(names[i])) && std::none_of(below, rows.end(), is_value))
+    if ((is_explicit_note || is_sentence(names[i])) && std::none_of(below, rows.end(), is_value))
       notes.push_back(i);
   }
   return notes;

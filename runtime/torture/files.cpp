@@ -81,15 +81,15 @@ class PlantFiles final : public Worker {
       : Worker{courier, evidence}, directory_{std::move(directory)} {}
 
   void step() override {
-    if (++steps_ % 4 == 0) sell();
-    take_effects();
+    if (++steps_ % 4 == 0) send_order_file();
+    collect_exported_files();
   }
 
   void finish(std::uint64_t /*revision*/) override {
     const auto until = sys::system_clock().monotonic() + settle_max;
     while (taken_.size() < sold_ && sys::system_clock().monotonic() < until) {
       ::poll(nullptr, 0, files_poll_ms);
-      take_effects();
+      collect_exported_files();
     }
     evidence_.count_examined(check::files, sold_);
     for (std::uint64_t number = 1; number <= sold_; ++number)
@@ -103,7 +103,7 @@ class PlantFiles final : public Worker {
 
  private:
   // Puts the next order file into the ERP's folder. The rename makes the file appear complete.
-  void sell() {
+  void send_order_file() {
     const std::string name = fmt::format("order-{:07}.json", sold_ + 1);
     const fs::path beside = directory_ / "erp/in" / (name + ".tmp");
     std::ofstream{beside} << fmt::format(
@@ -116,7 +116,7 @@ class PlantFiles final : public Worker {
 
   // Collects the exported files and moves them to `done`, as a warehouse would. A second file for
   // the same order is a duplicate delivery.
-  void take_effects() {
+  void collect_exported_files() {
     std::error_code error;
     for (const auto& entry : fs::directory_iterator{directory_ / "wms/out", error}) {
       const std::string name = entry.path().filename().string();

@@ -85,12 +85,12 @@ class PacketSwitch::Core {
       const int timeout = deliver_due();
       if (::poll(polled.data(), polled.size(), timeout) <= 0) continue;
       for (std::size_t i = 0; i < ports_.size(); ++i)
-        if ((polled[i].revents & POLLIN) != 0) take(i);
+        if ((polled[i].revents & POLLIN) != 0) read_packets(i);
     }
   }
 
   // Reads a batch of packets from the device of host `from`, and forwards them.
-  void take(std::size_t from) {
+  void read_packets(std::size_t from) {
     for (std::size_t n = 0; n < batch_packets_max; ++n) {
       const ssize_t size = ::read(ports_[from].device, buffer_.data(), buffer_.size());
       if (size <= 0) return;
@@ -117,7 +117,7 @@ class PacketSwitch::Core {
       write(*to, packet);
       return;
     }
-    keep(*to, packet, link);
+    delay_packet(*to, packet, link);
   }
 
   // Sends a TCP reset to both ends instead of the packet. Returns false if the packet is not
@@ -132,7 +132,7 @@ class PacketSwitch::Core {
   }
 
   // Queues the packet until the link's delay and a random jitter have passed.
-  void keep(std::size_t to, std::string_view packet, const Link& link) {
+  void delay_packet(std::size_t to, std::string_view packet, const Link& link) {
     if (waiting_bytes_ + packet.size() > waiting_bytes_max) {
       ++counts_.lost;
       return;

@@ -131,7 +131,7 @@ RegisterHistory::Begun RegisterHistory::begin(Millis since_start, std::size_t re
 }
 
 void RegisterHistory::end(const Begun& begun, Call call) {
-  std::map<std::uint64_t, Window> whole;
+  std::map<std::uint64_t, Window> complete_windows;
   {
     const std::lock_guard guard{mutex_};
     Window& window = windows_.at(begun.window);
@@ -139,11 +139,11 @@ void RegisterHistory::end(const Begun& begun, Call call) {
     window.calls.at(begun.record).push_back(std::move(call));
     for (auto at = windows_.begin(); at != windows_.end() && at->first < newest_;) {
       const auto next = std::next(at);
-      if (at->second.open == 0) whole.insert(windows_.extract(at));
+      if (at->second.open == 0) complete_windows.insert(windows_.extract(at));
       at = next;
     }
   }
-  for (const auto& [number, window] : whole) judge(number, window);
+  for (const auto& [number, window] : complete_windows) judge(number, window);
 }
 
 void RegisterHistory::judge_rest() {

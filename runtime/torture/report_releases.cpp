@@ -68,11 +68,12 @@ std::string number_row(const Outcome& outcome, const char* title, const Value& v
 std::string speed_lines(const Outcome& outcome) {
   // Returns three rows for either writes or reads. The first three arguments are the titles for the
   // rate, the median latency and the 99th percentile.
-  const auto rows = [&](const char* rate, const char* half, const char* most, Bands Speed::*bands) {
+  const auto rows = [&](const char* rate, const char* median_title, const char* p99_title,
+                        Bands Speed::*bands) {
     return number_row(outcome, rate, [&](const Speed& s) { return rate_of(s.*bands, s); }) +
-           number_row(outcome, half,
+           number_row(outcome, median_title,
                       [&](const Speed& s) { return millis_of((s.*bands).quantile(0.5)); }) +
-           number_row(outcome, most,
+           number_row(outcome, p99_title,
                       [&](const Speed& s) { return millis_of((s.*bands).quantile(0.99)); });
   };
   return row(outcome, "ALL NODES ON", [](const Speed& speed) { return speed.release; }) +
@@ -89,9 +90,9 @@ std::string judged(const Outcome& outcome, Bands Speed::*bands) {
     rates[turn % 2].push_back(rate_of(outcome.speeds[turn].*bands, outcome.speeds[turn]));
   for (auto& turns : rates) std::sort(turns.begin(), turns.end());
   const auto& [earlier, later] = rates;
-  constexpr double surely = 1.1;
-  if (later.back() * surely < earlier.front()) return "slower";
-  return earlier.back() * surely < later.front() ? "faster" : "not surely different";
+  constexpr double significant_ratio = 1.1;
+  if (later.back() * significant_ratio < earlier.front()) return "slower";
+  return earlier.back() * significant_ratio < later.front() ? "faster" : "not surely different";
 }
 
 std::string judgement_line(const Outcome& outcome) {

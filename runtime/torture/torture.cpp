@@ -255,7 +255,7 @@ class Torture {
   Result<Outcome> run() {
     TRY(prepare());
     outcome_.abilities = lab_->abilities();
-    TRY(form());
+    TRY(start_cluster());
     Timeline timeline{sys::system_clock().monotonic(), one_site() ? pace : sites_pace};
     Courier courier{endpoints(), 0, timeline};
     const std::unique_ptr<RegionPair> regions = make_regions(timeline);
@@ -463,7 +463,7 @@ class Torture {
   }
 
   // Starts the nodes, and waits until they have formed a cluster.
-  Result<void> form() {
+  Result<void> start_cluster() {
     report_progress_(fmt::format("starting {} nodes", options_.nodes));
     Timeline timeline{sys::system_clock().monotonic()};
     Courier courier{endpoints(), 0, timeline};
@@ -489,7 +489,7 @@ class Torture {
     return found;
   }
 
-  static std::string runs(const InjectedFault& struck) {
+  static std::string releases_text(const InjectedFault& struck) {
     return fmt::format("the nodes run {}", fmt::join(struck.releases, " "));
   }
 
@@ -500,7 +500,7 @@ class Torture {
                           ? fmt::format("; {}; recovered after {} ms{}{}", last.target(),
                                         (last.well - last.healed).count(),
                                         last.note.empty() ? "" : "; " + last.note,
-                                        two_programs() ? "; " + runs(last) : "")
+                                        two_programs() ? "; " + releases_text(last) : "")
                           : "; left out: " + last.left_out));
   }
 

@@ -44,8 +44,9 @@ double median(std::vector<double> values) {
 
 // Returns the logarithm of the ratio between the node's latency and the other nodes' median in the
 // same window. Leaders are excluded, because load slows followers down more than the leader.
-std::optional<double> beside_others(const Window& window,
-                                    const std::vector<std::vector<Window>>& others, Figure figure) {
+std::optional<double> relative_latency(const Window& window,
+                                       const std::vector<std::vector<Window>>& others,
+                                       Figure figure) {
   std::vector<double> theirs;
   for (const std::vector<Window>& other : others)
     for (const Window& one : other)
@@ -66,7 +67,7 @@ Series series_of(const std::vector<Window>& node, const std::vector<std::vector<
                  const std::string& release, Figure figure) {
   Series series;
   for (const Window& window : node) {
-    const auto value = window.leads ? std::nullopt : beside_others(window, others, figure);
+    const auto value = window.leads ? std::nullopt : relative_latency(window, others, figure);
     if (value) (window.release == release ? series.after : series.before).push_back(*value);
   }
   // Only complete groups of windows count, so that the test is repeated once per group.
@@ -76,7 +77,7 @@ Series series_of(const std::vector<Window>& node, const std::vector<std::vector<
   return series;
 }
 
-std::vector<double> moved(std::vector<double> values, double by) {
+std::vector<double> shifted_values(std::vector<double> values, double by) {
   for (double& value : values) value += by;
   return values;
 }
@@ -97,7 +98,7 @@ Judgement compare_speeds(const std::vector<Window>& node,
       break;
     }
     // The node counts as good only if it is significantly faster than the old latencies plus 25%.
-    if (rank_chance(series->after, moved(series->before, as_good_by)) > as_good_chance)
+    if (rank_chance(series->after, shifted_values(series->before, as_good_by)) > as_good_chance)
       judgement.verdict = Verdict::unclear;
   }
   return judgement;
@@ -109,19 +110,20 @@ Judgement compare_speeds(const std::vector<Window>& node,
 // any one moment, a healthy node may therefore use several times as much as another.
 double compare_memory(const std::vector<Window>& node,
                       const std::vector<std::vector<Window>>& others, const std::string& release) {
-  std::uint64_t needed = 0;
-  std::vector<std::uint64_t> taken;
+  std::uint64_t reference_kib = 0;
+  std::vector<std::uint64_t> new_release_kib;
   for (const std::vector<Window>& other : others)
-    for (const Window& window : other) needed = std::max(needed, window.memory_kib);
+    for (const Window& window : other) reference_kib = std::max(reference_kib, window.memory_kib);
   for (const Window& window : node) {
     if (window.release == release)
-      taken.push_back(window.memory_kib);
+      new_release_kib.push_back(window.memory_kib);
     else
-      needed = std::max(needed, window.memory_kib);
+      reference_kib = std::max(reference_kib, window.memory_kib);
   }
-  if (needed == 0 || std::ssize(taken) < leaking_windows) return 0;
-  return static_cast<double>(*std::min_element(taken.end() - leaking_windows, taken.end())) /
-         static_cast<double>(needed);
+  if (reference_kib == 0 || std::ssize(new_release_kib) < leaking_windows) return 0;
+  return static_cast<double>(
+             *std::min_element(new_release_kib.end() - leaking_windows, new_release_kib.end())) /
+         static_cast<double>(reference_kib);
 }
 
 std::string reason_of(const Judgement& judgement) {

@@ -19,7 +19,7 @@ namespace mainstay::upgrade {
 namespace {
 
 // The first release that supports rolling upgrades.
-constexpr const char* first_to_know = "0.5.1";
+constexpr const char* first_rolling_release = "0.5.1";
 // The time that each node has to report whether the new release would start.
 constexpr Millis answer_max{30'000};
 // If the latency comparison is inconclusive, a node is monitored for up to this many times `watch`.
@@ -48,13 +48,13 @@ bool has(const List& list, const Item& item) {
   return std::find(list.begin(), list.end(), item) != list.end();
 }
 
-std::string named(std::uint64_t node) {
+std::string upgrade_node_text(std::uint64_t node) {
   return "node " + std::to_string(node);
 }
 
 // Returns the plan in another state.
-Plan with(Plan plan, State state, std::uint64_t now, std::string why,
-          Plan::Cause cause = Plan::Cause::other) {
+Plan in_state(Plan plan, State state, std::uint64_t now, std::string why,
+              Plan::Cause cause = Plan::Cause::other) {
   if (plan.state == State::rehearsing && (state == State::returning || state == State::ended))
     plan.rehearsal_note.clear();
   plan.state = state;
@@ -111,12 +111,13 @@ const Host* find_unprepared(const Plan& plan, const Facts& facts) {
 
 // Returns the reason why the node has not switched to the new release.
 std::string why_not_moved(std::uint64_t node, const Host* host) {
-  if (host != nullptr && !host->problem.empty()) return named(node) + ": " + host->problem;
+  if (host != nullptr && !host->problem.empty())
+    return upgrade_node_text(node) + ": " + host->problem;
   if (host != nullptr && host->preparing)
-    return named(node) +
+    return upgrade_node_text(node) +
            " took too long to create the snapshot that a rollback would need. Check its log and "
            "its disk, and run the upgrade again";
-  return named(node) + " did not become ready with the new release";
+  return upgrade_node_text(node) + " did not become ready with the new release";
 }
 
 // Waits for a node's snapshot, or gives up if the node has a problem. This wait has its own time
@@ -125,17 +126,17 @@ std::optional<Plan> await_node(const Plan& plan, const Host& host, std::uint64_t
   if (plan.paused) return std::nullopt;
   const bool waits = waits_for_snapshot(plan);
   if (!host.problem.empty() || (waits && is_over(plan, snapshot_wait_max, now)))
-    return with(plan, plan.state == State::moving ? State::returning : State::ended, now,
-                why_not_moved(host.node, &host));
+    return in_state(plan, plan.state == State::moving ? State::returning : State::ended, now,
+                    why_not_moved(host.node, &host));
   // A wait that has already begun keeps its start time, so that its time limit can expire.
-  Plan waiting = with(plan, plan.state, waits ? plan.since : now, snapshot_wait + named(host.node),
-                      Plan::Cause::snapshot);
+  Plan waiting = in_state(plan, plan.state, waits ? plan.since : now,
+                          snapshot_wait + upgrade_node_text(host.node), Plan::Cause::snapshot);
   return waiting == plan ? std::nullopt : std::optional{std::move(waiting)};
 }
 
 std::optional<Plan> end_snapshot_wait(const Plan& plan) {
   if (!waits_for_snapshot(plan)) return std::nullopt;
-  return with(plan, plan.state, plan.since, "");
+  return in_state(plan, plan.state, plan.since, "");
 }
 
 // Tells the next node to switch, unless the plan is paused, a node is unprepared, or stopping the
@@ -144,7 +145,7 @@ std::optional<Plan> next_node(const Plan& plan, const Facts& facts, std::uint64_
   if (const Host* host = find_unprepared(plan, facts)) return await_node(plan, *host, now);
   if (plan.paused || !can_stop_safely(plan, facts, plan.order[plan.moved]))
     return end_snapshot_wait(plan);
-  Plan further = with(plan, State::moving, now, "");
+  Plan further = in_state(plan, State::moving, now, "");
   further.moved += 1;
   return further;
 }
@@ -159,9 +160,9 @@ std::string fault(const Plan& plan, const Facts& facts) {
   for (std::uint64_t i = 0; i < plan.moved; ++i) {
     const Host* host = find_host(facts, plan.order[i]);
     if (host == nullptr) continue;
-    if (host->failed == plan.to) return named(host->node) + ": " + host->why;
+    if (host->failed == plan.to) return upgrade_node_text(host->node) + ": " + host->why;
     if (host->release == plan.to && host->lost_starts > 0)
-      return named(host->node) + ": the process of release " + plan.to +
+      return upgrade_node_text(host->node) + ": the process of release " + plan.to +
              " crashed, was killed or otherwise stopped unexpectedly";
   }
   return "";
@@ -172,8 +173,8 @@ std::string fault(const Plan& plan, const Facts& facts) {
 std::optional<Plan> lower(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (!version_needed_by(plan.to, facts)) return next_node(plan, facts, now);
   if (!plan.why.empty() || !is_over(plan, step_max, now)) return std::nullopt;
-  return with(plan, State::lowering, now,
-              "the downgrade is waiting for a node to convert its data to the older format");
+  return in_state(plan, State::lowering, now,
+                  "the downgrade is waiting for a node to convert its data to the older format");
 }
 
 // The state `checking` waits until every node has confirmed that the new release would start.
@@ -182,17 +183,18 @@ std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t no
     const Host* host = find_host(facts, node);
     if (host != nullptr && host->answered == plan.number) {
       if (host->problem.empty()) continue;
-      return with(plan, State::ended, now, named(node) + ": " + host->problem);
+      return in_state(plan, State::ended, now, upgrade_node_text(node) + ": " + host->problem);
     }
     if (!is_over(plan, answer_max, now)) return std::nullopt;
-    return with(plan, State::ended, now,
-                named(node) + " timed out during its rehearsal (a trial run of the new release)");
+    return in_state(plan, State::ended, now,
+                    upgrade_node_text(node) +
+                        " timed out during its rehearsal (a trial run of the new release)");
   }
   // Measures the nodes with the old release for one period, as a baseline.
   if (plan.window() != Millis{} && !waits_for_snapshot(plan) && !is_over(plan, plan.watch, now))
     return std::nullopt;
-  if (version_needed_by(plan.to, facts)) return with(plan, State::lowering, now, "");
-  if (plan.rehearse) return with(plan, State::rehearsing, now, "");
+  if (version_needed_by(plan.to, facts)) return in_state(plan, State::lowering, now, "");
+  if (plan.rehearse) return in_state(plan, State::rehearsing, now, "");
   return next_node(plan, facts, now);
 }
 
@@ -201,9 +203,9 @@ std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t no
 std::optional<Plan> rehearse(const Plan& plan, const Facts& facts, std::uint64_t now) {
   const std::uint64_t node = plan.order[plan.moved];
   if (!has(facts.voters, node))
-    return with(plan, State::ended, now, named(node) + " has left the cluster");
+    return in_state(plan, State::ended, now, upgrade_node_text(node) + " has left the cluster");
   if (has(facts.lost, node))
-    return with(plan, State::ended, now, named(node) + " stopped responding");
+    return in_state(plan, State::ended, now, upgrade_node_text(node) + " stopped responding");
   const Host* host = find_host(facts, node);
   if (host == nullptr) return std::nullopt;
   if (host->rehearsal_note != plan.rehearsal_note) {
@@ -216,13 +218,13 @@ std::optional<Plan> rehearse(const Plan& plan, const Facts& facts, std::uint64_t
     return unprepared != nullptr ? await_node(plan, *unprepared, now) : end_snapshot_wait(plan);
   }
   if (host->problem.empty()) return next_node(plan, facts, now);
-  return with(plan, State::ended, now, named(node) + ": " + host->problem);
+  return in_state(plan, State::ended, now, upgrade_node_text(node) + ": " + host->problem);
 }
 
 // Pauses the upgrade after an inconclusive comparison, so that an operator can decide.
-std::optional<Plan> held(const Plan& plan, std::uint64_t node, const Judgement& judgement,
-                         std::uint64_t now) {
-  Plan waits = with(plan, State::moving, now, named(node) + " " + judgement.why);
+std::optional<Plan> paused_for_operator(const Plan& plan, std::uint64_t node,
+                                        const Judgement& judgement, std::uint64_t now) {
+  Plan waits = in_state(plan, State::moving, now, upgrade_node_text(node) + " " + judgement.why);
   waits.paused = true;
   return waits;
 }
@@ -231,17 +233,17 @@ std::optional<Plan> held(const Plan& plan, std::uint64_t node, const Judgement& 
 // `watch`, the next node switches. Otherwise, the rollback begins.
 std::optional<Plan> move(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (std::string why = fault(plan, facts); !why.empty())
-    return with(plan, State::returning, now, std::move(why));
+    return in_state(plan, State::returning, now, std::move(why));
   const std::uint64_t node = plan.order[plan.moved - 1];
   if (has(facts.lost, node))
-    return with(plan, State::returning, now, named(node) + " stopped responding");
+    return in_state(plan, State::returning, now, upgrade_node_text(node) + " stopped responding");
   const Host* host = find_host(facts, node);
   if (host == nullptr || host->release != plan.to) {
     if (!is_over(plan, step_max, now)) return std::nullopt;
-    return with(plan, State::returning, now, why_not_moved(node, host));
+    return in_state(plan, State::returning, now, why_not_moved(node, host));
   }
   if (has(facts.unready, node))
-    return with(plan, State::returning, now, named(node) + " is no longer ready");
+    return in_state(plan, State::returning, now, upgrade_node_text(node) + " is no longer ready");
   if (host->ready_since == 0 || has(facts.silent, node) || plan.paused) return std::nullopt;
   const auto watched = [&](int times) {
     return now >= std::max(host->ready_since, plan.since) +
@@ -251,27 +253,28 @@ std::optional<Plan> move(const Plan& plan, const Facts& facts, std::uint64_t now
   if (plan.window() != Millis{}) {
     const Judgement judgement = judge(facts.hosts, node, plan.to);
     if (judgement.verdict == Verdict::slower || judgement.verdict == Verdict::leaking)
-      return with(plan, State::returning, now, named(node) + " " + judgement.why);
+      return in_state(plan, State::returning, now, upgrade_node_text(node) + " " + judgement.why);
     if (judgement.verdict == Verdict::unknown || judgement.verdict == Verdict::unclear)
-      return watched(watch_periods_max) ? held(plan, node, judgement, now) : std::nullopt;
+      return watched(watch_periods_max) ? paused_for_operator(plan, node, judgement, now)
+                                        : std::nullopt;
   }
-  if (plan.moved == plan.order.size()) return with(plan, State::soaking, now, "");
+  if (plan.moved == plan.order.size()) return in_state(plan, State::soaking, now, "");
   return next_node(plan, facts, now);
 }
 
 std::optional<Plan> soak(const Plan& plan, const Facts& facts, std::uint64_t now) {
   std::string why = fault(plan, facts);
   if (why.empty()) return std::nullopt;
-  return with(plan, State::returning, now, std::move(why));
+  return in_state(plan, State::returning, now, std::move(why));
 }
 
 // The upgrade ends when the cluster version has reached the highest one that every member supports.
 std::optional<Plan> finalize(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (facts.version_max != 0 && facts.version >= facts.version_max)
-    return with(plan, State::ended, now, "");
+    return in_state(plan, State::ended, now, "");
   if (facts.version_max != 0 || !plan.why.empty()) return std::nullopt;
-  return with(plan, State::finalizing, now,
-              "the upgrade cannot be finalized until every node responds");
+  return in_state(plan, State::finalizing, now,
+                  "the upgrade cannot be finalized until every node responds");
 }
 
 // Rolls the nodes back one at a time, in reverse order. A node that does not respond or cannot roll
@@ -286,13 +289,13 @@ std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t 
   }
   if (plan.moved == 0) {
     if (!has_recovered(facts) && !is_over(plan, step_max, now)) return std::nullopt;
-    return with(plan, State::ended, now, plan.why, plan.cause);
+    return in_state(plan, State::ended, now, plan.why, plan.cause);
   }
   // This wait is limited, because the release that is being rolled back may be the reason why other
   // nodes do not serve.
   if (!can_stop_safely(plan, facts, plan.order[plan.moved - 1]) && !is_over(plan, step_max, now))
     return std::nullopt;
-  Plan further = with(plan, State::returning, now, plan.why, plan.cause);
+  Plan further = in_state(plan, State::returning, now, plan.why, plan.cause);
   further.moved -= 1;
   return further;
 }
@@ -378,7 +381,7 @@ Result<void> check_ended(const json::Value& last) {
 
 Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint64_t leader) {
   const std::string& to = wish.to;
-  if (is_older(to, first_to_know))
+  if (is_older(to, first_rolling_release))
     return fail(Errc::conflict, "release " + to +
                                     " does not support rolling upgrades. Switch each host to that "
                                     "release manually, one host at a time");
@@ -400,16 +403,18 @@ Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint
   std::vector<std::uint64_t> others;
   for (const std::uint64_t node : facts.voters) {
     const Host* host = find_host(facts, node);
-    if (has(facts.silent, node)) return fail(Errc::conflict, named(node) + " does not respond");
+    if (has(facts.silent, node))
+      return fail(Errc::conflict, upgrade_node_text(node) + " does not respond");
     if (host == nullptr || host->installed.empty())
-      return fail(Errc::conflict, named(node) +
+      return fail(Errc::conflict, upgrade_node_text(node) +
                                       " cannot switch releases, because its mainstayd was not "
                                       "started from an installed package");
     if (!has(host->installed, to))
       return fail(Errc::conflict,
                   fmt::format("{} does not have release {}. Its installed releases are: {}",
-                              named(node), to, fmt::join(host->installed, ", ")));
-    if (host->ready_since == 0) return fail(Errc::conflict, named(node) + " is not ready");
+                              upgrade_node_text(node), to, fmt::join(host->installed, ", ")));
+    if (host->ready_since == 0)
+      return fail(Errc::conflict, upgrade_node_text(node) + " is not ready");
     if (host->release == to) {
       plan.order.push_back(node);
       continue;
@@ -451,7 +456,7 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
       // cause a rollback.
       if (ask == Ask::resume && plan.paused && !plan.why.empty() && !waits_for_snapshot(plan))
         plan.compare = false;
-      if (ask == Ask::resume) plan = with(plan, plan.state, plan.since, "");
+      if (ask == Ask::resume) plan = in_state(plan, plan.state, plan.since, "");
       plan.paused = ask == Ask::pause;
       return plan;
     case Ask::back:
@@ -461,8 +466,8 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
                     "cannot roll back an upgrade that is being finalized. When it has finished, "
                     "run: mainstay downgrade --to " +
                         plan.from);
-      return with(plan, State::returning, now, "rollback requested by " + who,
-                  Plan::Cause::requested);
+      return in_state(plan, State::returning, now, "rollback requested by " + who,
+                      Plan::Cause::requested);
     case Ask::finalize:
       break;
   }
@@ -471,7 +476,7 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
                 "cannot finalize until all nodes have passed their checks on release " + plan.to +
                     ". The state of the upgrade is " + std::string{to_string(plan.state)});
   plan.paused = false;
-  return with(std::move(plan), State::finalizing, now, "");
+  return in_state(std::move(plan), State::finalizing, now, "");
 }
 
 std::string question_of(const Plan& plan, std::uint64_t now) {

@@ -45,7 +45,7 @@ using json::Value;
 constexpr std::size_t items_max = 200;
 
 // Formats the number with leading zeros up to `size` characters.
-std::string digits(std::uint64_t number, std::size_t size) {
+std::string zero_padded(std::uint64_t number, std::size_t size) {
   std::string text = std::to_string(number);
   return text.size() >= size ? text : std::string(size - text.size(), '0') + text;
 }
@@ -53,7 +53,7 @@ std::string digits(std::uint64_t number, std::size_t size) {
 // Derives a nine-digit control number from a hash, so collisions are rare. It is used if no counter
 // is available, and for documents that may have been sent before the counter existed.
 std::string hashed_control(std::string_view text) {
-  return digits(xxh3_128(text)[0] % control_max + 1, 9);
+  return zero_padded(xxh3_128(text)[0] % control_max + 1, 9);
 }
 
 // Returns the name of the counter for control numbers. All interchanges from one sender to one
@@ -399,10 +399,10 @@ edi::Envelope EdiAdapter::envelope_now() const {
   const auto day = std::chrono::floor<std::chrono::days>(now);
   const std::chrono::year_month_day date{day};
   const auto minutes = static_cast<std::uint64_t>((now - day).count());
-  envelope.date = digits(static_cast<std::uint64_t>(static_cast<int>(date.year())), 4) +
-                  digits(static_cast<unsigned>(date.month()), 2) +
-                  digits(static_cast<unsigned>(date.day()), 2);
-  envelope.time = digits(minutes / 60, 2) + digits(minutes % 60, 2);
+  envelope.date = zero_padded(static_cast<std::uint64_t>(static_cast<int>(date.year())), 4) +
+                  zero_padded(static_cast<unsigned>(date.month()), 2) +
+                  zero_padded(static_cast<unsigned>(date.day()), 2);
+  envelope.time = zero_padded(minutes / 60, 2) + zero_padded(minutes % 60, 2);
   return envelope;
 }
 
@@ -414,7 +414,7 @@ Result<std::string> EdiAdapter::count(const edi::Envelope& envelope, const std::
   TRY_ASSIGN(const auto number, numbers_->number_of(series_of(envelope), name));
   if (!number) return hashed_control(name);
   // The counter starts at 1, which maps to `first_control`. After `control_max`, numbers wrap to 1.
-  return digits((*number + options_.first_control - 2) % control_max + 1, 9);
+  return zero_padded((*number + options_.first_control - 2) % control_max + 1, 9);
 }
 
 Result<std::string> EdiAdapter::control_number(const EdiOut& out, const Effect& effect,

@@ -258,16 +258,16 @@ Result<FileMessages> FileAdapter::split(const std::string& name, std::string con
   TRY_ASSIGN(CutFile file, cut_file(std::move(content), in.form));
   if (!in.form.csv.columns.empty()) warn_of_missing_columns(name, file.missing_columns);
   TRY(report_doubts(*this, archive_name(name, version), file));
-  const std::string read_as_set =
+  const std::string effective_version =
       file.reading.empty() ? version : content_hash(version + file.reading);
   // The iterator stores an error here if the rest of the file cannot be read.
   const auto failure = std::make_shared<std::optional<Error>>();
-  auto next_message = [&in, name, read_as_set, failure,
+  auto next_message = [&in, name, effective_version, failure,
                        next = std::move(file.parts)]() -> std::optional<RawMessage> {
     auto part = next();
     if (part) *failure = part->failure;
     if (!part || part->failure) return std::nullopt;
-    return message_of(in, name, read_as_set, *std::move(part));
+    return message_of(in, name, effective_version, *std::move(part));
   };
   return FileMessages{std::move(next_message), failure};
 }

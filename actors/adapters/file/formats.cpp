@@ -104,7 +104,7 @@ Result<FileParts> xml_parts(const SharedText& text, const std::string& rows) {
 }
 
 void take_csv(Settings& settings, CsvForm& csv) {
-  const auto one = [&settings](std::string_view name, char otherwise) {
+  const auto take_character = [&settings](std::string_view name, char otherwise) {
     const std::string text = settings.text(name, "");
     if (text.empty() && !settings.has(name)) return otherwise;
     if (text == "tab") return '\t';
@@ -113,8 +113,8 @@ void take_csv(Settings& settings, CsvForm& csv) {
     settings.wrong(name, "expected one character");
     return ',';
   };
-  csv.delimiter = one("delimiter", '\0');
-  csv.quote = one("quote", '"');
+  csv.delimiter = take_character("delimiter", '\0');
+  csv.quote = take_character("quote", '"');
   if (csv.quote != '\0' && csv.delimiter == csv.quote)
     settings.wrong("quote", "must be different from the delimiter");
   csv.header = settings.boolean("header", true);

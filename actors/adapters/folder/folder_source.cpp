@@ -32,7 +32,7 @@ constexpr std::size_t done_max = 20'000;
 // The most bytes of an unreadable file that its message quotes.
 constexpr std::size_t quoted_bytes_max = 4U << 10;
 // The version of the rules for counting a file's messages. It is stored in the position.
-constexpr std::string_view count_now = "3";
+constexpr std::string_view counting_rules_version = "3";
 // A backfill reads files by name or by time. In the second case, its position has this mark before
 // the file name.
 constexpr std::string_view by_time_mark = "/";
@@ -44,7 +44,7 @@ constexpr std::size_t last_max = 50;
 // complete file.
 constexpr Millis open_file_wait_max{600'000};
 
-json::Value texts(std::initializer_list<std::string> all) {
+json::Value string_array(std::initializer_list<std::string> all) {
   json::Array items;
   for (const std::string& text : all) items.push_back(json::Value::string(text));
   return json::Value::array(std::move(items));
@@ -128,7 +128,8 @@ Result<FolderSource::Position> FolderSource::parse(const std::string& text) {
     // Release 0.6 also counted subtotal rows as messages, and did not write "records_only". Its
     // count could skip unread messages here, so it is ignored and the file is read from its start.
     // After a rollback, that release can safely use our count, which is never higher than its own.
-    if (json::text_of(value, "count") == count_now && value.find("records_only") != nullptr)
+    if (json::text_of(value, "count") == counting_rules_version &&
+        value.find("records_only") != nullptr)
       position.part_messages = static_cast<std::size_t>(messages);
   }
   return position;
@@ -138,16 +139,17 @@ std::string FolderSource::to_text(const Position& position) {
   const auto list = [](const std::vector<Done>& files) {
     json::Array all;
     for (const Done& file : files)
-      all.push_back(file.reason.empty() ? texts({file.name, file.stamp, file.hash})
-                                        : texts({file.name, file.stamp, file.hash, file.reason}));
+      all.push_back(file.reason.empty()
+                        ? string_array({file.name, file.stamp, file.hash})
+                        : string_array({file.name, file.stamp, file.hash, file.reason}));
     return json::Value::array(std::move(all));
   };
   json::Value value = json::Value::object();
   value.set("done", list(position.done));
   if (!position.part_name.empty()) {
-    value.set("part", texts({position.part_name, position.part_stamp, position.part_hash,
-                             std::to_string(position.part_messages)}));
-    value.set("count", json::Value::string(std::string{count_now}));
+    value.set("part", string_array({position.part_name, position.part_stamp, position.part_hash,
+                                    std::to_string(position.part_messages)}));
+    value.set("count", json::Value::string(std::string{counting_rules_version}));
     value.set("records_only", json::Value::boolean(true));
   }
   if (!position.last.empty()) value.set("last", list(position.last));
@@ -419,10 +421,10 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
   for (const Done& file : at.done)
     if (acknowledged_.contains(file.key())) still_listed.insert(file.key());
   acknowledged_ = std::move(still_listed);
-  const bool goes_on = round_valid_ && position == expected_ && cursor_ < round_.size() &&
-                       at.done.size() < relist_done + acknowledged_.size();
+  const bool continues_round = round_valid_ && position == expected_ && cursor_ < round_.size() &&
+                               at.done.size() < relist_done + acknowledged_.size();
   bool has_round = true;
-  if (goes_on) {
+  if (continues_round) {
     forget_done(at, [&](const Done& file) { return acknowledged_.contains(file.key()); });
   } else {
     TRY_ASSIGN(has_round, list_anew(at));
@@ -559,13 +561,14 @@ Result<Page> FolderSource::backfill(const integration::Range& range, const std::
   files_of_page_.clear();
   page.position = position;
   std::size_t bytes = 0;
-  auto left = std::exchange(left_, std::nullopt);
+  auto interrupted = std::exchange(left_, std::nullopt);
   for (const auto& file : files) {
     const auto& entry = file.entry;
     const auto& name = file.name;
     const bool is_begun = entry.name == archived_before;
     std::optional<Opened> opened;
-    if (is_begun && left && left->first == position) opened = std::move(left->second);
+    if (is_begun && interrupted && interrupted->first == position)
+      opened = std::move(interrupted->second);
     if (!opened) {
       TRY_ASSIGN(opened, open(options_.archive + "/" + entry.name, name, entry.stamp,
                               [this, &entry](std::string_view content) -> Result<std::string> {

@@ -189,9 +189,9 @@ Result<void> complete_item(HttpCalls& calls, const HttpPoll& poll, const std::st
   auto done = Completion{calls, poll, target}.run(item);
   if (done) return {};
   const Errc code = done.error().code;
-  const bool lasts =
+  const bool is_permanent =
       code == Errc::invalid_argument || code == Errc::not_found || code == Errc::too_large;
-  if (!lasts) return done;
+  if (!is_permanent) return done;
   if (!item.is(Type::object)) item = Value::object({{"item", item}});
   item.set(std::string{incomplete_field}, Value::string(done.error().message));
   return {};

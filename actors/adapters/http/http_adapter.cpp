@@ -50,7 +50,7 @@ std::uint64_t number_of(const Value& state, std::string_view member) {
 }
 
 // Builds the query for a poll's current pass from its saved state.
-HttpPages::Query question_of(const HttpPoll& poll, const Value& state) {
+HttpPages::Query query_of_state(const HttpPoll& poll, const Value& state) {
   const std::string since = text_of(state, "since");
   const Millis span{number_of(state, "span")};
   return {.since = since.empty() ? poll.since_first : earlier(since, poll.overlap + span),
@@ -221,7 +221,7 @@ Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, 
 
   const std::string next = text_of(state, "next");
   if (next.empty()) state.set("began", Value::number(sys::millis_of(clock_.wall())));
-  const HttpPages::Query question = question_of(poll, state);
+  const HttpPages::Query question = query_of_state(poll, state);
   HttpPages& pages =
       poll_readers_.try_emplace(poll.details.empty() ? "" : poll.type, *calls_).first->second;
   auto piece = pages.read(poll, question, next, messages_max);

@@ -169,7 +169,7 @@ class Reader {
   }
 
   // Returns true if the poll's path or body contains the given placeholder, such as {since}.
-  static bool names(const HttpPoll& poll, std::string_view placeholder) {
+  static bool has_placeholder(const HttpPoll& poll, std::string_view placeholder) {
     const std::string name = "{" + std::string{placeholder} + "}";
     return (poll.path + json::to_text(poll.body)).find(name) != std::string::npos;
   }
@@ -194,7 +194,8 @@ class Reader {
     // Paging by page, offset or cursor needs a query parameter. It is named after the paging method
     // by default, and is not needed if the path or body has a placeholder instead.
     const bool counts = poll.paging != Paging::link;
-    if (counts) poll.parameter = settings.text("parameter", names(poll, paging) ? "" : paging);
+    if (counts)
+      poll.parameter = settings.text("parameter", has_placeholder(poll, paging) ? "" : paging);
     if (poll.paging == Paging::page)
       poll.first_page = settings.integer("first_page", 1, 0, 1'000'000);
     if (poll.paging == Paging::offset && !settings.has("group_by"))
@@ -269,7 +270,7 @@ class Reader {
     poll.since_first = settings.text("since_first", "");
     poll.ascending = settings.boolean("ascending", false);
     poll.overlap = settings.duration("overlap", "1m");
-    if ((poll.since.empty() && !names(poll, "since")) != poll.since_field.empty())
+    if ((poll.since.empty() && !has_placeholder(poll, "since")) != poll.since_field.empty())
       settings.wrong("since", "'since' and 'since_field' must be set together");
     return poll;
   }

@@ -192,8 +192,8 @@ EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& ef
     const Errc code = call.error().code;
     if (code == Errc::conflict)
       return EffectResult::failed(Verdict::conflict, call.error().message);
-    const bool lasts = code == Errc::invalid_argument || code == Errc::not_found;
-    return EffectResult::failed(lasts ? Verdict::refused : Verdict::transient,
+    const bool is_permanent = code == Errc::invalid_argument || code == Errc::not_found;
+    return EffectResult::failed(is_permanent ? Verdict::refused : Verdict::transient,
                                 call.error().message);
   }
   bool sent = false;

@@ -393,12 +393,12 @@ std::vector<CounterJump> CounterSeries::replace(const std::string& context,
 }
 
 bool CounterSeries::resumes(const std::string& order) {
-  const std::string left = order_in(context_);
-  if (order == left) return false;
+  const std::string previous_order = order_in(context_);
+  if (order == previous_order) return false;
   const auto highest = highest_count();
-  if (!left.empty() && left != no_order && highest != counts_.end() &&
+  if (!previous_order.empty() && previous_order != no_order && highest != counts_.end() &&
       !highest->second.value.is_zero()) {
-    std::erase_if(earlier_, [&](const auto& one) { return order_in(one.first) == left; });
+    std::erase_if(earlier_, [&](const auto& one) { return order_in(one.first) == previous_order; });
     earlier_.emplace_back(context_, Counts{});
   }
   const auto is_order = [&](const auto& one) { return order_in(one.first) == order; };

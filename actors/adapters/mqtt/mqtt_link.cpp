@@ -17,7 +17,7 @@ namespace mainstay::adapters::mqtt {
 namespace {
 
 // The longest wait inside the library, so that `stop` and the deadline are checked regularly.
-constexpr Millis step{20};
+constexpr Millis loop_wait_max{20};
 // The interval at which the background thread services an idle connection. It is far below the
 // minimum keepalive of 5 s.
 constexpr Millis keepalive_interval{200};
@@ -119,7 +119,7 @@ bool MqttLink::Impl::run(MonotonicTime deadline, const std::function<bool()>& st
     if (stop()) return true;
     if (!client) return false;
     const auto left = std::chrono::floor<Millis>(deadline - sys::monotonic_now());
-    const auto wait = std::clamp(left, Millis{0}, step);
+    const auto wait = std::clamp(left, Millis{0}, loop_wait_max);
     const bool good =
         mosquitto_loop(client.get(), static_cast<int>(wait.count()), 1) == MOSQ_ERR_SUCCESS;
     up = up && good;

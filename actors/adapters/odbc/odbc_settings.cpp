@@ -99,7 +99,7 @@ void read_poll_mode(Settings& from, Poll& poll) {
   }
 }
 
-PollLines read_poll_lines(Settings& from, const std::vector<PollLines>& others) {
+PollLines read_poll_lines(Settings& from, const std::vector<PollLines>& earlier_lines) {
   PollLines lines{from.text("field", "lines"), take_object(from, "table", true),
                   take_texts(from, "join"),    take_list(from, "key"),
                   take_list(from, "columns"),  without_semicolon(from.text("where", ""))};
@@ -109,7 +109,7 @@ PollLines read_poll_lines(Settings& from, const std::vector<PollLines>& others) 
                "{order_id = \"id\"}");
   if (lines.key.empty())
     from.wrong("key", "is required. Name the columns that identify a line within its header");
-  if (lines.field.empty() || std::ranges::count(others, lines.field, &PollLines::field) > 0)
+  if (lines.field.empty() || std::ranges::count(earlier_lines, lines.field, &PollLines::field) > 0)
     from.wrong("field", "must not be empty, and must differ for each table of lines");
   return lines;
 }

@@ -312,12 +312,12 @@ Result<integration::Page> Poller::fetch(const std::string& position, std::size_t
     for (PolledRow& row : rows) {
       // A row that will be marked as done is always delivered, because its pending status asks for
       // that. Any other row is delivered only if it has changed.
-      const bool is_marked = !poll->done.empty() && row.is_readable &&
-                             !truncated_.contains(row.message.id, row.message.version);
-      if (is_marked) watch(*poll, row);
-      if (is_marked) next.read.push_back({row.message.version, std::move(row.key)});
-      if (is_marked) delivered_.erase(xxh3_128(row.message.id));
-      if (is_marked || is_news(row.message)) page.messages.push_back(std::move(row.message));
+      const bool will_be_marked = !poll->done.empty() && row.is_readable &&
+                                  !truncated_.contains(row.message.id, row.message.version);
+      if (will_be_marked) watch(*poll, row);
+      if (will_be_marked) next.read.push_back({row.message.version, std::move(row.key)});
+      if (will_be_marked) delivered_.erase(xxh3_128(row.message.id));
+      if (will_be_marked || is_news(row.message)) page.messages.push_back(std::move(row.message));
     }
     // The table keeps its turn until its pass ends or fails.
     if (table.pass && result) continue;

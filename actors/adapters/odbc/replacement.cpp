@@ -92,8 +92,8 @@ Result<bool> Writer::replace_header() {
                   fmt::format("the columns in the setting 'replace' match several rows of table "
                               "{}, or a row whose key is spelled differently",
                               write_.table));
-  TRY_ASSIGN(const Filter unstarted, replaceable(table, filter));
-  TRY_ASSIGN(const std::vector<Row> locked, table.locked_rows(selected, unstarted));
+  TRY_ASSIGN(const Filter replaceable_row, replaceable(table, filter));
+  TRY_ASSIGN(const std::vector<Row> locked, table.locked_rows(selected, replaceable_row));
   if (locked.empty())
     return fail(Errc::invalid_argument,
                 fmt::format("the row in table {} no longer meets the setting 'replace_where'. Make "

@@ -265,37 +265,41 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
   std::ranges::sort(moves, {}, [](const InventoryMove& move) {
     return std::pair{move.origin, move.id};
   });
-  std::vector<Line> parts, in_turn = lines;
+  std::vector<Line> parts, ordered_lines = lines;
   // Lines that name their order line go first, so that other lines do not fill their moves.
-  std::stable_partition(in_turn.begin(), in_turn.end(),
+  std::stable_partition(ordered_lines.begin(), ordered_lines.end(),
                         [](const Line& line) { return line.origin != 0; });
-  for (Line rest : in_turn) {
-    const Id guess = by_unit ? unit_planned_for(moves, rest.product, rest.quantity) : 0;
-    InventoryMove* move =
-        next_move(moves, rest.product, rest.names_unit ? rest.unit : guess, by_unit, rest.origin);
+  for (Line remainder_of_line : ordered_lines) {
+    const Id guess =
+        by_unit ? unit_planned_for(moves, remainder_of_line.product, remainder_of_line.quantity)
+                : 0;
+    InventoryMove* move = next_move(moves, remainder_of_line.product,
+                                    remainder_of_line.names_unit ? remainder_of_line.unit : guess,
+                                    by_unit, remainder_of_line.origin);
     while (move != nullptr) {
-      auto converted = quantity_in(move->unit, rest);
+      auto converted = quantity_in(move->unit, remainder_of_line);
       if (!by_unit && !converted && converted.error().code == Errc::invalid_argument)
         return spread(lines, planned, true);
-      TRY_ASSIGN(rest.quantity, std::move(converted));
-      rest.unit = move->unit;
-      rest.move = move->id;
-      const Decimal taken = std::min(rest.quantity, move->quantity);
+      TRY_ASSIGN(remainder_of_line.quantity, std::move(converted));
+      remainder_of_line.unit = move->unit;
+      remainder_of_line.move = move->id;
+      const Decimal taken = std::min(remainder_of_line.quantity, move->quantity);
       TRY_ASSIGN(move->quantity, move->quantity.minus(taken));
-      move = next_move(moves, rest.product, rest.unit, by_unit && rest.names_unit, rest.origin);
+      move = next_move(moves, remainder_of_line.product, remainder_of_line.unit,
+                       by_unit && remainder_of_line.names_unit, remainder_of_line.origin);
       // The line is used up, or no other move can take the excess. The remainder becomes the line's
       // last part below.
-      if (taken == rest.quantity || move->id == rest.move) break;
+      if (taken == remainder_of_line.quantity || move->id == remainder_of_line.move) break;
       // A line without a unit cannot continue in a move with another unit.
-      if (!rest.names_unit && move->unit != rest.unit) {
+      if (!remainder_of_line.names_unit && move->unit != remainder_of_line.unit) {
         if (!by_unit) return spread(lines, planned, true);
-        return fail(Errc::invalid_argument, "the ERP plans item " + rest.item +
+        return fail(Errc::invalid_argument, "the ERP plans item " + remainder_of_line.item +
                                                 " in several units, so its lines must name a unit");
       }
-      parts.emplace_back(rest).quantity = taken;
-      TRY_ASSIGN(rest.quantity, rest.quantity.minus(taken));
+      parts.emplace_back(remainder_of_line).quantity = taken;
+      TRY_ASSIGN(remainder_of_line.quantity, remainder_of_line.quantity.minus(taken));
     }
-    parts.push_back(rest);
+    parts.push_back(remainder_of_line);
   }
   return parts;
 }

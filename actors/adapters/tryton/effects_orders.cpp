@@ -52,10 +52,10 @@ Result<Value> Effects::order_values(const Effect& effect) {
   }
   Value head = object(
       {{"party", integer(party)}, {"company", integer(company)}, {"currency", integer(currency)}});
-  TRY_ASSIGN(const Value follows, rpc_.call(sale, "on_change", {head, list({text("party")})}));
+  TRY_ASSIGN(const Value derived, rpc_.call(sale, "on_change", {head, list({text("party")})}));
   // The response is either the object with the derived fields, or a list that starts with it.
   const Value* changed =
-      follows.is(Type::array) && !follows.items().empty() ? &follows.items()[0] : &follows;
+      derived.is(Type::array) && !derived.items().empty() ? &derived.items()[0] : &derived;
   for (const std::string_view name : {"invoice_address", "shipment_address", "payment_term"})
     if (const Id id = id_at(*changed, name); id != 0) head.set(std::string{name}, integer(id));
   if (head.find("payment_term") == nullptr) {
@@ -102,10 +102,10 @@ Result<Value> Effects::order_line(const Value& head, const Line& line, const Val
   asked.set("sale", Value{});
   asked.set("_parent_sale.party", integer(id_at(head, "party")));
   asked.set("_parent_sale.currency", integer(id_at(head, "currency")));
-  TRY_ASSIGN(const Value follows, rpc_.call("sale.line", "on_change",
+  TRY_ASSIGN(const Value derived, rpc_.call("sale.line", "on_change",
                                             {asked, list({text("product"), text("quantity")})}));
   const Value* changed =
-      follows.is(Type::array) && !follows.items().empty() ? &follows.items()[0] : &follows;
+      derived.is(Type::array) && !derived.items().empty() ? &derived.items()[0] : &derived;
   const std::string price = text_at(*changed, "/unit_price");
   if (price.empty())
     return fail(Errc::invalid_argument, "the ERP has no price for " + line.item +

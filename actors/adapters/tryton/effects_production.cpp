@@ -162,13 +162,13 @@ Result<void> Effects::post_output(const Production& job) {
   const Id unit = id_at(job.outputs.front(), "uom");
   json::Array open = job.outputs;
   std::erase_if(open, [](const Value& move) { return !is_open(move); });
-  TRY_ASSIGN(const Decimal now, job.good.minus(job.posted));
-  TRY_ASSIGN(const Decimal rest, job.planned.minus(job.good));
+  TRY_ASSIGN(const Decimal to_post, job.good.minus(job.posted));
+  TRY_ASSIGN(const Decimal still_planned, job.planned.minus(job.good));
   TRY_ASSIGN(const Id company, rpc_.company());
 
   Value changes = Value::array();
   // Gives the open move at `index` this quantity. If there is no such move, it is created.
-  const auto want = [&](std::size_t index, const Decimal& amount) {
+  const auto set_open_move = [&](std::size_t index, const Decimal& amount) {
     if (index < open.size()) {
       changes.items().push_back(
           list({text("write"), ids({id_of(open[index])}),
@@ -188,12 +188,13 @@ Result<void> Effects::post_output(const Production& job) {
     }
     changes.items().push_back(list({text("create"), list({std::move(values)})}));
   };
-  want(0, now);
-  Ids left;
-  if (rest > Decimal{}) want(1, rest);
-  for (std::size_t i = rest > Decimal{} ? 2 : 1; i < open.size(); ++i)
-    left.push_back(id_of(open[i]));
-  if (!left.empty()) changes.items().push_back(list({text("delete"), ids(left)}));
+  set_open_move(0, to_post);
+  Ids moves_to_delete;
+  if (still_planned > Decimal{}) set_open_move(1, still_planned);
+  for (std::size_t i = still_planned > Decimal{} ? 2 : 1; i < open.size(); ++i)
+    moves_to_delete.push_back(id_of(open[i]));
+  if (!moves_to_delete.empty())
+    changes.items().push_back(list({text("delete"), ids(moves_to_delete)}));
   TRY(rpc_.write("production", {id_of(order)}, object({{"outputs", std::move(changes)}})));
 
   if (!open.empty()) {
@@ -229,12 +230,12 @@ Result<void> Effects::finish_production(const Effect& effect, const Production& 
          fmt::format("the production order ends at {} of {}, but the ERP posts its materials "
                      "and by-products as planned. Correct their stock in the ERP",
                      made.to_string(), ordered.to_string())}));
-  Ids left;
+  Ids moves_to_delete;
   for (const Value& move : job.outputs)
-    if (is_open(move)) left.push_back(id_of(move));
-  if (!left.empty())
+    if (is_open(move)) moves_to_delete.push_back(id_of(move));
+  if (!moves_to_delete.empty())
     TRY(rpc_.write("production", {id},
-                   object({{"outputs", list({list({text("delete"), ids(left)})})}})));
+                   object({{"outputs", list({list({text("delete"), ids(moves_to_delete)})})}})));
   TRY_ASSIGN(const Value fields, rpc_.call("production", "fields_get", {Value::array()}));
   // Work steps exist only if Tryton's optional module for them is installed.
   if (fields.is(Type::object) && fields.find("works") != nullptr) {

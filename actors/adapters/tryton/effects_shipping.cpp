@@ -182,14 +182,14 @@ Result<void> Effects::pick(Id shipment, const Effect& effect) {
   }
   // A pick that names a bin has physically happened, so its move is assigned regardless of the
   // ERP's stock level. For the other moves, assign_try below lets the ERP choose a bin.
-  Ids taken;
+  Ids moves_to_assign;
   for (const InventoryMove& move : present) {
     const bool named = std::any_of(picks.begin(), picks.end(), [&move](const Pick& one_pick) {
       return one_pick.product == move.product && one_pick.bin == move.bin;
     });
-    if (move.state == "draft" && named) taken.push_back(move.id);
+    if (move.state == "draft" && named) moves_to_assign.push_back(move.id);
   }
-  TRY(rpc_.press(move_model, "assign", taken));
+  TRY(rpc_.press(move_model, "assign", moves_to_assign));
   TRY_ASSIGN(const std::string state, state_of(outgoing, shipment));
   if (state != "assigned") {
     TRY_ASSIGN(const Value assigned, rpc_.press(outgoing, "assign_try", {shipment}));
@@ -243,18 +243,18 @@ Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
   TRY_ASSIGN(const std::vector<InventoryMove> needed, allocate(picks, wanted, present));
   // Assigned moves are reset to "draft" before they are changed. Moves that are not reused are
   // deleted.
-  Ids old, left;
+  Ids assigned_moves, unused_moves;
   for (const InventoryMove& move : present) {
     if (move.state == "done")
       return fail(Errc::forbidden,
                   "cannot update the shipment, because the ERP has already posted stock moves for "
                   "it that differ from the picked items");
-    if (move.state != "draft") old.push_back(move.id);
+    if (move.state != "draft") assigned_moves.push_back(move.id);
     if (std::none_of(needed.begin(), needed.end(),
                      [&move](const InventoryMove& need) { return need.id == move.id; }))
-      left.push_back(move.id);
+      unused_moves.push_back(move.id);
   }
-  TRY(rpc_.press(move_model, "draft", old));
+  TRY(rpc_.press(move_model, "draft", assigned_moves));
   TRY_ASSIGN(const Id company, rpc_.company());
   Value changes = Value::array();
   for (const InventoryMove& need : needed) {
@@ -272,7 +272,7 @@ Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
     values.set("company", integer(company));
     changes.items().push_back(list({text("create"), list({std::move(values)})}));
   }
-  if (!left.empty()) changes.items().push_back(list({text("delete"), ids(left)}));
+  if (!unused_moves.empty()) changes.items().push_back(list({text("delete"), ids(unused_moves)}));
   return rpc_.write(outgoing, {shipment}, object({{"inventory_moves", std::move(changes)}}));
 }
 

@@ -174,13 +174,13 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
     if (std::ranges::find(arrived, part.move) == arrived.end()) arrived.push_back(part.move);
   }
   TRY_ASSIGN(const Id company, rpc_.company());
-  const Value& of = orders.at(0);
+  const Value& purchase = orders.at(0);
   Value values = object({{"reference", text(reference(effect))},
                          {"company", integer(company)},
-                         {"supplier", integer(id_at(of, "party"))},
-                         {"warehouse", integer(id_at(of, "warehouse"))},
+                         {"supplier", integer(id_at(purchase, "party"))},
+                         {"warehouse", integer(id_at(purchase, "warehouse"))},
                          {"incoming_moves", list({list({text("add"), ids(arrived)})})}});
-  if (const Id address = id_at(of, "invoice_address"); address != 0)
+  if (const Id address = id_at(purchase, "invoice_address"); address != 0)
     values.set("contact_address", integer(address));
   return rpc_.create(incoming, std::move(values));
 }
@@ -195,17 +195,17 @@ Result<void> Effects::set_received(Id receipt, const Value& document) {
   if (!rows.empty() && id_at(rows[0], "warehouse_input") == id_at(rows[0], "warehouse_storage"))
     return receive_into_bins(receipt, moves, parts);
   for (const InventoryMove& move : moves) {
-    Decimal here;
+    Decimal arrived_quantity;
     std::set<Id> lots;
     for (const Line& part : parts) {
       if (part.move != move.id) continue;
-      TRY_ASSIGN(here, here.plus(part.quantity));
+      TRY_ASSIGN(arrived_quantity, arrived_quantity.plus(part.quantity));
       lots.insert(part.lot);
     }
     // If several lots arrived for one move, put_away() separates them later.
     const Id only_lot = lots.size() == 1 ? *lots.begin() : 0;
-    if (move.quantity == here && (only_lot == 0 || only_lot == move.lot)) continue;
-    Value values = object({{"quantity", quantity(here)}});
+    if (move.quantity == arrived_quantity && (only_lot == 0 || only_lot == move.lot)) continue;
+    Value values = object({{"quantity", quantity(arrived_quantity)}});
     set_lot(values, only_lot);
     TRY(rpc_.write(move_model, {move.id}, std::move(values)));
   }

@@ -256,13 +256,13 @@ Result<Value> JsonRpc::call(std::string_view model, std::string_view method, jso
                             const json::Object& context) {
   const std::string full = "model." + std::string{model} + "." + std::string{method};
   const bool reading = only_reads(full);
-  const bool fresh = session_.empty();
-  if (fresh) TRY(login());
+  const bool needs_login = session_.empty();
+  if (needs_login) TRY(login());
   params.push_back(context_);
   for (const auto& [name, value] : context) params.back().set(name, value);
   auto result = attempt(full, params, reading);
   // The existing session may have expired, so the client logs in again once.
-  if (!result && result.error().code == Errc::unauthorized && !fresh) {
+  if (!result && result.error().code == Errc::unauthorized && !needs_login) {
     TRY(login());
     result = attempt(full, params, reading);
   }

@@ -26,20 +26,20 @@ const InventoryMove* template_move(const std::vector<InventoryMove>& present, Id
 // Solves a subset sum. Returns the indexes of some amounts that add up to `total`, preferably of a
 // single amount. Returns an empty list if a bounded search finds no solution.
 std::vector<std::size_t> summands_of(const Decimal& total, const std::vector<Decimal>& amounts) {
-  constexpr std::size_t rests_max = 4096;
+  constexpr std::size_t remainders_max = 4096;
   if (const auto same = std::ranges::find(amounts, total);
       same != amounts.end() && !total.is_zero())
     return {static_cast<std::size_t>(same - amounts.begin())};
   // Maps each remainder of `total` that has been reached to the indexes of the amounts that were
   // subtracted. The remainder 0 is a solution.
-  std::map<Decimal, std::vector<std::size_t>> by_rest{{total, {}}};
-  for (std::size_t i = 0; i < amounts.size() && by_rest.size() < rests_max; ++i) {
+  std::map<Decimal, std::vector<std::size_t>> by_remainder{{total, {}}};
+  for (std::size_t i = 0; i < amounts.size() && by_remainder.size() < remainders_max; ++i) {
     // Each inserted remainder is smaller than the current key, so this loop does not visit it and
     // uses no amount twice.
-    for (auto at = by_rest.lower_bound(amounts[i]); at != by_rest.end(); ++at) {
+    for (auto at = by_remainder.lower_bound(amounts[i]); at != by_remainder.end(); ++at) {
       if (amounts[i] <= Decimal{}) break;
       const auto [rest, is_new] =
-          by_rest.try_emplace(difference(at->first, amounts[i]), at->second);
+          by_remainder.try_emplace(difference(at->first, amounts[i]), at->second);
       if (is_new) rest->second.push_back(i);
       if (rest->first.is_zero()) return rest->second;
     }
@@ -136,15 +136,16 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
       if (pick.move != 0 && want.move != pick.move) continue;
       if (want.quantity <= Decimal{} || left <= Decimal{}) continue;
       const Decimal part = std::min(left, want.quantity);
-      const InventoryMove* model = template_move(present, pick.product);
-      moves.push_back({.product = pick.product,
-                       .unit = want.unit,
-                       .bin = pick.bin != 0 || model == nullptr ? pick.bin : model->bin,
-                       .lot = pick.lot,
-                       .quantity = part,
-                       .origin = want.move,
-                       .to = model == nullptr ? 0 : model->to,
-                       .state = {}});
+      const InventoryMove* similar_move = template_move(present, pick.product);
+      moves.push_back(
+          {.product = pick.product,
+           .unit = want.unit,
+           .bin = pick.bin != 0 || similar_move == nullptr ? pick.bin : similar_move->bin,
+           .lot = pick.lot,
+           .quantity = part,
+           .origin = want.move,
+           .to = similar_move == nullptr ? 0 : similar_move->to,
+           .state = {}});
       want.quantity = difference(want.quantity, part);
       left = difference(left, part);
     }

@@ -153,11 +153,11 @@ Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std
   if (at.after != 0) domain.items().push_back(clause("id", ">", integer(at.after)));
   const std::size_t limit = std::min(room, options_.page_rows);
   TRY_ASSIGN(const std::vector<Stamp> rows, stamps(model, std::move(domain), limit));
-  const bool last = rows.size() < limit;
-  TRY(check_history(model, at, rows, last && at.after == 0));
+  const bool is_last_page = rows.size() < limit;
+  TRY(check_history(model, at, rows, is_last_page && at.after == 0));
   // A pass that spans several pages fixes its final watermark at the start. Otherwise the watermark
   // could skip changes that are made during the pass to rows on earlier pages.
-  if (!last && at.after == 0) {
+  if (!is_last_page && at.after == 0) {
     TRY_ASSIGN(at.high, newest(model));
     at.high = std::min(at.high, now);
   }
@@ -180,7 +180,7 @@ Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std
     page.messages.push_back(
         document_message(model, document.stamp.id, document.stamp.version, document.value));
   }
-  if (!last) {
+  if (!is_last_page) {
     at.after = rows.back().id;
     return {};
   }
@@ -267,10 +267,10 @@ Result<std::vector<std::string>> Reader::supported_fields(const std::string& mod
       for (const auto& [name, about] : all.members()) names.insert(name);
     at = fields_.emplace(model, std::move(names)).first;
   }
-  std::vector<std::string> those;
+  std::vector<std::string> supported;
   for (const std::string& field : fields)
-    if (at->second.count(field.substr(0, field.find('.'))) != 0) those.push_back(field);
-  return those;
+    if (at->second.count(field.substr(0, field.find('.'))) != 0) supported.push_back(field);
+  return supported;
 }
 
 Result<std::map<Id, Value>> Reader::children(const ChildModel& child, const Ids& which) {
@@ -331,7 +331,7 @@ Result<std::vector<Reader::Stamp>> Reader::stamps(const ReadModel& model, Value 
                                                   std::size_t limit) {
   TRY_ASSIGN(const json::Array rows, rpc_.search_read(model.model, std::move(domain),
                                                       stamp_fields(model), limit, everything()));
-  std::map<std::string, std::map<Id, Value>> belonging;  // The child rows, by model name and ID.
+  std::map<std::string, std::map<Id, Value>> child_rows;  // The child rows, by model name and ID.
   for (const ChildModel& child : model.children) {
     Ids which;
     for (const Value& row : rows) {
@@ -341,14 +341,14 @@ Result<std::vector<Reader::Stamp>> Reader::stamps(const ReadModel& model, Value 
     TRY_ASSIGN(
         json::Array found,
         rpc_.read(child.model, which, {"_timestamp", "create_date", "write_date"}, everything()));
-    for (Value& row : found) belonging[child.model].insert_or_assign(id_of(row), std::move(row));
+    for (Value& row : found) child_rows[child.model].insert_or_assign(id_of(row), std::move(row));
   }
   std::vector<Stamp> all;
   for (const Value& row : rows) {
     Version version{.own = text_at(row, "/_timestamp"), .latest = {}, .modified = modified_of(row)};
     for (const ChildModel& child : model.children)
       for (const Id id : linked(child, row))
-        if (const auto at = belonging[child.model].find(id); at != belonging[child.model].end())
+        if (const auto at = child_rows[child.model].find(id); at != child_rows[child.model].end())
           version.add(at->second);
     all.push_back({id_of(row), version.text(), version.modified});
   }
@@ -362,7 +362,7 @@ Result<std::vector<Reader::Document>> Reader::documents(const ReadModel& model, 
   fields.insert(fields.end(), more.begin(), more.end());
   TRY_ASSIGN(json::Array rows, rpc_.read(model.model, which, fields, everything()));
   TRY(add_related(model.model, rows));
-  std::vector<std::map<Id, Value>> belonging;
+  std::vector<std::map<Id, Value>> child_rows;
   for (const ChildModel& child : model.children) {
     Ids of_all;
     for (const Value& row : rows) {
@@ -370,7 +370,7 @@ Result<std::vector<Reader::Document>> Reader::documents(const ReadModel& model, 
       of_all.insert(of_all.end(), some.begin(), some.end());
     }
     TRY_ASSIGN(auto found, children(child, of_all));
-    belonging.push_back(std::move(found));
+    child_rows.push_back(std::move(found));
   }
   std::vector<Document> all;
   for (Value& row : rows) {
@@ -382,8 +382,8 @@ Result<std::vector<Reader::Document>> Reader::documents(const ReadModel& model, 
     for (std::size_t i = 0; i < model.children.size(); ++i) {
       Value items = Value::array();
       for (const Id id : linked(model.children[i], row)) {
-        const auto at = belonging[i].find(id);
-        if (at == belonging[i].end()) continue;
+        const auto at = child_rows[i].find(id);
+        if (at == child_rows[i].end()) continue;
         version.add(at->second);
         items.items().push_back(at->second);
         items.items().back().erase("_timestamp");

@@ -79,10 +79,10 @@ Result<Ids> Reader::still_there(const ReadModel& model, const Ids& known, const 
   TRY_ASSIGN(const json::Array rows,
              rpc_.search_read(model.model, list({clause("id", "in", ids(missing))}), {"id"}, 0,
                               everything()));
-  Ids there = present;
-  for (const Value& row : rows) there.push_back(id_of(row));
-  std::sort(there.begin(), there.end());
-  return there;
+  Ids existing = present;
+  for (const Value& row : rows) existing.push_back(id_of(row));
+  std::sort(existing.begin(), existing.end());
+  return existing;
 }
 
 // Fails if vanished rows are more likely hidden than deleted. The ERP silently omits rows that the
@@ -95,17 +95,18 @@ Result<void> Reader::check_loss(const ReadModel& model, const std::string& right
   TRY_ASSIGN(const json::Array any,
              rpc_.search_read(model.model, Value::array(), {"id"}, 1, everything()));
   TRY_ASSIGN(const std::string rights_now, rpc_.rights());
-  const bool others = !rights.empty() && rights != rights_now;
-  if (!others && !any.empty() && gone <= options_.deletions_max) return {};
-  return fail(Errc::unauthorized,
-              fmt::format("the ERP no longer returns {} of the {} rows that the adapter has read "
-                          "from the model {}{}. Check the companies, groups and access rules of "
-                          "the adapter's ERP user. If the rows were really deleted, set "
-                          "deletions_max = 0 until the adapter has processed the deletions",
-                          gone, known, model.model,
-                          others ? ", and the access rights of the adapter's user have changed"
-                          : any.empty() ? ", and the ERP returns no other rows of this model either"
-                                        : ""));
+  const bool rights_changed = !rights.empty() && rights != rights_now;
+  if (!rights_changed && !any.empty() && gone <= options_.deletions_max) return {};
+  return fail(
+      Errc::unauthorized,
+      fmt::format("the ERP no longer returns {} of the {} rows that the adapter has read "
+                  "from the model {}{}. Check the companies, groups and access rules of "
+                  "the adapter's ERP user. If the rows were really deleted, set "
+                  "deletions_max = 0 until the adapter has processed the deletions",
+                  gone, known, model.model,
+                  rights_changed ? ", and the access rights of the adapter's user have changed"
+                  : any.empty()  ? ", and the ERP returns no other rows of this model either"
+                                 : ""));
 }
 
 // Reports a notice for each vanished row. An edit can hide a single row through an access rule, and
@@ -139,17 +140,17 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   }
   const auto before = known.swept.find(at.block);
   const Ids known_ids = before == known.swept.end() ? Ids{} : from_ranges(before->second.ranges);
-  TRY_ASSIGN(const Ids there, still_there(model, known_ids, present));
+  TRY_ASSIGN(const Ids existing, still_there(model, known_ids, present));
   // Rows that exist in a state that is not read count for the hash too, so that their later
   // deletion is noticed.
-  if (there.size() > present.size()) all += to_ranges(there);
+  if (existing.size() > present.size()) all += to_ranges(existing);
   const std::string hash = fmt::format("{:08x}", crc32c(all));
   if (before != known.swept.end() && before->second.hash == hash) return true;
   // `skip` counts the rows that earlier pages have delivered. It is valid only while the block is
   // unchanged.
   if (at.hash != hash) at.skip = 0;
 
-  Ids gone = without(known_ids, there);
+  Ids gone = without(known_ids, existing);
   TRY(check_loss(model, position.rights, gone.size(), known_ids.size()));
   const bool all_gone_fit = gone.size() <= room;
   if (!all_gone_fit) gone.resize(room);
@@ -179,10 +180,10 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   }
   at.skip = 0;
   at.hash.clear();
-  if (there.empty())
+  if (existing.empty())
     known.swept.erase(at.block);
   else
-    known.swept[at.block] = {hash, to_ranges(there)};
+    known.swept[at.block] = {hash, to_ranges(existing)};
   return true;
 }
 

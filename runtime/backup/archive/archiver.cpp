@@ -21,7 +21,7 @@ namespace {
 // One call of save() runs save_piece() at most this often, so that the caller can report progress.
 constexpr int pieces_max = 16;
 // Fewer small files than this are not worth merging.
-constexpr std::size_t small_files_max = 8;
+constexpr std::size_t merged_files_min = 8;
 // Files of at least this average size are not merged. That would double the work of an already busy
 // node.
 constexpr std::size_t small_file_bytes_max = limits::mib;
@@ -143,8 +143,8 @@ Result<void> Archiver::write_large(const Goal& goal) {
   const bool due = holds_change || small_bytes_ >= parts_.large_file_bytes ||
                    std::chrono::abs(log_.end.at - large_end_.at) >= parts_.large_file_every;
   if (!due) return {};
-  if (small_files_ >= small_files_max && small_bytes_ < small_files_ * small_file_bytes_max) {
-    std::vector<Entry> entries = entries_behind(large_end_.entry);
+  if (small_files_ >= merged_files_min && small_bytes_ < small_files_ * small_file_bytes_max) {
+    std::vector<Entry> entries = entries_after(large_end_.entry);
     if (!entries.empty()) {
       TRY(write(large_end_, std::move(entries), goal, large_end_));
       written_.back().is_large = true;
@@ -158,7 +158,7 @@ Result<void> Archiver::write_large(const Goal& goal) {
 
 // Returns the entries after `entry` up to the end of the archived log. The result is empty if the
 // node has already discarded some of them.
-std::vector<Entry> Archiver::entries_behind(Index entry) const {
+std::vector<Entry> Archiver::entries_after(Index entry) const {
   std::vector<Entry> entries;
   while (entry < log_.end.entry) {
     auto more = parts_.node->log().read(entry + 1, log_.end.entry + 1, parts_.large_file_bytes);

@@ -120,7 +120,7 @@ class Archiver {
                      const Goal& goal, LogPoint& end);
   // Merges the recent small segments into a large one if that is due.
   Result<void> write_large(const Goal& goal);
-  std::vector<consensus::Entry> entries_behind(consensus::Index entry) const;
+  std::vector<consensus::Entry> entries_after(consensus::Index entry) const;
   void pass_hole();
 
   const ArchiverParts parts_;

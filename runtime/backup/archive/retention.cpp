@@ -22,7 +22,7 @@ constexpr std::chrono::days window_max{36'500};
 // The maximum difference between the cluster's clock and the clock that dated a backup.
 constexpr std::chrono::hours clocks_differ_max{1};
 // An upload that began this long ago is no longer in progress.
-constexpr std::chrono::days settled{1};
+constexpr std::chrono::days settling_time{1};
 
 bool is_older(const SetName& a, const SetName& b) {
   return std::tie(a.taken_at, a.entry) < std::tie(b.taken_at, b.entry);
@@ -106,7 +106,7 @@ Result<std::vector<SetName>> doubtful_sets(Storage& storage, const Archive& arch
 Result<void> keep_unreplaced(Storage& storage, const Archive& archive, consensus::Index behind,
                              std::vector<SegmentName>& segments) {
   if (MUTANT(prune_trusts_large_file)) return {};
-  std::vector<SegmentName> going;
+  std::vector<SegmentName> deletable;
   // fewest() returns the smallest list of segments that covers the log after `behind`.
   const std::vector<SegmentName> kept = fewest(archive.segments, behind, UINT64_MAX);
   std::vector<std::optional<bool>> proven(kept.size());
@@ -121,9 +121,9 @@ Result<void> keep_unreplaced(Storage& storage, const Archive& archive, consensus
       }
       may_go = may_go && proven[i].value_or(false);
     }
-    if (may_go) going.push_back(one);
+    if (may_go) deletable.push_back(one);
   }
-  segments = std::move(going);
+  segments = std::move(deletable);
   return {};
 }
 
@@ -134,7 +134,7 @@ Result<void> add_old_receipts(Storage& storage, ClusterId cluster, WallTime now,
   TRY_ASSIGN(std::vector<SegmentName> receipts, list_receipts(storage, cluster));
   if (!receipts.empty()) receipts.pop_back();
   for (const SegmentName& one : receipts)
-    if (one.end.at < now - settled) files.push_back(receipt_path(one));
+    if (one.end.at < now - settling_time) files.push_back(receipt_path(one));
   return {};
 }
 
@@ -224,7 +224,7 @@ Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chron
   for (const SegmentName& one : segments) {
     if (next != enough.end() && *next == one)
       ++next;
-    else if (one.end.entry <= behind || one.end.at < now - settled)
+    else if (one.end.entry <= behind || one.end.at < now - settling_time)
       found.segments.push_back(one);
   }
   return found;
@@ -252,7 +252,7 @@ Result<Pruning> plan_pruning(Storage& storage, ClusterId cluster, const std::vec
   pruning.files.insert(pruning.files.end(), claims.begin(), claims.end());
 
   // The rest of this function collects the leftovers of uploads that a crash interrupted.
-  const WallTime begun_before = now - settled;
+  const WallTime begun_before = now - settling_time;
   TRY_ASSIGN(const std::vector<StorageEntry> folders, storage.list(to_string(cluster)));
   for (const StorageEntry& folder : folders) {
     const auto set = SetName::parse(cluster, folder.name);

@@ -192,25 +192,25 @@ Result<Index> RepositorySession::check_history() {
   for (const SegmentName& segment : listed.segments) {
     const LogPoint& end = segment.end;
     const auto term = node_.log().term(end.entry);
-    std::string here;
+    std::string contradiction;
     if (end.entry > applied)
-      here = fmt::format("has only reached entry {}", applied);
+      contradiction = fmt::format("has only reached entry {}", applied);
     else if (term && *term != end.term)
-      here = fmt::format("wrote that entry in term {}", *term);
+      contradiction = fmt::format("wrote that entry in term {}", *term);
     else if (end.term > counters.applied_term)
-      here = fmt::format("has only reached term {}", counters.applied_term);
+      contradiction = fmt::format("has only reached term {}", counters.applied_term);
     else if (end.entry > limit)
-      here = fmt::format("has only archived entries up to {}", limit);
+      contradiction = fmt::format("has only archived entries up to {}", limit);
     else if (segment.text() == guard_->remembered().foreign_segment)
-      here = "had not written that entry when the file appeared";
-    if (here.empty() || MUTANT(line_not_compared)) continue;
+      contradiction = "had not written that entry when the file appeared";
+    if (contradiction.empty() || MUTANT(line_not_compared)) continue;
     // The segment is remembered, because a copy may have the same term. The evidence would then
     // vanish once this node's log has grown past the segment.
     if (!MUTANT(foreign_segment_forgotten)) guard_->note_foreign(segment);
     return guard_->refuse_foreign_log(
         *storage_, segment.first - 1,
         fmt::format("the repository has log entry {} of term {}, but this cluster {}", end.entry,
-                    end.term, here));
+                    end.term, contradiction));
   }
   TRY(check_content(view->state()));
   if (!listed.segments.empty()) {

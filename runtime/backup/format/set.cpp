@@ -196,8 +196,10 @@ Result<bool> SetWriter::is_in_full(const Row& row) {
 }
 
 Result<void> SetWriter::add(const Row& row) {
-  const bool behind = row.table > last_table_ || (row.table == last_table_ && row.key > last_key_);
-  if (!behind || row.table >= table_names.size() || row.key.size() > limits::lmdb_key_bytes_max)
+  const bool is_in_order =
+      row.table > last_table_ || (row.table == last_table_ && row.key > last_key_);
+  if (!is_in_order || row.table >= table_names.size() ||
+      row.key.size() > limits::lmdb_key_bytes_max)
     return fail(
         Errc::corrupt,
         fmt::format(

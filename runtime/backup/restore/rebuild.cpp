@@ -127,12 +127,13 @@ Result<Rebuild> Rebuild::prepare(Storage& storage, std::vector<SecretKey> keys,
   while (rebuild.damage_ && rebuild.damage_->code == Errc::unauthorized && !rebuild.moment_.at &&
          !rebuild.moment_.entry) {
     const std::vector<SegmentName>& segments = rebuild.plan_.segments;
-    const auto closed = std::ranges::partition_point(segments, [&](const SegmentName& name) {
-      const auto segment = read_segment(storage, name, rebuild.keys_);
-      return segment || segment.error().code != Errc::unauthorized;
-    });
-    if (closed == segments.end()) break;
-    rebuild.drop(*closed);
+    const auto first_unreadable =
+        std::ranges::partition_point(segments, [&](const SegmentName& name) {
+          const auto segment = read_segment(storage, name, rebuild.keys_);
+          return segment || segment.error().code != Errc::unauthorized;
+        });
+    if (first_unreadable == segments.end()) break;
+    rebuild.drop(*first_unreadable);
     TRY(rebuild.choose());
   }
   return rebuild;
@@ -278,11 +279,11 @@ Result<std::optional<Index>> Rebuild::find_operation_in(std::vector<SegmentName>
 Result<Rebuilt> Rebuild::run(const Begin& begin) {
   while (true) {
     TRY_ASSIGN(auto import, begin());
-    TRY_ASSIGN(bool there, read_rows(*import));
-    if (there) {
-      TRY_ASSIGN(there, replay(*import));
+    TRY_ASSIGN(bool is_restored, read_rows(*import));
+    if (is_restored) {
+      TRY_ASSIGN(is_restored, replay(*import));
     }
-    if (there) return Rebuilt{std::move(import), counters_, plan_.hole};
+    if (is_restored) return Rebuilt{std::move(import), counters_, plan_.hole};
     import.reset();
     TRY(choose());
   }
@@ -403,8 +404,8 @@ Result<std::size_t> Rebuild::count_wanted(const Segment& segment, std::size_t fr
     const Entry& entry = segment.entries[i];
     if (moment_.entry && entry.index > *moment_.entry) return i;
     if (!moment_.before.empty()) {
-      TRY_ASSIGN(const bool is_it, contains_operation(entry, moment_.before));
-      if (is_it) return i;
+      TRY_ASSIGN(const bool is_excluded_write, contains_operation(entry, moment_.before));
+      if (is_excluded_write) return i;
     }
   }
   return segment.entries.size();

@@ -71,7 +71,7 @@ void add_to_folder(std::map<std::string, std::uint64_t>& sizes, const std::strin
     sizes[name.substr(0, slash + 1)] = 0;
 }
 
-std::vector<StorageEntry> placed_files_of(const std::map<std::string, std::uint64_t>& sizes) {
+std::vector<StorageEntry> entries_of_listing(const std::map<std::string, std::uint64_t>& sizes) {
   std::vector<StorageEntry> files;
   files.reserve(sizes.size());
   for (const auto& [name, bytes] : sizes)
@@ -133,7 +133,7 @@ Result<void> S3FolderListing::add_page(std::string_view xml) {
 }
 
 std::vector<StorageEntry> S3FolderListing::files() const {
-  return placed_files_of(sizes_);
+  return entries_of_listing(sizes_);
 }
 
 S3VersionListing::S3VersionListing(std::string prefix, std::optional<WallTime> as_of)
@@ -195,7 +195,7 @@ std::vector<StorageEntry> S3VersionListing::files_in(const std::string& folder) 
        ++at)
     if (!at->second.is_delete_marker)
       add_to_folder(sizes, at->first.substr(folder.size()), at->second.bytes);
-  return placed_files_of(sizes);
+  return entries_of_listing(sizes);
 }
 
 const S3VersionListing::Version* S3VersionListing::find(const std::string& name) const {

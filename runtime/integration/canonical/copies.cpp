@@ -41,11 +41,12 @@ class OriginalSearch {
   //   3. a shipment number that exactly one record of another system has
   std::optional<Fact> by_name(const std::string& name) const {
     if (auto found = by_operation(type_ + "/" + name)) return found;
-    if (auto found = foreign(name)) return found;
+    if (auto found = original_candidate(name)) return found;
     Facts numbered;
     scan_by(view_, collection_, type_, name, "",
             [&](std::string_view key, const Value&, const record::Record&) {
-              if (auto found = foreign(std::string{key})) numbered.push_back(*std::move(found));
+              if (auto found = original_candidate(std::string{key}))
+                numbered.push_back(*std::move(found));
               return numbered.size() < 2;
             });
     if (numbered.size() == 1) return std::move(numbered.front());
@@ -89,7 +90,7 @@ class OriginalSearch {
 
  private:
   // Returns the live record with this key if it comes from another system and is not itself a copy.
-  std::optional<Fact> foreign(const std::string& key) const {
+  std::optional<Fact> original_candidate(const std::string& key) const {
     if (key.empty() || key.size() > limits::record_key_bytes_max || system_prefix(key) == system_)
       return std::nullopt;
     const auto stored = view_.find_record(collection_, key);
@@ -109,7 +110,7 @@ class OriginalSearch {
     const Value* source = operation.find("source");
     if (source == nullptr || text_of(*source, "collection") + text_of(*source, "in") != collection_)
       return std::nullopt;
-    return foreign(text_of(*source, "key"));
+    return original_candidate(text_of(*source, "key"));
   }
 
   std::optional<Fact> by_operation(const std::string& key) const {
@@ -201,13 +202,13 @@ std::optional<Fact> copy_of_order(const record::StateReader& view, std::string_v
 bool copy_agrees(std::string_view collection, const Fact& original, const Fact& copy,
                  ItemUnits& units) {
   const bool are_orders = collection == "orders";
-  const std::string ours = text_of(original.value, "status"),
-                    theirs = text_of(copy.value, "status");
+  const std::string original_status = text_of(original.value, "status"),
+                    copy_status = text_of(copy.value, "status");
   // The ERP may cancel an order at any time, but cannot cancel a shipment whose goods have left.
-  if (theirs == "cancelled") return are_orders || !has_left(original.value);
+  if (copy_status == "cancelled") return are_orders || !has_left(original.value);
   if (!are_orders && !has_left(copy.value)) return true;
   // The copy is in effect, so the original must be in effect too.
-  if (are_orders ? ours == "cancelled" : !has_left(original.value)) return false;
+  if (are_orders ? original_status == "cancelled" : !has_left(original.value)) return false;
   return std::ranges::all_of(copy_differences(original, copy, are_orders), [&](const auto& one) {
     const auto rest = units.total(one.first.first, one.second, one.second.back().unit);
     return rest && rest->is_zero();

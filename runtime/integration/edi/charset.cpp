@@ -84,21 +84,22 @@ std::string without_records(std::string_view text) {
   while (first.ends_with(' ')) first.remove_suffix(1);
   // The text counts as wrapped if its first line ends in the middle of a segment. That cannot be
   // detected if the terminator is itself a line break.
-  const bool is_cut = terminator != '\0' && line_ends.find(terminator) == std::string_view::npos &&
-                      size < begin.size() && !first.ends_with(terminator);
-  if (!is_cut) return std::string{text};
+  const bool is_wrapped = terminator != '\0' &&
+                          line_ends.find(terminator) == std::string_view::npos &&
+                          size < begin.size() && !first.ends_with(terminator);
+  if (!is_wrapped) return std::string{text};
   const std::vector<std::string_view> lines = records_in(begin);
   // Pad only if the width is evidently fixed: at least half of the lines are as long as the first,
   // and none is longer.
-  const auto whole = static_cast<std::size_t>(
+  const auto full_width_lines = static_cast<std::size_t>(
       std::count_if(lines.begin(), lines.end(), [&](auto line) { return line.size() == size; }));
-  const bool one_size =
-      2 * whole >= lines.size() &&
+  const bool has_fixed_width =
+      2 * full_width_lines >= lines.size() &&
       std::all_of(lines.begin(), lines.end(), [&](auto line) { return line.size() <= size; });
   std::string out;
   for (std::size_t i = 0; i < lines.size(); ++i) {
     out += lines[i];
-    if (one_size && i + 1 < lines.size()) out.append(size - lines[i].size(), ' ');
+    if (has_fixed_width && i + 1 < lines.size()) out.append(size - lines[i].size(), ' ');
   }
   return out;
 }

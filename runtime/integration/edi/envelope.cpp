@@ -36,8 +36,8 @@ std::string part(const Segment& segment, std::size_t element, std::size_t compon
 struct EnvelopeTags {
   std::string_view interchange, interchange_end, group, group_end, transaction, transaction_end;
 };
-constexpr EnvelopeTags x12_words{"ISA", "IEA", "GS", "GE", "ST", "SE"};
-constexpr EnvelopeTags edifact_words{"UNB", "UNZ", "UNG", "UNE", "UNH", "UNT"};
+constexpr EnvelopeTags x12_tags{"ISA", "IEA", "GS", "GE", "ST", "SE"};
+constexpr EnvelopeTags edifact_tags{"UNB", "UNZ", "UNG", "UNE", "UNH", "UNT"};
 
 // Parses one interchange by recursive descent. header(), group(), transaction() and trailer() each
 // consume their segments, starting at the index `at_`. Every trailer has a count as its first
@@ -46,7 +46,7 @@ constexpr EnvelopeTags edifact_words{"UNB", "UNZ", "UNG", "UNE", "UNH", "UNT"};
 class InterchangeReader {
  public:
   explicit InterchangeReader(const Segments& segments)
-      : words_{segments.standard == Standard::x12 ? x12_words : edifact_words},
+      : tags_{segments.standard == Standard::x12 ? x12_tags : edifact_tags},
         x12_{segments.standard == Standard::x12},
         all_{segments.all} {
     out_.standard = segments.standard;
@@ -55,28 +55,27 @@ class InterchangeReader {
 
   Result<Interchange> read() {
     TRY(header());
-    while (at_ < all_.size() && all_[at_].tag != words_.interchange_end) {
-      if (all_[at_].tag == words_.group) {
+    while (at_ < all_.size() && all_[at_].tag != tags_.interchange_end) {
+      if (all_[at_].tag == tags_.group) {
         TRY(group());
       } else if (x12_ && all_[at_].tag == "TA1") {
         // TA1 acknowledges an earlier interchange. Its elements 1, 4 and 5 are the control number,
         // the result and the reason.
         const Segment& s = all_[at_++];
         out_.answers.push_back({s.text(1), s.text(4), s.text(5)});
-      } else if (!x12_ && all_[at_].tag == words_.transaction) {
+      } else if (!x12_ && all_[at_].tag == tags_.transaction) {
         // EDIFACT messages outside any group are collected in a Group that has no header, which
         // means that its byte range is empty.
         if (out_.groups.empty() || out_.groups.back().end != out_.groups.back().begin)
           out_.groups.emplace_back();
         TRY(transaction(out_.groups.back()));
       } else {
-        return wrong(all_[at_],
-                     "expected " + std::string{x12_ ? words_.group : words_.transaction});
+        return wrong(all_[at_], "expected " + std::string{x12_ ? tags_.group : tags_.transaction});
       }
     }
     if (at_ == all_.size())
       return wrong(all_.back(),
-                   std::string{words_.interchange_end} + " is missing after this segment");
+                   std::string{tags_.interchange_end} + " is missing after this segment");
     TRY(trailer());
     if (at_ != all_.size())
       return wrong(all_[at_],
@@ -87,7 +86,7 @@ class InterchangeReader {
  private:
   Result<void> header() {
     const Segment& s = all_[at_++];
-    if (s.tag != words_.interchange) return wrong(s, "expected " + std::string{words_.interchange});
+    if (s.tag != tags_.interchange) return wrong(s, "expected " + std::string{tags_.interchange});
     out_.begin = s.begin;
     out_.end = s.end;
     if (x12_) {
@@ -142,11 +141,11 @@ class InterchangeReader {
     made.receiver = s.text(3);
     made.control = s.text(x12_ ? 6 : 5);
     made.version = x12_ ? s.text(8) : "";
-    while (at_ < all_.size() && all_[at_].tag == words_.transaction) TRY(transaction(made));
+    while (at_ < all_.size() && all_[at_].tag == tags_.transaction) TRY(transaction(made));
     if (at_ == all_.size())
-      return wrong(all_.back(), std::string{words_.group_end} + " is missing after this segment");
+      return wrong(all_.back(), std::string{tags_.group_end} + " is missing after this segment");
     const Segment& end = all_[at_];
-    if (end.tag != words_.group_end) return wrong(end, "expected " + std::string{words_.group_end});
+    if (end.tag != tags_.group_end) return wrong(end, "expected " + std::string{tags_.group_end});
     ++at_;
     if (!is_count(end.text(1), made.transactions.size()))
       return wrong(end, "declares a count of " + end.text(1) +
@@ -174,18 +173,18 @@ class InterchangeReader {
       for (std::size_t i = 1; i < 4 && !part(s, 2, i).empty(); ++i)
         made.version += (i > 1 ? ":" : "") + part(s, 2, i);
     }
-    while (at_ < all_.size() && all_[at_].tag != words_.transaction_end) {
+    while (at_ < all_.size() && all_[at_].tag != tags_.transaction_end) {
       const Segment& each = all_[at_];
-      if (each.tag == words_.interchange_end || each.tag == words_.group_end ||
-          each.tag == words_.transaction)
+      if (each.tag == tags_.interchange_end || each.tag == tags_.group_end ||
+          each.tag == tags_.transaction)
         return wrong(each,
-                     "expected " + std::string{words_.transaction_end} + " before this segment");
+                     "expected " + std::string{tags_.transaction_end} + " before this segment");
       made.segments.push_back(each);
       ++at_;
     }
     if (at_ == all_.size())
       return wrong(all_.back(),
-                   std::string{words_.transaction_end} + " is missing after this segment");
+                   std::string{tags_.transaction_end} + " is missing after this segment");
     const Segment& end = all_[at_++];
     made.end = end.end;
     check_transaction(made, s, end);
@@ -210,7 +209,7 @@ class InterchangeReader {
                              std::to_string(count)};
   }
 
-  const EnvelopeTags words_;
+  const EnvelopeTags tags_;
   const bool x12_;
   const std::vector<Segment>& all_;
   std::size_t at_ = 0;
@@ -232,7 +231,7 @@ Element composite(Components components) {
   return element;
 }
 
-std::string zeros(const std::string& digits, std::size_t size) {
+std::string with_leading_zeros(const std::string& digits, std::size_t size) {
   return digits.size() >= size ? digits : std::string(size - digits.size(), '0') + digits;
 }
 
@@ -284,9 +283,9 @@ Result<std::string> isa(const Envelope& e) {
   for (const std::string& each :
        {std::string{"00"}, std::string(10, ' '), std::string{"00"}, std::string(10, ' '),
         from_qualifier, from, to_qualifier, to, e.date.substr(2), e.time,
-        std::string(1, repeats ? e.delimiters.repetition : 'U'), version, zeros(e.control, 9),
-        std::string{e.wants_acknowledgement ? "1" : "0"}, std::string{e.test ? "T" : "P"},
-        std::string(1, e.delimiters.component)})
+        std::string(1, repeats ? e.delimiters.repetition : 'U'), version,
+        with_leading_zeros(e.control, 9), std::string{e.wants_acknowledgement ? "1" : "0"},
+        std::string{e.test ? "T" : "P"}, std::string(1, e.delimiters.component)})
     (out += x) += each;
   return out + e.delimiters.segment;
 }
@@ -305,7 +304,7 @@ Result<std::string> write_x12(const Envelope& e, const std::string& set,
   for (const Segment& segment : segments) TRY(lines.add(segment));
   TRY(lines.add(segment_of("SE", {std::to_string(segments.size() + 2), "0001"})));
   TRY(lines.add(segment_of("GE", {"1", group})));
-  TRY(lines.add(segment_of("IEA", {"1", zeros(e.control, 9)})));
+  TRY(lines.add(segment_of("IEA", {"1", with_leading_zeros(e.control, 9)})));
   return lines.take();
 }
 

@@ -40,9 +40,9 @@ std::string part_name(std::size_t index) {
 
 // Converts the text of an element to JSON. A decimal comma becomes a point if the guide marks the
 // value as a number.
-class Texts {
+class ElementConverter {
  public:
-  Texts(const ElementRule& rule, char decimal) : rule_{rule}, decimal_{decimal} {}
+  ElementConverter(const ElementRule& rule, char decimal) : rule_{rule}, decimal_{decimal} {}
 
   Value of(const std::string& text, const std::string& name) const {
     const std::size_t comma = decimal_ == ',' ? text.find(',') : std::string::npos;
@@ -81,7 +81,7 @@ Value plain_value(const Element& element) {
   return repeated(element, [](const Components& each) { return value_of(each); });
 }
 
-std::string extra_name(std::size_t position) {
+std::string unnamed_element_field(std::size_t position) {
   return "element_" + std::to_string(position);
 }
 
@@ -123,7 +123,7 @@ Result<Value> read_segment(const SegmentRule& rule, const Segment& segment, char
                                 (element.name.empty() ? element.parts[0] : element.name) +
                                 ") is missing");
     if (there) {
-      const Texts texts{element, decimal};
+      const ElementConverter texts{element, decimal};
       if (element.kind == Kind::simple) {
         object.set(element.name, repeated(*found, [&](const Components& each) {
                      return each.size() == 1 ? texts.of(each[0], element.name) : value_of(each);
@@ -138,14 +138,14 @@ Result<Value> read_segment(const SegmentRule& rule, const Segment& segment, char
         for (const auto& [name, value] : inner.members()) object.set(name, value);
       } else {
         // The guide marks the element as unused, or the element does not fit its inlined composite.
-        object.set(extra_name(position), plain_value(*found));
+        object.set(unnamed_element_field(position), plain_value(*found));
       }
     }
     ++position;
   }
   for (; position <= segment.elements.size(); ++position)
     if (!segment.elements[position - 1].is_empty())
-      object.set(extra_name(position), plain_value(segment.elements[position - 1]));
+      object.set(unnamed_element_field(position), plain_value(segment.elements[position - 1]));
   return object;
 }
 

@@ -30,9 +30,9 @@ std::vector<Line> lines_of(std::string_view text) {
     text.remove_prefix(std::min(text.size(), line.size() + 1));
     const std::size_t first = line.find_first_not_of(' ');
     if (line.find_first_not_of(" \t\r") == std::string_view::npos || line[first] == '#') continue;
-    const bool goes_on = !lines.empty() && lines.back().words.back() == "\\";
-    if (goes_on) lines.back().words.pop_back();
-    if (!goes_on) lines.push_back({number, first / 2, {}});
+    const bool is_continuation = !lines.empty() && lines.back().words.back() == "\\";
+    if (is_continuation) lines.back().words.pop_back();
+    if (!is_continuation) lines.push_back({number, first / 2, {}});
     std::string word;
     for (const char c : std::string{line.substr(first)} + " ") {
       if (c != ' ' && c != '\r') {
@@ -91,11 +91,11 @@ Result<ElementRule> element_of(const Line& line, std::string word) {
   const std::size_t open = word.find_first_of("([");
   rule.name = take_number(word.substr(0, open), rule);
   if (open != std::string::npos) {
-    const bool rest = word[open] == '[';
-    if (word.back() != (rest ? ']' : ')'))
+    const bool has_square_bracket = word[open] == '[';
+    if (word.back() != (has_square_bracket ? ']' : ')'))
       return wrong(line, "'" + word + "' has no closing bracket");
     TRY(take_parts(line, std::string_view{word}.substr(open + 1, word.size() - open - 2), rule));
-    rule.kind = rest                ? ElementRule::Kind::groups
+    rule.kind = has_square_bracket  ? ElementRule::Kind::groups
                 : rule.name.empty() ? ElementRule::Kind::inlined
                                     : ElementRule::Kind::composite;
   }
@@ -108,14 +108,14 @@ Result<SegmentRule> segment_of(const Line& line) {
   SegmentRule rule;
   if (line.words.size() < 2) return wrong(line, "expected a segment tag followed by a field name");
   rule.tag = line.words[0];
-  const char often = rule.tag.back();
+  const char cardinality = rule.tag.back();
   rule.tag.pop_back();
-  if (std::string_view{"!?*+"}.find(often) == std::string_view::npos || rule.tag.size() < 2)
+  if (std::string_view{"!?*+"}.find(cardinality) == std::string_view::npos || rule.tag.size() < 2)
     return wrong(line, "'" + line.words[0] +
                            "' must be a segment tag followed by ! (exactly once), ? (optional), * "
                            "(any number) or + (at least once), such as BEG!");
-  rule.required = often == '!' || often == '+';
-  rule.many = often == '*' || often == '+';
+  rule.required = cardinality == '!' || cardinality == '+';
+  rule.many = cardinality == '*' || cardinality == '+';
   rule.name = line.words[1];
   if (!is_name(rule.name)) return wrong(line, "'" + rule.name + "' is not a valid field name");
   for (std::size_t i = 2; i < line.words.size(); ++i) {

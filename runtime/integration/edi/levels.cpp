@@ -113,8 +113,9 @@ class Numbering {
   // in `merged`.
   static void merge(const Value& level, json::Array& merged,
                     std::map<std::string, std::size_t>& known) {
-    const bool holds = level.find(inner_levels) != nullptr || level.find(inner_lines) != nullptr;
-    if (holds) {
+    const bool has_nested =
+        level.find(inner_levels) != nullptr || level.find(inner_lines) != nullptr;
+    if (has_nested) {
       Value alone = level;
       alone.erase(inner_levels);
       alone.erase(inner_lines);
@@ -143,17 +144,17 @@ class Numbering {
   Result<void> number(Value level, const std::string& parent, std::size_t depth) {
     Value inner;
     if (const Value* found = level.find(inner_levels)) inner = *found;
-    const bool holds = !inner.is(Type::null);
+    const bool has_nested = !inner.is(Type::null);
     level.erase(inner_levels);
     level.erase(above_member);
     if (level.find("id") == nullptr)
       level.set("id", Value::string(std::to_string(out_.size() + 1)));
     if (!parent.empty()) level.set("parent", Value::string(parent));
     if (has_element(rule_, "has_children") && level.find("has_children") == nullptr)
-      level.set("has_children", Value::string(holds ? "1" : "0"));
+      level.set("has_children", Value::string(has_nested ? "1" : "0"));
     const std::string id = word_of(level, "id");
     out_.push_back(std::move(level));
-    return holds ? add(inner, id, depth + 1) : Result<void>{};
+    return has_nested ? add(inner, id, depth + 1) : Result<void>{};
   }
 
   const SegmentRule& rule_;

@@ -14,9 +14,9 @@ const SegmentRule* rule_of(const std::vector<SegmentRule>& rules, std::string_vi
 }
 
 // Returns whether `tag` may occur anywhere within the loop of `rule`.
-bool holds(const SegmentRule& rule, std::string_view tag) {
+bool loop_contains(const SegmentRule& rule, std::string_view tag) {
   return std::any_of(rule.inner.begin(), rule.inner.end(), [tag](const SegmentRule& inner) {
-    return inner.tag == tag || holds(inner, tag);
+    return inner.tag == tag || loop_contains(inner, tag);
   });
 }
 
@@ -45,7 +45,7 @@ std::vector<Item> items_of(const Guide& guide, const SegmentRule& list,
     }
     if (items.empty()) continue;
     // A top-level segment that cannot be part of an item, such as the totals, ends the list.
-    if (!holds(list, tag) && rule_of(guide.segments, tag) != nullptr) break;
+    if (!loop_contains(list, tag) && rule_of(guide.segments, tag) != nullptr) break;
     Item& item = items.back();
     item.end = at + 1;
     if (const SegmentRule* inner = rule_of(list.inner, tag);

@@ -40,7 +40,7 @@ std::vector<Action> refused_commands(const record::StateReader& view,
                                      const AdapterDefinition& definition) {
   // Returns the part of the adapter's definition that the command needs and that is absent, or
   // null.
-  const auto missing = [&definition](const std::string& command) -> const char* {
+  const auto missing_table = [&definition](const std::string& command) -> const char* {
     const bool reads = command == "backfill" || command == "sweep" || command == "position";
     const bool compares = command == "reconcile" || command == "repair";
     if (reads && !definition.source) return "a [source] table";
@@ -54,7 +54,7 @@ std::vector<Action> refused_commands(const record::StateReader& view,
       view, hub::commands, definition.name,
       [&](std::string_view, const Value& value, const record::Record&) {
         auto command = command_row(value);
-        const char* lacks = command ? missing(command->command) : nullptr;
+        const char* lacks = command ? missing_table(command->command) : nullptr;
         if (lacks == nullptr) return true;
         command->state = "failed";
         command->detail =

@@ -91,7 +91,7 @@ Facts facts_about(const record::StateReader& view, const Derivation& derivation,
 void keep_unambiguous_facts(const record::StateReader& view, std::string_view collection,
                             std::string_view key, const Value& order, Facts& facts,
                             Uncounted& uncounted) {
-  const auto gives_way = [&](std::string_view at, const Value& value) {
+  const auto has_been_copied = [&](std::string_view at, const Value& value) {
     return collection == "orders" && copy_of_order(view, at, value).has_value();
   };
   Facts rivals;
@@ -105,8 +105,8 @@ void keep_unambiguous_facts(const record::StateReader& view, std::string_view co
             return true;
           });
   if (rivals.empty()) return;
-  if (gives_way(key, order)) return facts.clear();
-  std::erase_if(rivals, [&](const Fact& rival) { return gives_way(rival.key, rival.value); });
+  if (has_been_copied(key, order)) return facts.clear();
+  std::erase_if(rivals, [&](const Fact& rival) { return has_been_copied(rival.key, rival.value); });
   if (keep_own_facts({std::string{key}, order, {}, created}, rivals, facts)) return;
   facts.clear();
   uncounted.push_back("the record " + rivals.front().key +

@@ -80,12 +80,13 @@ StatusOwner owner_of_status(const record::StateReader& view, std::string_view ke
   const FieldWriter writer =
       writer_of_fields(view, "lot_status", key, stored, {"status", "reason", "derived"});
   // The field `derived` is reliable in commits by the hub or by an adapter.
-  const bool is_settled = writer.owner && writer.owner != StatusOwner::other;
+  const bool is_by_hub_or_adapter = writer.owner && writer.owner != StatusOwner::other;
   if (stored.find("derived") == nullptr)
     // Without a known author, the field `origin` shows that a message wrote the record.
-    return is_settled || (!writer.owner && stored.find("origin") != nullptr) ? StatusOwner::adapter
-                                                                             : StatusOwner::other;
-  if (is_settled) return StatusOwner::hub;
+    return is_by_hub_or_adapter || (!writer.owner && stored.find("origin") != nullptr)
+               ? StatusOwner::adapter
+               : StatusOwner::other;
+  if (is_by_hub_or_adapter) return StatusOwner::hub;
   if (writer.owner && writer.has_edited) return StatusOwner::other;
   // The record was imported, or its author or history is unknown. The hub owns the status only if
   // the result that the record cites explains it.

@@ -15,8 +15,8 @@ namespace {
 
 // Returns a field that the first schema requires and the second forbids, or "".
 std::string contested_field(const json::Value& requiring, const json::Value& forbidding) {
-  const json::Value* others = forbidding.find("additionalProperties");
-  if (others == nullptr || *others != json::Value::boolean(false) ||
+  const json::Value* additional = forbidding.find("additionalProperties");
+  if (additional == nullptr || *additional != json::Value::boolean(false) ||
       forbidding.find("patternProperties") != nullptr)
     return {};
   const json::Value* allowed = forbidding.find("properties");

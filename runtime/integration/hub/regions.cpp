@@ -115,15 +115,15 @@ std::vector<const ExportDefinition*> added_exports(const record::StateReader& vi
     saved.erase(found);
     return true;
   };
-  std::vector<const ExportDefinition*> unnamed, added;
+  std::vector<const ExportDefinition*> unmatched, added;
   // The first loop removes the exports whose collection and mapping were both saved. The second
   // loop pairs the others with the remaining saved collections. An export without a partner was
   // added.
   for (const ExportDefinition& one : definition.exports)
     if (!take(mappings, one.collection + "/" + one.mapping->name()) ||
         !take(collections, one.collection))
-      unnamed.push_back(&one);
-  for (const ExportDefinition* one : unnamed)
+      unmatched.push_back(&one);
+  for (const ExportDefinition* one : unmatched)
     if (!take(collections, one->collection)) added.push_back(one);
   return added;
 }

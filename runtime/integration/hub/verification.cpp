@@ -66,13 +66,13 @@ std::optional<CommandRow> open_row(const record::StateReader& view, std::string_
   return row ? std::optional{*std::move(row)} : std::nullopt;
 }
 
-void set_over(Value& patch) {
+void mark_command_done(Value& patch) {
   patch.set("state", Value::string("done"));
   patch.set("open", Value{});
 }
 
 // Returns the time at which all resyncs had finished, or "".
-std::string swept(const CommandRow& verification) {
+std::string resyncs_finished_at(const CommandRow& verification) {
   return text_of(verification.progress, "swept");
 }
 
@@ -312,7 +312,7 @@ std::vector<Action> update_verification(const record::StateReader& view,
   if (!detail.empty()) {
     detail = "the full resync of adapter '" + detail + "'";
   } else {
-    const std::string since = swept(*verification);
+    const std::string since = resyncs_finished_at(*verification);
     if (since.empty()) patch.set("progress", Value::object({{"swept", time}}));
     if (waits_for_peer(view))
       detail = "the other region to return or to be removed, because it may have unsent changes";
@@ -321,7 +321,7 @@ std::vector<Action> update_verification(const record::StateReader& view,
                          since.empty() ? time.text() : std::max(since, verification->at));
   }
   if (detail != verification->detail) patch.set("detail", Value::string(detail));
-  if (detail.empty()) set_over(patch);
+  if (detail.empty()) mark_command_done(patch);
   std::vector<Action> actions;
   if (has_peers_messages(view, definition.name))
     actions = notice_changes(view, definition.name, {}, unsent_period);
@@ -345,7 +345,7 @@ Result<record::Command> end_verification(const record::StateReader& view,
                                     "' is not verifying after a restore or a take-over, so there "
                                     "is no verification to end");
   Value patch = Value::object({{"detail", Value::string("ended by " + who)}});
-  set_over(patch);
+  mark_command_done(patch);
   record::Command command;
   record::add_patch(command, hub::commands, key, patch, "running");
   return command;
@@ -410,7 +410,8 @@ bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow&
     return novelty == Novelty::repeated;
   // The origin of the change is unknown. It may be a repeat if it was made before the resyncs
   // finished.
-  return swept(*verification).empty() || effect.created <= swept(*verification);
+  return resyncs_finished_at(*verification).empty() ||
+         effect.created <= resyncs_finished_at(*verification);
 }
 
 bool is_news(const record::StateReader& view, const EffectRow& effect) {
@@ -426,7 +427,8 @@ bool is_news(const record::StateReader& view, const EffectRow& effect) {
   // The origin of the change is unknown. It counts as fresh only after all resyncs have finished.
   const auto verification = verification_of(view, effect.adapter);
   if (!verification) return still_to_sweep(view).empty();
-  return !swept(*verification).empty() && effect.created > swept(*verification);
+  return !resyncs_finished_at(*verification).empty() &&
+         effect.created > resyncs_finished_at(*verification);
 }
 
 }  // namespace mainstay::integration

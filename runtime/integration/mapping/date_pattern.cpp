@@ -66,8 +66,8 @@ std::optional<seconds> take_offset(std::string_view& text) {
     minutes = *given;
   }
   if (*hours > 18 || minutes > 59) return std::nullopt;
-  const seconds all{static_cast<std::int64_t>(*hours * 60 + minutes) * 60};
-  return west ? -all : all;
+  const seconds finished_parts{static_cast<std::int64_t>(*hours * 60 + minutes) * 60};
+  return west ? -finished_parts : finished_parts;
 }
 
 // Parses a text one pattern piece at a time. It holds the unread rest of the text and the fields
@@ -115,7 +115,7 @@ class PatternParser {
   }
 
   // Returns the parsed fields, or nothing if some text is left over.
-  std::optional<DateParts> all() {
+  std::optional<DateParts> finished_parts() {
     if (!rest_.empty()) return std::nullopt;
     if (afternoon_) parts_.hour = parts_.hour % 12 + (*afternoon_ ? 12 : 0);
     return std::move(parts_);
@@ -181,11 +181,11 @@ class PatternParser {
   // correct only from March 1900 (day 61), because spreadsheets count a nonexistent 29 February
   // 1900.
   bool spreadsheet_day() {
-    constexpr std::uint64_t first_right = 61;
+    constexpr std::uint64_t first_valid_day = 61;
     // A fraction with this many digits, multiplied by 86,400, still fits in 64 bits.
     constexpr std::size_t digits_most = 14;
     const auto day = take_digits(rest_, 1, 7);
-    if (!day || *day < first_right) return false;
+    if (!day || *day < first_valid_day) return false;
     seconds time{0};
     if (!rest_.empty() && (rest_.front() == '.' || rest_.front() == ',')) {
       rest_.remove_prefix(1);
@@ -309,7 +309,7 @@ Result<DateParts> DatePattern::read(std::string_view text) const {
   for (std::size_t i = 0; good && i < pieces_.size(); ++i)
     good = pieces_[i].literal ? reading.literal(pieces_[i].sign)
                               : reading.sign(pieces_[i].sign, touches(i) ? 2 : 1);
-  auto parts = good ? reading.all() : std::nullopt;
+  auto parts = good ? reading.finished_parts() : std::nullopt;
   if (!parts) return fail(Errc::invalid_argument, why_not(text));
   parts->has_time = has_time();
   return *std::move(parts);

@@ -58,7 +58,7 @@ std::optional<DateParts> by_standard(std::string_view text, bool date_is_enough)
   return parts;
 }
 
-bool is_real(const DateParts& parts) {
+bool is_valid_date_time(const DateParts& parts) {
   const std::chrono::year_month_day date{
       std::chrono::year{parts.year}, std::chrono::month{parts.month}, std::chrono::day{parts.day}};
   const bool end_of_day = parts.hour == 24 && parts.minute == 0 && parts.second == 0;
@@ -66,7 +66,7 @@ bool is_real(const DateParts& parts) {
 }
 
 // Returns the local time that the fields denote, ignoring their offset.
-local_seconds shown_by(const DateParts& parts) {
+local_seconds local_time_in(const DateParts& parts) {
   const std::chrono::local_days day{std::chrono::year{parts.year} /
                                     std::chrono::month{parts.month} / std::chrono::day{parts.day}};
   return day + seconds{(parts.hour * 60 + parts.minute) * 60 + parts.second};
@@ -210,11 +210,11 @@ Result<std::string> date_text(std::string_view given, const DateForm& form, bool
   const std::string shown = "'" + std::string{given.substr(0, 48)} + "' ";
   const auto parts = parts_read(text, form);
   if (!parts) return bad_date(shown + parts.error().message);
-  if (!is_real(*parts)) return bad_date(shown + "is not a valid date");
+  if (!is_valid_date_time(*parts)) return bad_date(shown + "is not a valid date");
   if (stays_as_it_is(form, parts->has_time)) return form.as->write(*parts);
   if (!parts->offset && !form.zone)
     return bad_date(shown + "has no UTC offset. Set \"zone\" or \"offset\" in the rule");
-  const local_seconds local = shown_by(*parts);
+  const local_seconds local = local_time_in(*parts);
   const std::chrono::sys_seconds moment =
       parts->offset ? std::chrono::sys_seconds{local.time_since_epoch() - *parts->offset}
                     : form.zone->moment_of(local);

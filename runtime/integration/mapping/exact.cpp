@@ -143,7 +143,7 @@ Fraction plus(const Fraction& a, const Fraction& b) {
 }
 
 // Converts a constant from the unit table, which is always valid.
-Fraction known(std::string_view text) {
+Fraction constant_fraction(std::string_view text) {
   auto fraction = fraction_of(text);
   ASSERT(fraction.has_value());
   return *std::move(fraction);
@@ -178,7 +178,7 @@ Result<std::string> ungrouped(std::string_view whole, char group) {
 }
 
 // Returns the error for a part of a number that contains a character other than a digit.
-Failure strange_sign(std::string_view part, const NumberStyle& style) {
+Failure unexpected_character_error(std::string_view part, const NumberStyle& style) {
   const auto at =
       std::find_if_not(part.begin(), part.end(), [](char c) { return c >= '0' && c <= '9'; });
   if (at == part.end() || std::string_view{".,' "}.find(*at) == std::string_view::npos)
@@ -229,8 +229,8 @@ Result<std::string> plain_number(std::string_view given, const NumberStyle& styl
   const std::string_view behind = text.substr(std::min(point + 1, text.size()));
   TRY_ASSIGN(std::string whole, ungrouped(text.substr(0, point), style.group));
   if (whole.empty() && behind.empty()) return no_number();
-  if (!all_digits(whole)) return strange_sign(whole, style);
-  if (!all_digits(behind)) return strange_sign(behind, style);
+  if (!all_digits(whole)) return unexpected_character_error(whole, style);
+  if (!all_digits(behind)) return unexpected_character_error(behind, style);
   whole.erase(0, std::min(whole.find_first_not_of('0'), whole.size()));
   std::string plain = negative ? "-" : "";
   plain += whole.empty() ? "0" : whole;
@@ -304,14 +304,15 @@ Result<std::string> convert(std::string_view number, const Unit& from, const Uni
   // A unit equals `above` / `below` of its quantity's reference unit. The result is:
   //
   //   (number + from.offset) * (from.above / from.below) / (to.above / to.below) - to.offset
-  fraction = plus(fraction, known(from.offset));
-  const Fraction up = known(from.above);
-  const Fraction down = known(to.above);
+  fraction = plus(fraction, constant_fraction(from.offset));
+  const Fraction up = constant_fraction(from.above);
+  const Fraction down = constant_fraction(to.above);
   fraction = times(fraction, up);
-  fraction = times(fraction, {known(from.below).below, known(from.below).above, 0});
+  fraction = times(fraction,
+                   {constant_fraction(from.below).below, constant_fraction(from.below).above, 0});
   fraction = times(fraction, {down.below, down.above, 0});
-  fraction = times(fraction, known(to.below));
-  Fraction offset = known(to.offset);
+  fraction = times(fraction, constant_fraction(to.below));
+  Fraction offset = constant_fraction(to.offset);
   offset.above = -offset.above;
   return written(plus(fraction, offset), form, false);
 }

@@ -24,7 +24,7 @@ namespace {
 using json::Type;
 
 // Evaluates a rule and converts its value to text. Returns nullopt if the rule produces no value.
-Result<std::optional<std::string>> text_made(const Rule& rule, const Scope& scope) {
+Result<std::optional<std::string>> evaluate_as_text(const Rule& rule, const Scope& scope) {
   TRY_ASSIGN(const std::optional<Value> value, rule.eval(scope));
   if (!value) return std::nullopt;
   auto text = text_of(*value);
@@ -36,7 +36,7 @@ Result<std::optional<std::string>> text_made(const Rule& rule, const Scope& scop
 
 // Returns `text` as a JSON string, and subtracts its size from the output bytes that the document
 // may still produce. Fails if too few bytes are left.
-Outcome made(const Rule& rule, const Scope& scope, std::string text) {
+Outcome budgeted_string(const Rule& rule, const Scope& scope, std::string text) {
   if (scope.budget.bytes < text.size())
     return rule.refuse(scope, "the output of the mapping exceeds the size limit of " +
                                   std::to_string(limits::mapping_output_bytes_max) + " bytes");
@@ -56,7 +56,7 @@ class OfText : public Rule {
 
  private:
   Outcome make(const Scope& scope) const final {
-    TRY_ASSIGN(std::optional<std::string> text, text_made(*value_, scope));
+    TRY_ASSIGN(std::optional<std::string> text, evaluate_as_text(*value_, scope));
     if (!text) return std::nullopt;
     return of(scope, *std::move(text));
   }
@@ -91,7 +91,7 @@ class TextOf final : public OfText {
       text.erase(0, std::min(text.find_first_not_of('0'), text.size()));
       text.insert(0, width_ - std::min(width_, text.size()), '0');
     }
-    return made(*this, scope, std::move(text));
+    return budgeted_string(*this, scope, std::move(text));
   }
 
   const bool trim_;
@@ -142,7 +142,7 @@ class Split final : public OfText {
       if (at == std::string::npos) return std::nullopt;
       at += by_.size();
     }
-    return made(*this, scope, text.substr(at, text.find(by_, at) - at));
+    return budgeted_string(*this, scope, text.substr(at, text.find(by_, at) - at));
   }
 
   const std::string by_;
@@ -165,7 +165,7 @@ class DateOf final : public OfText {
                                      text.substr(0, 48) +
                                      "', so the stored time may be off by an hour");
     if (!date) return refuse(scope, date.error().message);
-    return made(*this, scope, *std::move(date));
+    return budgeted_string(*this, scope, *std::move(date));
   }
 
   const DateForm form_;
@@ -180,7 +180,7 @@ class Hash final : public Rule {
   Outcome make(const Scope& scope) const override {
     TRY_ASSIGN(const std::optional<Value> value, value_->eval(scope));
     if (!value) return std::nullopt;
-    return made(*this, scope, hex_of(xxh3_128(json::canonical_text(*value))));
+    return budgeted_string(*this, scope, hex_of(xxh3_128(json::canonical_text(*value))));
   }
   void cover_parts(const Scope& scope, Coverage& coverage) const override {
     value_->cover(scope, coverage);
@@ -202,15 +202,15 @@ class Joined final : public Rule {
   Outcome make(const Scope& scope) const override {
     std::vector<std::string> texts;
     for (const RulePtr& part : parts_) {
-      TRY_ASSIGN(std::optional<std::string> text, text_made(*part, scope));
+      TRY_ASSIGN(std::optional<std::string> text, evaluate_as_text(*part, scope));
       if (!text) return std::nullopt;
       texts.push_back(how_ == How::key ? key_part(*text) : *std::move(text));
     }
-    if (how_ == How::id) return made(*this, scope, name_id(texts));
+    if (how_ == How::id) return budgeted_string(*this, scope, name_id(texts));
     std::string joined;
     for (std::size_t i = 0; i < texts.size(); ++i)
       joined += (i == 0 ? std::string{} : separator_) + texts[i];
-    return made(*this, scope, std::move(joined));
+    return budgeted_string(*this, scope, std::move(joined));
   }
   void cover_parts(const Scope& scope, Coverage& coverage) const override {
     for (const RulePtr& part : parts_) part->cover(scope, coverage);

@@ -78,7 +78,7 @@ class CommitMerger {
   void write() {
     Bytes merging = std::exchange(context_.author, commit_.author);
     const Revision revision = draft_.is_empty() ? 0 : draft_.commit(commit_.operation);
-    remember(revision);
+    store_outcome(revision);
     for (const PageChange& change : commit_.changes)
       merge_fence_mark(context_, change.collection, change.key);
     for (const auto& [conflict, value] : conflicts_)
@@ -363,7 +363,7 @@ class CommitMerger {
   //   cover this commit.
   // - A row by which this region ruled the write out is replaced, and conflicts are recorded.
   // - Any other row is kept.
-  void remember(Revision revision) {
+  void store_outcome(Revision revision) {
     if (results_.empty()) return;
     if (const auto known = context_.state.find_operation(commit_.operation)) {
       if (answered_form(known->outcome).refused != Errc::wrong_region &&

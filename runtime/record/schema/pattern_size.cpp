@@ -47,10 +47,12 @@ PatternPart sequence(const PatternPart& a, const PatternPart& b) {
   // `b` can start at a.spread() text positions, and each start keeps up to `b.at_once` characters
   // active. If `a` has a fixed length, it ends before `b` starts, so the two are never active
   // together.
-  const std::size_t behind = std::min(b.all, product(b.at_once, a.spread()));
-  return {sum(a.all, b.all), a.spread() == 1 ? std::max(a.at_once, behind) : sum(a.at_once, behind),
-          sum(a.shortest, b.shortest), sum(a.longest, b.longest),
-          a.from_start || (a.longest == 0 && b.from_start)};
+  const std::size_t active_in_second = std::min(b.all, product(b.at_once, a.spread()));
+  return {
+      sum(a.all, b.all),
+      a.spread() == 1 ? std::max(a.at_once, active_in_second) : sum(a.at_once, active_in_second),
+      sum(a.shortest, b.shortest), sum(a.longest, b.longest),
+      a.from_start || (a.longest == 0 && b.from_start)};
 }
 
 PatternPart either(const PatternPart& a, const PatternPart& b) {

@@ -193,7 +193,7 @@ cluster::StopSafety can_stop_safely(const ClusterStatus& seen, NodeId node) {
                         "Run `mainstay doctor`",
                         node.value)};
   }
-  std::uint64_t voters = 0, others = 0;
+  std::uint64_t voters = 0, others_taking_part = 0;
   bool is_voter = false;
   std::string missing;
   for (const cluster::MemberView& member : leader->members) {
@@ -202,13 +202,14 @@ cluster::StopSafety can_stop_safely(const ClusterStatus& seen, NodeId node) {
     if (member.id == node)
       is_voter = true;
     else if (voter_takes_part(seen, *leader, member))
-      ++others;
+      ++others_taking_part;
     else
       missing += (missing.empty() ? "node " : ", node ") + to_string(member.id);
   }
   if (!is_voter) return cluster::can_stop_non_voter_safely(node);
-  cluster::StopSafety answer = cluster::can_stop_voter_safely(
-      node, voters, others, is_space_needed(seen, *leader, node), leader->members.size());
+  cluster::StopSafety answer =
+      cluster::can_stop_voter_safely(node, voters, others_taking_part,
+                                     is_space_needed(seen, *leader, node), leader->members.size());
   if (!missing.empty()) answer.detail += " (not ready: " + missing + ")";
   return answer;
 }

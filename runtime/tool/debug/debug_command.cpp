@@ -253,11 +253,11 @@ Result<void> check_named(const BundleOptions& options) {
 }
 
 Result<int> make_bundle(Run& run, BundleOptions options) {
-  const bool plain = std::all_of(options.unit.begin(), options.unit.end(), [](char c) {
+  const bool is_valid_unit_name = std::all_of(options.unit.begin(), options.unit.end(), [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '@' ||
            c == '.';
   });
-  if (!plain)
+  if (!is_valid_unit_name)
     return fail(Errc::invalid_argument,
                 "--unit must be the name of a systemd unit, such as mainstayd");
   TRY(check_named(options));

@@ -32,21 +32,22 @@ Result<void> copy_both_directories(const fs::path& from, const fs::path& to) {
 // files that only they refer to.
 Result<void> remove_regional_services(const fs::path& directory) {
   TRY_ASSIGN(const auto files, gathered_files(directory));
-  std::string regional, others;
+  std::string regional_json, remaining_json;
   for (const fs::path& file : files) {
     if (file.extension() != ".toml" && file.extension() != ".conf") continue;
     const json::Value definition = read_toml_file(directory / file).value_or(json::Value::object());
     const std::string kind = text_of(definition, "kind");
     const bool is_regional = file.parent_path() == "services" &&
                              (kind == "backup" || kind == "drill" || kind == "region");
-    (is_regional ? regional : others) += json::to_text(definition);
+    (is_regional ? regional_json : remaining_json) += json::to_text(definition);
     if (is_regional) TRY(sys::remove_durably(directory / file));
   }
   // References are found by searching the definitions' JSON text for a string that ends with the
   // file's name.
   for (const fs::path& file : files) {
     const std::string name = file.filename().string() + "\"";
-    if (regional.find("/" + name) != std::string::npos && others.find(name) == std::string::npos)
+    if (regional_json.find("/" + name) != std::string::npos &&
+        remaining_json.find(name) == std::string::npos)
       TRY(sys::remove_durably(directory / file));
   }
   return {};

@@ -155,27 +155,28 @@ Result<RestoreSource> SiteRebuild::furthest_source(const sys::Path& folder,
   std::vector<RepositoryReach> found;
   // One line for each repository that may have later writes than the chosen one, because it is
   // unreadable, has log entries after a gap, or has the data of a later cluster.
-  std::string doubts;
+  std::string possible_later_writes;
   for (const SiteBackup& one : all) {
     if (auto reach = repository_reach(*this, one, cluster))
       found.push_back(*std::move(reach));
     else
-      doubts += "\n  " + one.storage.url + ": " + reach.error().message;
+      possible_later_writes += "\n  " + one.storage.url + ": " + reach.error().message;
   }
-  if (found.empty()) return fail(Errc::not_found, "no repository can be used:" + doubts);
+  if (found.empty())
+    return fail(Errc::not_found, "no repository can be used:" + possible_later_writes);
   const RepositoryReach& best = *std::ranges::max_element(found, &RepositoryReach::ends_before);
   for (const RepositoryReach& one : found) {
     const bool has_later_log = one.plan.hole && one.plan.hole->next > best.plan.end.entry;
     const std::string later = has_later_log ? one.plan.hole->text() : one.successor;
     if (&one != &best && !later.empty())
-      doubts += "\n  " + one.source.selection.repository.url + ": " + later;
+      possible_later_writes += "\n  " + one.source.selection.repository.url + ": " + later;
   }
   const std::string& url = best.source.selection.repository.url;
   // Later writes do not matter if the chosen repository reaches the requested restore point.
-  if (!doubts.empty() && !best.has_restore_point && !options.source.accept_loss)
+  if (!possible_later_writes.empty() && !best.has_restore_point && !options.source.accept_loss)
     return fail(Errc::precondition_failed, "another repository may have later writes than " + url +
                                                ". To continue without them, add --accept-loss" +
-                                               doubts);
+                                               possible_later_writes);
   print_notice(run, "using the backups in " + url);
   return best.source;
 }

@@ -36,9 +36,9 @@ std::string restore_request_of(const RestoreSource& source) {
 Result<void> check_needs_no_restore(const SiteClient& client) {
   const auto session = client.run().session();
   const ClusterStatus seen = session ? query_cluster(**session, status_wait_max) : ClusterStatus{};
-  const auto idle = std::ranges::count_if(
+  const auto responding_but_not_ready = std::ranges::count_if(
       seen.nodes, [](const NodeStatus& node) { return node.view && !node.ready; });
-  if (seen.ready() == 0 && 2 * idle > std::ssize(seen.nodes))
+  if (seen.ready() == 0 && 2 * responding_but_not_ready > std::ssize(seen.nodes))
     return fail(Errc::not_ready, "no node is ready");
   const json::Value diagnosis = client.run().get("/v1/doctor").value_or(json::Value::object());
   for (const json::Value& finding : items_at(diagnosis, "findings"))

@@ -17,7 +17,7 @@ namespace mainstay::tool::doctor {
 namespace {
 
 // Returns true if the address is not a loopback address, so that other machines may reach it.
-bool listens_beyond(const std::string& address) {
+bool is_non_loopback_address(const std::string& address) {
   const auto endpoint = config::parse_endpoint(address);
   return endpoint && !is_loopback(endpoint->host);
 }
@@ -170,7 +170,8 @@ void open_files(const Evidence& evidence, Found& found) {
 
 void auth_off(const Evidence& evidence, Found& found) {
   for (const HostSeen& host : evidence.hosts)
-    if (host.config && !host.config->auth_enabled && listens_beyond(host.config->api_listen))
+    if (host.config && !host.config->auth_enabled &&
+        is_non_loopback_address(host.config->api_listen))
       found.add(host.file,
                 "the API requires no token (auth.enabled is false) and listens on " +
                     host.config->api_listen,
@@ -183,7 +184,7 @@ void auth_off(const Evidence& evidence, Found& found) {
 void tls_off(const Evidence& evidence, Found& found) {
   for (const HostSeen& host : evidence.hosts)
     if (host.config && host.config->api_tls_certificate.empty() &&
-        listens_beyond(host.config->api_listen))
+        is_non_loopback_address(host.config->api_listen))
       found.add(host.file,
                 "the API is unencrypted (api.tls_certificate is not set) and listens on " +
                     host.config->api_listen,
@@ -207,7 +208,7 @@ void shared_disk(const Evidence& evidence, Found& found) {
       const DirectorySeen* other = directory_of(b);
       // Nodes on a loopback address are only for testing, so they may share a disk.
       if (one == nullptr || other == nullptr || one->device != other->device || !a.config ||
-          !listens_beyond(a.config->peer_address()))
+          !is_non_loopback_address(a.config->peer_address()))
         continue;
       found.add(a.file + ", " + b.file, one->path + " and " + other->path + " are on the same disk",
                 "move each node's data directory to a separate disk");

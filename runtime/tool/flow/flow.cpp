@@ -366,7 +366,7 @@ class Commands {
                      "Name of the dead letter, as shown by `flow dead-letters`.")
         ->required(must);
   }
-  void chosen(CLI::App* command) {
+  void add_letter_filters(CLI::App* command) {
     text(command, "--direction", &FlowOptions::direction,
          "Select dead letters by direction: `in` (inbound), `out` (outbound) or `export` "
          "(converting a record to an outbound operation).");
@@ -382,7 +382,7 @@ class Commands {
     text(command, "--until", &FlowOptions::until,
          "Select dead letters that first failed before this time.");
   }
-  void difference(CLI::App* command) {
+  void add_discrepancy_arguments(CLI::App* command) {
     command->add_option("name", options_->name, "Name of the reconciliation.")->required();
     command
         ->add_option("key", options_->key,
@@ -421,7 +421,7 @@ void add_inspection_commands(Commands& commands) {
   commands.text(parked, "--state", &FlowOptions::state,
                 "Select dead letters by state: `open`, `parked`, `replay`, `released`, `resolved`, "
                 "`discarded` or `all`. Default: `open` (neither resolved nor discarded).");
-  commands.chosen(parked);
+  commands.add_letter_filters(parked);
   commands.group(parked);
   parked->add_flag(
       "--groups", commands.options().groups,
@@ -498,17 +498,17 @@ void add_control_commands(Commands& commands) {
       "explain",
       "Accept a known discrepancy. The discrepancy then no longer counts as an open problem.",
       explain));
-  commands.difference(explained);
+  commands.add_discrepancy_arguments(explained);
   explained
       ->add_option("reason", commands.options().reason,
                    "Reason for accepting the discrepancy. It is stored with the discrepancy.")
       ->required();
-  commands.difference(commands.changing(commands.of_adapter(
+  commands.add_discrepancy_arguments(commands.changing(commands.of_adapter(
       "reopen", "Reopen a discrepancy that was accepted with `flow explain`.", reopen)));
   CLI::App* replayed = commands.changing(commands.of_adapter(
       "replay", "Retry one dead letter, or all that match the filters.", replay));
   commands.letter(replayed, false);
-  commands.chosen(replayed);
+  commands.add_letter_filters(replayed);
   commands.group(replayed);
   CLI::App* edited = commands.changing(
       commands.of_adapter("edit", "Change the body of a dead letter before you replay it.", edit));

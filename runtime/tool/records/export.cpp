@@ -340,9 +340,11 @@ class Export {
 Result<bool> is_csv(const ExportOptions& options) {
   if (!options.format.empty()) return options.format == "csv";
   const std::string ending = lower(fs::path{options.file}.extension().string());
-  constexpr std::string_view others[] = {".xlsx", ".xlsm", ".xlsb", ".xls",     ".ods", ".tsv",
-                                         ".xml",  ".html", ".pdf",  ".parquet", ".zip", ".gz"};
-  if (std::find(std::begin(others), std::end(others), ending) == std::end(others))
+  constexpr std::string_view unsupported_endings[] = {".xlsx", ".xlsm",    ".xlsb", ".xls",
+                                                      ".ods",  ".tsv",     ".xml",  ".html",
+                                                      ".pdf",  ".parquet", ".zip",  ".gz"};
+  if (std::find(std::begin(unsupported_endings), std::end(unsupported_endings), ending) ==
+      std::end(unsupported_endings))
     return ending == ".csv";
   return fail(Errc::invalid_argument,
               "cannot export to a " + ending +

@@ -311,14 +311,15 @@ Result<void> ImportSource::read_cells(json::Value& row) {
     if (!(cell.is(json::Type::string) || cell.is(json::Type::number)) || cell.text().empty())
       continue;
     const ColumnKind kind = kind_of_column(options_, column);
-    const bool is_read = std::ranges::count(options_.json_columns, column) != 0;
-    const bool is_amount = is_read || kind == ColumnKind::quantity || kind == ColumnKind::typed;
+    const bool is_json_column = std::ranges::count(options_.json_columns, column) != 0;
+    const bool is_amount =
+        is_json_column || kind == ColumnKind::quantity || kind == ColumnKind::typed;
     if (has_scaled && display_of(column).is_scaled && (is_amount || is_number_cell(column)))
       note_cell(column, cell.text(),
                 "the sheet shows as a percentage or in thousands. It is imported as stored, and "
                 "not as shown");
     if (is_amount) check_thousands(column, cell.text());
-    if (kind == ColumnKind::quantity && !(is_read && cell.is(json::Type::string))) {
+    if (kind == ColumnKind::quantity && !(is_json_column && cell.is(json::Type::string))) {
       if (auto read = read_quantity(column, cell); !read) {
         if (!Decimal::parse(cell.text())) return read;
         note("quantity " + column,
@@ -327,7 +328,7 @@ Result<void> ImportSource::read_cells(json::Value& row) {
              position_.lines);
       }
     }
-    if (kind == ColumnKind::quantity || is_read) continue;
+    if (kind == ColumnKind::quantity || is_json_column) continue;
     if (kind == ColumnKind::typed && column != options_.key) {
       TRY_ASSIGN(cell, value_of_cell(column, cell.text()));
     } else if (kind == ColumnKind::typed && is_whole_number(cell.text())) {

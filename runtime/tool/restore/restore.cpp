@@ -53,7 +53,7 @@ Result<config::Config> configuration_of(const Run& run, const std::string& file)
 }
 
 // Returns the free space, plus the size of the files that an interrupted restore has left behind.
-Result<std::uint64_t> room_for_restore(const fs::path& directory) {
+Result<std::uint64_t> bytes_available_for_restore(const fs::path& directory) {
   TRY_ASSIGN(std::uint64_t room, free_bytes_at(directory));
   std::error_code error;
   for (fs::directory_iterator at{directory / "records", error}, end; !error && at != end;
@@ -68,7 +68,7 @@ void warn_of_little_room(const Run& run, const config::Config& config,
                          const backup::Manifest& manifest) {
   constexpr std::uint64_t new_log_bytes = 64 * limits::mib;
   const std::uint64_t ample = 2 * manifest.row_bytes + new_log_bytes + config.storage_free_min;
-  if (const auto room = room_for_restore(config.data_directory); room && *room < ample)
+  if (const auto room = bytes_available_for_restore(config.data_directory); room && *room < ample)
     print_notice(
         run, "'" + config.data_directory + "' has only " + size_text(*room) +
                  " of free disk space. Depending on the sizes of the records, the node may need " +
@@ -82,7 +82,7 @@ Result<void> check_target(const config::Config& config, const backup::Manifest& 
     return fail(Errc::conflict, "'" + config.data_directory + "' is in use. Stop the node first");
   TRY(store::RowImport::check_empty(directory));
   const std::uint64_t wanted = manifest.row_bytes + config.storage_free_min;
-  TRY_ASSIGN(const std::uint64_t free, room_for_restore(directory));
+  TRY_ASSIGN(const std::uint64_t free, bytes_available_for_restore(directory));
   if (free >= wanted) return {};
   return fail(Errc::storage_full,
               "'" + config.data_directory + "' has " + size_text(free) +
@@ -173,7 +173,7 @@ std::uint64_t user_records_in(const record::StateReader& view) {
 }
 
 // Names the other nodes, as in "node 2" or "nodes 2, 3". Returns "" if there are none.
-std::string others_in(const config::Config& config) {
+std::string other_nodes_text(const config::Config& config) {
   std::string ids;
   for (const config::Peer& peer : config.cluster_peers)
     if (peer.id.value != config.node_id) ids += (ids.empty() ? "" : ", ") + to_string(peer.id);
@@ -225,13 +225,13 @@ backup::Clusters successors_of(backup::Storage& repository, ClusterId origin) {
 Result<std::vector<record::Action>> review_undone_log(const Run& run, const OpenedSource& source,
                                                       const RestoreSource& options,
                                                       const record::StateReader& restored,
-                                                      consensus::Index last, bool is_alone,
+                                                      consensus::Index last, bool is_single_node,
                                                       std::string& loss) {
   TRY_ASSIGN(const auto keys, backup::read_key_file(options.selection.identity));
   const ClusterId origin = source.rebuild.plan().set.cluster;
   backup::Clusters later = successors_of(*source.repository, origin);
   // `later` could grow between the restores of two nodes, which would then write different rows.
-  if (!is_alone && !later.empty()) {
+  if (!is_single_node && !later.empty()) {
     later.clear();
     print_notice(run,
                  "the hub cannot list what the adapters have sent since the earlier restore. "
@@ -309,7 +309,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   if (joins) TRY(rebuilt.import->join_as(options->as_region, origin));
   std::uint64_t user_records = 0;
   // Returns the final writes to the restored records, which are made before the node starts.
-  const auto rest = [&](const record::StateReader& view) {
+  const auto final_writes = [&](const record::StateReader& view) {
     user_records = user_records_in(view);
     if (joins) return forget_peer_state(view);
     std::vector<record::Action> actions = pause_actions(run, config, view, plan);
@@ -329,7 +329,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
     return consensus::restored_placeholders(listed_in(config), last.applied_index, last.hash);
   };
   TRY_ASSIGN(const record::Counters restored,
-             rebuilt.import->finish(formed.cluster, rest, first_membership));
+             rebuilt.import->finish(formed.cluster, final_writes, first_membership));
   for (const std::string& notice : {loss, end_text(source)})
     if (!notice.empty()) print_notice(run, notice);
   return RestoredCluster{formed.cluster, rebuilt.counters,  restored.revision, std::move(loss),
@@ -347,7 +347,7 @@ json::Value with_reach(json::Value result, const OpenedSource& source, const std
 
 // Returns the text that follows "node 1 is ready to start" in the final message.
 std::string start_text(const config::Config& config, ClusterId cluster, bool is_planned) {
-  const std::string others = others_in(config);
+  const std::string others = other_nodes_text(config);
   if (is_planned && !others.empty())
     return "as a member of the new cluster " + to_string(cluster) + ", which forms when " + others +
            " have been restored and started, too";
@@ -357,7 +357,7 @@ std::string start_text(const config::Config& config, ClusterId cluster, bool is_
 
 void preview_restore(const Run& run, const config::Config& config, const OpenedSource& source,
                      const std::string& loss, const std::string& region, bool is_planned) {
-  const std::string others = others_in(config);
+  const std::string others = other_nodes_text(config);
   std::string plan = "write " + work_text(source) + ", of cluster " +
                      to_string(source.rebuild.plan().set.cluster) + ", into '" +
                      config.data_directory + "' as node " + std::to_string(config.node_id) +

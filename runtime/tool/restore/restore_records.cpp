@@ -24,8 +24,8 @@ namespace mainstay::tool {
 namespace {
 
 // The limits of one write-back transaction. The API allows 256 conditions and 2 MiB.
-constexpr std::size_t returning_max = 250;
-constexpr std::size_t returning_bytes_max = 1 << 20;
+constexpr std::size_t restore_batch_records_max = 250;
+constexpr std::size_t restore_batch_bytes_max = 1 << 20;
 constexpr std::size_t shown_bytes_max = 60;  // Longer values are shortened in the output.
 
 struct RecordsOptions {
@@ -45,23 +45,24 @@ struct RecordToRestore {
 // The differences between a collection at the restore point and its current state.
 struct Past {
   // The earlier values of the records that have changed since.
-  std::map<std::string, json::Value> others;
+  std::map<std::string, json::Value> earlier_values;
   std::vector<std::string> created;   // Records created since then. They are kept.
   std::uint64_t revision = 0;         // The revision of the restore point, or 0 if unknown.
   std::vector<std::string> vanished;  // Records created and deleted since then.
 };
 
-std::string shown(const std::string& value) {
+std::string shortened_value(const std::string& value) {
   if (value.size() <= shown_bytes_max) return on_one_line(value);
   return on_one_line(beginning_of(value, shown_bytes_max)) + "…";
 }
 
 // Shortens a long `value` to the part around its first difference from `other`.
-std::string shown_beside(const std::string& value, const std::string& other) {
+std::string shortened_at_difference(const std::string& value, const std::string& other) {
   const auto same =
       static_cast<std::size_t>(std::ranges::mismatch(value, other).in1 - value.begin());
-  if (same < shown_bytes_max) return shown(value);
-  return "…" + shown(value.substr(beginning_of(value, same - shown_bytes_max / 2).size()));
+  if (same < shown_bytes_max) return shortened_value(value);
+  return "…" +
+         shortened_value(value.substr(beginning_of(value, same - shown_bytes_max / 2).size()));
 }
 
 // Compares the record with its earlier value `then`. Returns nullopt if they are equal.
@@ -88,13 +89,13 @@ Failure history_failure(const Error& why) {
                                    "and the recovery key with --identity");
 }
 
-bool names_backup(const RecordsOptions& options) {
+bool has_backup_source(const RecordsOptions& options) {
   return !options.source.selection.repository.url.empty();
 }
 
 // Limits the backups to those of the running cluster and of the clusters that it was restored from.
-Result<RecordsOptions> with_related(Run& run, RecordsOptions options) {
-  if (!names_backup(options)) return options;
+Result<RecordsOptions> with_related_clusters(Run& run, RecordsOptions options) {
+  if (!has_backup_source(options)) return options;
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
   std::vector<ClusterId>& related = options.source.related;
   related.push_back(view.cluster);
@@ -123,7 +124,7 @@ template <class T>
 Result<T> read_past(const Run& run, const RecordsOptions& options,
                     const std::function<Result<T>()>& from_history,
                     const std::function<Result<T>()>& from_backup) {
-  if (!names_backup(options)) {
+  if (!has_backup_source(options)) {
     Result<T> past = from_history();
     if (!past) return history_failure(past.error());
     return past;
@@ -238,13 +239,13 @@ Result<std::optional<json::Value>> value_at(Run& run, const RecordsOptions& opti
 // Writes the earlier value, and returns the record's resulting version. Fails with
 // `precondition_failed` if the record has changed since it was compared.
 Result<std::uint64_t> write_back(Run& run, const RecordsOptions& options,
-                                 const RecordToRestore& returning) {
-  Write write{http::Method::put, record_target(options.collection, options.key), returning.then,
+                                 const RecordToRestore& to_restore) {
+  Write write{http::Method::put, record_target(options.collection, options.key), to_restore.then,
               "application/json", options.operation};
-  if (returning.version == 0)
+  if (to_restore.version == 0)
     write.headers.emplace_back("If-None-Match", "*");
   else
-    write.headers.emplace_back("If-Match", "\"" + std::to_string(returning.version) + "\"");
+    write.headers.emplace_back("If-Match", "\"" + std::to_string(to_restore.version) + "\"");
   TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
   TRY_ASSIGN(const json::Value written, object_of(reply));
   return number_at(written, "version");
@@ -266,32 +267,33 @@ Result<int> restore_record(Run& run, const RecordsOptions& options) {
   if (!then)
     return fail(Errc::not_found,
                 "record " + name + " did not exist at " + when + ". Nothing was changed");
-  TRY_ASSIGN(const auto returning, compare(run, options.collection, options.key, *then));
+  TRY_ASSIGN(const auto to_restore, compare(run, options.collection, options.key, *then));
   json::Value result = json::Value::object({{"key", text(options.key)}, {"then", *then}});
-  if (!returning) {
+  if (!to_restore) {
     result.set("changed", json::Value::boolean(false));
     return print(run, result, name + " is as it was at " + when + ": nothing is changed");
   }
   TRY_ASSIGN(const json::Value check, actor_check_of(run, options));
   TRY(check_undone_turns(run, options.collection, options.key, check));
   RestoreEffects effects{run, options.collection};
-  TRY_ASSIGN(const json::Value undone, undone_value(run, options, *returning, check));
+  TRY_ASSIGN(const json::Value undone, undone_value(run, options, *to_restore, check));
   effects.add(options.key, undone, *then);
   effects.warn_of_followers();
   effects.print_notices();
   effects.warn_of_erasure(revision);
   if (run.plan)
-    return print_plan(run, (returning->version == 0 ? "create " + name + " as "
-                                                    : "replace " + name + ", which is at version " +
-                                                          std::to_string(returning->version) +
-                                                          ", " + shown(returning->now) + ", by ") +
-                               shown(returning->then) + " as of " + when);
-  TRY_ASSIGN(const std::uint64_t version, write_back(run, options, *returning));
+    return print_plan(run,
+                      (to_restore->version == 0 ? "create " + name + " as "
+                                                : "replace " + name + ", which is at version " +
+                                                      std::to_string(to_restore->version) + ", " +
+                                                      shortened_value(to_restore->now) + ", by ") +
+                          shortened_value(to_restore->then) + " as of " + when);
+  TRY_ASSIGN(const std::uint64_t version, write_back(run, options, *to_restore));
   result.set("changed", json::Value::boolean(true));
   result.set("version", number(version));
   return print(run, result,
                "restored " + name + " as of " + when + ": version " + std::to_string(version) +
-                   ", " + shown(returning->then));
+                   ", " + shortened_value(to_restore->then));
 }
 
 // --- Restoring a collection ---
@@ -310,7 +312,7 @@ Result<Past> past_by_history(Run& run, const RecordsOptions& options,
                          : record_at(run, options.collection, key, revision));
     TRY_ASSIGN(then, overwritten.correct(run, key, std::move(then)));
     if (then)
-      past.others.emplace(key, *std::move(then));
+      past.earlier_values.emplace(key, *std::move(then));
     else
       (is_there ? past.created : past.vanished).push_back(key);
   }
@@ -336,7 +338,7 @@ Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
     if (!value) return false;
     const auto found = now.find(key);
     if (found == now.end() || found->second != xxh3_128(json::canonical_text(*value)))
-      past.others.emplace(key, *std::move(value));
+      past.earlier_values.emplace(key, *std::move(value));
     if (found != now.end()) now.erase(found);
     return true;
   };
@@ -351,7 +353,7 @@ Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
   if (past.revision == 0) return past;
   if (const auto keys = keys_changed(run, options.collection, past.revision))
     for (const auto& [key, is_there] : *keys)
-      if (!is_there && !past.others.contains(key)) past.vanished.push_back(key);
+      if (!is_there && !past.earlier_values.contains(key)) past.vanished.push_back(key);
   return past;
 }
 
@@ -402,7 +404,7 @@ class WriteBack {
   Result<void> add(RecordToRestore record) {
     const std::size_t bytes = record.now.size() + record.then.size() + record.key.size();
     if (!records_.empty() &&
-        (records_.size() == returning_max || bytes_ + bytes > returning_bytes_max))
+        (records_.size() == restore_batch_records_max || bytes_ + bytes > restore_batch_bytes_max))
       TRY(send());
     bytes_ += bytes;
     records_.push_back(std::move(record));
@@ -468,15 +470,15 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
                     "deleted. Post a correcting entry instead");
   TRY_ASSIGN(const Past past, past_of(run, options, moment));
   TRY_ASSIGN(const json::Value check, actor_check_of(run, options));
-  for (const auto& [key, then] : past.others)
+  for (const auto& [key, then] : past.earlier_values)
     TRY(check_undone_turns(run, options.collection, key, check));
   WriteBack back{run, options.collection};
   // Collects the warnings about side effects, and recognizes the records that must be skipped.
   RestoreEffects effects{run, options.collection};
-  std::vector<RecordToRestore> returning;
+  std::vector<RecordToRestore> to_restore;
   json::Array rows;
   std::uint64_t count = 0;
-  for (const auto& [key, then] : past.others) {
+  for (const auto& [key, then] : past.earlier_values) {
     TRY_ASSIGN(auto record, compare(run, options.collection, key, then));
     if (!record) continue;
     if (record->version == 0) {
@@ -490,17 +492,19 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
     if (run.plan)
       rows.push_back(json::Value::object(
           {{"key", text(key)},
-           {"now", text(run.json ? record->now : shown_beside(record->now, record->then))},
-           {"then", text(run.json ? record->then : shown_beside(record->then, record->now))}}));
+           {"now",
+            text(run.json ? record->now : shortened_at_difference(record->now, record->then))},
+           {"then",
+            text(run.json ? record->then : shortened_at_difference(record->then, record->now))}}));
     else
-      returning.push_back(*std::move(record));
+      to_restore.push_back(*std::move(record));
   }
   for (const std::string& key : past.vanished) TRY(effects.add_vanished(key, past.revision));
   if (run.plan) effects.add_created(past.created);
   effects.print_notices();
   if (count != 0) effects.warn_of_followers();
   if (count != 0) effects.warn_of_erasure(past.revision);
-  for (RecordToRestore& record : returning) TRY(back.add(std::move(record)));
+  for (RecordToRestore& record : to_restore) TRY(back.add(std::move(record)));
   const std::string tally = std::to_string(count) + " records of " + options.collection +
                             " as of " + moment_text(moment) + "; " +
                             std::to_string(past.created.size()) +
@@ -551,11 +555,11 @@ Result<void> bring_back(Run& run, const std::string& collection, const std::stri
   if (!then)
     return fail(Errc::not_found,
                 "record " + collection + "/" + key + " did not exist at the restore point");
-  TRY_ASSIGN(const auto returning, compare(run, collection, key, *then));
-  if (!returning)
+  TRY_ASSIGN(const auto to_restore, compare(run, collection, key, *then));
+  if (!to_restore)
     return fail(Errc::conflict,
                 collection + "/" + key + " has not changed since the restore point");
-  TRY(write_back(run, options, *returning));
+  TRY(write_back(run, options, *to_restore));
   return {};
 }
 
@@ -576,7 +580,7 @@ void add_restore_record_commands(CLI::App& restore, Run& run) {
       ->excludes("--at", "--entry", "--before", "--from");
   add_operation(run, record, options->operation);
   on(run, record, [&run, options]() -> Result<int> {
-    TRY_ASSIGN(const RecordsOptions all, with_related(run, *options));
+    TRY_ASSIGN(const RecordsOptions all, with_related_clusters(run, *options));
     return restore_record(run, all);
   });
 
@@ -589,7 +593,7 @@ void add_restore_record_commands(CLI::App& restore, Run& run) {
   add_records_source(collection, *options);
   add_plan(run, collection);
   on(run, collection, [&run, options]() -> Result<int> {
-    TRY_ASSIGN(const RecordsOptions all, with_related(run, *options));
+    TRY_ASSIGN(const RecordsOptions all, with_related_clusters(run, *options));
     return restore_collection(run, all);
   });
 }

@@ -28,14 +28,14 @@ void Intake::Plan::split(std::size_t last_bytes_max) {
     return action.kind == record::ActionKind::post;
   });
   ActionGroups leading;
-  auto rest = actions.begin();
-  for (; rest != actions.end() &&
+  auto first_remaining = actions.begin();
+  for (; first_remaining != actions.end() &&
          (actions.size() - leading.size() > last_part_actions_max || bytes > last_bytes_max);
-       ++rest) {
-    bytes -= bytes_of(*rest);
-    leading.push_back({std::move(*rest)});
+       ++first_remaining) {
+    bytes -= bytes_of(*first_remaining);
+    leading.push_back({std::move(*first_remaining)});
   }
-  actions.erase(actions.begin(), rest);
+  actions.erase(actions.begin(), first_remaining);
   std::map<RecordName, std::size_t> part_of;
   for (std::vector<Action>& part : packed(std::move(leading))) {
     for (const Action& action : part) part_of[{action.collection, action.key}] = parts.size();

@@ -315,7 +315,7 @@ Value LookBack::origin_of_unseen(const std::string& collection, std::string_view
 
 void LookBack::find_vanished(const record::StateReader& view) {
   const std::string collection = *run_.collections.begin();
-  const auto judge = [&](std::string_view key, const record::Record& stored) {
+  const auto check_record = [&](std::string_view key, const record::Record& stored) {
     const Value origin = origin_of_unseen(collection, key, stored);
     if (origin.is(json::Type::null) ||
         (collection == "shipments" && is_shipped_request(view, stored)))
@@ -336,7 +336,7 @@ void LookBack::find_vanished(const record::StateReader& view) {
   std::size_t searched = 0;
   view.scan_records(collection, "", std::exchange(run_.searched_to, {}),
                     [&](std::string_view key, const record::Record& stored) {
-                      judge(key, stored);
+                      check_record(key, stored);
                       if (++searched == vanished_searched_max) run_.searched_to = key;
                       return run_.searched_to.empty();
                     });

@@ -318,11 +318,12 @@ Result<Step> Source::fetch() {
     with.push_back(put_position(epoch_.adapter, {page->position, time_text(port_.wall()), {}}));
   // The heartbeat arrives only with the last page, which completes the data that the external
   // system had when the fetch began.
-  const bool beats = unreadable.empty() && (!more || MUTANT(heartbeat_before_messages)) &&
-                     port_.monotonic() >= next_heartbeat_;
+  const bool carries_heartbeat = unreadable.empty() &&
+                                 (!more || MUTANT(heartbeat_before_messages)) &&
+                                 port_.monotonic() >= next_heartbeat_;
   PathRow path = path_;
   if (!unreadable.empty()) path.trouble = unreadable;
-  if (beats) {
+  if (carries_heartbeat) {
     path.sent = time_text(began);
     path.arrived = time_text(port_.wall());
     path.trouble.clear();
@@ -331,7 +332,7 @@ Result<Step> Source::fetch() {
   if (!more) path.waiting.reset();
   if (more && !empty) path.waiting = files_ != nullptr ? files_->waiting() : 0;
   if (more && moved && unreadable.empty()) note_progress(path, port_.wall());
-  if (beats || path != path_) with.push_back(put_path(path));
+  if (carries_heartbeat || path != path_) with.push_back(put_path(path));
   TRY(note_first_readings(port_, epoch_, definition_, page->messages));
   TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), nullptr));
   if (memory_.is_reset || !empty) {
@@ -349,7 +350,7 @@ Result<Step> Source::fetch() {
   path_ = std::move(path);
   has_caught_up_ = !more && unreadable.empty();
   if (has_caught_up_) ++catch_ups_;
-  if (beats) next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
+  if (carries_heartbeat) next_heartbeat_ = port_.monotonic() + definition_.heartbeat;
   if (moved) acknowledge();
   // Overlapping polls return the same items each time, so duplicates do not trigger an immediate
   // fetch.
@@ -432,8 +433,8 @@ Result<Step> Source::trim() {
                 actions.push_back(std::move(action));
             return ++examined < trim_examined_max && actions.size() < most;
           });
-      const bool whole = examined < trim_examined_max && actions.size() < most;
-      trim.trimmed_to = whole ? std::string{} : last;
+      const bool has_reached_end = examined < trim_examined_max && actions.size() < most;
+      trim.trimmed_to = has_reached_end ? std::string{} : last;
     }
     if (actions.empty()) return Step::idle;
     // The Memory row is saved in the same commit, so that the missing inbox rows are not taken for

@@ -138,7 +138,7 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
     for (const auto& [name, mapping] : types) leave_type(command, name, failed->message);
   if (next == types.end()) {
     const std::string left = text_of(command.progress, "left");
-    const bool nothing = !left.empty() && command.progress.find("read") == nullptr;
+    const bool has_read_nothing = !left.empty() && command.progress.find("read") == nullptr;
     // An earlier release may have forgotten messages (`has_gaps`). After a complete resync, the hub
     // knows every message that the source still has, so the flag is cleared.
     if (memory_.has_gaps && left.empty() && !only_one &&
@@ -146,7 +146,7 @@ Result<Step> Source::go_on_sweeping(const std::string& type, const Error* failed
       TRY_ASSIGN(const Step step, remember({false, memory_.knows_archive, memory_.is_reset}));
       if (step == Step::ended) return step;
     }
-    return finish_backfill(nothing ? "failed" : "done",
+    return finish_backfill(has_read_nothing ? "failed" : "done",
                            left.empty() ? "" : "could not read these message types: " + left);
   }
   command.state = "running";
@@ -218,9 +218,9 @@ Result<Step> Source::backfill() {
     page = read_past(command, range);
   }
   if (!page) {
-    const bool later = is_transient_read_error(page.error());
-    if (!later && sweeps) return go_on_sweeping(range.type, &page.error());
-    if (!later) return finish_backfill("failed", to_string(page.error()));
+    const bool is_transient = is_transient_read_error(page.error());
+    if (!is_transient && sweeps) return go_on_sweeping(range.type, &page.error());
+    if (!is_transient) return finish_backfill("failed", to_string(page.error()));
     counterpart_failed(page.error());
     return Step::idle;
   }

@@ -133,10 +133,10 @@ Result<record::Command> discard_letter(const record::StateReader& view, const Le
   // Discarding an ordinary dead letter turns the next step into a dead letter. Discarding that
   // second dead letter, if its step was never sent, discards the remaining steps too.
   const bool gives_up = json::flag_at(row, rest_of_posting) && discarded.attempt == 0;
-  std::size_t left = gives_up ? discarded_steps_max : 0;
+  std::size_t steps_to_discard = gives_up ? discarded_steps_max : 0;
   for (EffectRow& step : later_steps(view, discarded)) {
     step.results = discarded.results;
-    if (left-- == 0) {
+    if (steps_to_discard-- == 0) {
       hold_step(view, command, step, discarded.key, now);
       break;
     }

@@ -22,11 +22,11 @@ void OpenLetters::follow(const record::StateReader& view) {
 void OpenLetters::drop(const std::string& key) {
   const auto known = sort_keys_.find(key);
   if (known == sort_keys_.end()) return;
-  const auto& [subject, parked, name] = known->second;
+  const auto& [subject, first_failed, name] = known->second;
   const auto of_subject = subjects_.find(subject);
-  for (const MappedRecord& one : of_subject->second.at({parked, name}).records)
+  for (const MappedRecord& one : of_subject->second.at({first_failed, name}).records)
     by_record_.erase({{one.collection, one.key}, key});
-  of_subject->second.erase({parked, name});
+  of_subject->second.erase({first_failed, name});
   due_.erase(known->second);
   truncated_.erase(key);
   if (of_subject->second.empty())
@@ -71,8 +71,8 @@ const OpenLetters::OfSubject& OpenLetters::of(const std::string& subject) const 
 const LetterRow* OpenLetters::find(const std::string& key) const {
   const auto found = sort_keys_.find(key);
   if (found == sort_keys_.end()) return nullptr;
-  const auto& [subject, parked, name] = found->second;
-  return &subjects_.at(subject).at({parked, name}).row;
+  const auto& [subject, first_failed, name] = found->second;
+  return &subjects_.at(subject).at({first_failed, name}).row;
 }
 
 std::vector<std::string> OpenLetters::due(std::size_t most) const {

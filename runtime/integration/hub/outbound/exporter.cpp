@@ -446,7 +446,7 @@ Result<Step> Exporter::send_heartbeat() {
 Result<Step> Exporter::follow() {
   std::vector<Action> actions;
   Followers followers;
-  bool beats = false;
+  bool has_read_heartbeat = false;
   const std::string own_path = path_key(epoch_.adapter, export_path);
   ExportPosition reached = cursor_;
   std::size_t examined = 0;
@@ -469,7 +469,8 @@ Result<Step> Exporter::follow() {
           ++examined;
           has_new_context_ = has_new_context_ || gives_context(seen.change->collection);
           reached.revision = seen.commit->revision;
-          beats = beats || (seen.change->collection == hub::paths && seen.change->key == own_path);
+          has_read_heartbeat = has_read_heartbeat || (seen.change->collection == hub::paths &&
+                                                      seen.change->key == own_path);
           if (std::find(read_.begin(), read_.end(), seen.change->collection) != read_.end())
             take(*view,
                  // The third field is `may_be_known`. It is set if the other region was once the
@@ -504,7 +505,7 @@ Result<Step> Exporter::follow() {
   cursor_ = reached;
   note_progress(path_, port_.wall());  // The next heartbeat stores it.
   // The delivery workers pick up the heartbeat from this row.
-  if (beats && !path_.next.empty()) {
+  if (has_read_heartbeat && !path_.next.empty()) {
     path_.sent = std::exchange(path_.next, "");
     path_.arrived = time_text(port_.wall());
     actions.push_back(put_path(path_));
@@ -528,7 +529,7 @@ Result<Step> Exporter::catch_up() {
   std::vector<Action> actions;
   Followers followers;
   std::size_t examined = 0;
-  bool whole = true;
+  bool is_scan_complete = true;
   {
     TRY_ASSIGN(const auto view, port_.view());
     if (placement::find_placement(*view, placement::adapters, epoch_.adapter).paused)
@@ -537,7 +538,7 @@ Result<Step> Exporter::catch_up() {
     view->scan_records(
         collection, "", catch_up_key_, [&](std::string_view key, const record::Record& record) {
           if (actions.size() >= commit_actions_max / 2 || examined >= changes_max) {
-            whole = false;
+            is_scan_complete = false;
             return false;
           }
           ++examined;
@@ -565,7 +566,7 @@ Result<Step> Exporter::catch_up() {
     return filled;
   }
   if (note_progress(path_, port_.wall())) actions.push_back(put_path(path_));
-  if (whole) {
+  if (is_scan_complete) {
     ++catch_up_at_;
     catch_up_key_.clear();
   }

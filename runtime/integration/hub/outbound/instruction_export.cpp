@@ -42,7 +42,7 @@ class InstructionExport {
   }
 
   ExportReport run() const {
-    if (!now_.mapping.is_selected()) return leave();
+    if (!now_.mapping.is_selected()) return handle_unselected();
     const auto earlier = [this] { return previous_ ? previous_->mapped : Mapped{}; };
     if (now_.obstacle.empty())
       if (auto held = change_.check_output(now_.mapped, earlier)) return *std::move(held);
@@ -95,8 +95,8 @@ class InstructionExport {
   bool may_be_lost(const MappedEffect& effect) const {
     if (!effect.revisions || !has_lost_operations(plan_.view, plan_.adapter)) return false;
     const bool is_verifying = verification_of(plan_.view, plan_.adapter).has_value();
-    const bool is_off = is_called_off(now_.mapping.document());
-    return is_delivery_ ? is_off && is_verifying : is_off || is_verifying;
+    const bool is_cancelled = is_called_off(now_.mapping.document());
+    return is_delivery_ ? is_cancelled && is_verifying : is_cancelled || is_verifying;
   }
 
   // Withdraws the draft's sent operations, except for the keys in `kept`. Returns nothing if there
@@ -311,7 +311,7 @@ class InstructionExport {
 
   // Handles an order that the filter excludes, but that the receiver may have got under an earlier
   // filter. The write that sends the order to its current receiver also withdraws it from this one.
-  std::optional<ExportReport> leave_earlier_filter() const {
+  std::optional<ExportReport> withdraw_after_filter_change() const {
     if (!plan_.version.collection.ends_with("orders") || !previous_ ||
         previous_->mapping.is_selected() || change_.is_derived())
       return std::nullopt;
@@ -329,17 +329,18 @@ class InstructionExport {
     if (!held.is_active() || held.status() == "closed" || !has_operations(held.mapped))
       return std::nullopt;
     const Draft now = draft_of(plan_.version, unfiltered);
-    const bool is_off = plan_.version.record.tombstone || now.mapping.due() == Due::withdrawal;
+    const bool is_cancelled =
+        plan_.version.record.tombstone || now.mapping.due() == Due::withdrawal;
     const bool is_unclear = has_older_mapping(held.mapped);
     const auto receiver_holds = [&](const RecordVersion& version) {
       held = draft_of(version, unfiltered);
       return change_.receiver_holds(held.mapped);
     };
     if (!change_.last_version(receiver_holds, true)) {
-      if (is_off && is_unclear) return change_.unsent_withdrawal(false);
+      if (is_cancelled && is_unclear) return change_.unsent_withdrawal(false);
       return std::nullopt;
     }
-    if (is_off) return withdraw(held);
+    if (is_cancelled) return withdraw(held);
     // An order that once matched the current filter was already handled when it stopped matching.
     const auto was_selected = [this](const RecordVersion& version) {
       return change_.receiver_holds(draft_of(version).mapped);
@@ -351,10 +352,10 @@ class InstructionExport {
   }
 
   // Handles a version that is deleted or that the export's filter excludes.
-  ExportReport leave() const {
+  ExportReport handle_unselected() const {
     if (auto report = withdraw_earlier()) return *std::move(report);
     if (was_held_back() && change_.was_reported()) return change_.unsent_change(false);
-    if (auto report = leave_earlier_filter()) return *std::move(report);
+    if (auto report = withdraw_after_filter_change()) return *std::move(report);
     if (now_.mapping.skips_own_order() && change_.definition.kind == "edi" &&
         due_of(plan_.version.collection, plan_.version.value()) == Due::start)
       return {Kind::letter,
@@ -460,13 +461,13 @@ class InstructionExport {
   // Handles a version that produces the same operations as before. A revision is sent again only if
   // it was discarded or lost, or if a corrected conversion factor or order has changed the
   // delivery's meaning.
-  ExportReport repeat() const {
+  ExportReport handle_repetition() const {
     Mapped again = now_.mapped;
-    bool is_whole = true;
+    bool is_completely_sent = true;
     // Returning false keeps the operation for sending. The state `refused` means discarded.
     std::erase_if(again.effects, [&](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
-      is_whole = is_whole && (sent || is_added_step(one));
+      is_completely_sent = is_completely_sent && (sent || is_added_step(one));
       if (!sent || !one.revisions) return true;
       if (sent->state == EffectState::refused || sent->content == other_content) return false;
       const bool is_undone = sent->source_order() == SourceOrder{};
@@ -476,7 +477,7 @@ class InstructionExport {
       return true;
     });
     if (now_.obstacle.empty()) change_.send(plan_with(now_.mapping), again);
-    if (is_whole || change_.has_open_letter()) return {Kind::unchanged};
+    if (is_completely_sent || change_.has_open_letter()) return {Kind::unchanged};
     return {Kind::notice,
             fmt::format("an earlier version of {} was not sent completely. Compare it "
                         "with the external system",
@@ -486,12 +487,12 @@ class InstructionExport {
   // Sends an active record, unless it is unchanged or sending it would be unsafe.
   ExportReport deliver() const {
     const bool is_known = has_operations(now_.mapped);
-    if (is_repetition() && (is_known || now_.status() == "delivered")) return repeat();
+    if (is_repetition() && (is_known || now_.status() == "delivered")) return handle_repetition();
     // A changed inbound mapping can add data that an old delivery lacked, such as its order. That
     // must not send the delivery.
     if (is_delivery_ && !is_known && previous_ && !change_.is_waiting() && change_.is_remapped() &&
         text_of(change_.before->value(), "status") == now_.status())
-      return repeat();
+      return handle_repetition();
     if (!is_known && must_hold_back()) return hold_back();
     const std::string obstacle =
         now_.obstacle.empty() ? change_.number_clash(now_.mapped) : now_.obstacle;

@@ -515,14 +515,14 @@ Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
   }
   ActionGroups after;  // The writes for the results, in one group per operation.
   TRY_ASSIGN(const MonotonicTime until, calls_begin_until(begun));
-  bool paced = false;
+  bool is_rate_limited = false;
   std::size_t called = 0;
   const std::uint64_t finished = counts_.acknowledged;
   for (Waiting* waiting : chosen) {
     const bool looks_up = waiting->must_look_up && !adapter_.traits().idempotent;
     const bool stop = port_.monotonic() >= until || !breaker_.allows(port_.monotonic());
-    paced = paced || (!stop && !take_call(port_.monotonic()));
-    if (stop || paced) {
+    is_rate_limited = is_rate_limited || (!stop && !take_call(port_.monotonic()));
+    if (stop || is_rate_limited) {
       // An operation that was not called returns to `intent`. One that awaits a lookup keeps its
       // state.
       if (looks_up) continue;
@@ -541,11 +541,11 @@ Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
     batch_ = std::max<std::size_t>(called, 1);
   if (counts_.acknowledged > finished && note_progress(path_, port_.wall()))
     after.push_back({put_path(path_)});
-  pause_ = paced ? rate_.wait() : Millis{0};
+  pause_ = is_rate_limited ? rate_.wait() : Millis{0};
   // The deadline had passed from the start, so calls must wait for the region's next lease renewal.
   const bool awaits_renewal = until <= begun;
   if (awaits_renewal) pause_ = renewal_pause;
-  const Step next = paced || awaits_renewal ? Step::idle : Step::worked;
+  const Step next = is_rate_limited || awaits_renewal ? Step::idle : Step::worked;
   if (after.empty()) return next;
   TRY_ASSIGN(const Step step, commit_groups(port_, epoch_, std::move(after)));
   if (step == Step::ended) return step;

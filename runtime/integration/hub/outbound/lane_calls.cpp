@@ -518,9 +518,9 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
     if (const auto pause = wait_asked_by(result)) breaker_.rest_until(now + *pause);
   }
   const bool is_done = result.verdict == Verdict::done;
-  const bool has_lost_time = restored_ != 0 || role_.take_over;
+  const bool has_lost_period = restored_ != 0 || role_.take_over;
   // is_known_otherwise() means that the external system has other content under this key.
-  if (has_lost_time && !waiting.row.content.empty() &&
+  if (has_lost_period && !waiting.row.content.empty() &&
       (is_known_otherwise(result) || (is_done && is_overtaken(waiting))))
     return skip_revision_number(waiting, result.receipt, after);
   if (is_done && is_known_otherwise(result) && !is_repetition(waiting))

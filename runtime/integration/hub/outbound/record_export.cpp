@@ -88,7 +88,7 @@ class LineCheck {
 
   // Returns why the receiver would certainly book something wrong, or "".
   std::string fault() const {
-    return effect_of(quantities_).value_or(effect_of(numbers_).value_or(""));
+    return reason_if_relevant(quantities_).value_or(reason_if_relevant(numbers_).value_or(""));
   }
 
   // Returns whether the mapping reads the order line number of any line.
@@ -101,7 +101,7 @@ class LineCheck {
           !whole)
         return whole.error().message;
     for (const Correction* one : {&unproven_, &header_, &extensions_})
-      if (auto reason = effect_of(*one)) return *std::move(reason);
+      if (auto reason = reason_if_relevant(*one)) return *std::move(reason);
     return "";
   }
 
@@ -127,7 +127,7 @@ class LineCheck {
   }
 
   // Returns the correction's reason if the altered copy changes the mapping's output.
-  std::optional<std::string> effect_of(const Correction& correction) const {
+  std::optional<std::string> reason_if_relevant(const Correction& correction) const {
     if (correction.reason.empty() ||
         std::ranges::equal(map_variant(plan_, correction.value).effects, mapped_.effects, {},
                            &MappedEffect::document, &MappedEffect::document))
@@ -231,7 +231,7 @@ class RecordExport {
         value_{plan_.version.value()} {}
 
   Result<ExportReport> run() const {
-    if (plan_.version.record.tombstone || !is_selected(value_)) return leave();
+    if (plan_.version.record.tombstone || !is_selected(value_)) return handle_unselected();
     TRY_ASSIGN(const Mapped mapped, plan_.map(plan_.version));
     if (!value_.is(Type::object) && needs_content(mapped)) return hold_value(mapped);
     const std::string status = text_of(value_, "status");
@@ -447,7 +447,7 @@ class RecordExport {
 
   // Handles a record that is deleted or no longer matches the filter. The mapping receives both
   // cases as a deletion.
-  Result<ExportReport> leave() const {
+  Result<ExportReport> handle_unselected() const {
     const bool is_deleted = plan_.version.record.tombstone;
     // `last` is the latest earlier version that the filter accepted.
     const auto last =

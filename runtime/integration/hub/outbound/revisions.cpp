@@ -78,13 +78,13 @@ std::uint64_t newest_revision(const ExportPlan& plan, const std::string& key, st
     return find_action(plan.actions, hub::effects, row) != nullptr ||
            plan.view.find_record(hub::effects, row).has_value();
   };
-  std::uint64_t there = 0, beyond = 1;
-  while (is_there(beyond)) there = std::exchange(beyond, beyond * 2);
-  while (beyond - there > 1) {
-    const std::uint64_t middle = there + (beyond - there) / 2;
-    (is_there(middle) ? there : beyond) = middle;
+  std::uint64_t present = 0, absent = 1;
+  while (is_there(absent)) present = std::exchange(absent, absent * 2);
+  while (absent - present > 1) {
+    const std::uint64_t middle = present + (absent - present) / 2;
+    (is_there(middle) ? present : absent) = middle;
   }
-  return base + there;
+  return base + present;
 }
 
 // Maps the record again with this revision number, and appends the number to the key.

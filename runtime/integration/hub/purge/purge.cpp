@@ -206,8 +206,9 @@ class PurgePlanner {
   // the ERP's copy. Returns "" if that number is not unique.
   std::string alias_of(const std::optional<RecordVersion>& original) const {
     const std::string number = original ? text_of(original->value(), "order") : "";
-    return !number.empty() && staying("orders", "order", number, {original->key}).empty() ? number
-                                                                                          : "";
+    return !number.empty() && remaining_records("orders", "order", number, {original->key}).empty()
+               ? number
+               : "";
   }
   std::optional<RecordVersion> copy_of(const RecordVersion& version) const {
     if (version.collection != "orders") return std::nullopt;
@@ -237,8 +238,9 @@ class PurgePlanner {
   }
 
   // Returns the records whose field `by` is `number`, without `except` and those already purged.
-  Versions staying(const std::string& collection, const char* by, const std::string& number,
-                   const std::set<std::string>& except = {}) const {
+  Versions remaining_records(const std::string& collection, const char* by,
+                             const std::string& number,
+                             const std::set<std::string>& except = {}) const {
     Versions found;
     scan_by(view_, collection, by, number, "",
             [&](std::string_view key, const Value&, const record::Record& stored) {
@@ -260,7 +262,8 @@ class PurgePlanner {
       numbers.push_back(text_of(value, ownership.by));
       std::erase(numbers, number);
       for (const std::string& named : numbers)
-        if (const auto owners = staying(ownership.owners, ownership.by, named); !owners.empty())
+        if (const auto owners = remaining_records(ownership.owners, ownership.by, named);
+            !owners.empty())
           return fmt::format("it belongs to {}/{}. Purge that record instead", ownership.owners,
                              owners.front().key);
     }
@@ -301,7 +304,7 @@ class PurgePlanner {
   Versions rivals_of(const RecordVersion& version) const {
     const std::string number = number_of(version);
     if (number.empty()) return {};
-    Versions rivals = staying(version.collection, by_, number, {version.key});
+    Versions rivals = remaining_records(version.collection, by_, number, {version.key});
     std::erase_if(rivals, [this](const RecordVersion& one) { return copy_of(one).has_value(); });
     return rivals;
   }
@@ -315,7 +318,8 @@ class PurgePlanner {
     if (original) group.records.push_back(*original);
     group.numbers.insert(alias_of(original));
     if (number.empty()) return true;
-    if (staying(version.collection, by_, number, {version.key, original ? original->key : ""})
+    if (remaining_records(version.collection, by_, number,
+                          {version.key, original ? original->key : ""})
             .empty()) {
       group.numbers.insert(number);
       return true;
@@ -346,7 +350,7 @@ class PurgePlanner {
     if (add_to(group, version) && fits(group, 0) && std::ranges::all_of(group.facts, can_go))
       return group;
     for (const RecordVersion& same_number :
-         staying(version.collection, by_, number, {version.key})) {
+         remaining_records(version.collection, by_, number, {version.key})) {
       if (std::ranges::count(group.records, same_number.key, &RecordVersion::key) != 0) continue;
       if (!is_selected(same_number) || !is_done(same_number) || copy_of(same_number) ||
           !fits(group, 0, false))
@@ -389,7 +393,7 @@ class PurgePlanner {
 
   // Returns whether any stock remains. The units are converted, because goods can leave in a
   // different unit than they arrived in.
-  bool is_left(const std::string& item, const Amounts& amounts) const {
+  bool has_remaining_stock(const std::string& item, const Amounts& amounts) const {
     if (std::ranges::all_of(amounts, [](const auto& one) { return one.second <= Decimal{}; }))
       return false;
     ItemUnits units{view_, ""};
@@ -415,8 +419,8 @@ class PurgePlanner {
                               locations[location].emplace(position, balance.quantity);
                             return true;
                           });
-      return std::ranges::any_of(locations,
-                                 [&](const auto& one) { return is_left(item, one.second); });
+      return std::ranges::any_of(
+          locations, [&](const auto& one) { return has_remaining_stock(item, one.second); });
     });
   }
 

@@ -43,7 +43,8 @@ std::uint64_t millis_of(WallTime time) {
 }
 
 // Returns the time of the first commit after the revision `after`.
-std::optional<std::uint64_t> stamp_behind(const record::StateReader& view, record::Revision after) {
+std::optional<std::uint64_t> commit_time_after(const record::StateReader& view,
+                                               record::Revision after) {
   std::optional<std::uint64_t> millis;
   view.scan_commits(after, [&](const record::Commit& commit) {
     millis = record::read_time_state(view).time_of(commit);
@@ -56,7 +57,7 @@ std::optional<std::uint64_t> stamp_behind(const record::StateReader& view, recor
 // change feed counts as earlier.
 bool came_after(const record::StateReader& view, record::Revision revision, std::uint64_t millis) {
   if (revision == 0 || revision <= view.counters().floor) return false;
-  const auto stamp = stamp_behind(view, revision - 1);
+  const auto stamp = commit_time_after(view, revision - 1);
   return stamp && *stamp > millis;
 }
 

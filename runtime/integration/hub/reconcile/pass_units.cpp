@@ -149,18 +149,19 @@ void ReconcilePass::merge_units(const record::StateReader& view) {
     if (sum.here != sum.there && !sum.family.empty()) here.try_emplace(sum.family);
   ItemUnits units{view, ""};
   std::map<std::string, std::vector<Sums::iterator>> families;
-  std::set<std::string> changed;
+  std::set<std::string> items_with_changed_factors;
   for (auto at = sums_.begin(); at != sums_.end(); ++at) {
     const Sum& sum = at->second;
     const auto amounts = here.find(sum.family);
     if (amounts == here.end()) continue;
     families[sum.family].push_back(at);
     if (units.has_several_factors(sum.item))
-      changed.insert(sum.item);
+      items_with_changed_factors.insert(sum.item);
     else
       amounts->second.insert(amounts->second.end(), sum.parts.begin(), sum.parts.end());
   }
-  if (!changed.empty()) sum_entries(view, changed, units, here);
+  if (!items_with_changed_factors.empty())
+    sum_entries(view, items_with_changed_factors, units, here);
   // If a conversion factor is missing, each unit remains a separate discrepancy.
   for (const auto& [family, members] : families)
     static_cast<void>(merge_family(members, here[family], units));

@@ -457,8 +457,9 @@ Result<RepairCounts> Reconciler::repair(const ReconcileDefinition& what, const s
       continue;
     }
     const auto effect = effects.find(at);
-    const bool mends = effect != effects.end() && row.difference.kind != DifferenceKind::unexpected;
-    if (!mends) {
+    const bool is_repairable =
+        effect != effects.end() && row.difference.kind != DifferenceKind::unexpected;
+    if (!is_repairable) {
       ++counts.left;
       continue;
     }

@@ -19,8 +19,8 @@ constexpr std::size_t counted_rows_max = 50'000;  // The limit for each collecti
 // Returns the inbox keys of the messages whose dead letter is open or discarded, and counts the
 // discarded ones in `in`. The inbox has a row for every received message, including these, but they
 // must not count as accepted.
-std::set<std::string> not_taken(const record::StateReader& view, const std::string& adapter,
-                                Traffic& in) {
+std::set<std::string> unaccepted_messages(const record::StateReader& view,
+                                          const std::string& adapter, Traffic& in) {
   std::set<std::string> messages;
   scan_rows(view, hub::letters, adapter + "/in/", [&](std::string_view key, const Value& row) {
     const auto state = letter_state_of(row);
@@ -62,7 +62,7 @@ AdapterTraffic open_traffic(const record::StateReader& view, const std::string& 
 bool count_finished(const record::StateReader& view, const std::string& adapter,
                     AdapterTraffic& traffic) {
   std::size_t rows = 0;
-  const std::set<std::string> parked = not_taken(view, adapter, traffic.in);
+  const std::set<std::string> parked = unaccepted_messages(view, adapter, traffic.in);
   scan_rows(view, hub::inbox, adapter + "/", [&](std::string_view key, const Value& row) {
     if (++rows > counted_rows_max) return false;
     if (parked.contains(std::string{key})) return true;
