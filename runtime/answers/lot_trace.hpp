@@ -6,6 +6,7 @@
 // incomplete.
 #pragma once
 
+#include <chrono>
 #include <deque>
 #include <map>
 #include <optional>
@@ -80,6 +81,9 @@ class LotTrace : public Question {
   void then_check_purged(const std::string& collection);
 
  private:
+  // The time by which a booking may differ from the real event. It widens each life at both ends.
+  static constexpr std::chrono::days booking_delay{7};
+
   void reach(const std::string& lot);
   bool follow();
   void check_trail();

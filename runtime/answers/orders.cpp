@@ -8,9 +8,9 @@
 // The then*() functions of the base class schedule steps that run later. A "gap" marks the answer
 // as incomplete, and gives the reason. A Fact is a record with its key and time.
 #include <algorithm>
-#include <cmath>
 #include <unordered_map>
 
+#include "runtime/answers/order_progress.hpp"
 #include "runtime/answers/questions.hpp"
 #include "runtime/answers/raw.hpp"
 #include "runtime/base/json_members.hpp"
@@ -27,98 +27,6 @@ namespace {
 
 using integration::amount_in;
 using json::Value;
-
-// A tolerance for comparisons, because the ERP rounds converted quantities.
-constexpr double erp_rounding = 0.999;
-
-double approximately(const Decimal& number) {
-  return static_cast<double>(number.units()) / std::pow(10.0, number.scale());
-}
-
-// Accumulates the delivery progress of one order from its lines.
-struct Progress {
-  json::Array lines;
-  bool is_known = true, has_shipped = false, has_open = false, is_closed_short = false;
-  // Lines have different units, so the order's percentage is the mean of each line's shipped share.
-  // `shares` is the sum of these shares, and `due_lines` is their number.
-  double shares = 0, due_lines = 0;
-  // The order's requested date, which applies to lines without their own date.
-  std::string requested;
-  std::string today;
-  // If it is not empty, only the lines of this item determine when the order is due.
-  std::string item;
-  std::string first_due;  // The earliest due date of the open lines.
-  bool lacks_due = false;
-  // Whether the ERP states delivered quantities, and whether they are less than was shipped.
-  bool erp_counts = false, erp_counts_less = false;
-  std::string doubt;  // The reason why the progress is unknown.
-  integration::Facts shipments;
-  std::vector<std::string> differing;  // The keys of documents that differ from their copies.
-
-  // Adds one order line. If `status` is "closed" or "cancelled", the line has no open quantity.
-  void add(const Value& line, std::string_view status) {
-    Value row = Value::object();
-    for (const char* name : {"line", "item", "unit", "quantity", "shipped", "cancelled", "open"})
-      row.set(name, string_value(text_of(line, name)));
-    const std::string own = text_of(line, "requested");
-    row.set("due", string_value(own.empty() ? requested : own));
-    row.set("overdue", Value::boolean(false));
-    if (!fill(row, line, status)) is_known = false;
-    lines.push_back(std::move(row));
-  }
-
-  // Sets the row's quantities, and adds them to the order's progress.
-  Result<void> fill(Value& row, const Value& line, std::string_view status) {
-    TRY_ASSIGN(const auto sums, integration::line_progress(line, status));
-    const auto& [quantity, shipped, cancelled, unshipped, open] = sums;
-    // The ERP's own delivered quantity is in `extension.shipped`.
-    if (json::find(line, "/extension/shipped") != nullptr) {
-      const Decimal stated = amount_in(*line.find("extension"), "shipped").value_or(shipped);
-      erp_counts = true;
-      if (approximately(stated) < erp_rounding * approximately(std::min(shipped, quantity)))
-        erp_counts_less = true;
-    }
-    // A closed line has no open quantity, even if some of it was never shipped.
-    is_closed_short = is_closed_short || open != unshipped;
-    row.set("quantity", quantity_value(quantity));
-    row.set("shipped", quantity_value(shipped));
-    row.set("cancelled", quantity_value(cancelled));
-    row.set("open", quantity_value(open));
-    is_known = is_known && line.find("quantity") != nullptr;
-    has_shipped = has_shipped || !shipped.is_zero();
-    has_open = has_open || !open.is_zero();
-    if (!open.is_zero() && status != "draft") note_due(row);
-    if (const double owed = approximately(shipped) + approximately(unshipped); owed > 0) {
-      shares += std::clamp(approximately(shipped) / owed, 0.0, 1.0);
-      due_lines += 1;
-    }
-    return {};
-  }
-
-  void note_due(Value& row) {
-    const std::string date = text_of(row, "due");
-    row.set("overdue", Value::boolean(!date.empty() && date < today));
-    if (!item.empty() && text_of(row, "item") != item) return;
-    lacks_due = lacks_due || date.empty();
-    if (!date.empty() && (first_due.empty() || date < first_due)) first_due = date;
-  }
-
-  // Returns the name of the progress, such as "partial", for an order with this stored status.
-  std::string name(const std::string& status) const {
-    if (status == "draft" || status == "closed" || status == "cancelled") return status;
-    if (!is_known || (status == "partial" && has_open && !has_shipped)) return "unknown";
-    if (has_open || lines.empty()) return has_shipped ? "partial" : "unshipped";
-    if (is_closed_short) return "closed";
-    return has_shipped ? "shipped" : "cancelled";
-  }
-
-  const std::string& due() const { return first_due.empty() ? requested : first_due; }
-
-  // An order with an open quantity never shows 100, even after rounding.
-  long percent() const {
-    return std::min(std::lround(100 * shares / std::max(due_lines, 1.0)), has_open ? 99L : 100L);
-  }
-};
 
 Value shipment_rows(const integration::Facts& shipments) {
   json::Array rows;

@@ -1,0 +1,53 @@
+// The delivery progress of one sales order, for the query that lists orders. It says how much of
+// the order was shipped, and when the rest is due. A Fact is a record with its key and time.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "runtime/base/decimal.hpp"
+#include "runtime/base/json.hpp"
+#include "runtime/base/result.hpp"
+#include "runtime/integration/canonical/order_lines.hpp"
+
+namespace mainstay::answers {
+
+// A tolerance for comparisons, because the ERP rounds converted quantities.
+inline constexpr double erp_rounding = 0.999;
+
+double approximately(const Decimal& number);
+
+// Accumulates the delivery progress of one order from its lines.
+struct Progress {
+  json::Array lines;
+  bool is_known = true, has_shipped = false, has_open = false, is_closed_short = false;
+  // Lines have different units, so the order's percentage is the mean of each line's shipped share.
+  // `shares` is the sum of these shares, and `due_lines` is their number.
+  double shares = 0, due_lines = 0;
+  // The order's requested date, which applies to lines without their own date.
+  std::string requested;
+  std::string today;
+  // If it is not empty, only the lines of this item determine when the order is due.
+  std::string item;
+  std::string first_due;  // The earliest due date of the open lines.
+  bool lacks_due = false;
+  // Whether the ERP states delivered quantities, and whether they are less than was shipped.
+  bool erp_counts = false, erp_counts_less = false;
+  std::string doubt;  // The reason why the progress is unknown.
+  integration::Facts shipments;
+  std::vector<std::string> differing;  // The keys of documents that differ from their copies.
+
+  // Adds one order line. If `status` is "closed" or "cancelled", the line has no open quantity.
+  void add(const json::Value& line, std::string_view status);
+  // Sets the row's quantities, and adds them to the order's progress.
+  Result<void> fill(json::Value& row, const json::Value& line, std::string_view status);
+  void note_due(json::Value& row);
+  // Returns the name of the progress, such as "partial", for an order with this stored status.
+  std::string name(const std::string& status) const;
+  const std::string& due() const { return first_due.empty() ? requested : first_due; }
+  // An order with an open quantity never shows 100, even after rounding.
+  long percent() const;
+};
+
+}  // namespace mainstay::answers

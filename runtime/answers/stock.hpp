@@ -1,0 +1,145 @@
+// The stock query. Current stock comes from the ledger's balances, and past stock from its entries.
+// Quantities are added per item and unit, then converted, then added up to the result rows.
+//
+// - A "position" is a balance's key. It is the list of its dimension values, each followed by a
+//   zero byte.
+// - A "factor" converts between two units of an item, such as 12 pieces per box. A "period" is a
+//   time span in which the item's factors did not change.
+// - "Opening stock" is an entry that books the stock that existed when the ledger was introduced.
+// - The "cut-off" is the end of the time for which past stock is requested.
+// - A "gap" marks the answer as incomplete, and gives the reason.
+//
+// The then*() functions of the base class schedule steps, which run later in short time slices.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+#include "runtime/answers/cut_off.hpp"
+#include "runtime/answers/moves.hpp"
+#include "runtime/answers/packs.hpp"
+#include "runtime/answers/questions.hpp"
+#include "runtime/base/time_parts.hpp"
+#include "runtime/integration/canonical/item_units.hpp"
+#include "runtime/record/time_state.hpp"
+
+namespace mainstay::answers {
+
+class Stock final : public Question {
+ public:
+  Stock(Asker who, StockQuery query, CutOff cut_off);
+
+ private:
+  // A result row's dimension values, in the format of a position, and a quantity for that row.
+  using Sum = std::pair<std::string, Decimal>;
+  // One dimension of the ledger. `wanted` is the value that the query filters by, or "". `is_kept`
+  // means that the dimension is a column of the result. `is_item` and `is_unit` are set only if
+  // units may be converted.
+  struct Dimension {
+    std::string name, wanted;
+    bool is_kept = false, is_location = false, is_item = false, is_unit = false;
+  };
+  // The quantities that one item contributes to one result row, in all of its units.
+  struct Holding {
+    std::string item;
+    integration::DatedAmounts amounts;
+    // True if the item's factors have changed, so that its amounts are kept per period.
+    bool has_periods = false;
+    // With `has_periods`, the amounts by lot and by whether their location is outside the plant.
+    std::map<std::pair<std::string, bool>, integration::DatedAmounts> lots;
+    std::string undated;  // An undated entry that was committed after the cut-off.
+    // True if that entry is opening stock.
+    bool lacks_opening = false;
+    // True if the holding has opening stock, or entries that no adapter posted.
+    bool is_loaded = false;
+    // The times of the earliest ordinary entry and of the latest opening stock.
+    Millis first_move = Millis::max(), last_opening = Millis::min();
+  };
+  // The earliest dated entry of opening stock for one lot at one location.
+  struct Opening {
+    Millis time = Millis::max();
+    record::Revision revision = 0;
+    // True if an adapter posted the entry. Such entries have the field `data.origin`.
+    bool is_from_hub = false;
+    // The net quantity of the entries dated before this one, and the ID of one of them to report.
+    Decimal stock_before = {};
+    std::string earlier_move = {};
+  };
+  using Holdings = std::unordered_map<std::string, Holding>;
+
+  // These functions are defined and explained in stock.cpp.
+  integration::ItemUnits& units();
+  void plan_rows();
+  void plan_dimensions();
+  bool sum_balances();
+  void add_balance(std::string_view position, const Decimal& quantity);
+  void note_netted_locations();
+  Holding* holding_at(std::string_view position);
+  void add(integration::DatedAmounts& amounts, const Decimal& quantity, WallTime period);
+  static bool is_mixed(const integration::DatedAmounts& amounts);
+  void apply_sizes(Holding& holding);
+  void check_factors(const Holding& holding, const std::string& unit, const Decimal& total);
+  void convert(Holding& holding);
+  void add_to_rows(const std::string& group, Holding& holding);
+  void add_up_rows();
+  bool is_location_included(const std::string& location);
+  json::Value row_of(const Sum& sum) const;
+
+  // These functions are defined and explained in stock_entries.cpp.
+  void plan_entries();
+  void note_commit(const record::Record& entry);
+  void note_packs(const record::Record& entry);
+  void recount_entry(const record::Record& entry);
+  Holding* add_end(std::string_view end, const record::Record& entry);
+  bool is_in_force(std::string_view id);
+  std::optional<TimeParts> time_of_entry(std::string_view id, Raw data);
+  void sum_entry(std::string_view id, const record::Record& entry);
+  std::string lot_location(const char* end) const;
+  Millis latest_moment(const TimeParts& time) const;
+  void note_opening_times(std::string_view id, const record::Record& entry, const TimeParts& time,
+                          Holding* source, Holding* target);
+  void plan_earlier_moves();
+  void note_undated(std::string_view id);
+  std::string_view position_at(std::string_view end);
+
+  const StockQuery query_;
+  const CutOff cut_off_;
+  std::vector<Dimension> dimensions_;
+  std::string area_;  // The location in the query's filter, or "".
+  Locations locations_;
+  // The cached results of `is_location_included`(), by location.
+  std::unordered_map<std::string, bool> counted_;
+  bool converts_ = false, reads_entries_ = false;
+  bool may_net_locations_ = false;  // A row may mix locations inside and outside the plant.
+  std::optional<integration::ItemUnits> units_;
+  Holdings holdings_;
+  // The holdings, in the order of their creation.
+  std::vector<Holdings::value_type*> order_;
+  std::unordered_set<std::string> recounted_;  // Items that must be summed from their entries.
+  Packs packs_;
+  Reversals reversals_;
+  std::map<std::string, Opening> openings_;  // By lot_location().
+  bool may_precede_opening_ = false;
+  std::unordered_map<std::string, WallTime> first_commits_;  // By item.
+  std::vector<Sum> sums_;
+  std::string after_;
+  record::Revision revision_ = 0;
+  record::TimeState times_;
+  // `late_` counts the included entries that were committed after the cut-off. `undated_` counts
+  // the entries without a time.
+  std::size_t late_ = 0, undated_ = 0;
+  // These buffers are reused for each entry.
+  Move move_;
+  std::optional<record::Record> original_;  // The entry that `move_` reverses.
+  std::string position_, group_;
+  std::string_view item_, unit_;
+};
+
+}  // namespace mainstay::answers

@@ -1,0 +1,249 @@
+// The part of the stock query that adds up the ledger's entries. It computes past stock, and the
+// current stock of items whose factors have changed. stock.hpp defines the terms.
+#include <algorithm>
+#include <chrono>
+
+#include "runtime/answers/stock.hpp"
+#include "runtime/base/time_text.hpp"
+
+namespace mainstay::answers {
+
+namespace {
+
+using json::Value;
+
+}  // namespace
+
+// Schedules two scans of the ledger's entries. The first finds the reversals, and the second adds
+// up the quantities. Entries are immutable, so every time slice reads the same entries up to
+// `revision_`.
+void Stock::plan_entries() {
+  revision_ = view().counters().revision;
+  times_ = record::read_time_state(view());
+  for (auto& [group, holding] : holdings_) {
+    holding.has_periods = recounted_.contains(holding.item);
+    if (holding.has_periods) holding.amounts.clear();
+  }
+  reads_entries_ = true;
+  then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
+    if (entry.revision <= revision_ && reversals_.add(view(), query_.ledger, id, entry))
+      keep(row_cost);
+  });
+  then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
+    if (entry.revision > revision_) return;
+    move_.read(entry.value.view());
+    original_ = reversals_.original_of(view(), query_.ledger, id);
+    if (converts_) note_commit(entry);
+    if (query_.at.empty())
+      recount_entry(entry);
+    else
+      sum_entry(id, entry);
+  });
+  if (query_.at.empty()) return;
+  then([this] {
+    set("until", string_value(time_text(WallTime{cut_off_.until})));
+    set("late", Value::number(late_));
+    set("undated", Value::number(undated_));
+    if (may_precede_opening_) plan_earlier_moves();
+    return true;
+  });
+}
+
+// Remembers when the first entry of the current item was committed.
+void Stock::note_commit(const record::Record& entry) {
+  const WallTime time{Millis{times_.time_of(entry)}};
+  const auto [first, is_new] = first_commits_.try_emplace(move_.dimension("to", "item"), time);
+  if (is_new) keep(first->first.size());
+  first->second = std::min(first->second, time);
+}
+
+// Passes the current entry to `packs_`, which determines the pack size of each lot.
+void Stock::note_packs(const record::Record& entry) {
+  if (!converts_ || !units().has_several_factors(move_.dimension("to", "item"))) return;
+  const record::Record& fact = original_ ? *original_ : entry;
+  const WallTime at = integration::fact_time(Raw{fact.value.view()}["data"]["time"].text(), fact);
+  if (packs_.add(move_, at, locations_, units())) keep(row_cost);
+}
+
+void Stock::recount_entry(const record::Record& entry) {
+  if (recounted_.contains(move_.dimension("to", "item"))) note_packs(entry);
+  for (const char* end : {"from", "to"})
+    if (recounted_.contains(move_.dimension(end, "item"))) add_end(end, entry);
+}
+
+// Adds one end of the current entry. Returns null if that end is not part of the result.
+Stock::Holding* Stock::add_end(std::string_view end, const record::Record& entry) {
+  Holding* holding = holding_at(position_at(end));
+  if (holding == nullptr) return nullptr;
+  WallTime period = WallTime::max();
+  const Decimal change = end == "to" ? move_.quantity() : move_.quantity().negated();
+  if (holding->has_periods) {
+    // A reversal uses its original's factor, so that it cancels the same number of pieces.
+    const record::Record& fact = original_ ? *original_ : entry;
+    const Raw data = Raw{fact.value.view()}["data"];
+    period = units().period_of(holding->item, integration::fact_time(data["time"].text(), fact));
+    if (!data["origin"].is_object() || data["reason"].text() == "opening")
+      holding->is_loaded = true;
+    auto& part = holding->lots[{move_.dimension(end, "lot"),
+                                is_outside(locations_.type_of(move_.dimension(end, "location")))}];
+    if (part.empty()) keep(2 * sizeof(integration::DatedAmount));
+    add(part, change, period);
+  }
+  add(holding->amounts, change, period);
+  return holding;
+}
+
+// Returns true if the current entry affects the result, is not a reversal, and is not fully
+// reversed. Only such entries are reported in gaps.
+bool Stock::is_in_force(std::string_view id) {
+  return !reversals_.is_out_of_force(id, move_.quantity()) &&
+         (holding_at(position_at("from")) != nullptr || holding_at(position_at("to")) != nullptr);
+}
+
+// Returns the entry's stated time, if any. A plain date is interpreted in the plant's time zone.
+std::optional<TimeParts> Stock::time_of_entry(std::string_view id, Raw data) {
+  if (query_.by_commit_time) return std::nullopt;
+  Raw given, day;
+  data.fields([&](std::string_view name, Raw value) {
+    if (name == "time") given = value;
+    if (name == "extension") day = value["day"];
+  });
+  if (auto date = day.is_string() ? time_parts_of(day.text()) : std::nullopt) return date;
+  auto time = time_parts_of(given.text());
+  const auto is_set = [](Raw field) { return !field.source().empty() && field.source() != "null"; };
+  if (!time && (is_set(given) || is_set(day)) && is_in_force(id))
+    add_gap({"unreadable_times", "These entries have an invalid time and count from their commit"},
+            id);
+  // Earlier versions of the example mappings stored a plain date as midnight UTC, and also set
+  // the field `original`. Such a time is read as a local date if the ID of the entry's origin
+  // starts with "stock.move,". Otherwise it stays UTC, and a gap is added if the difference
+  // affects the result.
+  if (!time || !given.source().ends_with("T00:00:00Z\"") || !data["original"].is_object())
+    return time;
+  TimeParts local = *time;
+  local.zone.clear();
+  if (data["origin"]["id"].text().starts_with("stock.move,")) return local;
+  if ((cut_off_.moment_of(local) < cut_off_.until) != (time->unix_time() < cut_off_.until) &&
+      is_in_force(id))
+    add_gap({"ambiguous_days",
+             "These entries are dated midnight UTC, which may stand for a day in the time zone "
+             "of the plant"},
+            id);
+  return time;
+}
+
+// Adds the current entry if it happened before the cut-off. An entry counts from its stated time,
+// or else from its commit. A reversal without a time counts from the time of its original.
+void Stock::sum_entry(std::string_view id, const record::Record& entry) {
+  const Millis committed{static_cast<Millis::rep>(times_.time_of(entry))};
+  auto time = time_of_entry(id, move_.field("data"));
+  const Millis posted = original_ && !query_.by_commit_time
+                            ? Millis{static_cast<Millis::rep>(times_.time_of(*original_))}
+                            : committed;
+  if (original_) {
+    const auto own = time_of_entry(id, Raw{original_->value.view()}["data"]);
+    // If the original has no time, its reversal must not count before the original's commit.
+    if (!time || (!own && posted >= cut_off_.until)) time = own;
+  }
+  if ((time ? cut_off_.moment_of(*time) : posted) >= cut_off_.until) {
+    if (!time && !query_.by_commit_time) note_undated(id);
+    return;
+  }
+  note_packs(entry);
+  if (may_net_locations_)
+    if (const Holding* source = holding_at(position_at("from"));
+        source != nullptr && source == holding_at(position_at("to")))
+      note_netted_locations();
+  Holding *source = add_end("from", entry), *target = add_end("to", entry);
+  if (source == nullptr && target == nullptr) return;
+  if (time && query_.ledger == "stock_moves") note_opening_times(id, entry, *time, source, target);
+  late_ += committed >= cut_off_.until ? 1 : 0;
+  undated_ += time ? 0 : 1;
+}
+
+std::string Stock::lot_location(const char* end) const {
+  return move_.dimension(end, "item") + '\0' + move_.dimension(end, "lot") + '\0' +
+         move_.dimension(end, "location");
+}
+
+// Returns the latest moment that `time` can mean. Exactly midnight may stand for the whole day.
+Millis Stock::latest_moment(const TimeParts& time) const {
+  constexpr Millis day = std::chrono::days{1};
+  return cut_off_.moment_of(time) +
+         (time.unix_time() % day == Millis{0} ? day - Millis{1} : Millis{0});
+}
+
+// Records the times of opening stock and of other entries, to detect entries that are dated
+// before the opening stock.
+void Stock::note_opening_times(std::string_view id, const record::Record& entry,
+                               const TimeParts& time, Holding* source, Holding* target) {
+  const Raw data = move_.field("data");
+  const bool is_opening = data["reason"].text() == "opening";
+  if (is_opening && target != nullptr && is_in_force(id)) {
+    const Millis at = cut_off_.moment_of(time);
+    const auto [first, is_new] = openings_.try_emplace(lot_location("to"));
+    if (is_new) keep(first->first.size());
+    if (at < first->second.time) first->second = {at, entry.revision, data["origin"].is_object()};
+    target->last_opening = std::max(target->last_opening, at);
+  }
+  for (Holding* one : {source, target}) {
+    if (one == nullptr) continue;
+    if (!is_opening) one->first_move = std::min(one->first_move, latest_moment(time));
+    may_precede_opening_ = may_precede_opening_ || one->first_move < one->last_opening;
+  }
+}
+
+// Reports entries that are dated before the opening stock. The opening stock probably includes
+// them, so they would count twice. Nothing is reported if an adapter posted whichever of the two
+// was committed later, because a person has then decided to count both.
+void Stock::plan_earlier_moves() {
+  then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
+    if (entry.revision > revision_) return;
+    move_.read(entry.value.view());
+    for (const bool is_target : {false, true}) {
+      const auto found = openings_.find(lot_location(is_target ? "to" : "from"));
+      if (found == openings_.end()) continue;
+      Opening& opening = found->second;
+      const Raw data = move_.field("data");
+      const auto time = time_of_entry(id, data);
+      if (!time || latest_moment(*time) >= opening.time || !is_in_force(id)) continue;
+      const Decimal change = is_target ? move_.quantity() : move_.quantity().negated();
+      opening.stock_before = opening.stock_before.plus(change).value_or(change);
+      if (!(entry.revision > opening.revision ? data["origin"].is_object() : opening.is_from_hub))
+        opening.earlier_move = id;
+    }
+  });
+  then([this] {
+    for (const auto& [lot_key, opening] : openings_)
+      if (!opening.stock_before.is_zero() && !opening.earlier_move.empty())
+        add_gap({"before_opening",
+                 "These entries are older than the opening stock, which probably includes them. "
+                 "If it does, reverse them"},
+                opening.earlier_move);
+    return true;
+  });
+}
+
+// Handles an entry without a time that was committed after the cut-off. It is left out, but is
+// remembered for a gap because it may belong to the period.
+void Stock::note_undated(std::string_view id) {
+  Holding* target = holding_at(position_at("to"));
+  if (target != nullptr || holding_at(position_at("from")) != nullptr) ++undated_;
+  if (target == nullptr || target->lacks_opening || !is_in_force(id)) return;
+  target->undated = id;
+  target->lacks_opening = move_.field("data")["reason"].text() == "opening";
+}
+
+// Returns the position at one end of the current entry. Dimensions that the query ignores are
+// empty.
+std::string_view Stock::position_at(std::string_view end) {
+  position_.clear();
+  for (const Dimension& one : dimensions_) {
+    if (one.is_kept || one.is_location || one.is_item || !one.wanted.empty())
+      position_ += move_.dimension(end, one.name);
+    position_ += '\0';
+  }
+  return position_;
+}
+
+}  // namespace mainstay::answers
