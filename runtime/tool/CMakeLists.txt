@@ -18,10 +18,10 @@ mainstay_library(tool
   SOURCES backup/backup.cpp backup/backup_log.cpp backup/backup_sets.cpp commands.cpp debug/redact.cpp document.cpp
           lab/bench.cpp print.cpp records/answers.cpp records/export.cpp records/import.cpp records/import_changes.cpp
           records/import_cells.cpp records/import_position.cpp records/import_review.cpp records/import_schema.cpp
-          records/import_source.cpp records/import_writer.cpp records/lists.cpp records/purge.cpp
+          records/import_open.cpp records/import_source.cpp records/import_writer.cpp records/lists.cpp records/purge.cpp
           flow/flow_factors.cpp
           records/purge_archive.cpp records/watch.cpp region/region_compare.cpp restore/restore_history.cpp restore/restore_records.cpp
-          restore/restore_rescue.cpp
+          restore/restore_rescue.cpp restore/restore_write_back.cpp
   UNOPTIMIZED ${CMAKE_CURRENT_BINARY_DIR}/deploy_files.cpp ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp actor/actor_commands.cpp
               actor/actor_new.cpp backup/backup_kit.cpp backup/backup_prune.cpp backup/backup_retire.cpp backup/backup_run.cpp
               backup/kit_page.cpp cli/command_text.cpp cli/command_tree.cpp cli/completion.cpp cli/examples.cpp cli/help.cpp
@@ -42,7 +42,7 @@ mainstay_library(tool
               deploy/deploy_arbiter.cpp deploy/deploy_backup.cpp deploy/deploy_clients.cpp deploy/deploy_data.cpp
               deploy/deploy_definitions.cpp deploy/deploy_join.cpp deploy/deploy_rebuild.cpp deploy/deploy_restore.cpp
               deploy/deploy_unsent.cpp deploy/deployed_site.cpp deploy/deployment.cpp deploy/site_client.cpp deploy/toml_edit.cpp
-              restore/restore_effects.cpp
+              restore/restore_directory.cpp restore/restore_effects.cpp
   DEPENDS mainstay_base mainstay_client mainstay_text mainstay_cluster mainstay_config mainstay_http mainstay_sys mainstay_integration
           mainstay_doctor mainstay_upgrade
   PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture

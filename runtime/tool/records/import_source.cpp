@@ -1,10 +1,17 @@
+// The part of ImportSource that turns the lines of an open file into items. import_open.cpp opens
+// the file, and import_cells.cpp converts the cells of a table.
+//
+// A "line" is one JSON document or table row, even if it spans several lines of the file. Each line
+// is first read as JSON text and added to the hash in the import's position. A resumed import uses
+// that hash to detect a changed file. Then fill() builds the write for the line.
+//
+// A "fault" is an error that rejects one line but does not stop the reading. A "verdict" says
+// whether a row is a record, or a total or remark of a printed report. note() collects warnings for
+// the user.
 #include "runtime/tool/records/import_source.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
-#include <fstream>
-#include <memory>
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/checksum.hpp"
@@ -12,7 +19,6 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 #include "runtime/integration/mapping/signs.hpp"
-#include "runtime/sys/file.hpp"
 #include "runtime/text/damage.hpp"
 #include "runtime/text/header.hpp"
 #include "runtime/text/shape.hpp"
@@ -20,105 +26,17 @@
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/import_schema.hpp"
 #include "runtime/tool/records/import_wording.hpp"
-#include "runtime/workbook/workbook.hpp"
 
 namespace mainstay::tool {
 
 namespace {
 
-// Leaves room for a value of the maximum size that is pretty-printed.
-constexpr std::size_t document_bytes_max = 4 * limits::record_value_bytes_max;
 // Limits the memory of the duplicate check, which needs 16 bytes per key.
 constexpr std::size_t keys_compared_max = 10'000'000;
 constexpr std::uint64_t skipped_lines_named_max = 20;
 
 std::string at_line(std::uint64_t line) {
   return "line " + std::to_string(line) + ": ";
-}
-
-Result<std::shared_ptr<std::istream>> open_file(const std::string& path) {
-  std::error_code error;
-  if (std::filesystem::is_directory(path, error))
-    return fail(Errc::invalid_argument, path + " is a directory, not a file");
-  errno = 0;
-  auto stream = std::make_shared<std::ifstream>(path, std::ios::binary);
-  if (!*stream) return Failure{sys::system_error("open", path, errno)};
-  return std::shared_ptr<std::istream>{std::move(stream)};
-}
-
-// Skips leading byte-order marks and white space, in any encoding.
-std::string_view content_of(std::string_view bytes) {
-  constexpr std::string_view before{"\xEF\xBB\xBF\xFF\xFE\0 \t\r\n", 10};
-  return bytes.substr(std::min(bytes.find_first_not_of(before), bytes.size()));
-}
-
-// Returns true for HTML or XML, which some ERP systems and spreadsheets export under an .xls name.
-bool is_page(std::string_view bytes) {
-  const std::string beginning = lower(content_of(bytes).substr(0, 10));
-  for (const char* tag : {"<html", "<!doctype", "<table", "<meta", "<?xml"})
-    if (beginning.starts_with(tag)) return true;
-  return false;
-}
-
-bool contains_table(const ImportOptions& options, std::string_view beginning) {
-  if (!options.format.empty()) return options.format == "csv";
-  const std::string ending = lower(std::filesystem::path{options.file}.extension().string());
-  if (ending == ".csv" || ending == ".tsv") return true;
-  if (ending == ".ndjson" || ending == ".jsonl" || ending == ".json") return false;
-  const std::string_view content = content_of(beginning);
-  return !content.empty() && content.front() != '{' && content.front() != '[';
-}
-
-bool is_workbook(const ImportOptions& options, std::string_view beginning) {
-  if (!options.format.empty()) return options.format == "xlsx";
-  // Some programs export CSV as .xlsx, so the content decides. D0 CF starts an old Office file.
-  const std::string ending = lower(std::filesystem::path{options.file}.extension().string());
-  return workbook::has_zip_signature(beginning) ||
-         (ending == ".xlsx" && (beginning.empty() || beginning.starts_with("\xD0\xCF")));
-}
-
-// A ZIP archive is read from its end, so the content of a pipe must be stored first.
-Result<workbook::Bytes> workbook_bytes(const ImportOptions& options, std::string piece,
-                                       const text::Source::Read& read) {
-  std::error_code error;
-  if (options.file != "-" && std::filesystem::is_regular_file(options.file, error))
-    return workbook::Bytes::of_file(options.file);
-  const auto spool = std::make_shared<workbook::Spool>();
-  while (!piece.empty()) {
-    TRY(spool->append(piece));
-    if (spool->size() > options.unpacked_bytes_max)
-      return workbook::exceeds_unpacked_limit("the workbook", options.unpacked_bytes_max);
-    TRY_ASSIGN(piece, read());
-  }
-  return workbook::Bytes{spool->size(), [spool](std::uint64_t offset, std::size_t bytes) {
-                           return spool->read(offset, bytes);
-                         }};
-}
-
-text::TableForm imported_table_form(const ImportOptions& options) {
-  text::TableForm form = options.table;
-  form.required = {options.key};
-  form.required.insert(form.required.end(), options.json_columns.begin(),
-                       options.json_columns.end());
-  form.required.insert(form.required.end(), form.expected.begin(), form.expected.end());
-  form.ignores_unused = true;
-  return form;
-}
-
-// Checks the beginning of the file for text in another encoding that happens to be valid UTF-8.
-// Returns a warning, or "". If another line there is invalid UTF-8, it fails at once. Otherwise,
-// garbled lines would be written before the import reaches that line.
-Result<std::string> check_encoding(const ImportOptions& options, std::string_view beginning) {
-  if (!options.encoding.empty()) return std::string{};
-  const text::ChanceUtf8 found = text::chance_utf8_in(beginning);
-  if (found.line == 0) return std::string{};
-  const std::string doubt = "line " + std::to_string(found.line) +
-                            " may be valid UTF-8 only by chance. Name the file's encoding with "
-                            "--encoding, such as gbk or utf-8";
-  if (found.invalid_line == 0) return doubt;
-  return fail(Errc::invalid_argument, "nothing was imported, because line " +
-                                          std::to_string(found.invalid_line) +
-                                          " is not UTF-8, and " + doubt);
 }
 
 std::string text_date_notice(const text::Table& table, const text::TableRow& row,
@@ -158,6 +76,14 @@ std::vector<std::string> labelled_fields(const json::Value& row, const std::stri
 
 // If `object` is a line from `mainstay export`, returns the value or ledger entry nested in it.
 // Returns null for any other object, in which a field named "value" is an ordinary field.
+// Such a line is recognized by its number of members and by their names:
+//
+//   record, short form   key, value
+//   record, long form    key, value, revision, version
+//   ledger, short form   id, entry
+//   ledger, long form    id, entry, revision, time
+//
+// `key` is the name of the import's key field. The caller has checked that `object` has this field.
 const json::Value* exported_value(const json::Value& object, const std::string& key, bool ledger) {
   const std::string inner = ledger ? "entry" : "value";
   if (key != (ledger ? "id" : "key")) return nullptr;
@@ -184,106 +110,6 @@ const json::Value& ImportItem::value() const {
   return *write.find("put")->find("value");
 }
 
-Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in) {
-  if (options.ledger && options.key == "key") options.key = "id";
-  std::shared_ptr<std::istream> stream{&in, [](std::istream*) {}};
-  if (options.file != "-") {
-    TRY_ASSIGN(stream, open_file(options.file));
-  }
-  constexpr std::size_t piece_bytes = 256 * 1024;
-  const auto read = [stream, name = options.file]() -> Result<std::string> {
-    std::string piece(piece_bytes, '\0');
-    stream->read(piece.data(), static_cast<std::streamsize>(piece.size()));
-    piece.resize(static_cast<std::size_t>(stream->gcount()));
-    if (stream->bad()) return fail(Errc::io_error, "cannot read " + name);
-    return piece;
-  };
-  TRY_ASSIGN(std::string beginning, read());
-  if (is_workbook(options, beginning))
-    return open_workbook(std::move(options), std::move(beginning), read);
-  if (!options.sheet.empty())
-    return fail(Errc::invalid_argument,
-                options.file + " is not an Excel workbook, so --sheet cannot be used");
-  if (is_page(beginning))
-    return fail(
-        Errc::invalid_argument,
-        options.file +
-            " contains HTML or XML. Open it in a spreadsheet program and save it as CSV or .xlsx");
-  // The piece may end in the middle of a character, so only its complete lines are checked.
-  const std::size_t whole =
-      beginning.size() < piece_bytes ? piece_bytes : beginning.rfind('\n') + 1;
-  TRY_ASSIGN(const std::string doubt, check_encoding(options, beginning.substr(0, whole)));
-  const auto noted = [&doubt](Result<ImportSource> opened) {
-    if (opened && !doubt.empty()) opened->note("encoding", doubt);
-    return opened;
-  };
-  const bool has_table = contains_table(options, beginning);
-  text::Source source{[read, beginning]() mutable -> Result<std::string> {
-                        return beginning.empty() ? read() : std::exchange(beginning, {});
-                      },
-                      {.declared = {}, .set = options.encoding}};
-  if (has_table)
-    return noted(
-        of_table(options, text::Table::open(std::move(source), imported_table_form(options))));
-  if (!options.table.expected.empty())
-    return fail(Errc::invalid_argument,
-                options.file + " is not a table, so --columns cannot be used");
-  TRY_ASSIGN(auto documents, text::Documents::open(std::move(source), document_bytes_max));
-  ImportSource result{std::move(options), std::move(documents)};
-  if (!result.options_.json_columns.empty() || !result.options_.decimal.empty())
-    result.note("options", "the file is not a table, so --as-json and --decimal have no effect");
-  return noted(std::move(result));
-}
-
-Result<ImportSource> ImportSource::open_workbook(ImportOptions options, std::string beginning,
-                                                 const text::Source::Read& read) {
-  TRY_ASSIGN(workbook::Bytes bytes, workbook_bytes(options, std::move(beginning), read));
-  const auto count = std::make_shared<std::uint64_t>(0);
-  bytes.read_at = [count, read_at = bytes.read_at](std::uint64_t offset, std::size_t size) {
-    *count += size;
-    return read_at(offset, size);
-  };
-  const auto book = workbook::Workbook::open(
-      std::move(bytes), {options.sheet, options.unpacked_bytes_max}, imported_table_form(options));
-  *count = 0;
-  TRY_ASSIGN(ImportSource source,
-             of_table(std::move(options), book ? book->table() : Failure{book.error()}));
-  source.workbook_bytes_ = count;
-  if (!book->other_sheets().empty())
-    source.note("sheets", "only the sheet '" + book->sheet_name() + "' is imported, and not " +
-                              text::quoted_names(book->other_sheets()) +
-                              ". To choose a sheet, use --sheet");
-  return source;
-}
-
-Result<ImportSource> ImportSource::of_table(ImportOptions options, Result<text::Table> opened) {
-  if (!opened) {
-    const bool no_key = opened.error().message.starts_with("there is no column '" + options.key);
-    return fail(opened.error().code,
-                options.file + ": " + opened.error().message +
-                    (no_key ? ". Use --key to name the column that contains the keys" : ""));
-  }
-  ImportSource result{std::move(options), std::move(*opened)};
-  // Names may be given in another letter case than the file has.
-  const auto& table = std::get<text::Table>(result.reader_);
-  const auto as_written = [&](const std::string& name) {
-    return table.columns()[*table.column(name)];
-  };
-  const text::TableForm form = imported_table_form(result.options_);
-  for (const std::string& name : table.columns())
-    if (text::is_unused(name, form)) result.unused_columns_.push_back(name);
-  if (!result.options_.keep_totals) result.report_.emplace(table.columns().size());
-  const std::string key = as_written(result.options_.key);
-  const std::string& first = table.columns().front();
-  // An apostrophe before the key's or the first title marks a file from `export --spreadsheet`.
-  result.has_text_cells_ =
-      (key.starts_with('\'') || (first.starts_with('\'') && !first.ends_with('\''))) &&
-      !result.options_.key.starts_with('\'');
-  result.options_.key = result.text_of(key);
-  for (std::string& name : result.options_.json_columns) name = result.text_of(as_written(name));
-  return result;
-}
-
 std::uint64_t ImportSource::bytes() const {
   if (workbook_bytes_) return *workbook_bytes_;
   return std::visit([](const auto& reader) { return reader.source().bytes(); }, reader_);
@@ -308,6 +134,9 @@ std::string ImportSource::text_of(std::string cell) const {
 }
 
 // Parses a field as JSON, or as a number with a decimal comma or with thousands separators.
+// --decimal says which character is the decimal mark. Without it, the field is read in both ways.
+// For example, "1,5" is valid only with a decimal comma and gives 1.5. "1,234" is valid in both
+// ways with different results, so it is an error.
 Result<json::Value> ImportSource::typed(const std::string& column, const std::string& field) const {
   const auto wrong = [&](const std::string& why) {
     return fail(Errc::invalid_argument,
@@ -321,6 +150,7 @@ Result<json::Value> ImportSource::typed(const std::string& column, const std::st
   const std::string signs = integration::plain_signs(field);
   const std::size_t group = signs.find_first_of(" '");
   const bool has_group = group != std::string::npos;
+  // The two readings: with a decimal point, and with a decimal comma. Either one may fail.
   const auto with_point = integration::plain_number(field, {'.', has_group ? signs[group] : ','});
   const auto with_comma = integration::plain_number(field, {',', has_group ? signs[group] : '.'});
   // Programs write measured values as 1.5e+06, which is accepted. The form 1.5E+06 comes from a
@@ -342,6 +172,7 @@ Result<json::Value> ImportSource::typed(const std::string& column, const std::st
                  ". Use --decimal point or --decimal comma");
   if (value && !with_point) return wrong(with_point.error().message);
   if (value) return value;
+  // The field is not JSON. It is accepted only as a number with a comma or a thousands separator.
   const bool has_mark = has_group || field.find(',') != std::string::npos;
   if (!has_mark || (!with_point && !with_comma))
     return wrong(std::string{"is not a valid number or JSON value. Correct the value"} +

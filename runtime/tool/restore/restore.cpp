@@ -1,16 +1,16 @@
 // The commands `mainstay restore cluster` and `restore plan` create a new cluster from a backup. A
 // RestorePlan is the file with which several nodes restore the same state. In contrast, `run.plan`
 // means a dry run, and `rebuild.plan()` lists the backup files to read.
+//
+// The restore point is the last moment whose writes are restored. A loss is a text that describes
+// writes that the new cluster would lack. It is empty if there are none, and the user can accept it
+// with --accept-loss. The undone log is the archived log after the restore point.
 #include <algorithm>
-#include <array>
 #include <filesystem>
 #include <iterator>
 #include <optional>
 
 #include <fmt/format.h>
-#include <pwd.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "runtime/backup/lineage.hpp"
 #include "runtime/backup/restore/undone_log.hpp"
@@ -22,8 +22,8 @@
 #include "runtime/store/row_import.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/configuration.hpp"
-#include "runtime/tool/doctor/processes.hpp"
 #include "runtime/tool/restore/restore_cluster.hpp"
+#include "runtime/tool/restore/restore_directory.hpp"
 #include "runtime/tool/restore/restore_plan.hpp"
 #include "runtime/tool/restore/restore_take_over.hpp"
 
@@ -52,45 +52,6 @@ Result<config::Config> configuration_of(const Run& run, const std::string& file)
   return config;
 }
 
-// Returns the free space, plus the size of the files that an interrupted restore has left behind.
-Result<std::uint64_t> bytes_available_for_restore(const fs::path& directory) {
-  TRY_ASSIGN(std::uint64_t room, free_bytes_at(directory));
-  std::error_code error;
-  for (fs::directory_iterator at{directory / "records", error}, end; !error && at != end;
-       at.increment(error))
-    if (struct ::stat status{}; ::stat(at->path().c_str(), &status) == 0)
-      room += static_cast<std::uint64_t>(status.st_blocks) * S_BLKSIZE;
-  return room;
-}
-
-// Only warns, because the exact size depends on how full the pages get and on the replayed log.
-void warn_of_little_room(const Run& run, const config::Config& config,
-                         const backup::Manifest& manifest) {
-  constexpr std::uint64_t new_log_bytes = 64 * limits::mib;
-  const std::uint64_t ample = 2 * manifest.row_bytes + new_log_bytes + config.storage_free_min;
-  if (const auto room = bytes_available_for_restore(config.data_directory); room && *room < ample)
-    print_notice(
-        run, "'" + config.data_directory + "' has only " + size_text(*room) +
-                 " of free disk space. Depending on the sizes of the records, the node may need " +
-                 size_text(ample));
-}
-
-// Checks, before anything is written, that the data directory is unused, empty and large enough.
-Result<void> check_target(const config::Config& config, const backup::Manifest& manifest) {
-  const fs::path directory = config.data_directory;
-  if (doctor::is_locked(directory / "lock"))
-    return fail(Errc::conflict, "'" + config.data_directory + "' is in use. Stop the node first");
-  TRY(store::RowImport::check_empty(directory));
-  const std::uint64_t wanted = manifest.row_bytes + config.storage_free_min;
-  TRY_ASSIGN(const std::uint64_t free, bytes_available_for_restore(directory));
-  if (free >= wanted) return {};
-  return fail(Errc::storage_full,
-              "'" + config.data_directory + "' has " + size_text(free) +
-                  " of free disk space, which is not enough for the restore. Including the reserve "
-                  "set by 'storage.free_min', the restore needs at least " +
-                  size_text(wanted));
-}
-
 consensus::Member self_of(const config::Config& config, Incarnation incarnation) {
   consensus::Member self;
   self.id = NodeId{config.node_id};
@@ -109,58 +70,6 @@ std::vector<consensus::Member> listed_in(const config::Config& config) {
     member.api_address = peer.api_address;
   }
   return listed;
-}
-
-// When root runs the restore, gives all files to the owner of the data directory.
-Result<void> give_to_owner(const fs::path& directory) {
-  struct ::stat status {};
-  if (::geteuid() != 0 || ::stat(directory.c_str(), &status) != 0) return {};
-  std::error_code error;
-  for (fs::recursive_directory_iterator at{directory, error}, end; !error && at != end;
-       at.increment(error))
-    if (::lchown(at->path().c_str(), status.st_uid, status.st_gid) != 0)
-      return Failure{sys::system_error("change the owner of", at->path(), errno)};
-  if (error) return Failure{sys::system_error("list", directory, error.value())};
-  return {};
-}
-
-// Guesses the user that the node runs as, from the owner of the parent directory or of the
-// configuration file. The packages give both to root, and run the node as the user "mainstay".
-std::optional<std::pair<::uid_t, ::gid_t>> user_of_node(const fs::path& above,
-                                                        const fs::path& configuration) {
-  for (const fs::path& path : {above, configuration})
-    if (struct ::stat status{}; ::stat(path.c_str(), &status) == 0 && status.st_uid != 0)
-      return std::pair{status.st_uid, status.st_gid};
-  ::passwd entry{};
-  ::passwd* found = nullptr;
-  std::array<char, 4096> buffer{};
-  ::getpwnam_r("mainstay", &entry, buffer.data(), buffer.size(), &found);
-  if (found == nullptr) return std::nullopt;
-  return std::pair{entry.pw_uid, entry.pw_gid};
-}
-
-// When root runs the restore, creates a missing data directory that the node's user owns.
-Result<void> make_data_directory(const Run& run, const fs::path& directory,
-                                 const fs::path& configuration) {
-  std::error_code error;
-  std::vector<fs::path> missing;
-  fs::path above = fs::absolute(directory, error);
-  for (; !fs::exists(above, error) && above.has_relative_path(); above = above.parent_path())
-    missing.push_back(above);
-  if (::geteuid() != 0 || missing.empty()) return {};
-  TRY(sys::make_directory(directory));
-  const auto user = user_of_node(above, configuration);
-  if (!user) {
-    print_notice(run,
-                 "created '" + directory.string() +
-                     "' for root. If the node runs as another user, give the directory to that "
-                     "user with `chown -R`");
-    return {};
-  }
-  for (const fs::path& made : missing)
-    if (::chown(made.c_str(), user->first, user->second) != 0)
-      return Failure{sys::system_error("change the owner of", made, errno)};
-  return {};
 }
 
 std::uint64_t user_records_in(const record::StateReader& view) {
@@ -276,11 +185,19 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   return rows;
 }
 
-// Imports the backup, checks for data loss and pauses the adapters. `offered` is the archive's end.
+// Fills the data directory in four steps:
+//
+//   1. It imports the backup and replays the archived log up to the restore point.
+//   2. It checks that any loss was accepted, either in `options` or in the `plan`.
+//   3. It reviews the undone log, unless this is a drill or the cluster joins as a second region.
+//   4. It makes the final writes, which pause the adapters, and stores the first membership.
+//
+// `plan` is null unless the restore follows a plan file.
 Result<RestoredCluster> write_directory(const Run& run, const config::Config& config,
                                         OpenedSource& source, const RestoreSource* options,
                                         const RestorePlan* plan) {
   const ClusterId origin = source.rebuild.plan().set.cluster;
+  // The end of the archived log. A plan fixes it, so that all nodes use the same position.
   const backup::Position offered =
       plan != nullptr ? plan->offered : backup::archived_position(*source.repository, origin);
   TRY_ASSIGN(const backup::Rebuilt rebuilt, read_records(run, config, source.rebuild));
@@ -301,6 +218,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   if (!pairing.is_paired()) pairing = {};
   // With --as-region, the new cluster joins the backup's cluster as its second region.
   const bool joins = options != nullptr && !options->as_region.empty();
+  // The rows that list the outbound operations that were sent after the restore point.
   std::vector<record::Action> undone;
   if (options != nullptr && !joins) {
     TRY_ASSIGN(undone, review_undone_log(run, source, *options, *saved, offered.entry,
@@ -313,6 +231,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
     user_records = user_records_in(view);
     if (joins) return forget_peer_state(view);
     std::vector<record::Action> actions = pause_actions(run, config, view, plan);
+    // A plan file of format 1 gets only the writes that pause the adapters and services.
     if (plan != nullptr && plan->format == 1) return actions;
     // The rows are added only if their collection exists, or if one of `actions` declares it.
     if (!undone.empty() &&
@@ -431,6 +350,10 @@ Result<std::string> planned_loss(const Run& run, const RestorePlan& plan,
   return plan.loss;
 }
 
+// Runs `restore cluster`. It checks the plan file, the data directory and the expected loss before
+// it writes anything. A dry run prints its preview before the loss is checked, so that the user
+// sees the preview even if the restore would be refused. The founder is the plan's node with the
+// lowest ID.
 Result<int> run_restore(const Run& run, RestoreOptions options) {
   TRY_ASSIGN(const config::Config config, configuration_of(run, options.configuration));
   std::optional<RestorePlan> plan;

@@ -1,9 +1,12 @@
 // The commands `mainstay restore record` and `restore collection` write earlier values of records
 // back as ordinary writes. The values come from a backup (--from), or from the cluster's history.
+//
+// The restore point is the time or revision that the user asks for. In this file, `then` is a
+// record's value at that point, and `now` is its current value. The history consists of the earlier
+// versions that the running cluster still keeps. `run.plan` is true for a dry run.
 #include <algorithm>
 #include <map>
 #include <ostream>
-#include <span>
 
 #include "runtime/backup/restore/undone_log.hpp"
 #include "runtime/base/checksum.hpp"
@@ -18,14 +21,12 @@
 #include "runtime/tool/restore/restore_effects.hpp"
 #include "runtime/tool/restore/restore_history.hpp"
 #include "runtime/tool/restore/restore_scratch.hpp"
+#include "runtime/tool/restore/restore_write_back.hpp"
 
 namespace mainstay::tool {
 
 namespace {
 
-// The limits of one write-back transaction. The API allows 256 conditions and 2 MiB.
-constexpr std::size_t restore_batch_records_max = 250;
-constexpr std::size_t restore_batch_bytes_max = 1 << 20;
 constexpr std::size_t shown_bytes_max = 60;  // Longer values are shortened in the output.
 
 struct RecordsOptions {
@@ -33,13 +34,6 @@ struct RecordsOptions {
   std::string collection, key, scratch, operation;
   std::uint64_t revision = 0;
   bool is_state_only = false;
-};
-
-// A record to restore, because its value at the restore point differs from its current value.
-struct RecordToRestore {
-  std::string key;
-  std::uint64_t version = 0;  // The current version, or 0 if the record does not exist.
-  std::string now, then;      // The current value and the value at the restore point, as JSON text.
 };
 
 // The differences between a collection at the restore point and its current state.
@@ -147,9 +141,18 @@ Result<backup::Moment> wanted_moment(const Run& run, const RecordsOptions& optio
 }
 
 // --- The states of durable actors ---
+//
+// A turn is one run of an actor's handler. Besides changing the actor's state, it can set timers,
+// send messages and write other records. A restore takes back only the state, so those other
+// effects would remain. The command therefore refuses such a restore unless --state-only is given.
 
-// Returns the restore point as a request body for check_undone_turns(). It is null if no check is
-// needed, and an empty object if the cluster's history no longer has the restore point.
+// Returns the `check` argument of check_undone_turns(), which has one of three forms:
+//
+//   null                            No check is needed, because the collection is not an actor
+//                                   kind or because --state-only is given.
+//   {"revision": …} or {"at": …}    The restore point, as the body of the request to the cluster.
+//   {}                              The check is impossible, because the cluster's history no
+//                                   longer has the restore point.
 Result<json::Value> actor_check_of(Run& run, const RecordsOptions& options) {
   // A durable actor's state is a record in the collection that is named after the actor's kind.
   if (options.is_state_only || !cluster::mail::check_kind(options.collection)) return json::Value{};
@@ -165,6 +168,8 @@ Result<json::Value> actor_check_of(Run& run, const RecordsOptions& options) {
 }
 
 // Fails if the actor's turns (handler runs) since the restore point did more than change its state.
+// The cluster decides this in a dry run of its own restore request. The function also fails if the
+// cluster cannot tell. `check` comes from actor_check_of().
 Result<void> check_undone_turns(Run& run, const std::string& kind, const std::string& key,
                                 const json::Value& check) {
   if (check.is(json::Type::null)) return {};
@@ -375,87 +380,10 @@ Failure missing_collection(Run& run, RecordsOptions options, const backup::Momen
                             options.key + " " + shell_word(json::to_text(**then)));
 }
 
-std::string transaction_of(const std::string& collection,
-                           std::span<const RecordToRestore> records) {
-  json::Array conditions, operations;
-  for (const RecordToRestore& one : records) {
-    conditions.push_back(
-        json::Value::object({{"collection", text(collection)}, {"key", text(one.key)}}));
-    if (one.version == 0)
-      conditions.back().set("absent", json::Value::boolean(true));
-    else
-      conditions.back().set("version", number(one.version));
-    const json::Value then = json::parse(one.then).value_or(json::Value{});
-    operations.push_back(json::Value::object(
-        {{"put",
-          json::Value::object(
-              {{"collection", text(collection)}, {"key", text(one.key)}, {"value", then}})}}));
-  }
-  return json::to_text(
-      json::Value::object({{"conditions", json::Value::array(std::move(conditions))},
-                           {"operations", json::Value::array(std::move(operations))}}));
-}
-
-// Writes earlier values back in transactions. Version conditions protect concurrent changes.
-class WriteBack {
- public:
-  WriteBack(Run& run, const std::string& collection) : run_{run}, collection_{collection} {}
-
-  Result<void> add(RecordToRestore record) {
-    const std::size_t bytes = record.now.size() + record.then.size() + record.key.size();
-    if (!records_.empty() &&
-        (records_.size() == restore_batch_records_max || bytes_ + bytes > restore_batch_bytes_max))
-      TRY(send());
-    bytes_ += bytes;
-    records_.push_back(std::move(record));
-    return {};
-  }
-  Result<void> finish() {
-    TRY(send());
-    if (rejected_ == 0) return {};
-    return fail(
-        Errc::invalid_argument,
-        "the command restored " + count_text(written_, "record") +
-            ", but the collection rejected " + std::to_string(rejected_) +
-            ". Write corrected values, or change the declaration and run the command again");
-  }
-
- private:
-  Result<void> send() {
-    bytes_ = 0;
-    const std::vector<RecordToRestore> records = std::exchange(records_, {});
-    return records.empty() ? Result<void>{} : write(records);
-  }
-  // If the transaction is rejected as invalid, this bisects it to find the invalid records.
-  Result<void> write(std::span<const RecordToRestore> records) {
-    const auto reply = send_write(run_, {http::Method::post, "/v1/transactions",
-                                         transaction_of(collection_, records), "application/json"});
-    if (reply) {
-      written_ += records.size();
-      return {};
-    }
-    const Error& why = reply.error();
-    if (why.code == Errc::wrong_region && written_ == 0) return Failure{why};
-    if (why.code != Errc::invalid_argument && why.code != Errc::too_large)
-      return fail(why.code, why.message + ". The command restored " +
-                                count_text(written_, "record") +
-                                " before this error. Run it again to restore the rest");
-    if (records.size() == 1) {
-      ++rejected_;
-      print_notice(run_, records.front().key + " was not restored: " + why.message);
-      return {};
-    }
-    TRY(write(records.first(records.size() / 2)));
-    return write(records.subspan(records.size() / 2));
-  }
-
-  Run& run_;
-  const std::string& collection_;
-  std::vector<RecordToRestore> records_;
-  std::size_t bytes_ = 0;
-  std::uint64_t written_ = 0, rejected_ = 0;
-};
-
+// Restores the records that have changed or were deleted since the restore point. Records that were
+// created later are kept. All records are compared and all warnings are printed before the first
+// write. The writes take several transactions, so an error can leave the collection partly
+// restored. A second run skips the records that already have their earlier values.
 Result<int> restore_collection(Run& run, const RecordsOptions& options) {
   TRY_ASSIGN(const backup::Moment moment, wanted_moment(run, options));
   const auto collection = run.get(collection_target(options.collection));
@@ -470,17 +398,19 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
                     "deleted. Post a correcting entry instead");
   TRY_ASSIGN(const Past past, past_of(run, options, moment));
   TRY_ASSIGN(const json::Value check, actor_check_of(run, options));
+  // All actors are checked first, so that a refusal leaves the collection unchanged.
   for (const auto& [key, then] : past.earlier_values)
     TRY(check_undone_turns(run, options.collection, key, check));
   WriteBack back{run, options.collection};
   // Collects the warnings about side effects, and recognizes the records that must be skipped.
   RestoreEffects effects{run, options.collection};
   std::vector<RecordToRestore> to_restore;
-  json::Array rows;
+  json::Array rows;  // The table that a dry run prints instead of filling `to_restore`.
   std::uint64_t count = 0;
   for (const auto& [key, then] : past.earlier_values) {
     TRY_ASSIGN(auto record, compare(run, options.collection, key, then));
     if (!record) continue;
+    // Version 0 means that the record is deleted. If a purge deleted it, it stays deleted.
     if (record->version == 0) {
       TRY_ASSIGN(const bool is_purged, effects.was_purged(key, past.revision));
       if (is_purged) continue;
