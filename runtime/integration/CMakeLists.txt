@@ -15,7 +15,7 @@ mainstay_library(integration
     adapter.cpp mapping/compiler.cpp mapping/condition.cpp mapping/date_pattern.cpp mapping/dates.cpp mapping/exact.cpp
     mapping/list_merge.cpp mapping/mapping.cpp mapping/name_id.cpp mapping/names.cpp mapping/number.cpp mapping/own_units.cpp
     mapping/rule.cpp mapping/shape.cpp mapping/signs.cpp mapping/text.cpp mapping/units.cpp mapping/zones.cpp canonical/collections.cpp
-    canonical/lots.cpp
+    canonical/from_facts_lots.cpp canonical/lots.cpp
     canonical/from_facts.cpp canonical/item_units.cpp canonical/lattice.cpp canonical/origin.cpp canonical/relations.cpp hub/collections.cpp
     hub/commands.cpp hub/commit.cpp hub/reconcile/comparison.cpp hub/definition.cpp hub/derived.cpp hub/verification.cpp
     hub/outbound/exporter.cpp hub/inbound/fingerprint.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp

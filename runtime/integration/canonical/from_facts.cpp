@@ -1,7 +1,12 @@
+// Derives the lines of an order from its shipments, and the output of a production order from its
+// reports. from_facts_lots.cpp derives the state of a lot.
+//
+// A line's `open` quantity has yet to be shipped. A report states how many parts were good, were
+// scrap or need rework. The comment on fill_made() in the header defines step, counter, sheet and
+// unplaced.
 #include "runtime/integration/canonical/from_facts.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <set>
@@ -10,7 +15,6 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
@@ -246,7 +250,11 @@ class CounterLots {
 };
 
 // Warns about reports of good parts that may describe the same parts twice. The reports may also be
-// correct, so they still count.
+// correct, so they still count. There are two causes:
+//
+//   1. A sheet reports parts that a machine's counter may have counted too.
+//   2. A report counts as output although it may belong to an earlier step, whose parts the last
+//      step reports again.
 class RepeatedParts {
  public:
   void add(const Fact& report, ReportedStep step) {
@@ -261,6 +269,8 @@ class RepeatedParts {
       unplaced_ = report.key;
   }
 
+  // Adds the warnings. `steps` is the number of the order's steps, `good` is the total of its good
+  // parts, and `ordered` is its quantity.
   void report_to(std::size_t steps, const Decimal& good, const Decimal& ordered,
                  Uncounted& uncounted) const {
     const bool exceeds_order = good > ordered;
@@ -291,7 +301,10 @@ class RepeatedParts {
   // The key of the first report of each machine. `counters_` has the cumulative reports, and
   // `sheets_` the others.
   std::map<std::string, std::string> counters_, sheets_;
+  // `sources_` has "machine/segment" for each unplaced report, and "/" for all other reports.
+  // `segments_` has the segments that the reports name.
   std::set<std::string> sources_, segments_;
+  // The keys of the first unplaced report, and of the first report whose step is `shared`.
   std::string unplaced_, shared_;
 };
 
@@ -299,11 +312,15 @@ class RepeatedParts {
 using ReportGroups = std::map<std::pair<std::string, WallTime>, std::vector<ProductionFact>>;
 
 // Returns the totals in the order's unit, or nullopt if no group can be converted.
+// The groups are added one at a time. A group that cannot be summed or converted is left out and
+// described in `uncounted`, so that the other groups still count.
 std::optional<ProductionTotals> made_of(const Value& order, const ReportGroups& groups,
                                         ItemUnits& units, Uncounted& uncounted) {
   const std::string item = text_of(order, "item"), wanted = text_of(order, "unit");
+  // The groups that count so far, each with its totals in its own unit.
   std::vector<std::pair<ReportGroups::key_type, ProductionTotals>> parts;
   std::optional<ProductionTotals> made;
+  // Recomputes the totals with one more group. It works on a copy, so a failure changes nothing.
   const auto add = [&](const ReportGroups::value_type& group) -> Result<void> {
     auto with = parts;
     TRY_ASSIGN(const ProductionTotals more, production_totals(group.second));
@@ -324,79 +341,6 @@ std::optional<ProductionTotals> made_of(const Value& order, const ReportGroups& 
     if (const auto added = add(group); !added)
       uncounted.push_back("reports in " + group.first.first + ": " + added.error().message);
   return made;
-}
-
-// --- The state of a lot, from its quality results ---
-
-std::uint64_t run_of(const Value& result) {
-  const Value* run = result.find("run");
-  std::uint64_t number = 0;
-  if (run != nullptr && run->is(Type::number))
-    std::from_chars(run->text().data(), run->text().data() + run->text().size(), number);
-  return number;
-}
-
-std::optional<bool> releases(const Value& result) {
-  const std::string disposition = text_of(result, "disposition");
-  // Rework is followed by another test, and the lot stays blocked until then.
-  if (disposition.empty() || disposition == "rework") return std::nullopt;
-  return disposition == "released";
-}
-
-// Finds the quality results that a later release covers. A release also covers the earlier runs of
-// the same test, unless they have another item or a later time.
-class LotReleases {
- public:
-  explicit LotReleases(const Facts& results) {
-    for (const Fact& result : results) {
-      if (!releases(result.value).value_or(false)) continue;
-      for (const Item& item : {Item{}, Item{text_of(result.value, "item")}}) {
-        WallTime& latest = times_[test_of(result.value, item)][run_of(result.value)];
-        latest = std::max(latest, time_of(text_of(result.value, "time")).value_or(WallTime::max()));
-      }
-    }
-    for (auto& [test, runs] : times_) {
-      WallTime latest{};
-      for (auto run = runs.rbegin(); run != runs.rend(); ++run)
-        run->second = latest = std::max(latest, run->second);
-    }
-  }
-
-  bool cover(const Value& result) const {
-    const std::string item = text_of(result, "item");
-    return item.empty() ? cover(result, Item{}) : cover(result, item) || cover(result, "");
-  }
-
- private:
-  using Item = std::optional<std::string>;  // nullopt stands for all items.
-  using Test = std::tuple<std::string, std::string, Item>;
-
-  static Test test_of(const Value& result, const Item& item) {
-    return {text_of(result, "characteristic"), text_of(result, "sample"), item};
-  }
-  bool cover(const Value& result, const Item& item) const {
-    const auto runs = times_.find(test_of(result, item));
-    if (runs == times_.end()) return false;
-    const auto later = runs->second.upper_bound(run_of(result));
-    return later != runs->second.end() &&
-           time_of(text_of(result, "time")).value_or(WallTime{}) <= later->second;
-  }
-
-  // For each test and run, the time of the latest release in that run or a later one.
-  std::map<Test, std::map<std::uint64_t, WallTime>> times_;
-};
-
-LotStatus status_by(const Fact& result, const LotReleases& released) {
-  using Verdict = QualityFact::Verdict;
-  std::string verdict = text_of(result.value, "verdict");
-  if (verdict == "passed" && text_of(result.value, "disposition") == "rework") verdict = "hold";
-  const Verdict known = verdict == "passed" ? Verdict::passed
-                        : verdict == "hold" ? Verdict::hold
-                                            : Verdict::failed;
-  std::vector<DispositionFact> decisions;
-  if (const auto own = releases(result.value)) decisions.push_back({result.key, *own});
-  if (released.cover(result.value)) decisions.push_back({result.key, true});
-  return lot_state({{result.key, known}}, decisions);
 }
 
 }  // namespace
@@ -560,41 +504,6 @@ bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& 
 
 void forget_made(Value& order) {
   for (const char* name : {"good", "scrap", "rework", "finished"}) order.erase(name);
-}
-
-bool fill_lot(Value& lot, const Facts& results, ItemUnits&, Uncounted&) {
-  if (results.empty()) return false;
-  const LotReleases released{results};
-  // The result with the worst status decides. Among equal results, the newest one is used.
-  const Fact* decides = &results.front();
-  auto worst = std::tuple{LotStatus::unknown, std::uint64_t{0}, std::string_view{}};
-  for (const Fact& result : results) {
-    const auto now =
-        std::tuple{status_by(result, released), run_of(result.value), std::string_view{result.key}};
-    if (now < worst) continue;
-    decides = &result;
-    worst = now;
-  }
-  const LotStatus status = std::get<0>(worst);
-  const auto set_field = [&lot](const char* name, const std::string& text) {
-    if (text.empty())
-      lot.erase(name);
-    else
-      lot.set(name, Value::string(text));
-  };
-  set_field("status", std::string{to_string(status)});
-  set_field("result", text_of(decides->value, "result"));
-  set_field("since", text_of(decides->value, "time"));
-  set_field("reason",
-            status > LotStatus::released ? text_of(decides->value, "characteristic") : "");
-  if (const std::string item = text_of(decides->value, "item"); !item.empty())
-    set_field("item", item);
-  return true;
-}
-
-void forget_lot(Value& lot) {
-  lot.set("status", Value::string(std::string{to_string(LotStatus::unknown)}));
-  for (const char* name : {"result", "since", "reason"}) lot.erase(name);
 }
 
 }  // namespace mainstay::integration
