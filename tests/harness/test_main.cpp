@@ -18,9 +18,10 @@ namespace {
 using Paths = std::vector<std::string_view>;
 
 bool is_selected(const testing::TestInfo& test, const Paths& paths) {
-  const std::string_view file = test.file();
-  // No test lists a header among its sources. A case in a header always runs, so it is not lost.
-  if (!file.ends_with(".cpp")) return true;
+  // The compiler cache makes the path relative to the build directory, unless it is in a unity
+  // file.
+  std::string_view file = test.file();
+  while (file.starts_with("../")) file.remove_prefix(3);
   return std::ranges::any_of(paths,
                              [file](std::string_view path) { return file.starts_with(path); });
 }

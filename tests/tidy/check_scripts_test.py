@@ -116,6 +116,25 @@ class ScriptTest(unittest.TestCase):
         listed = [line for line in (TOP / "tests/smoke.txt").read_text(encoding="utf-8").splitlines() if line[:1].isalpha()]
         self.assertCountEqual(listed, self.shell("tests_of smoke .").split())
 
+    def test_every_case_of_a_shared_program_is_in_exactly_one_test(self):
+        def cases(*command):
+            names, suite = [], ""
+            for line in self.run_here(*command, "--gtest_list_tests")[1].splitlines():
+                if line.startswith("  "):
+                    names.append(suite + line.split()[0])
+                elif line:
+                    suite = line.split()[0]
+            return names
+        self.write("CTestTestfile.cmake", f'subdirs("{pathlib.Path(OPTIONS.build).resolve()}")')
+        selected = {}
+        for test in json.loads(self.run_here("ctest", "--show-only=json-v1", "-E", "^full_")[1])["tests"]:
+            _, program, *paths = test.get("command", ["", ""])
+            if program.endswith("_tests"):
+                selected.setdefault(program, []).extend(cases(program, *paths))
+        self.assertTrue(selected)
+        for program, names in selected.items():
+            self.assertEqual(sorted(cases(program)), sorted(names), program)
+
     def test_a_pattern_reaches_a_special_stage_only_if_no_other_test_matches(self):
         tests = {"a_unit": "", "a_nodes": "system", "a_limit": "system;timed", "a_server": "integration"}
         self.write("build/check/CTestTestfile.cmake", "".join(
