@@ -89,13 +89,14 @@ summarize() {
 }
 
 # build_for STAGE: builds the programs of the stage, and sets `build` to their directory. Stages that check time limits, compare releases or
-# run for hours use a fully optimized build. The others use the quick build, which ./quickstart also makes.
+# need speed use a fully optimized build. The others get the quick build, which ./quickstart also makes.
 built=
 build_for() {
   local is_quick=ON targets=(all)
   case $1 in
     system) build=build/check targets+=(mainstay_stages) ;;
     tests | tidy | tsan | coverage | kubernetes | platforms) build=build/check ;;
+    asan) build=build/optimized is_quick=OFF targets=(mainstay_product) ;; # Its tool puts the sanitized nodes under load.
     *) build=build/optimized is_quick=OFF ;;
   esac
   if [ "$built" = "$build ${targets[*]}" ]; then return; fi

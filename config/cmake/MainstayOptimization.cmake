@@ -34,7 +34,7 @@ set(MAINSTAY_PCH_runtime_test ${CMAKE_CURRENT_LIST_DIR}/pch_test.hpp)
 set(MAINSTAY_PCH_actors_test ${MAINSTAY_PCH_runtime_test} <caf/all.hpp>)
 
 # The Debian packages that these headers come from.
-set(MAINSTAY_PCH_PACKAGES libc6-dev linux-libc-dev libstdc++-*-dev libexpected-dev libfmt-dev)
+set(MAINSTAY_PCH_PACKAGES libc6-dev linux-libc-dev libclang-common-*-dev libstdc++-*-dev libexpected-dev libfmt-dev)
 set(MAINSTAY_PCH_PACKAGES_actors libcaf-dev)
 set(MAINSTAY_PCH_PACKAGES_tool libcli11-dev)
 set(MAINSTAY_PCH_PACKAGES_runtime_test libgmock-dev libgtest-dev)

@@ -35,7 +35,10 @@ def remove(build):
 
 def install(build):
     remove(build)
-    run("cmake", "--install", build, "--prefix", work_directory(build) / "prefix")
+    printed = run("cmake", "--install", build, "--prefix", work_directory(build) / "prefix")
+    is_quick = "MAINSTAY_QUICK:BOOL=ON" in pathlib.Path(build, "CMakeCache.txt").read_text(encoding="utf-8")
+    if is_quick != ("not for production" in " ".join(printed.split())):
+        raise RuntimeError("the installation must warn about production if and only if the build is quick")
 
 
 class Package:

@@ -5,7 +5,8 @@ mainstay_test(tool_test
           cluster/service_test.cpp cluster/sla_test.cpp cli/spelling_test.cpp cluster/status_test.cpp tool_test.cpp trust_test.cpp
           records/watch_test.cpp cli/help_test.cpp records/import_wording_test.cpp cluster/events_test.cpp cluster/retention_test.cpp
           flow/adapter_check_test.cpp
-  DEPENDS mainstay_tool mainstay_api mainstay_backup mainstay_tls Boost::json)
+  DEPENDS mainstay_tool mainstay_api mainstay_backup mainstay_tls Boost::json
+  DEFINITIONS MAINSTAY_QUICK=$<BOOL:${MAINSTAY_QUICK}>)
 mainstay_test(deploy_test SOURCES lab/demo_test.cpp deploy/deploy_test.cpp
           deploy/deploy_pair_test.cpp local_node_test.cpp DEPENDS mainstay_tool mainstay_api)
 mainstay_test(doctor_test SOURCES doctor/document_test.cpp doctor/findings_test.cpp cluster/member_plan_test.cpp print_test.cpp

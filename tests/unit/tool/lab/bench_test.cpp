@@ -21,6 +21,12 @@ TEST_F(BenchTest, KeepsTheRateAndCountsEveryAnswer) {
   EXPECT_GT(node_.backend.commands.size(), 50U);
 }
 
+TEST_F(BenchTest, OnlyTheQuickBuildWarnsThatItIsNotForProduction) {
+  const Ran ran = tool({"bench", "c", "--rate", "100", "--duration", "10ms"});
+  EXPECT_EQ(ran.err.find("not for production") != std::string::npos, MAINSTAY_QUICK != 0)
+      << ran.err;
+}
+
 TEST_F(BenchTest, RefusalsAreFailuresAndAStallIsNotHidden) {
   node_.backend.refusal = Error{Errc::storage_full, "planted"};
   const Ran ran = tool({"bench", "c", "--rate", "100", "--duration", "100ms"});
