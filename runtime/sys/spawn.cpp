@@ -66,6 +66,7 @@ bool tie_to_parent(::pid_t parent) {
   // separate session as much processor time as all of the caller's processes together.
   ::setpgid(0, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  errno = ESRCH;  // The parent may have ended before the signal was set.
   return ::getppid() == parent;
 }
 
@@ -113,7 +114,8 @@ bool prepare_child(const Launch& launch) {
 }
 
 // Uses vfork(). posix_spawn() can set neither the memory limit nor the parent-death signal, and
-// fork() would stall the node while it copies the page tables.
+// fork() would stall the node while it copies the page tables. Valgrind and the thread sanitizer
+// replace vfork() with fork(). A child that fails to start then only exits with 127.
 [[gnu::noinline]] ::pid_t launch_child(Launch& launch) {
   ::sigset_t all, before;
   sigfillset(&all);

@@ -266,7 +266,7 @@ TEST_F(EdiAdapterTest, AcknowledgeMayBeKilledAnywhere) {
   std::printf("killed at %zu points of acknowledge\n", points);
 }
 
-TEST_F(EdiAdapterTest, WrongSettingsAreTold) {
+TEST_F(EdiAdapterTest, WrongSettingsAreReported) {
   const auto error_for = [this](std::string_view settings) {
     const auto made = make_edi_adapter(context(settings));
     return made ? std::string{"accepted"} : made.error().message;

@@ -492,7 +492,7 @@ TEST_F(FileAdapterTest, ANewerExportEndsTheReadingOfAnOlderOne) {
   EXPECT_EQ(adapter_->observe("stock", page.next).error().code, Errc::unavailable);
 }
 
-TEST_F(FileAdapterTest, WrongSettingsAreTold) {
+TEST_F(FileAdapterTest, WrongSettingsAreReported) {
   const auto error_for = [this](std::string_view settings) {
     const auto made = make_file_adapter(context(settings));
     return made ? std::string{"accepted"} : made.error().message;

@@ -345,7 +345,7 @@ TEST_F(HttpAdapterTest, HeartbeatsReachTheCounterpartWhereThereIsAHarmlessQuesti
   EXPECT_THAT(gone.error().message, HasSubstr("GET /health: "));
 }
 
-TEST_F(HttpAdapterTest, WrongSettingsAreTold) {
+TEST_F(HttpAdapterTest, WrongSettingsAreReported) {
   EXPECT_THAT(error_for("{}"), HasSubstr("settings.poll: expected at least one of"));
   EXPECT_THAT(error_for(R"({"url":"ftp://x","out":[]})"),
               HasSubstr("settings.url: expected http://"));
