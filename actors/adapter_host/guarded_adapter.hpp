@@ -8,6 +8,7 @@
 
 namespace mainstay::adapter_host {
 
+// Returns the wrapper, which owns `adapter`.
 std::unique_ptr<integration::Adapter> guarded(std::unique_ptr<integration::Adapter> adapter);
 
 }  // namespace mainstay::adapter_host

@@ -19,6 +19,15 @@
 
 namespace mainstay::adapter_host {
 
+// A job runs one class of the integration hub step by step, and publishes its metrics:
+//
+//   SourceJob     Source      fetches inbound messages and commits them as records
+//   ExportJob     Exporter    turns record changes into queued outbound operations
+//   LaneJob       Lane        sends the queued operations
+//   ReconcileJob  Reconciler  compares the records with the external system's data
+//
+// An Adapter speaks the external system's protocol. A NodePort is a job's connection to the
+// cluster, through which it reads and commits.
 namespace {
 
 using integration::Adapter;

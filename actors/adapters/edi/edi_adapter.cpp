@@ -4,6 +4,13 @@
 //
 // Outbound, apply() writes one file for each outbound operation (an Effect). If a file with the
 // operation's name already exists, the operation counts as done.
+//
+// The namespace `edi` parses and writes the EDI syntax. These classes handle the files:
+//
+//   GuardedFolder  accesses the local or SFTP directory, and fails if a share is not mounted
+//   FolderSource   finds the complete inbound files, and archives them after the commit
+//   FolderSink     writes an outbound file, or finds it if it was written earlier
+//   FolderFiles    tells the hub about unread, uncollected and archived files
 #include "actors/adapters/edi/edi_adapter.hpp"
 
 #include <algorithm>
@@ -267,7 +274,8 @@ Result<integration::Page> EdiAdapter::backfill(const integration::Range& range,
 }
 
 Result<std::vector<Value>> EdiAdapter::decode(const RawMessage& message) {
-  // This is a placeholder for an unreadable file or a rejection. Its first line is the reason.
+  // A message with this content type stands for an unreadable file or for a rejection by the
+  // partner. It must become a dead letter, and the first line of its body is the reason.
   if (message.content_type == unreadable_content)
     return fail(Errc::invalid_argument, message.body.substr(0, message.body.find('\n')));
   TRY_ASSIGN(const std::vector<Interchange> interchanges, edi::read_interchanges(message.body));

@@ -82,19 +82,30 @@ class EdiAdapter final : public integration::Adapter,
                                      std::size_t messages_max) override;
 
  private:
+  // Returns the messages for the content of one inbound file. These are its transactions and the
+  // partner's rejections of our documents.
   Result<std::vector<integration::RawMessage>> split(const std::string& file);
+  // These four functions write acknowledgements ("answers"). answer_file() acknowledges a file
+  // before it is archived, and answer_replay() a dead letter that an operator replays. Both call
+  // answer(), which calls put_answer() for each acknowledgement file.
   Result<void> answer(const std::string& text, const std::string& occasion);
   Result<void> answer_file(const std::string& file);
   Result<void> answer_replay(const integration::RawMessage& message);
   Result<void> put_answer(const std::string& about, edi::Envelope envelope, std::string_view set,
                           const json::Value& document);
+  // Returns the configured envelope with the current date and time.
   edi::Envelope envelope_now() const;
+  // Returns the control number of an outbound operation, from its document or from count().
   Result<std::string> control_number(const EdiOut& out, const integration::Effect& effect,
                                      const edi::Envelope& envelope);
+  // Builds the file content for an outbound operation. With `is_trial`, it uses a dummy control
+  // number.
   Result<std::string> interchange_of(const EdiOut& out, const integration::Effect& effect,
                                      bool is_trial = false);
+  // Returns true if the existing file at `path` does not hold the operation's document.
   bool has_other_content(const EdiOut& out, const integration::Effect& effect,
                          const std::string& path);
+  // Returns the control number for the document `name`. Repeated calls return the same number.
   Result<std::string> count(const edi::Envelope& envelope, const std::string& name);
 
   const std::unique_ptr<GuardedFolder> folder_;

@@ -1,12 +1,21 @@
 // A table is split into parts in two passes:
 //
-// 1. check_rows() validates the rows, and finds out whether the rows of each group are adjacent.
-// 2. GroupedRows labels each row with its group. AdjacentGroups then streams the parts. If the
-// groups are scattered, gather() collects them in memory instead.
+//   1. check_rows() validates the rows, and finds out whether the rows of each group are
+//      adjacent.
+//   2. GroupedRows labels each row with its group. AdjacentGroups then streams the parts. If
+//      the groups are scattered, gather() collects them in memory instead.
 //
-// A group is the set of rows with the same key, which consists of the `group_by` values. A row can
-// have three kinds of problems. A `fault` is an error from the table parser. An `objection` comes
-// from RowRules, for example for a totals row. A `doubt` is only a warning.
+// A group is the set of rows with the same key, which consists of the `group_by` values. For
+// example, rows with the keys A, "", B, A give one part with rows 1, 2 and 4, and another with row
+// 3. The first part is marked as `gathered`, because it has a row without a key or rows that are
+// not adjacent.
+//
+// text::Table parses the rows of a CSV file or a sheet. RowRules decides which rows are skipped or
+// rejected. origins_of() records a sheet's merged cells and number cells, which CSV text cannot
+// express. FileParts is a function that returns the next FilePart on each call.
+//
+// A row can have three kinds of problems. A `fault` is an error from the table parser. An
+// `objection` comes from RowRules, for example for a totals row. A `doubt` is only a warning.
 #include "actors/adapters/file/csv.hpp"
 
 #include <algorithm>
@@ -215,8 +224,9 @@ class AdjacentGroups {
   }
 
  private:
-  // Reads the group that starts with `first`. A rejected row in the middle of a group becomes a
-  // separate part and does not end the group.
+  // Reads the group that starts with `first` into `ready_`, and leaves the first row after the
+  // group in `ahead_`. A rejected row in the middle of a group becomes a separate part and does not
+  // end the group. The group's part is therefore at the front of `ready_`, and such rows follow it.
   void read_group(GroupedRow first) {
     const std::string name = first.name;
     const bool is_group = !first.is_alone;
@@ -232,7 +242,9 @@ class AdjacentGroups {
   }
 
   GroupedRows rows_;
+  // The next row that belongs to no part yet, or nullopt at the end of the table.
   std::optional<GroupedRow> ahead_;
+  // The finished parts that next() has not returned yet.
   std::deque<FilePart> ready_;
   bool has_failed_ = false;
 };

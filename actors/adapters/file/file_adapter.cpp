@@ -1,6 +1,8 @@
 // FolderSource finds and archives the inbound files, and this file handles their content. split()
-// cuts a file into parts, each of which becomes one message, and decode() converts a message to
-// JSON. apply() writes one file for each outbound operation (an Effect).
+// cuts a file into parts (rows or groups of rows), each of which becomes one message, and decode()
+// converts a message to JSON. apply() writes one file for each outbound operation (an Effect)
+// through a FolderSink. cut(), read_part() and write_file() from formats.hpp implement the file
+// formats, which a FileForm describes. The take_...() functions read the settings.
 //
 // The hub treats a message as a duplicate if it has seen the same ID and version before. The ID is
 // the file name, followed by "#<row number>" if the file is split. The version is based on a hash
@@ -173,8 +175,9 @@ RawMessage message_of(const FileIn& in, const std::string& name, const std::stri
                       FilePart part) {
   RawMessage message;
   message.id = in.form.whole ? name : name + "#" + std::to_string(part.number);
-  // A part with scattered or keyless rows gets its own version, and so does a rejected part.
-  // Neither is then a duplicate of a plain part with the same ID from the same file.
+  // A part is `gathered` if its rows were not adjacent in the file, or if a row had no `group_by`
+  // values. Such a part gets a different version, and so does a rejected part. The hub then does
+  // not drop it as a duplicate of an ordinary part with the same ID from the same file.
   message.version = part.gathered ? content_hash(version + "gathered") : version;
   if (part.is_rejected) message.version = content_hash(version + part.body);
   message.type = in.type;
@@ -289,7 +292,9 @@ Result<std::vector<Value>> FileAdapter::decode(const RawMessage& message) {
                 "the adapter definition has no [[settings.in]] table with the type '" +
                     message.type + "' and a file name pattern that matches '" + message.id + "'");
   TRY_ASSIGN(Value document, read_part(message.body, in->form));
-  // The checks are skipped if the hub decodes the message only to learn the keys of its records.
+  // check_group() rejects a group whose rows disagree, for example in their customer. fit_cells()
+  // adapts the decimal marks of a workbook's numbers, and rejects quantities in merged cells. Both
+  // are skipped if the hub decodes the message only to learn the keys of its records.
   if (message.content_type != integration::keys_only_content) {
     const auto known = mappings_.find(message.type);
     const integration::Mapping* mapping = known == mappings_.end() ? nullptr : known->second.get();
@@ -386,6 +391,9 @@ Result<ObservedPage> FileAdapter::observe(const std::string& kind, const std::st
   return page;
 }
 
+// The function first positions the parser. Unless `observed_` stopped at exactly this place, it
+// parses the file again and skips `given` parts. It then adds parts until the page is full or the
+// file ends.
 Result<void> FileAdapter::observe_file(const FileObserve& what, const FolderEntry& file,
                                        std::uint64_t given, ObservedPage& page) {
   if (!observed_ || observed_->file != file.name || observed_->stamp != file.stamp ||

@@ -94,6 +94,7 @@ class FileAdapter final : public integration::Adapter,
   // Returns the [[settings.in]] table whose pattern matches the file name, or nullptr. A match with
   // the exact case is preferred.
   const FileIn* in_of_name(std::string_view name) const;
+  // Splits the content of an inbound file into messages. `source_` calls it for each file.
   Result<FileMessages> split(const std::string& name, std::string content,
                              const std::string& version);
   void warn_of_missing_columns(const std::string& name, const std::vector<std::string>& columns);
@@ -103,12 +104,18 @@ class FileAdapter final : public integration::Adapter,
                             integration::ObservedPage& page);
 
   const FileAdapterOptions options_;
+  // The local or SFTP directory. The wrapper fails if a network share is not mounted.
   const std::unique_ptr<GuardedFolder> folder_;
+  // Finds the complete inbound files, and archives them after their messages are committed.
   FolderSource source_;
+  // Tells the hub about unread, uncollected and archived files.
   FolderFiles files_;
+  // Sorts the export files by their write times, so that observe() can pick the latest file.
   ArrivalOrder export_order_;
   // The time at which the export file of the current reconciliation was written.
   std::optional<WallTime> observed_at_;
+  // The mapping of each message type, which converts a document to records. decode() uses it to
+  // check the values that the mapping reads.
   integration::MappingsByType mappings_;
 
   // The missing columns that were last logged, to avoid repeating the warning.

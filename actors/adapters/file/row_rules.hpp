@@ -45,11 +45,15 @@ class RowRules {
     std::size_t blank = 0, other = 0;
   };
 
+  // Returns true if the row holds totals instead of data.
   bool is_totals(const text::TableRow& row) const;
   bool has_key(const text::TableRow& row) const;
+  // Returns true if the row has the same key as `first_`.
   bool is_in_group(const text::TableRow& row) const;
+  // Returns the reason why a row without a key cannot continue the group above it, or "".
   std::string contradiction(const text::TableRow& row) const;
 
+  // The names of all columns. `keys_` and `group_columns_` hold indexes into this list.
   std::vector<std::string> names_;
   std::vector<std::size_t> keys_;
   std::vector<std::size_t> group_columns_;
