@@ -130,7 +130,8 @@ void Admin::on_peer_up(const peer_link::PeerUp& up) {
   peer.incarnation = up.incarnation;
   peer.peer_address = up.hello.peer_address;
   peer.api_address = up.hello.api_address;
-  // The flag `shares_status` also shows that the peer understands a request to end its drain.
+  // Only releases that understand a request to end a drain set `shares_status` in their greeting,
+  // so that flag also serves as a version check.
   if (up.hello.shares_status)
     old_releases_.erase(up.node);
   else

@@ -42,11 +42,13 @@ class Admin final : public caf::event_based_actor {
 
  private:
   void on_run_admin_request(RunAdminRequest& request);
+  // Fails unless `node` is connected and its release accepts this request from another node.
   Result<void> check_can_end_drain(NodeId node) const;
   void add_member(RunAdminRequest& request);
   void on_peer_up(const peer_link::PeerUp& up);
   void on_reply(const wire::AdminReply& reply);
   void on_admin_tick();
+  // Sends the pending requests that are due.
   void pump();
 
   const NodeId node_;

@@ -1,14 +1,19 @@
-// The log is archived in a cycle, of which only one step runs at a time:
+// The log is archived in a cycle, of which only one step runs at a time (`log_busy_`):
 //   1. inspect_repository() scans the repository, at the start and then periodically. on_seen()
 //      finds the base backup and any lost files.
 //   2. start_read_barrier() waits until this node has all acknowledged writes (on_reached()).
 //   3. save() uploads the log. on_saved() then reports the barrier's start as the time up to
 //      which the cluster can be restored.
 //
+// A RepositorySession does the scans and uploads on the log thread, and is replaced after an error.
+// The Guard outlives the sessions, and checks that the repository still belongs to this cluster.
+// The Lister stores a detailed listing of the repository for the status commands.
+//
 // The report's field "catalogue" holds what the cluster remembers about the repository, such as its
-// ID and the tokens of the instances that have claimed it. self_.show() sets a metric. MUTANT(x) is
-// false in production, and lets a test switch on a deliberate bug. Backups are scheduled in
-// backup_sets.cpp.
+// ID and the tokens of the instances that have claimed it. report_.reached() advances the promise,
+// and report_.out_of_reach() records that the latest writes cannot be restored. self_.show() sets a
+// metric. MUTANT(x) is false in production, and lets a test switch on a deliberate bug. Backups are
+// scheduled in backup_sets.cpp.
 #include "actors/backup/backup.hpp"
 
 #include <algorithm>
@@ -42,9 +47,8 @@ constexpr Millis request_tick{100};
 // slow, the interval grows so that it takes about a fiftieth of the time.
 constexpr Millis inspect_every_min{30'000}, inspect_every_max{3'600'000};
 constexpr int inspect_share = 50;
-// Caps the setting `log_every` at the shortest scan interval. Each scan also archives the log, but
-// scans become rare if they are slow. With this cap, archiving does not become rarer along with
-// them.
+// Caps the setting `log_every` at the shortest scan interval. The log is thus archived at least
+// this often, even if slow scans have made the scan interval longer.
 constexpr Millis save_every_max = inspect_every_min;
 // A repository call that takes longer counts as hanging. A backup's files are much larger than the
 // log's files.
@@ -411,7 +415,9 @@ void Backup::on_saved(const LogSaved& saved) {
   self_.hold_log(awaits_set ? std::min(log_.needed_from, changed) : log_.needed_from);
   if (saved.step->next == Next::save) return save();
   log_busy_ = false;
-  // Next::promise means that the log is archived up to the read barrier.
+  // `next` says how to continue. Next::save (above) means that more must be uploaded, and
+  // Next::promise that the log is archived up to the read barrier. Any other value leads to another
+  // scan, which for Next::wait_a_bit follows after a pause.
   const bool was_log_current = std::exchange(is_log_current_, saved.step->next == Next::promise);
   if (is_log_current_) {
     report_restorable(saved.step->saved);
@@ -422,9 +428,9 @@ void Backup::on_saved(const LogSaved& saved) {
   report_.out_of_reach();
   report_.write();
   inspect_again_ = {};
-  // The repository has changed, perhaps because a clone of this cluster has claimed it. A clone
-  // waits only briefly before it starts to write, so the scan that leads to a counter-claim runs at
-  // once.
+  // Archiving was up to date, but the repository has changed, perhaps because a clone of this
+  // cluster has claimed it. The clone waits only briefly before it starts to write. This instance
+  // therefore scans at once, so that it can claim the repository back in time.
   if (saved.step->next == Next::inspect && was_log_current) return inspect_repository();
   // After a claim, wait long enough for any other running instance to notice the claim when it next
   // archives or scans.
@@ -445,9 +451,10 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
     loss = "the end of the archived log is missing";
   if (loss.empty() && seen.sets.empty() && promised_until()) loss = "all backups are missing";
   if (gap) show_gap(gap->until.entry + 1, gap->next - 1);
-  // Without a usable base, the promise is withdrawn only if files are lost or the keys differ.
-  // Otherwise it may rest on backups of an older release, and stays until this release has
-  // completed a backup.
+  // The promise is withdrawn if there is no base and files are lost or use other keys. A missing
+  // base alone is not enough, because the promise may rest on backups of an older release. If files
+  // are lost but a base remains, the promise ends at the first gap or at the end of the archived
+  // log.
   if (!base_ && (!loss.empty() || seen.base.has_other_keys))
     limit_promise(std::nullopt);
   else if (!loss.empty())
@@ -538,8 +545,8 @@ void Backup::watch_threads(MonotonicTime now) {
   const bool log_hangs = log_watch_.waiting(now) >= log_call_max;
   const bool set_hangs = set_watch_.waiting(now) >= set_call_max;
   const bool hangs = (log_hangs || set_hangs) && !MUTANT(hang_not_seen);
-  // Returns if the report is up to date: a hang is already reported, or there is neither a hang nor
-  // a report of one.
+  // `hang_.text` is non-empty while a hang is reported. The function returns if that matches
+  // `hangs`.
   if (hangs != hang_.text.empty()) return;
   hang_ = {};
   if (hangs) {

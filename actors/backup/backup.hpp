@@ -12,7 +12,11 @@
 //   promise    The reported time up to which the cluster can be restored.
 //   claim      A file that marks the repository as used by this instance of the service. It
 //              keeps a clone of the cluster from writing there too.
+//   token      The random ID by which a claim names this instance.
 //   barrier    A read barrier. It waits until this node has applied all acknowledged writes.
+//
+// A backup passes through three members. It is `order_` while it is being made, `new_set_` until a
+// scan of the repository has listed it, and then `base_`.
 #pragma once
 
 #include <functional>
@@ -95,6 +99,8 @@ class Backup {
 
   void on_tick();
   void on_request_tick();
+  // These four receive the result of a repository scan, a read barrier, an archiving step and a
+  // backup, in that order.
   void on_seen(const RepositorySeen& seen);
   void on_reached(const service::Reached& reached);
   void on_saved(const LogSaved& saved);
@@ -107,13 +113,17 @@ class Backup {
   std::shared_ptr<backup::Guard> make_guard();
   // Chooses the public keys to encrypt with. Returns true if they have changed.
   bool update_keys();
+  // Switches to this node's configured keys once all nodes have the same service definition.
   void follow_key_change();
   // Handles an operator's request to use an emptied or replaced repository.
   void accept_new_repository();
+  // Opens the repository and creates `session_`.
   Result<void> connect();
+  // The three steps of the archiving cycle. save() uploads the log.
   void inspect_repository();
   void start_read_barrier();
   void save();
+  // Fails if another backup service writes to this repository with other keys.
   Result<void> check_other_services(const backup::ClaimsByService& claims);
   // Copies the session's state from the log thread into this object and the report.
   void adopt(const backup::RepositorySession::State& state);
@@ -121,12 +131,14 @@ class Backup {
   void end_session(const std::string& what, const Error& error);
 
   // --- what can be restored ---
+  // Lowers the promise and reports a problem if a scan shows that files have vanished.
   void note_losses(const backup::RepositorySession::Seen& seen);
   void report_restorable(const backup::Archiver::Saved& saved);
   // Limits the reported restorable time to `until`. An empty `until` means that nothing can be
   // restored.
   void limit_promise(std::optional<WallTime> until);
   std::optional<WallTime> promised_until() const;
+  // Reports that the log entries `first` to `last` are missing from the repository.
   void show_gap(consensus::Index first, consensus::Index last);
 
   // Returns whether there is a backup from which the archived log continues, or will continue once
@@ -135,23 +147,29 @@ class Backup {
   // Returns whether a restore would have to replay so many commits that another backup is
   // worthwhile, and the rate limit allows one.
   bool is_much_to_replay() const;
+  // Updates the report and the schedules from the backups that a scan has found.
   void note_sets(const std::vector<backup::SetName>& sets);
+  // Checks that the scan lists `new_set_`, and responds to the request for that backup.
   void check_new_set(const backup::RepositorySession::Seen& seen);
+  // Returns the operator's backup request, unless it already has a response.
   std::optional<cluster::backups::Request> request() const;
   // These two write the state of an operator's request into the report. answer_new_set() does so
   // for the request that led to `new_set_`.
   void answer(const std::string& operation, bool increment, const char* state,
               const std::string& detail);
   void answer_new_set(const char* state, const std::string& detail);
+  // next_order() chooses the next backup, if any, and begin() starts it on `set_thread_`.
   std::optional<Order> next_order();
   void begin(Order order);
   void report_set(const backup::MadeSet& made, double seconds);
   void flush_trackers();
 
   // --- errors ---
+  // Records and logs an error in `trouble`, and sets the time of the retry.
   void failed(RetriedError& trouble, const std::string& what, const Error& error,
               cluster::backups::Cause cause = cluster::backups::Cause::repository_error);
   void clear_error(RetriedError& trouble);
+  // Reports a problem while a background thread hangs in a call to the repository.
   void watch_threads(MonotonicTime now);
   // Publishes the most important current problem in the report and the metrics.
   void show_trouble();
@@ -167,8 +185,9 @@ class Backup {
   // null after a failure.
   std::shared_ptr<backup::Guard> guard_;
   std::shared_ptr<backup::RepositorySession> session_;
-  // The start of the last repository scan, the time of the next scan, the start of the last read
-  // barrier, and the earliest time to use the repository again after a claim.
+  // The start of the last repository scan (`inspection_began_`), the time of the next scan
+  // (`inspect_again_`), the start of the last read barrier (`asked_`), and the earliest time to use
+  // the repository again after a claim (`save_again_`).
   MonotonicTime inspection_began_{}, inspect_again_{}, asked_{}, save_again_{};
   // A scan, a read barrier or an archiving step is in progress.
   bool log_busy_ = false;
@@ -184,6 +203,7 @@ class Backup {
   WallTime asked_at_{};
   // The part of the log that the repository holds.
   backup::SavedLog log_;
+  // The current error of log archiving. Its text is empty if there is none.
   RetriedError log_trouble_;
 
   // The newest backup that is complete and encrypted with the current keys.
@@ -206,6 +226,7 @@ class Backup {
   std::optional<Order> order_;  // The backup in progress.
   // The last full backup that this instance made, with the rows that have changed since.
   std::optional<backup::TrackedBackup> tracked_;
+  // The current error of backup creation. Its text is empty if there is none.
   RetriedError set_trouble_;
 
   // A problem that is not the error of a retried attempt, with the time at which it began.

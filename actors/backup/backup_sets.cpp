@@ -1,11 +1,19 @@
 // The part of the backup service (backup.hpp) that schedules and starts full and differential
 // backups. In the code, a "set" is a backup of either kind, and an "increment" is a differential
 // backup. The base is the backup from which a restore starts before it replays the archived log.
-// The report is the service's status row in the cluster.
+// The report is the service's status row in the cluster. A backup's `entry` is its log index.
 //
-// next_order() chooses a backup, begin() runs it on a background thread, and on_made() receives the
-// result. The backup counts as done only when a later scan of the repository lists it
-// (check_new_set()). MUTANT(x) is false in production, and lets a test switch on a deliberate bug.
+// A backup passes through these steps:
+//
+//   1. next_order() chooses it. An Order describes a backup to make.
+//   2. begin() stores the Order in `order_`, and makes the backup on a background thread.
+//   3. on_made() receives the result, and stores the backup's name in `new_set_`.
+//   4. check_new_set() runs after the next scan of the repository. The backup counts as done
+//      only if that scan lists it, and is then `base_`.
+//
+// `set_trouble_` and `log_trouble_` hold the current error and retry time of backup creation and of
+// log archiving. `full_due_` and `increment_due_` are the two schedules. MUTANT(x) is false in
+// production, and lets a test switch on a deliberate bug.
 #include <chrono>
 #include <utility>
 
@@ -38,6 +46,8 @@ Value value_of(const SetName& name) {
 
 }  // namespace
 
+// A backup is a usable base if the archived log continues from it, and if it is not older than
+// `sets_from_`. The log before that index uses other keys or needs a newer release.
 bool Backup::has_base() const {
   return base_ && log_.goes_on_from(*base_) && base_->entry >= sets_from_;
 }
@@ -66,7 +76,8 @@ void Backup::check_new_set(const backup::RepositorySession::Seen& seen) {
   answer_new_set("failed", set_trouble_.text);
 }
 
-// Compares the last archived revision with the revision of the last backup.
+// `saved_` is the last archived revision and `in_set_` the revision of the last backup, so their
+// difference is the number of commits that a restore would replay.
 bool Backup::is_much_to_replay() const {
   return saved_ >= in_set_ + outside_.replayed_max && kit::now_of(self_) >= set_again_;
 }

@@ -47,9 +47,11 @@ class Drill {
   void end();
   // Fails the drill if a call to the repository hangs.
   void watch_thread();
+  // Appends the cluster's current revision to `revisions_`, and drops outdated entries.
   void note_revision();
   // Publishes the times of the last passed and the last failed drill as metrics.
   void publish_result_times();
+  // Stores the signed result of the drill in the repository.
   void keep_evidence();
   // Returns the problem with a restore that completed, such as corruption or missing writes.
   // Returns "" if there is none.

@@ -2,6 +2,16 @@
 // time) of the rows that changed since the watermark minus the overlap. It then reads the full
 // documents of the rows whose version is not yet in ModelPosition::seen. A poll that spans several
 // pages is called a pass.
+//
+// The code uses these helpers from other files:
+//
+//   rpc_.search_read()  Returns the rows that match a `domain`, sorted by ID. A limit of 0
+//                       means no limit. rpc_.read() returns the rows with given IDs.
+//   domain, clause()    A domain is a Tryton search filter, which is a list of clauses.
+//   add_states()        Restricts a domain to the states that the model is configured to read.
+//   everything()        A call context that includes archived rows.
+//   document_message()  Turns a row into a message for the hub.
+//   text(), list(), …   Build JSON values for a call (values.hpp).
 #include "actors/adapters/tryton/reader.hpp"
 
 #include <algorithm>
@@ -137,6 +147,16 @@ Result<Page> Reader::fetch(const std::string& text, std::size_t messages_max) {
   return page;
 }
 
+// Reads one page of a model's changes. `at` holds the progress between calls:
+//
+//   watermark  The modification time up to which rows have been read.
+//   after      The last ID that the current pass has read, or 0 if no pass is in progress.
+//   high       The time to which the watermark moves when that pass ends.
+//   seen       The versions that were already delivered, by row ID.
+//
+// For example, with the watermark 10:00 and an overlap of one minute, the query returns the rows
+// that changed since 09:59. If they fill the page and the last ID is 870, the next call repeats the
+// query for the IDs above 870. The watermark moves only after a page that is not full.
 Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std::size_t room,
                                   Page& page) {
   TRY(rpc_.ensure_session());
@@ -243,6 +263,7 @@ Result<void> Reader::check_history(const ReadModel& model, ModelPosition& at,
 Result<std::string> Reader::newest(const ReadModel& model) {
   std::string time;
   for (const std::string_view field : {"write_date", "create_date"}) {
+    // The arguments are the filter, the offset 0, the limit 1, the sort order and the fields.
     TRY_ASSIGN(const Value rows,
                rpc_.call(model.model, "search_read",
                          {list({clause(field, "!=", Value{})}), integer(0), integer(1),
@@ -355,6 +376,8 @@ Result<std::vector<Reader::Stamp>> Reader::stamps(const ReadModel& model, Value 
   return all;
 }
 
+// Reads the rows with the IDs `which`, and then all their child rows with one call per kind of
+// child. Returns one JSON document per row, sorted by ID, with the child rows embedded.
 Result<std::vector<Reader::Document>> Reader::documents(const ReadModel& model, const Ids& which) {
   if (which.empty()) return std::vector<Document>{};
   std::vector<std::string> fields = stamp_fields(model);

@@ -1,5 +1,6 @@
 // The inbound half of the Tryton adapter. It polls for changes, reads past rows for a backfill, and
-// lists current rows for reconciliation.
+// lists current rows for reconciliation. A model is a Tryton record type, such as a sales order,
+// and a ReadModel says which of its fields and child rows to read.
 //
 // Tryton has no change feed, so the reader polls by modification time. The watermark is the time up
 // to which rows have been read. A row's `write_date` is the start time of its transaction, so the
@@ -46,9 +47,14 @@ class Reader {
   // `rpc` and `clock` must outlive this.
   Reader(JsonRpc& rpc, const sys::Clock& clock, ReaderOptions options);
 
+  // Returns the next page of changed rows, one message per row. `position` is the read position
+  // (position.hpp) of the previous page, or "" at the start.
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max);
+  // Returns one page of the existing rows in `range`. Here, `position` is the last ID read.
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max);
+  // Returns one page of the current rows of a model, or of the stock levels if `kind` is "stock".
+  // `after` is the previous page's `next`, or "" at the start.
   Result<integration::ObservedPage> observe(const std::string& kind, const std::string& after);
 
  private:
@@ -57,6 +63,7 @@ class Reader {
     std::string version;
     std::string modified;
   };
+  // A complete row with its child rows.
   struct Document {
     Stamp stamp;
     json::Value value;
@@ -69,24 +76,35 @@ class Reader {
   // is the number of messages that still fit in the page.
   Result<void> read_changes(const ReadModel& model, ModelPosition& at, std::size_t room,
                             integration::Page& page);
+  // Fails if the rows show that the ERP's database was restored to an older state.
   Result<void> check_history(const ReadModel& model, ModelPosition& at,
                              const std::vector<Stamp>& rows, bool complete);
+  // Clears a watermark that lies in the future, so that all rows are read again.
   void rewind_if_future(const ReadModel& model, ModelPosition& at, const std::string& now) const;
+  // Returns the latest modification time of any row of the model.
   Result<std::string> newest(const ReadModel& model);
   // stamps() finds the rows that match the search filter `domain`, without their content.
   // documents() reads complete rows, and children() reads their child rows.
   Result<std::vector<Stamp>> stamps(const ReadModel& model, json::Value domain, std::size_t limit);
   Result<std::vector<Document>> documents(const ReadModel& model, const Ids& which);
   Result<std::map<Id, json::Value>> children(const ChildModel& child, const Ids& which);
+  // Returns the entries of `fields` that the model has in this installation.
   Result<std::vector<std::string>> supported_fields(const std::string& model,
                                                     const std::vector<std::string>& fields);
 
+  // These two are in related.cpp. The first adds data from linked rows to `rows`. The second
+  // notifies an operator of orders with a cancelled part that the ERP will not deliver.
   Result<void> add_related(const std::string& model, json::Array& rows);
   Result<void> report_ignored(const ReadModel& model, const std::vector<Document>& orders);
 
+  // The sweep (sweep.cpp). Each call of sweep() scans at most one block of consecutive IDs with
+  // sweep_block(), and then moves on with next_block().
   Result<void> sweep(Position& position, std::size_t room, integration::Page& page);
   Result<bool> sweep_block(const ReadModel& model, Position& position, std::size_t room,
                            integration::Page& page);
+  // These three handle rows that are missing from a block. still_there() finds the rows that have
+  // only changed state. check_loss() fails if the rest seem hidden by access rights instead of
+  // deleted. report_vanished() notifies an operator of each deletion.
   Result<Ids> still_there(const ReadModel& model, const Ids& known, const Ids& present);
   Result<void> check_loss(const ReadModel& model, const std::string& rights, std::size_t gone,
                           std::size_t known);

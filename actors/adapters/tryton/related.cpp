@@ -118,8 +118,10 @@ Result<void> Reader::report_ignored(const ReadModel& model, const std::vector<Do
     return {};
   const std::string& line_model = model.children[0].model;
   TRY_ASSIGN(const auto fields, supported_fields(line_model, {"moves_ignored"}));
-  // Every numbered order gets a notice. A notice whose detail stays empty withdraws an earlier one.
-  // `notice_of` maps the ID of each line in `open` to the index of its order's notice.
+  // Every order that has a number gets a notice. A notice without a detail text withdraws any
+  // earlier notice for that order. The first loop collects in `open` the lines of the orders that
+  // wait for a shipment, and `notice_of` maps each such line to its order's notice. The second loop
+  // sets the detail text if a line has ignored moves.
   std::vector<integration::Notice> notices;
   std::map<Id, std::size_t> notice_of;
   Ids open;

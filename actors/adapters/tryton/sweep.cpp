@@ -2,10 +2,14 @@
 // all rows, one block of consecutive IDs at a time, to find deletions and changes that polling
 // missed.
 //
-// For each block, the read position stores the IDs and a hash of the rows' versions. If the hash
-// has changed since the last sweep, each missing ID becomes a deletion message, and all rows of the
-// block are delivered again. The hub drops the unchanged rows as duplicates. `room` is the number
-// of messages that still fit in the page.
+// For each block, the read position (position.hpp) stores the IDs and a hash of the rows' versions.
+// If the hash has changed since the last sweep, each missing ID becomes a deletion message, and all
+// rows of the block are delivered again. The hub drops the unchanged rows as duplicates.
+//
+// A model is a Tryton record type. `room` is the number of messages that still fit in the page.
+// stamps() reads only the IDs and versions of rows, and documents() reads their content.
+// add_states() restricts a search filter to the states that the adapter reads, and everything()
+// makes a call include archived rows. A notice is a report for an operator to check.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -124,6 +128,14 @@ Result<void> Reader::report_vanished(const ReadModel& model, const Ids& gone) co
 // Adds messages for the current block's deletions and rows if the block has changed since the last
 // sweep. Returns false if the messages did not all fit in `room`, so that the block must be
 // continued.
+//
+//   1. Hash the block's IDs and versions, and stop if the hash equals the stored hash.
+//   2. Add a deletion message for each row that is gone.
+//   3. Add a message for each present row, and store the block's hash and IDs.
+//
+// Suppose that the last sweep saw the IDs 1, 2 and 3 (`known_ids`). Since then, row 2 has moved to
+// a state that the adapter does not read, and row 3 was deleted. Then `present` is {1}, `existing`
+// is {1, 2} and `gone` is {3}.
 Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std::size_t room,
                                  Page& page) {
   SweepPosition& at = position.sweep;
@@ -160,7 +172,7 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
     known.seen.erase(id);
   }
   // Remove the reported deletions from the block's stored IDs. Any remaining deletions follow on
-  // the next page.
+  // the next page. The stored hash is cleared, so that the block still counts as changed.
   if (!gone.empty()) before->second = {"", to_ranges(without(known_ids, gone))};
   if (!all_gone_fit) return false;
   room -= gone.size();

@@ -168,8 +168,8 @@ Value moment(std::string_view time) {
 std::string earlier(std::string_view time, Millis by) {
   const auto moment = mainstay::time_of(time);
   if (!moment) return std::string{time};
-  // The arithmetic works in milliseconds, and its text has 23 characters before the "Z". The last
-  // three digits of the microseconds are copied from the input.
+  // The subtraction works in milliseconds, so the last three digits of the microseconds are copied
+  // from the input. `{:.23}` keeps "2026-11-28T06:37:00.123" and drops the "Z".
   const int micros = std::max(0, number_in(time, second_size + 4, 3));
   return fmt::format("{:.23}{:03}Z", mainstay::time_text(*moment - by), micros);
 }
