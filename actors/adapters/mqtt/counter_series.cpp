@@ -1,7 +1,16 @@
-// advance() first calls enter() if the context has changed, which sets each counter's offset for
-// the other order. It then calls step() for each counter, which classifies the change as an
-// increase, a wrap, a reset or a correction. Decimal{105, 2} means 105 with two decimal places, or
-// 1.05.
+// A machine's counter does not say why it fell or jumped, so this file infers the cause. advance()
+// calls enter() if the context has changed, and then step() for each counter. A Count goes through
+// these states, with total = value + offset:
+//
+//   Event                    value  offset  total  Other fields
+//   order A is running       100    0       100
+//   the counter reads 0      0      100     100    before_zero = 100 (taken for a reset)
+//   it reads 102             102    0       102    (the 0 was a dropout, so the reset is undone)
+//   order B, still 102       102    -102    0      inherited = 102, carried
+//   it reads 105             105    -102    3      inherited = 102 (the machine never cleared it)
+//
+// If the last reading were 0 instead, the 102 would only have been stale, and B would start with
+// the offset 0. `earlier_` keeps the counts of order A, so that its total continues if A returns.
 #include "actors/adapters/mqtt/counter_series.hpp"
 
 #include <algorithm>
@@ -15,7 +24,8 @@ namespace {
 
 constexpr std::size_t earlier_contexts_max = 4;
 // If a counter returns from 0 to at most 5% above its earlier value, the 0 was a dropout and not a
-// reset. The rule does not apply to small counters, which can reach that value again in one step.
+// reset. The rule does not apply below 20, because a small counter can reach its old value again in
+// one step. Decimal{105, 2} means 105 with two decimal places, or 1.05.
 constexpr Decimal dropout_value_min{20, 0};
 constexpr Decimal dropout_rise_max{105, 2};
 
@@ -29,6 +39,7 @@ bool is_half_or_less(const Decimal& value, const Decimal& of) {
   return decimal_sum(value, value) <= of;
 }
 
+// Returns true if `before` is at least 20, and `value` is between 100% and 105% of it.
 bool is_just_above(const Decimal& value, const Decimal& before) {
   return before >= dropout_value_min && value >= before &&
          value <= before.times(dropout_rise_max).value_or(before);
@@ -48,7 +59,8 @@ std::optional<Decimal> wrapped_range(const Decimal& before, const CounterReading
   if (bits == 0 || reading.value >= before) return std::nullopt;
   const Decimal range{Decimal::Units{1} << bits, 0};
   const Decimal step = decimal_sum(decimal_sum(reading.value, range), before.negated());
-  // Some gateways send the type's minimum when they have no reading.
+  // A counter that turns negative has probably wrapped. The exception is exactly the type's minimum
+  // (-range / 2), which some gateways send when they have no reading.
   const bool changes_sign =
       reading.value.is_negative() && decimal_sum(reading.value, reading.value) != range.negated();
   const Decimal step_max{Decimal::Units{1} << (changes_sign ? bits - 2 : bits / 2), 0};
@@ -83,16 +95,17 @@ CounterSeries::CounterSeries(Session session, std::string context, const Counter
 
 CounterSeries CounterSeries::next_session(Session session, std::string context,
                                           const CounterReadings& readings) const {
-  // Without timestamps, two connections can have equal sessions, so the birth time is changed to
-  // distinguish them.
+  // A gateway that sends no timestamps can reconnect with the same bdSeq and birth time. Totals are
+  // kept per session, so the birth time is raised by 1 to keep the two totals apart.
   if (session == session_ && has_counted()) ++session.birth;
   CounterSeries next{session, std::move(context), readings};
   next.previous_session_ = session_;
   return next;
 }
 
-// A gateway that is starting may not report the order yet either, so the context may differ. The
-// last values are then stored under their old context, and are used when that context returns.
+// For each counter that reads 0 in this session, stores its last nonzero value from `before` in
+// `before_zero`. A gateway that is starting may not report the order yet, so the two contexts may
+// differ. The values then go into `earlier_`, and are used when their context returns.
 void CounterSeries::expect_return_to(const CounterSeries& before) {
   Counts waiting;
   for (const auto& [counter, count] : counts_) {
@@ -198,8 +211,10 @@ const CounterSeries::Count* CounterSeries::earlier_count(const std::string& coun
   return last;
 }
 
-// Returns the offset for a counter when the machine returns to an earlier order. The machine either
-// restores the counter's old value or restarts it from 0.
+// Returns the offset that continues the current order's earlier total, or 0 if the order has not
+// run before. Suppose that the machine left the order at 80. If it returns with 80, it has restored
+// the counter, and the offset is unchanged. If it returns with 3, it has restarted the counter, and
+// the offset grows by 80.
 Decimal CounterSeries::resumed_offset(const std::string& counter,
                                       const CounterReading& reading) const {
   const Decimal& value = reading.value;
@@ -211,9 +226,10 @@ Decimal CounterSeries::resumed_offset(const std::string& counter,
   return restarts ? decimal_sum(then->offset, then->value) : then->offset;
 }
 
-// At a change of order, subtracts the previous order's pieces that the counter still includes.
-// Pieces that were made without an order are credited to the next order. Returns false if there is
-// nothing to subtract.
+// At a change of order, sets a negative offset that removes the previous order's pieces from the
+// total. If the machine had no order (`had_order` is false), the pieces made in that time are
+// credited to the next order. Returns false, and sets no offset, if the reading contains no such
+// pieces.
 bool CounterSeries::inherit(const std::string& counter, const CounterReading& reading,
                             bool had_order) {
   Count& count = counts_[counter];
@@ -222,6 +238,7 @@ bool CounterSeries::inherit(const std::string& counter, const CounterReading& re
     return false;
   const Count* then = earlier_count(counter);
   const Decimal total = then == nullptr ? Decimal{} : decimal_sum(then->value, then->offset);
+  // The machine may have restored the value that the counter had when this order last ran.
   const bool is_restored = then != nullptr && then->value == reading.value;
   if (is_restored && reading.value != inherited) return false;
   count = {reading.value, decimal_sum(total, inherited.negated()), {}, true, inherited};
@@ -248,13 +265,18 @@ void CounterSeries::forget_oldest_context() {
         return orders_.contains(a.first) && order_in(a.first) == order_in(b.first);
       });
   if (oldest == earlier_.end()) oldest = earlier_.begin();
-  ++returns_;  // A later return to the dropped context could repeat a total without being noticed.
+  // If the dropped context returns, its totals could repeat earlier ones unnoticed. Raising
+  // `returns_` gives their messages another version.
+  ++returns_;
   if (oldest->first != context_) orders_.erase(oldest->first);
   earlier_.erase(oldest);
 }
 
-// Switches to another context, and decides for each counter whether it continues, restarts or
-// resumes an earlier count.
+// Saves the current counts in `earlier_` and switches to another context. Each counter then falls
+// under the first case that applies:
+//   1. The order is the same, so the count continues.
+//   2. The counter was not cleared for the next order, so inherit() subtracts its old value.
+//   3. The counter starts the order afresh, or resumes the order's earlier total.
 void CounterSeries::enter(const std::string& context, const CounterReadings& readings,
                           const std::string& order) {
   const std::string previous = order_in(context_);
@@ -297,8 +319,13 @@ bool CounterSeries::ends_dropout(const CounterReadings& readings) const {
   });
 }
 
-// Applies one reading to its counter, and returns the irregular change, if any. `is_dropout` is
-// true if the readings show that an earlier 0 was a dropout.
+// Applies one reading to its counter, and returns the irregular change, if any. `is_dropout` is the
+// result of ends_dropout(). The cases are, in order:
+//   1. An inherited value proves stale, so the offset is computed again without it.
+//   2. The value rises. This is normal, unless it follows an inherited value or a reset to 0.
+//   3. The value wraps, so the type's range is added to the offset.
+//   4. The value falls for the first time since the context changed, which is a late reset.
+//   5. The value falls as a correction (same offset) or a reset (the old value is added).
 std::optional<CounterJump> CounterSeries::step(const std::string& counter,
                                                const CounterReading& reading, bool is_dropout) {
   using Kind = CounterJump::Kind;
@@ -351,7 +378,8 @@ std::vector<CounterJump> CounterSeries::advance(const std::string& context,
   if (context != context_) enter(context, readings, order);
   const bool is_dropout = ends_dropout(readings);
   std::vector<CounterJump> jumps;
-  // A new order that starts with a large count of its own suggests final counts.
+  // `before` is empty unless the order has changed. If an order arrives together with a count of 20
+  // or more that is not inherited, the machine probably sends final counts.
   for (const auto& [counter, count] : before) {
     const auto reading = readings.find(counter);
     if (reading == readings.end() || reading->second.value == count.value) continue;
@@ -367,7 +395,7 @@ std::vector<CounterJump> CounterSeries::advance(const std::string& context,
   return jumps;
 }
 
-// Records a downward correction.
+// Records a downward correction. The fall is added twice, as corrected() explains.
 CounterJump CounterSeries::correct(const std::string& counter, const Decimal& from,
                                    const Decimal& to) {
   ++returns_;
@@ -385,6 +413,7 @@ std::vector<CounterJump> CounterSeries::replace(const std::string& context,
       jumps.push_back(correct(counter, before.value, reading.value));
   }
   context_ = context;
+  // Forgets the orders of all contexts that are not in `earlier_`.
   std::erase_if(orders_, [this](const auto& known) {
     return std::ranges::none_of(earlier_,
                                 [&known](const auto& one) { return one.first == known.first; });
@@ -395,6 +424,8 @@ std::vector<CounterJump> CounterSeries::replace(const std::string& context,
 bool CounterSeries::resumes(const std::string& order) {
   const std::string previous_order = order_in(context_);
   if (order == previous_order) return false;
+  // For final counts, `earlier_` only lists the orders that the machine has left with a nonzero
+  // count. Its entries hold no counts.
   const auto highest = highest_count();
   if (!previous_order.empty() && previous_order != no_order && highest != counts_.end() &&
       !highest->second.value.is_zero()) {
@@ -411,6 +442,8 @@ void CounterSeries::share_reset(const std::string& context, const std::string& o
                                 const CounterReadings& readings) {
   const auto highest = highest_count();
   if (highest == counts_.end() || !stays_in(context, order) || highest->second.carried) return;
+  // `proof` is the reading of the highest counter. It proves a reset if it is positive and has
+  // fallen, either to half or less or after a bridged 0.
   const auto proof = readings.find(highest->first);
   if (proof == readings.end() || proof->second.value <= Decimal{} || !falls({*proof}) ||
       !(is_bridged(proof->first) || is_half_or_less(proof->second.value, highest->second.value)))
@@ -427,8 +460,8 @@ void CounterSeries::bridge_zeros(const std::string& context, const std::string& 
                                  CounterReadings& readings) {
   const bool is_same_order = stays_in(context, order);
   const auto highest = highest_count();
-  // The highest counter decides whether the machine was reset. While it still reads 0, the other
-  // bridged counters remain bridged.
+  // `proof` is the reading of the highest counter, which decides whether the machine was reset.
+  // While it reads 0, a bridged counter that shows its old value again remains bridged.
   const auto proof = highest == counts_.end() ? readings.end() : readings.find(highest->first);
   const bool awaits_proof =
       is_same_order && proof != readings.end() && proof->second.value.is_zero();
@@ -441,6 +474,7 @@ void CounterSeries::bridge_zeros(const std::string& context, const std::string& 
     if (count == counts_.end() || !reading.value.is_zero() ||
         wrapped_range(count->second.value, reading))
       continue;
+    // The 0 is replaced unless it can be the reset that belongs to a change of order.
     if (order == no_order || (is_same_order && !count->second.carried))
       reading.value = count->second.value;
     if (!reading.value.is_zero()) bridged_.insert(counter);
@@ -496,8 +530,8 @@ json::Value CounterSeries::to_json() const {
   for (const auto& [context, counts] : earlier_) earlier.set(context, counts_to_json(counts));
   if (!earlier_.empty()) value.set("earlier", std::move(earlier));
   if (has_final_counts_) value.set("final", json::Value::boolean(true));
-  // To keep the position small, the orders form one comma-separated string. The earlier contexts
-  // come first, and the current one is last.
+  // To keep the adapter's read position small, the orders form one comma-separated string. The
+  // orders of the earlier contexts come first, and the current order is last.
   std::string orders;
   for (const auto& [context, counts] : earlier_) orders.append(order_in(context)).append(",");
   if (!orders_.empty()) value.set("orders", json::Value::string(orders + order_in(context_)));

@@ -1,13 +1,22 @@
 // For each rule, count() reduces an event to the rule's metrics, add_up() replaces the readings
-// with totals, and messages_of() builds the message. follow() decides whether the machine has
-// restarted. The terms are:
+// with totals, and messages_of() (production.hpp) builds the message. Three types help add_up():
 //
-//   birth       The message with a machine's full state, sent when it connects or on request
-//               (a rebirth).
-//   session     One connection of the edge node, unless the rule names a session metric.
-//   context     A hash of the metrics that describe the current job.
-//   order       A hash of the key of the record that receives the counts.
+//   CounterSeries  Remembers one machine's counters, and yields the offset for each total.
+//   CounterStep    Carries one event's readings, order and irregular changes (jumps).
+//   CounterDoubts  Turns ambiguous steps into notices for the operator, and into dead letters.
+//
+// The terms are:
+//
+//   birth          The message with a machine's full state, sent when it connects or on request
+//                  (a rebirth).
+//   session        One connection of the edge node, unless the rule names a session metric.
+//   context        A hash of the metrics that describe the current job.
+//   order          A hash of the key of the record that receives the counts.
+//   bridged        The counter read 0, and its last value is used until the next reading.
 //   event.resumes  The previous session, if the node ended it only to answer a rebirth request.
+//
+// A series has two sessions. `connection` is the edge node's latest session. session() is the
+// session under which the totals are kept, which lasts until the machine restarts.
 #include "actors/adapters/mqtt/counters.hpp"
 
 #include <algorithm>
@@ -234,6 +243,8 @@ std::optional<integration::Notice> gap_before(const CounterStep& step, const Cou
         "counter_changeover", step.label,
         "the machine changed to this order while the adapter got no readings. Check the total of "
         "its previous order, which may lack the last pieces"};
+  // `unseen` keeps the readings in which a fall may hide lost pieces. It omits bridged counters,
+  // and with `is_watched` also the counters that read 0.
   CounterReadings unseen = step.readings;
   std::erase_if(unseen, [&](const auto& one) {
     return series.is_bridged(one.first) || (is_watched && one.second.value.is_zero());
@@ -278,6 +289,7 @@ Counters::Counters(std::vector<CounterRule> rules, const SeriesStates& known,
     : rules_{std::move(rules)}, mappings_{std::move(mappings)} {
   for (const auto& [name, state] : known)
     if (auto series = CounterSeries::parse(state)) series_.emplace(name, *std::move(series));
+  // A sample document shows which mappings read the field "corrected".
   const json::Value sample = json::Value::object({{corrected_field, json::Value::number(1)}});
   for (const auto& [type, mapping] : mappings_)
     if (integration::values_read_by(*mapping, sample)(*sample.find(corrected_field)))
@@ -324,8 +336,8 @@ std::string Counters::order_of(const std::string& name, const SparkplugEvent& ev
 }
 
 // Updates the separate series for historical values, and adjusts the event's readings. Resets
-// during that time are unknown, so nothing is added for them. Only the pieces of an earlier order
-// are subtracted, so the total is never too high.
+// during the disconnection are unknown, so no positive offset is added. Only the pieces of an
+// earlier order are subtracted, so the total is never too high.
 void Counters::follow_history(const std::string& name, SparkplugEvent& event,
                               const CounterRule& rule) {
   CounterReadings readings = readings_of(event, rule);
@@ -345,23 +357,34 @@ void Counters::follow_history(const std::string& name, SparkplugEvent& event,
   add_offsets(series, rule, readings, event);
 }
 
+// The steps are:
+//   1. If the machine has no series, create it and return.
+//   2. After a birth, report counts that may have been lost while no readings arrived.
+//   3. If the rule declares the kind of counter, bridge readings of 0.
+//   4. If the counts are final, store them as they are and return.
+//   5. If the edge node has reconnected and the machine has restarted, start another series.
+//   6. Otherwise, advance the series and log each irregular change.
 bool Counters::follow(const std::string& name, const SparkplugEvent& event, const CounterRule& rule,
                       CounterStep& step, Counted& counted) {
   CounterReadings& readings = step.readings;
   const std::string context = context_of(event, rule);
   const auto known = series_.find(name);
   if (known == series_.end()) {
-    // Release 0.5 saved no series, but its counts are stored under the session that the rebirth has
-    // just ended. After an upgrade, the series therefore continues that session.
+    // Release 0.5 saved no series, so a machine can have totals in the hub but no series here. If
+    // the node reconnected only to answer a rebirth request, these totals belong to its previous
+    // session (`resumes`). The series therefore continues that session.
     series_.emplace(name, CounterSeries{event.resumes.value_or(event.session), context, readings});
     return true;
   }
   CounterSeries& series = known->second;
   const bool is_birth = event.kind == SparkplugEvent::Kind::birth;
   if (is_birth) history_.insert_or_assign(name, series);
+  // The settings declare a reset, by a reconnection or by a session metric in a changed context. A
+  // 0 is then real, and is not bridged.
   const bool is_reset =
       (rule.resets == CounterResets::on_connect && series.connection != event.session) ||
       (event.metrics.contains(rule.session) && !series.is_in(context));
+  // `doubts_` is not saved, so an entry shows that this adapter instance has seen the machine.
   if (is_birth && !step.is_final)
     if (auto gap = gap_before(step, series, context,
                               doubts_.contains(name) && series.connection != event.session))
@@ -388,6 +411,7 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
       counted.notices.push_back({"counter_partly_reset", step.label,
                                  "only some counters were lower after a reconnection. If all were "
                                  "reset, the total is too low"});
+    // A series that has counted nothing has no total to preserve, so it is always replaced.
     if (!series.has_counted() || (restarted && !event.resumes)) {
       CounterSeries next = series.next_session(event.session, context, readings);
       if (rule.resets != CounterResets::on_connect) next.expect_return_to(series);

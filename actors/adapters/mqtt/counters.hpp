@@ -1,9 +1,12 @@
-// Applies the [[settings.counters]] rules to the events from Sparkplug edge nodes (the gateways of
-// machines), and produces messages with running totals. It infers restarts of a machine from the
-// counter values, and reports each machine that it cannot count.
+// Turns the production counters of machines into messages with running totals, according to the
+// [[settings.counters]] rules. Its input is the events that SparkplugHost derives from the messages
+// of edge nodes (the gateways of machines). It infers restarts of a machine from the counter
+// values, and reports each machine that it cannot count.
 //
-// A series (CounterSeries) holds the state of one rule for one machine. The class does no I/O and
-// is not thread-safe.
+// A series (CounterSeries) holds the state of one rule for one machine, and is saved in the
+// adapter's read position. A context is a hash of the metrics that describe the machine's current
+// job. An order identifies the record that receives the counts, and may span several contexts. The
+// class does no I/O and is not thread-safe.
 #pragma once
 
 #include <map>
@@ -21,6 +24,7 @@
 
 namespace mainstay::adapters::mqtt {
 
+// A message, with the state of its series that must be committed together with it.
 struct CountedMessage {
   integration::RawMessage message;
   SeriesChange change;
@@ -38,6 +42,7 @@ struct Counted {
 class Counters {
  public:
   // `known` holds the series from the read position. A position from release 0.5 has none.
+  // `mappings` convert each message type to records, and are used to find the order of a context.
   Counters(std::vector<CounterRule> rules, const SeriesStates& known,
            integration::MappingsByType mappings = {});
 
@@ -56,9 +61,13 @@ class Counters {
                       Counted& counted);
   // Reports why a machine is not counted. An empty `why` withdraws the notice.
   void report_uncounted(const std::string& machine, std::string why, Counted& counted);
+  // Replaces add_up() for a historical event, and leaves the saved series unchanged.
   void follow_history(const std::string& name, SparkplugEvent& event, const CounterRule& rule);
+  // Returns the identifier of the event's order, `no_order` if the counts go to no record, or "" if
+  // the order is unknown.
   std::string order_of(const std::string& name, const SparkplugEvent& event,
                        const CounterRule& rule);
+  // Returns a suffix such as "#2" that distinguishes rules with the same message type.
   std::string rule_suffix(std::size_t rule_number) const;
 
   std::vector<CounterRule> rules_;
@@ -69,6 +78,7 @@ class Counters {
   integration::MappingsByType mappings_;
   // The message types whose mappings read the field "corrected", and can therefore lower a total.
   std::set<std::string> correcting_;
+  // For each series, the object that reports totals that depend on a guess.
   std::map<std::string, CounterDoubts> doubts_;
   // The last reason that was reported for each machine.
   std::map<std::string, std::string> uncounted_;

@@ -1,6 +1,14 @@
-// The adapter has two connections to the broker. `source_` receives Sparkplug messages and JSON
-// production reports, which wait in `arrivals_` until the hub has committed them. `calls_` sends
-// requests and waits for their responses, for outbound operations (Effects) and reconciliation.
+// The adapter has two connections (MqttLink) to the broker. `source_` receives Sparkplug messages
+// and JSON production reports. `calls_` sends requests and waits for their responses, for outbound
+// operations (Effects) and reconciliation. Inbound data passes through these classes:
+//
+//   SparkplugHost  Tracks each machine's state, and turns Sparkplug messages into events.
+//   Counters       Turns the events into messages with production totals.
+//   Arrivals       Queues the messages. fetch() returns them, and acknowledge() removes them
+//                  after the hub has committed them.
+//   HostState      Builds the messages that tell edge nodes whether the adapter is online.
+//
+// The read position (ArrivalPosition) holds a place in that queue, and the state of the counters.
 //
 // In Sparkplug, an edge node is the gateway of one or more machines. It sends its full state in a
 // birth message, and then only changes. After a missed message, the adapter asks for a rebirth. A
@@ -117,7 +125,9 @@ class MqttAdapter final : public Adapter,
   void make_source();
   void announce_online();
   void announce_offline();
+  // Passes the messages that `source_` has received to take(), until `arrivals_` is full.
   void take_received();
+  // Handles one message by its topic, as a host state, a Sparkplug message or a production report.
   void take(const MqttMessage& message);
   void take_sparkplug(const SparkplugTopic& topic, const std::string& payload);
   void ask_for_rebirths();
@@ -127,7 +137,8 @@ class MqttAdapter final : public Adapter,
   // Connects `calls_` if necessary, and discards old responses.
   Result<void> open_calls();
   // Publishes `question` and waits for a response on `answer_topic` whose field `name` equals
-  // `value`. Sets `published` once the request may have been delivered.
+  // `value`. Sets `published` once the request may have been delivered. `is_query` marks a status
+  // query, which has a shorter timeout and may get the status "unknown".
   Result<json::Value> ask(const std::string& topic, const std::string& question,
                           const std::string& answer_topic, const std::string& name,
                           const std::string& value, bool& published, bool is_query = false);
@@ -139,7 +150,9 @@ class MqttAdapter final : public Adapter,
   TruncatedMessages truncated_;
   MappingsByType mappings_;
   ArrivalPosition fetched_;  // The position that was passed to the last fetch.
+  // The next fetch collects messages until this time (see `small_position_bytes`).
   MonotonicTime collect_until_{};
+  // The acknowledgements of committed reports that the broker has not confirmed yet.
   std::vector<Acknowledgement> to_publish_;
   // The connection for inbound messages, which uses the configured client ID.
   std::unique_ptr<MqttLink> source_;
@@ -148,6 +161,7 @@ class MqttAdapter final : public Adapter,
   std::unique_ptr<Counters> counters_;
   std::uint64_t reported_gaps_ = 0;
   std::vector<Notice> notices_;  // Notices that the next fetch will store.
+  // The warnings that were logged since `warned_since_`, which warn() does not repeat.
   std::set<std::string> warned_;
   MonotonicTime warned_since_{};
   // The connection for requests and their responses, which has a random client ID.
@@ -332,6 +346,7 @@ Result<bool> MqttAdapter::wait_for_news(Millis longest) {
 }
 
 Result<std::vector<json::Value>> MqttAdapter::decode(const RawMessage& message) {
+  // A message of this type reports an ambiguous counter. Failing here makes it a dead letter.
   if (message.type == doubt_type) return fail(Errc::invalid_argument, message.body);
   if (message.type == "unreadable")
     return fail(Errc::invalid_argument, "the payload is not a valid Sparkplug B message");

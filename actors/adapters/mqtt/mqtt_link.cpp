@@ -129,6 +129,7 @@ bool MqttLink::Impl::run(MonotonicTime deadline, const std::function<bool()>& st
 
 // The background thread's loop. It services the connection whenever no other thread holds the lock.
 void MqttLink::Impl::keep(const std::stop_token& ended) {
+  // The mutex and the condition variable only provide a sleep that a stop request interrupts.
   std::mutex alone;
   std::condition_variable_any woken;
   std::unique_lock lock{alone};

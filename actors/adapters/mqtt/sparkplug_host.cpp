@@ -135,9 +135,10 @@ std::vector<SparkplugEvent> SparkplugHost::on_node_birth(const SparkplugTopic& t
   const Session born{bd_seq.value_or(0), payload.time.value_or(0), false};
   const auto [session, is_new] = sessions_.try_emplace(topic.node_path(), born);
   Node& node = nodes_[topic.node_path()];
-  // An ended session or another bdSeq means that this birth starts another session. Some nodes
-  // answer a rebirth request by reconnecting. In that case, `resumes` keeps the first of the
-  // sessions that were interrupted in this way.
+  // If the known session has ended or has another bdSeq, this birth starts another session. Some
+  // nodes answer a rebirth request by reconnecting, which ends a session although the machine keeps
+  // running. `resumes` then names the interrupted session. If that happens several times in a row,
+  // it keeps the earliest session.
   if (!is_new && (session->second.ended || session->second.bd_seq != born.bd_seq)) {
     if (!node.died_on_request)
       node.resumes.reset();
@@ -176,7 +177,8 @@ std::vector<SparkplugEvent> SparkplugHost::on_node_death(const SparkplugTopic& t
     SparkplugTopic dead = topic;
     dead.device = name;
     events.push_back(event_of(SparkplugEvent::Kind::death, dead, payload, device));
-    // A last will carries the time at which the node connected, or no time.
+    // The node prepared its death message when it connected, so the message has that old time or
+    // none. The time of the node's last message is used if it is later.
     events.back().time = std::max(events.back().time, node.last_time.value_or(0));
   }
   return events;
@@ -315,8 +317,8 @@ std::vector<SparkplugHost::Step> SparkplugHost::steps_of(const Readings& reading
   std::vector<Step> steps;
   Step open;
   for (const auto& [name, known] : readings) {
-    // A second value of a metric closes the open step. Readings that are at least as recent as this
-    // value move on to the next step.
+    // `open` is the step that is being filled. A second value of one of its metrics closes it. Its
+    // readings that are at least as recent as that second value are moved to the next step.
     if (const auto same = open.find(name); same != open.end()) {
       Step later;
       if (same->second.since < known.since) {
@@ -371,6 +373,7 @@ std::vector<SparkplugEvent> SparkplugHost::present_events(const SparkplugTopic& 
     events.back().changed = std::move(changed);
     events.back().time = time;
   }
+  // Each event has the time of its latest reading, except that the last gets the payload's time.
   if (!events.empty()) events.back().time = payload.time.value_or(0);
   return events;
 }

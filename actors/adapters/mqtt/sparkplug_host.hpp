@@ -99,6 +99,7 @@ class SparkplugHost {
   using Step = std::map<std::string, MetricValue>;
   struct Device {
     bool online = false;
+    // The current value of each metric.
     std::map<std::string, MetricValue> metrics;
     std::map<std::string, MetricValue>
         earlier;  // The previous value of each metric, if it is known.
@@ -130,26 +131,34 @@ class SparkplugHost {
     bool historical = false;
   };
 
+  // Starts or continues the node's session, and then calls on_birth() for the node itself.
   std::vector<SparkplugEvent> on_node_birth(const SparkplugTopic& topic, const Payload& payload);
   std::vector<SparkplugEvent> on_node_death(const SparkplugTopic& topic, const Payload& payload);
+  // Returns true, and advances the expected number, if the message is next in the node's sequence.
   bool takes_sequence(Node& node, const Payload& payload);
+  // Replaces all metrics of a node or device with the metrics that its birth message announces.
   std::vector<SparkplugEvent> on_birth(const SparkplugTopic& topic, const Payload& payload,
                                        Node& node);
   std::vector<SparkplugEvent> on_data(const SparkplugTopic& topic, const Payload& payload,
                                       Node& node);
+  // name_birth() and name_data() flatten nested metrics into `named`, with their full names.
   void name_birth(const SparkplugTopic& topic, const std::vector<Metric>& metrics,
                   const NamedMetric& parent, Device& device, std::vector<NamedMetric>& named);
   bool name_data(const SparkplugTopic& topic, const std::vector<Metric>& metrics,
                  const NamedMetric& parent, const Device& device, std::vector<NamedMetric>& named);
   static NamedMetric member_of(const NamedMetric& parent, const Metric& metric);
+  // Splits a message's readings into consecutive states of the device.
   static std::vector<Step> steps_of(const Readings& readings);
+  // remember() stores a value in `device.earlier`, and value_at() finds the value at a past time.
   static void remember(Device& device, const std::string& name, const MetricValue& value);
   static const MetricValue* value_at(const Device& device, const std::string& name,
                                      std::uint64_t time);
+  // These two functions create the events for current and for historical readings.
   std::vector<SparkplugEvent> present_events(const SparkplugTopic& topic, const Payload& payload,
                                              Device& device, const Readings& readings) const;
   std::vector<SparkplugEvent> past_events(const SparkplugTopic& topic, const Node& node,
                                           Device& device, Readings readings) const;
+  // Returns an event with the device's current metrics and its node's current session.
   SparkplugEvent event_of(SparkplugEvent::Kind kind, const SparkplugTopic& topic,
                           const Payload& payload, const Device& device) const;
 

@@ -70,8 +70,8 @@ std::string canonical_float(const std::string& text) {
 
 // Normalizes a time so that it has a "T" and seconds, and no trailing zeros in its fraction.
 std::string canonical_time(std::string text) {
-  // The query appends "Z" to every instant. PostgreSQL's special values need that repaired:
-  // "infinity" has no zone, and the "Z" belongs before " BC".
+  // The query appends "Z" to every time with a zone, which spoils two special values of PostgreSQL.
+  // "infinityZ" must have no "Z", and in a date before Christ the "Z" belongs before " BC".
   if (text.ends_with("infinityZ")) text.pop_back();
   if (text.ends_with(" BCZ")) text = text.substr(0, text.rfind(' ')) + "Z BC";
   if (text.size() < date_length || text[4] != '-') return text;
@@ -199,8 +199,8 @@ Parameter parameter_of(const Column& column, const Cell& value) {
   using Binding = Parameter::Binding;
   if (column.kind == Kind::binary)
     return {value ? Cell{bytes_of_hex(*value)} : std::nullopt, Binding::binary};
-  // Only Unicode text columns get a wide parameter. SQL Server sorts a narrow column differently
-  // when it is compared with wide text, so the comparison would disagree with ORDER BY.
+  // Only Unicode text columns get a wide parameter. SQL Server compares a narrow column with wide
+  // text by other rules than it sorts that column, so a comparison would disagree with ORDER BY.
   Parameter parameter{value,
                       column.kind != Kind::text || column.narrow ? Binding::narrow : Binding::wide};
   if (!value || column.kind == Kind::text) return parameter;

@@ -28,8 +28,8 @@ template <class Work>
 auto finished_in(Millis timeout, Work work) {
   std::packaged_task<decltype(work())()> task{std::move(work)};
   auto result = task.get_future();
-  // The suspect is the adapter that is blamed if the thread crashes the process. The extra thread
-  // inherits it from the caller.
+  // If a driver crashes the process, Mainstay blames the adapter that the crashing thread was
+  // running for (its "suspect"). The extra thread therefore takes over the caller's suspect.
   std::thread thread{[task = std::move(task), suspect = sys::current_suspect()]() mutable {
     const sys::RunningAs running{suspect};
     auto owned = std::move(task);

@@ -53,13 +53,17 @@ class Connection {
  private:
   using Call = std::function<Answer(Driver&)>;
 
+  // Loads the driver, logs in and chooses the dialect.
   Result<void> connect();
+  // Applies the dialect's session settings, such as the statement timeout.
   Result<void> prepare_session();
   // Runs the call on its own thread. If it misses the deadline, the connection is abandoned.
   Answer in_time(Call call, Millis timeout);
   // Runs the call with the statement timeout. After a failure, it classifies the error and closes
   // the connection.
   Result<Rows> checked(Call call);
+  // Converts a driver's failure to an Error. It may run a query to test whether the connection
+  // works.
   Error error_for(const DriverFailure& failure);
 
   const ConnectionOptions options_;

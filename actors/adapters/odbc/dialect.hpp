@@ -32,10 +32,10 @@ struct Dialect {
   bool pads_parameters = true;
   // A stored procedure can commit the caller's transaction.
   bool procedures_may_commit = true;
-  // An expression that shows how the column {0} would store the text "?". The caller compares the
-  // result with the text to detect lost characters. The expression is an aggregate, so it gives a
-  // result without reading any row. It is set only for databases that silently replace unsupported
-  // characters.
+  // An expression that shows how the column {0} would store a text, which is passed as the
+  // parameter "?". The caller compares the result with the text to detect lost characters. The
+  // expression is an aggregate, so it gives a result without reading any row. It is set only for
+  // databases that silently replace unsupported characters.
   std::string_view stored_characters;
   // A statement that makes the session accept ISO dates with the separator {0} before the time.
   std::string_view iso_dates;

@@ -335,6 +335,7 @@ Driver::~Driver() {
 }
 
 Answer Driver::connect(const std::string& connection, Millis timeout) {
+  // ODBC needs an environment handle before it can create a connection handle.
   if (!succeeded(SQLAllocHandle(SQL_HANDLE_ENV, SQL_NULL_HANDLE, &environment_)) ||
       !succeeded(
           SQLSetEnvAttr(environment_, SQL_ATTR_ODBC_VERSION, as_attribute(SQL_OV_ODBC3), 0)) ||

@@ -1,6 +1,15 @@
 // A page is read in two steps. One query reads the rows of the polled table, called headers, and
 // one further query per line table reads their line items. Where the database supports it, all
-// these queries run in one snapshot. A page is shortened if its headers have too many lines.
+// these queries run in one snapshot. A page is shortened if its headers have too many lines. The
+// calls are nested as follows:
+//
+//   page()           Retries row by row if some text cannot be converted to Unicode.
+//   read_snapshot()  Opens the snapshot transaction.
+//   read_page()      Queries the headers, and computes where the next page starts.
+//   leading_rows()   Adds the lines, and builds the messages.
+//
+// Poll holds the table's settings. Relation runs the SQL on the table, Filter builds a WHERE
+// clause, and PolledLines reads one line table.
 #include "actors/adapters/odbc/polled_table.hpp"
 
 #include <algorithm>
@@ -343,8 +352,9 @@ Result<RowPage> PolledTable::read_page(Filter filter, RowOrder order,
   for (std::size_t i = 0; reads_only_keys_ && i < expressions.size(); ++i)
     if (std::ranges::count(indexes, i) == 0) expressions[i] = {"null", column_of("", "text")};
   // A MySQL TIMESTAMP is read as local time, which is ambiguous in the hour that repeats when
-  // daylight saving time ends. For Filter::after(), each sort column therefore gets a second sort
-  // value, which is the Unix time near such a change.
+  // daylight saving time ends. The next page could then start at the wrong row. Each sort column
+  // therefore gets a second value in `page.after`, which Filter::after() prefers. It is the Unix
+  // time for a TIMESTAMP near such a change, and "" otherwise.
   if (std::ranges::any_of(sorted, is_local_instant))
     for (const Column& column : sorted) {
       indexes.push_back(expressions.size());
@@ -456,6 +466,8 @@ Result<bool> PolledTable::contradicts(const std::vector<std::string>& earlier) c
   return !version.empty() && is_before(*poll_, version, earlier[0]);
 }
 
+// The function locks the pending rows, reads them again, and updates only the rows whose content is
+// still the delivered content. A changed row stays pending, so it is delivered again.
 Result<void> PolledTable::mark(std::span<const ReadRow> read) const {
   // Rows are updated one by one, because triggers may expect one row per statement. Only headers
   // with lines are marked together.

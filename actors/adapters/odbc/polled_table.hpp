@@ -56,19 +56,21 @@ class PolledTable {
   // Returns a filter for the row with this message ID, or nullopt if `id` is not a message ID of
   // this table.
   std::optional<Filter> filter_by_id(const std::string& id) const;
+  // Returns a filter for the rows with these keys whose status is the value of the setting 'done'.
   Filter done_rows(const std::vector<std::vector<std::string>>& keys) const {
     return filter().one_of(column_, {poll_->done}).among(keys_, keys);
   }
   const Column& first_key() const { return keys_.front(); }
 
+  // Reads at most `rows_max` rows that pass the filter and sort after `after`. `after` is the
+  // RowPage::after of the previous page, or empty for the first page.
   Result<RowPage> page(const Filter& filter, RowOrder order, const std::vector<std::string>& after,
                        std::size_t rows_max) const;
   // Returns the subset of `ids` for which the table has no row, regardless of status.
   Result<std::set<std::string>> without_rows(std::set<std::string> ids) const;
 
-  // The next six functions examine the polling column. They ignore the setting 'where', because a
-  // row may start to match it without getting another version.
-  // Queries the highest value and the database's time. Survey::behind is left for behind() to fill.
+  // Queries the highest value and the database's time. Survey::behind stays empty, because the
+  // caller gets it from behind().
   Result<Survey> survey() const;
   // Summarizes the rows whose value is below `start`.
   Result<RowsBeforeWindow> behind(const std::string& start) const;
@@ -90,14 +92,19 @@ class PolledTable {
  private:
   PolledTable(Relation relation, const Poll& poll) : relation_{std::move(relation)}, poll_{&poll} {}
 
+  // Fills `selected_`, `keys_` and the indexes into `selected_`.
   Result<void> choose_columns();
   Result<void> check_polling_column();
+  // Returns the column's index in `selected_`, and appends the column first if it is missing.
   std::size_t index_of(const Column& column);
   Filter with_key(Filter filter, const std::vector<std::string>& key) const;
   Result<void> open_lines();
   Result<std::vector<std::string>> key_of(const Row& row) const;
+  // Builds the message of a row. `lines` holds one array of line items per line table.
   Result<PolledRow> row_of(const Row& row, json::Object lines) const;
+  // Builds the messages, with line items, for as many rows from the front as can be read at once.
   Result<std::vector<PolledRow>> leading_rows(std::span<const Row> rows) const;
+  // page() calls read_snapshot(), which wraps read_page() in a snapshot transaction if needed.
   Result<RowPage> read_snapshot(Filter filter, RowOrder order,
                                 const std::vector<std::string>& after, std::size_t rows_max) const;
   Result<RowPage> read_page(Filter filter, RowOrder order, const std::vector<std::string>& after,

@@ -1,9 +1,21 @@
+// The Poller decides which rows to read, and PolledTable runs the queries. Poll holds one table's
+// settings, including its polling column, which has a version, a timestamp or a status.
+// TablePosition is the table's part of the read position. It holds the current Window and any
+// unfinished Pass.
+//
 // A pass over a table that is polled by version or timestamp has three steps:
-//   1. begin_pass() surveys the polling column and computes the next window. If rows have
-//      appeared below the current window, it moves the window back or stops reading.
+//   1. begin_pass() queries a summary of the polling column (a Survey) and computes the next
+//      window. If rows have appeared below the current window, it moves the window back or
+//      stops reading.
 //   2. read() returns the rows whose polling column is NULL or unset. "Unset" means that the
 //      column holds a placeholder, such as 0 or 1900-01-01.
 //   3. read() returns the rows from the window's start upwards. The next window then applies.
+//
+// For example, the window starts at version 3500, the highest version is 5000 and the setting
+// 'overlap' is 1000. This pass reads from 3500, and the next pass from 4000. The rows below 3500
+// are summarized in `behind` by their lowest and highest value. examine() (window.hpp) compares
+// that summary with the saved summary, and returns a Finding, which says whether to continue, read
+// again from an earlier value (rewind) or stop.
 //
 // A pass over a table that is polled by status reads the pending rows. The position lists them, and
 // acknowledge() marks them (sets their status to done) after the hub has stored them.
@@ -49,11 +61,14 @@ bool reads_unset(const Window& window, const Window& next) {
   return next.unset != 0 && (next.unset <= unset_rows_max || next.unset != window.unset);
 }
 
-// Calls examine(), which checks whether rows have appeared below the window, with special handling
-// of version 0. A row with version 0 holds either a harmless placeholder, or the first value of a
-// counter that has wrapped. Only a wrapped counter goes on to produce 1, 2 and so on. The lowest
-// positive version (`lowest_set`) is therefore examined in place of 0, and saved in `next` for the
-// next pass.
+// Calls examine(), with special handling of version 0. examine() takes a version below all earlier
+// versions for a reset counter, but a 0 may be only a harmless placeholder. A counter that has
+// really wrapped goes on to produce 1, 2 and so on. The lowest positive version (`lowest_set`) is
+// therefore examined in place of 0, and saved in `next` for the next pass.
+//
+// For example, the lowest version was 700. If the lowest versions are later 0 and 700, reading
+// continues. If they are 0 and 1, reading stops. `window` and `survey` are copies, because their
+// lowest values are replaced here.
 Result<Finding> examine_above_zero(const Poll& poll, const PolledTable& table, Window window,
                                    Survey survey, Window& next) {
   // No special handling applies if no row has version 0, or if there is no earlier positive minimum
@@ -141,10 +156,12 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
     position.stopped = finding.why;
     return {};
   }
+  // The next pass will compare its survey with this summary of the rows below its window.
   next.behind = survey.behind;
   if (next.start != window.start) {
     TRY_ASSIGN(next.behind, table.behind(next.start));
   }
+  // Counts the rows with a placeholder, if the lowest value shows that there are any.
   if (!survey.behind.lowest.empty() &&
       is_before(poll, survey.behind.lowest, lowest_real_value(poll))) {
     TRY_ASSIGN(next.unset, table.count("<", lowest_real_value(poll)));
@@ -279,6 +296,8 @@ Result<void> Poller::add_late_lines(const Poll& poll, std::size_t rows_max,
   return {};
 }
 
+// Reads pages from the tables in turn until a page has a message to deliver, the last table's pass
+// ends, or `pages_per_fetch_max` is reached. `next` becomes the position that is returned.
 Result<integration::Page> Poller::fetch(const std::string& position, std::size_t messages_max) {
   // Reports a failure to mark rows. Otherwise, these rows would be read repeatedly without any
   // visible error.
@@ -302,8 +321,9 @@ Result<integration::Page> Poller::fetch(const std::string& position, std::size_t
     } else {
       TRY(skip(*poll, result.error()));
     }
-    // The stop is saved in the position before it is reported, so that it persists even if the
-    // version counter catches up.
+    // begin_pass() has found that the version counter was reset. The position with `stopped` is
+    // returned first, and check_position() fails in the next fetch. Reading thus stays stopped even
+    // if the counter catches up.
     if (!table.stopped.empty()) break;
     if (result && !table.pass)
       if (const auto added = add_late_lines(*poll, messages_max - rows.size(), page); !added)

@@ -44,14 +44,22 @@ class Poller {
     Millis pause{250};
   };
 
+  // add_late_lines() delivers watched headers again if they have gained lines. watch() starts
+  // watching a row.
   Result<void> add_late_lines(const Poll& poll, std::size_t rows_max, integration::Page& page);
   void watch(const Poll& poll, const PolledRow& row);
+  // Fails if the table's saved position cannot be used.
   Result<void> check_position(const Poll& poll, TablePosition& position) const;
   Result<void> begin_pass(const Poll& poll, const PolledTable& table, TablePosition& position);
+  // Reads the next page of the table's pass, starts a pass if there is none, and updates
+  // `position`.
   Result<std::vector<PolledRow>> read(const Poll& poll, TablePosition& position,
                                       std::size_t rows_max);
+  // Records the error in `unreadable_` if it affects only this table, and returns it otherwise.
   Result<void> skip(const Poll& poll, const Error& error);
+  // Records the message in `delivered_`, and returns false if it was already there.
   bool is_news(const integration::RawMessage& message);
+  // Sets the status of the rows to done.
   Result<void> mark(const Poll& poll, const std::vector<ReadRow>& rows);
 
   const std::string name_;

@@ -40,8 +40,8 @@ const Column* find_column(const std::vector<Column>& columns, std::string_view n
   return nullptr;
 }
 
-// The four hours around the instant span less than four hours (14400 s) of local time only if the
-// clocks go back in between.
+// The expression converts the instants two hours before and after the value to local time. The two
+// local times are less than four hours (14400 s) apart only if the clocks go back in between.
 Expression repeated_instant(const Dialect& dialect, const Column& column) {
   return {fmt::format("if(timestampdiff(second, from_unixtime({0} - 7200), from_unixtime({0} + "
                       "7200)) < 14400, {0}, null)",

@@ -110,8 +110,11 @@ class Relation {
   Relation(Connection& connection, const Dialect& dialect, std::string source)
       : connection_{&connection}, dialect_{&dialect}, source_{std::move(source)} {}
 
+  // read_catalog() queries the database's system tables for the column names and types, and
+  // apply_catalog() refines `columns_` with them.
   Result<Rows> read_catalog() const;
   void apply_catalog(const Rows& catalog);
+  // Runs a query. `pattern` is a pattern from Dialect, such as Dialect::limited.
   Result<std::vector<Row>> select(std::string_view pattern,
                                   const std::vector<Expression>& expressions, const Statement& rest,
                                   const std::string& before = "", std::size_t rows_max = 0) const;

@@ -2,6 +2,11 @@
 // order, is stored as one header row and its line items. When a later revision of the document
 // arrives, this code updates the header row and deletes the old lines. Writer then inserts the
 // revision's lines.
+//
+// `write_` holds the settings, and `effect_` is the outbound operation with the document.
+// `write_.replace` lists the columns that identify the header row, such as the order number. A
+// Relation runs SQL on one table. The marker table is the adapter's own table, which normally
+// records the performed operations.
 #include <fmt/format.h>
 
 #include "actors/adapters/odbc/exact_cell.hpp"
@@ -11,6 +16,7 @@
 
 namespace mainstay::adapters::odbc {
 
+// Returns a filter for the rows that have the values of `key`. Fails if a value is empty.
 Result<Filter> Writer::filter_for(const Relation& table, const Values& key) {
   Filter filter = table.filter();
   for (std::size_t i = 0; i < key.columns.size(); ++i) {
@@ -50,6 +56,7 @@ Result<void> Writer::claim_header(const Values& key, bool exists) {
                 {hash.name, json::Value::string(owner)}}));
     return {};
   }
+  // `allow_no_rows` is optional, so "== true" requires that it is set.
   if (exists ? holds_value(hash, rows[0].at(0), owner) : write_.allow_no_rows == true) return {};
   return fail(Errc::invalid_argument,
               fmt::format("the row in table {} was removed, or belongs to another document with "
@@ -71,7 +78,9 @@ Result<Filter> Writer::replaceable(const Relation& table, Filter filter) const {
   return filter;
 }
 
-// The header is updated in place, because the external system's own rows may refer to it.
+// Finds the header row of an earlier revision, locks it if it may still be replaced, and writes the
+// document's values into it. The row is updated in place, because the external system's own rows
+// may refer to it.
 Result<bool> Writer::replace_header() {
   if (write_.replace.empty()) return false;
   TRY_ASSIGN(const Relation table, open_table());

@@ -1,3 +1,5 @@
+// Start reading at apply(). It calls lock_and_find(), then write() if no earlier attempt has left a
+// proof, and then commit(). `write_` holds the settings, and a Relation runs SQL on one table.
 #include "actors/adapters/odbc/writer.hpp"
 
 #include <algorithm>
@@ -294,7 +296,7 @@ Result<void> Writer::complete(const Relation& table, Values& values,
     Column& column = values.columns[i];
     const std::string value = values.cells[i].value_or("");
     if (!column.narrow || is_ascii(value)) continue;
-    // A narrow parameter would be converted to another character set on the way.
+    // A narrow parameter would be converted to another character set on its way to the column.
     column.narrow = false;
     TRY_ASSIGN(const bool fits, table.can_store(column, value));
     if (!fits)
@@ -565,8 +567,8 @@ EffectResult Writer::apply(MonotonicTime deadline) {
   if (!written) {
     EffectResult result = failed(written.error());
     // PostgreSQL reports zero rows whether a trigger drops the row or stores it elsewhere.
-    // Distinguishing the two takes two more queries per row (`write_counter_`). They are enabled
-    // only here, for one more attempt.
+    // Distinguishing the two takes extra queries for each row (`write_counter_`), so they are
+    // enabled only after such a failure, and the operation is tried once more.
     if (std::exchange(changed_no_row_, false) && write_counter_ != dialect_->write_count) {
       write_counter_ = dialect_->write_count;
       return apply(deadline);

@@ -47,6 +47,7 @@ class Writer {
     // finished.
     bool is_start = false;
   };
+  // Values for one row. `cells[i]` belongs to `columns[i]`.
   struct Values {
     std::vector<Column> columns;
     Row cells;
@@ -55,16 +56,21 @@ class Writer {
   // `source` is "$key", "$subject", "$document", "$id", a JSON pointer, or the name of a field of
   // the line item `item`. `item` is null for the header.
   json::Value value_of(const std::string& source, const json::Value* item) const;
+  // Converts the value of each source for its column. Fails if the database would alter a value.
   Result<Values> values_of(const Relation& table, const Sources& sources,
                            const json::Value* item) const;
+  // Returns the configured columns of the header row, with any key column first.
   Sources own_columns() const;
   Result<Relation> open_table() const;
   Result<Relation> open_lines(const LineTable& lines) const;
+  // Connects, and selects the date format that the operation's parameters need.
   Result<void> open_session();
   json::Value receipt_of(const Proof& proof, bool repeated) const;
   std::string content_hash() const;
+  // Returns the error message for Proof::State::unrelated.
   std::string unrelated_text() const;
 
+  // Searches for the proof with one of the next three functions, as the settings demand.
   Result<Proof> find_proof();
   // Finds the row with the operation's key. `reference` names the column for Proof::reference.
   Result<Proof> find_row(const std::string& reference);
@@ -73,29 +79,43 @@ class Writer {
 
   // Fails if the write needs a transaction and the table does not support transactions.
   Result<void> check_rollback(const std::string& table);
+  // Runs one of the dialect's counter queries. An empty query gives no rows.
   Result<std::vector<Row>> read_counter(std::string_view query);
+  // Appends the constants to `values`, and checks that the columns' character sets can store them.
   Result<void> complete(const Relation& table, Values& values, const json::Object& constants) const;
+  // Inserts one row. Returns the generated value of `id_column`, if that is given.
   Result<Cell> insert(const Relation& table, Values values, const json::Object& constants,
                       const std::string& id_column = "");
   Result<void> insert_header();
+  // Inserts or replaces the header row, and then inserts the line items.
   Result<void> insert_rows();
+  // `marker` is the marker's ID. `prefix` is stored before the operation's key.
   Result<void> insert_marker(const std::string& marker, std::string_view prefix);
   // Runs the configured procedure or statement.
   Result<void> call();
+  // Decides whether a statement that changed no row is a success, a warning or an error.
   Result<void> check_row_count(const Rows& result);
+  // Returns true if the call may commit by itself. It then gets a marker before it and a marker
+  // after it, so that an interrupted call can be detected.
   bool needs_two_markers() const;
   Result<void> call_with_start_marker();
+  // Begins the transaction, locks the operation's key, and searches for an earlier attempt's proof.
   Result<Proof> lock_and_find();
   // Writes the rows and any marker, and verifies that the proof exists.
   Result<Proof> write();
+  // These two functions end the transaction, with a rollback and with a commit.
   integration::EffectResult failed(const Error& error);
   integration::EffectResult commit(integration::EffectResult result);
 
+  // The remaining functions implement the setting 'replace', with which a later revision of a
+  // document overwrites the earlier revision (replacement.cpp).
   static Result<Filter> filter_for(const Relation& table, const Values& key);
   static Failure not_replaced(const Relation& table);
   Result<bool> replace_header();  // Returns false if there is no row to replace.
   Result<void> delete_lines(const LineTable& lines, bool has_header);
+  // Records which document owns the header row, and fails if another document owns it.
   Result<void> claim_header(const Values& key, bool exists);
+  // Restricts the filter to the rows that may still be replaced.
   Result<Filter> replaceable(const Relation& table, Filter filter) const;
 
   const Write& write_;

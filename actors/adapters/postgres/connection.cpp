@@ -156,9 +156,10 @@ void Connection::Impl::start(const Hosts& hosts) {
   const std::string names_left = hosts.names();
   const std::string addresses_left = hosts.addresses();
   const std::string ports_left = hosts.ports();
-  // libpq expands "dbname" as the user's connection string, which overrides the defaults before it.
-  // The host lists after it override the string in turn, unless they are empty. `values` has the
-  // same order as `names`.
+  // The user's connection string is passed as "dbname", and libpq expands it in place. It thus
+  // overrides the defaults before it. The host lists after it override the string in turn, unless
+  // they are empty. The defaults send a TCP keepalive after 10 idle seconds, repeat it every 5
+  // seconds, and give up after 3. `values` has the same order as `names`.
   const std::array names{"keepalives",
                          "keepalives_idle",
                          "keepalives_interval",

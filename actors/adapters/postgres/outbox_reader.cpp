@@ -4,7 +4,13 @@
 //
 // That guarantee ends if the database is restored or fails over, because it may then issue
 // transaction IDs again. Each fetch therefore compares the server's history (its system identifier,
-// timeline and start time) with the one in the position.
+// timeline and start time) with the history in the position.
+//
+// An OutboxPosition is "transaction:id:table index". A ReadPosition holds two of them, `at` and
+// `unacknowledged_after`, together with the history and hashes of the last rows. fetch() advances
+// `at`, and acknowledge() consumes the rows between the two. Functions such as read_outboxes() and
+// consume() (statements.hpp) only build SQL. in_order_of_events() sorts the rows of each ordering
+// key by id, and may pull rows forward from later pages.
 #include "actors/adapters/postgres/outbox_reader.hpp"
 
 #include <algorithm>
@@ -189,6 +195,8 @@ Result<bool> OutboxReader::skips_no_row(const ReadPosition& position) {
   // failover point. Every transaction after that point then has a higher ID.
   TRY_ASSIGN(const std::vector<std::string> hashes, hashes_at(position.at));
   if (std::find(hashes.begin(), hashes.end(), position.last_row) != hashes.end()) return true;
+  // That row is gone. Reading can still continue if no unconsumed row lies at or below the
+  // position.
   for (std::size_t i = 0; i < settings_.outboxes.size(); ++i) {
     TRY_ASSIGN(const bool may_be_unread,
                query_boolean(any_unconsumed(settings_.outboxes[i], settings_.consumed, {},
@@ -207,6 +215,8 @@ Result<bool> OutboxReader::newest_row_was_read(const ReadPosition& position) {
   for (std::size_t i = 0; i < settings_.outboxes.size(); ++i) {
     const OutboxTable& outbox = settings_.outboxes[i];
     const OutboxPosition last = in_table(position.at, i);
+    // Finds this table's last row at or below `last`, as the text "transaction:id:table index". {0}
+    // is the transaction column, {1} the id column, {2} the table and {3} its index.
     TRY_ASSIGN(
         const Table found,
         query({fmt::format("select concat({0}, ':', {1}, ':{3}') from {2} where ({0}, {1}::bigint) "
@@ -268,6 +278,7 @@ Result<std::vector<OutboxRow>> OutboxReader::rows_of(const Statement& statement)
   TRY_ASSIGN(const Table table, query(statement));
   std::vector<OutboxRow> rows;
   for (const Table::Row& row : table.rows) {
+    // The columns are the table index, the transaction and the id, followed by the message.
     TRY_ASSIGN(const OutboxPosition at,
                parse_position(text_in(row, 1) + ":" + text_in(row, 2) + ":" + text_in(row, 0)));
     rows.push_back({at, message_in(row, 3, settings_.outboxes.at(at.table))});
@@ -313,6 +324,7 @@ Result<integration::Page> OutboxReader::read(ReadPosition& position, const Serve
   position.at = rows.back().at;
   position.last_row = hash_of_row(rows.back());
   if (settings_.consumed == Consumed::keep) remember(rows, position.recent_rows);
+  // Rows that an earlier page has pulled forward are not delivered again.
   const auto is_delivered = [this](const OutboxRow& row) {
     return delivered_early_.contains(identity_of(row));
   };

@@ -35,6 +35,7 @@ class OutboxReader {
   bool is_held_back() const { return held_back_; }
 
  private:
+  // The state of the database server, which each fetch queries.
   struct Server {
     std::uint64_t horizon = 0;  // The ID of the oldest transaction that may still write rows.
     bool is_standby = false;
@@ -44,16 +45,23 @@ class OutboxReader {
   Result<Table> query(const Statement& statement);
   Result<bool> query_boolean(const Statement& statement);
   Result<Server> server();
+  // Builds the error that stops reading after a restore or failover of the database.
   Failure history_changed(const std::string& why) const;
+  // Fails if the database has changed so that reading on from `position` could skip rows. The next
+  // three functions provide its evidence.
   Result<void> check_history(const ReadPosition& position, const Server& now);
   Result<bool> skips_no_row(const ReadPosition& position);
   Result<bool> newest_row_was_read(const ReadPosition& position);
   Result<std::vector<std::string>> hashes_at(const OutboxPosition& at);
+  // Fails if rows carry transaction IDs that this server has not assigned yet.
   Result<void> check_foreign_rows();
   Result<std::vector<OutboxRow>> rows_of(const Statement& statement);
+  // Returns the rows after the page that may be earlier events than a row of the page.
   Result<std::vector<OutboxRow>> rows_after(const std::vector<OutboxRow>& page);
   Result<integration::Page> read(ReadPosition& position, const Server& now,
                                  std::size_t messages_max);
+  // These two functions log warnings, about a transaction that blocks reading and about rows that
+  // no fetch will read.
   void report_late(std::uint64_t horizon);
   void report_unread(const ReadPosition& position);
 
@@ -65,6 +73,7 @@ class OutboxReader {
   // The index in `history_columns` of the first query variant that the server has not rejected.
   std::size_t history_query_ = 0;
   bool held_back_ = false;
+  // The messages that were passed to keep().
   std::set<std::string> kept_;
   // The last position up to which acknowledge() left no row to mark or delete.
   std::optional<OutboxPosition> acknowledged_;

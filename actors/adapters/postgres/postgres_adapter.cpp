@@ -1,3 +1,11 @@
+// Connects the hub's adapter interface to PostgreSQL. OutboxReader handles inbound messages, from
+// outbox tables. This file performs outbound operations, each as one INSERT into an inbox table,
+// whose unique index on the idempotency key prevents duplicates.
+//
+// Functions such as insert() and find_same() (statements.hpp) only build SQL, which a Connection
+// runs. verdict_of() tells the hub how to treat a failure. It retries the operation (transient),
+// calls lookup() first (unknown), or makes it a dead letter (refused). A receipt confirms an
+// operation, and holds the external system's ID of the row.
 #include "actors/adapters/postgres/postgres_adapter.hpp"
 
 #include <algorithm>
@@ -153,8 +161,8 @@ EffectResult PostgresAdapter::apply(const Effect& effect) {
                                 "the adapter definition has no [[settings.inbox]] table that says "
                                 "where to write operations of type '" +
                                     effect.type + "'");
-  // The conflicting row that blocked the first attempt may have been deleted just afterwards, so a
-  // second attempt can succeed.
+  // try_insert() returns nothing if the INSERT added no row, although no row has the key. A row
+  // with that key may have been deleted just after the INSERT, so a second attempt can succeed.
   for (int attempt = 0; attempt < 2; ++attempt)
     if (auto result = try_insert(*inbox, effect)) return *std::move(result);
   return EffectResult::failed(

@@ -1,3 +1,6 @@
+// The comments show SQL for a table `outbox` with the default column names. `xid` holds the ID of
+// the transaction that wrote the row (type xid8), and `id` is an increasing integer. In the format
+// strings, {} is filled in here, and $1, $2 and so on are parameters for the server.
 #include "actors/adapters/postgres/statements.hpp"
 
 #include <algorithm>
@@ -119,9 +122,16 @@ std::string quoted_name(std::string_view name) {
 
 Statement read_outboxes(const std::vector<OutboxTable>& outboxes, const OutboxPosition& position,
                         const std::string& horizon, std::size_t rows_max) {
-  // Each table contributes its first rows, and the outer query merges them. `place` is the table's
-  // index, which breaks ties. A table with a higher index than the position's has not been read at
-  // the position's own (transaction, id) yet, so it is compared with ">=".
+  // Each table contributes its first rows with a query of this form, and the outer query merges
+  // them:
+  //
+  //   select 0 as place, xid, id, <message columns> from outbox o
+  //   where (xid, id) > (<position>) and xid < <horizon>
+  //   order by xid, id fetch first <rows_max> rows with ties
+  //
+  // `place` is the table's index, which breaks ties. A table with a higher index than the
+  // position's has not been read at the position's own (transaction, id) yet, so it is compared
+  // with ">=".
   std::string parts;
   for (std::size_t i = 0; i < outboxes.size(); ++i) {
     const OutboxTable& outbox = outboxes[i];
@@ -161,6 +171,12 @@ Statement read_overtaken(const OutboxTable& outbox, std::size_t outbox_index,
                                   outbox.subject, outbox.document})
     if (!name.empty()) columns.insert(quoted_name(name));
   if (outbox.document == "*") columns = {"*"};
+  // The statement has this form:
+  //
+  //   select <outbox_index>, xid, id, <message columns>
+  //   from (select <columns> from outbox where (xid, id) > (<after>)
+  //         order by xid, id limit <lookahead_rows_max>) o
+  //   where id < <below> and subject in (<subjects, passed as a JSON array>)
   return {fmt::format("select {0}, o.{1}::text, o.{2}::bigint, {3} from (select {7} from {4} where "
                       "({1}, {2}::bigint) > ($1::xid8, $2::bigint) order by {1}, {2} limit {5}) o "
                       "where o.{2}::bigint < $3::bigint and o.{6}::text in (select "
@@ -176,11 +192,16 @@ Statement consume(const OutboxTable& outbox, Consumed how, const OutboxPosition&
                   const OutboxPosition& last, std::size_t rows_max, const KeptMessages& kept) {
   const std::string table = quoted_name(outbox.table);
   auto values = range_values(after, last);
+  // The condition has this form, where <range> ({0}) selects the unconsumed rows that are not kept:
+  //
+  //   <range> and (xid, id) in (select xid, id from outbox o where <range>
+  //                             order by xid, id limit <rows_max> for update skip locked)
+  //
   // A row that another transaction has locked is skipped. It is either delivered again as an edit,
   // or consumed next time.
   //
-  // The outer statement repeats the subquery's conditions ({0}) for two reasons. They let it use an
-  // index too. They also exclude a row in another partition that has the same (transaction, id).
+  // The outer statement repeats <range> for two reasons. The repetition lets it use an index too,
+  // and excludes a row in another partition that has the same (transaction, id).
   const std::string rows = fmt::format(
       "{0} and ({1}, {2}) in (select {1}, {2} from {3} o where {0} order by {1}, {2} limit {4} for "
       "update skip locked)",
@@ -224,6 +245,10 @@ Statement read_past(const OutboxTable& outbox, const PastRange& range, std::size
     bounds += fmt::format(" and {} {} ${}::{}", compared, sign, statement.values.size(),
                           by_id ? "bigint" : "timestamptz");
   }
+  // The statement has this form:
+  //
+  //   select id, <message columns> from outbox o where id > <range.after> <bounds>
+  //   order by 1 fetch first <rows_max> rows with ties
   statement.sql = fmt::format(
       "select o.{}::bigint as id, {} from {} o where o.{}::bigint > $1::bigint{} order by 1 "
       "fetch first {} rows with ties",
@@ -265,6 +290,10 @@ Statement insert(const InboxTable& inbox, const integration::Effect& effect,
     columns += ", " + quoted_name(filled.column);
     placeholders += fmt::format(", ${}", values.size());
   }
+  // The statement has this form, where $1 is the idempotency key:
+  //
+  //   insert into inbox (message_id, ...) values ($1, ...)
+  //   on conflict (message_id) do nothing returning <receipt column>
   return {
       fmt::format("insert into {} ({}) values ({}) on conflict ({}) do nothing returning {}::text",
                   quoted_name(inbox.table), columns, placeholders, quoted_name(inbox.message),

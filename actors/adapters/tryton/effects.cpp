@@ -1,9 +1,16 @@
 // This file holds the entry points and the helpers that all operations share. The operations
-// themselves are in the effects_*.cpp files.
+// themselves are in the effects_*.cpp files. The code relies on these helpers from other files:
+//
+//   rpc_.press()      Performs a workflow transition on records, like a button in Tryton's UI.
+//   clause(), list()  Build a Tryton search filter. text() and integer() build its values.
+//   split_by_order()  Splits a receipt or shipment for several orders into one operation each.
+//   made_by()         Returns the Tryton model (record type) that a type of operation creates.
+//   is_over()         Tests whether such a record has reached its final state for the operation.
+//   InventoryMove     A stock move as read from Tryton, with its product, unit and quantity.
 //
 // A line of an operation's document names an item and a quantity. The ERP may have planned several
-// moves for that item, in different units. spread() decides which move gets how much. A piece of a
-// line that belongs to one move is called a part.
+// moves for that item, in different units ("uom" in Tryton). spread() decides which move gets how
+// much. A piece of a line that belongs to one move is called a part.
 #include "actors/adapters/tryton/effects.hpp"
 
 #include <algorithm>
@@ -102,7 +109,7 @@ Result<std::optional<Value>> Effects::lookup(const Effect& effect) {
     return fail(
         Errc::invalid_argument,
         "the Tryton adapter does not support outbound operations of type '" + effect.type + "'");
-  // The parts of a split operation are performed in order, so the last part shows whether all are
+  // The operations from split_by_order() are performed in order, so the last shows whether all are
   // done.
   TRY_ASSIGN(const auto found, find(model, split_by_order(effect).back()));
   if (!found) return std::optional<Value>{};
@@ -254,9 +261,16 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
 // origins. Each part is in the unit of its move. The last move of an item also takes any excess.
 // For example, a line of 15 with planned moves of 10 and 3 gives the parts 10 and 5.
 //
-// If a part cannot be converted to its move's unit, the function starts again with `by_unit` set. A
-// line then prefers moves in its own unit, and a line without a unit takes the unit of a move with
-// exactly its quantity. All lines are redone, not only the failed one. A goods receipt calls
+// In the copy `moves`, a quantity is the room that is left. For each line, the steps are:
+//   1. Choose a move with next_move(), and convert the rest of the line to the move's unit.
+//   2. Subtract as much as fits (`taken`) from the move, and choose the next move.
+//   3. If the line is used up or has no other move, its rest becomes its last part.
+//   4. Otherwise, add a part of the size `taken`, and repeat with the next move.
+//
+// The units can fail in two ways. A conversion may not be exact, or a line without a unit may reach
+// moves in two units. The function then starts again, once, with `by_unit` set. A line then prefers
+// moves in its own unit, and a line without a unit takes the unit of a move with exactly its
+// quantity (`guess`). All lines are redone, not only the failed line. A goods receipt calls
 // spread() again in a later step (put_away()), and both calls must derive the same parts.
 Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& lines,
                                                    const std::vector<InventoryMove>& planned,
@@ -285,6 +299,8 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
       remainder_of_line.move = move->id;
       const Decimal taken = std::min(remainder_of_line.quantity, move->quantity);
       TRY_ASSIGN(move->quantity, move->quantity.minus(taken));
+      // From here on, `move` is the next move, and `remainder_of_line.move` is the ID of the move
+      // that was just filled.
       move = next_move(moves, remainder_of_line.product, remainder_of_line.unit,
                        by_unit && remainder_of_line.names_unit, remainder_of_line.origin);
       // The line is used up, or no other move can take the excess. The remainder becomes the line's

@@ -92,8 +92,11 @@ class Effects {
   Receipt write_note(const integration::Effect& effect);
 
   // --- shipments ---
+  // Claims the ERP's shipment for this operation by writing the operation's reference on it.
   Result<Id> claim_shipment(const integration::Effect& effect);
+  // Makes the shipment's moves match the picked goods, and advances it to the state "picked".
   Result<void> pick(Id shipment, const integration::Effect& effect);
+  // Converts the document's lines to picks. `present` holds the shipment's existing moves.
   Result<std::vector<Pick>> picks_of(Id shipment, const integration::Effect& effect,
                                      const std::vector<InventoryMove>& present);
   Result<void> rewrite_moves(Id shipment, std::vector<Pick> picks,
@@ -103,18 +106,25 @@ class Effects {
                                               const std::string& link);
   Result<std::vector<InventoryMove>> read_moves(const Ids& which);
   // --- goods receipts ---
+  // Creates the supplier shipment from the planned moves of the purchase order.
   Result<Id> make_receipt(const integration::Effect& effect);
+  // Sets each move from the supplier to the quantity that has arrived.
   Result<void> set_received(Id receipt, const json::Value& document);
+  // Splits the moves from the supplier by bin and lot, in a warehouse without an input zone.
   Result<void> receive_into_bins(Id receipt, std::vector<InventoryMove> moves,
                                  const std::vector<Line>& parts);
+  // Directs the received goods from the input zone to their bins.
   Result<void> put_away(Id receipt, const json::Value& document);
   // --- production ---
+  // Reads the production order that a report names, and totals its posted output.
   Result<Production> production(const json::Value& document);
+  // Returns the receipt for a report that the ERP already reflects.
   Receipt confirm_output(const Production& job);
   Result<void> post_output(const Production& job);
   Result<void> finish_production(const integration::Effect& effect, const Production& job);
   Result<void> report_notice(integration::Notice notice) const;
   // --- orders ---
+  // These two functions return the field values for creating a sales order and each of its lines.
   Result<json::Value> order_values(const integration::Effect& effect);
   Result<json::Value> order_line(const json::Value& head, const Line& line,
                                  const json::Value& given);
@@ -131,19 +141,26 @@ class Effects {
   Result<std::optional<Id>> find(std::string_view model, const integration::Effect& effect);
   Result<std::string> state_of(std::string_view model, Id id);
   Receipt receipt_of(std::string_view model, Id id);
+  // Posts the moves in the record's list field `link` in batches, if there are more than
+  // `moves_max`.
   Result<void> post(std::string_view model, Id id, std::string_view link);
+  // `location_pointer` is the JSON pointer to a line's location code, or empty if there is none.
   Result<std::vector<Line>> lines_of(const json::Value& document,
                                      std::string_view location_pointer);
   Result<Line> line_of(const json::Value& line, std::string_view location_pointer);
+  // Converts the line's quantity to `unit`, and fails if the result is not exact.
   Result<Decimal> quantity_in(Id unit, const Line& line);
-  // Distributes the lines over the planned moves, and splits a line that fills several moves. With
-  // `by_unit`, a line prefers moves in its own unit to the order of the moves.
+  // Distributes the lines over the planned moves, and splits a line that fills several moves. The
+  // moves are normally filled in sequence. With `by_unit`, a line first fills the moves in its own
+  // unit.
   Result<std::vector<Line>> spread(const std::vector<Line>& lines,
                                    const std::vector<InventoryMove>& planned, bool by_unit = false);
+  // Reports a notice if a line names no unit although its item is planned in several units.
   Result<void> report_inferred_units(const integration::Effect& effect,
                                      const std::vector<Line>& lines,
                                      const std::vector<InventoryMove>& planned);
   Result<void> set_date(json::Value& values, const std::string& field, const json::Value& document);
+  // `domain` is a Tryton search filter, and `what` describes the record for the error message.
   Result<Id> find_exactly_one(std::string_view model, json::Value domain, const std::string& what);
   Result<Id> location(const std::string& code);
   Result<Id> lot(const std::string& number, Id product);

@@ -81,6 +81,7 @@ Result<Value> Effects::order_values(const Effect& effect) {
   if (const std::string words = text_at(document, "/customer_reference"); !words.empty())
     head.set("description", text(words));
   TRY(set_date(head, "sale_date", document));
+  // Tryton changes a list field through commands. ["create", rows] adds the rows to the order.
   head.set("lines", list({list({text("create"), std::move(rows)})}));
   return head;
 }

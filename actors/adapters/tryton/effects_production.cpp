@@ -1,10 +1,15 @@
 // Implements the Tryton adapter's "production_report" operation, which posts the output of a
-// production order. An Effect is one outbound operation.
+// production order. An Effect is one outbound operation. Start reading at report_production().
 //
 // A report states the total of good parts made so far. The ERP records output as stock moves, which
 // are open while they are only planned, and posted once they have changed the stock. The adapter
 // posts the difference between the reported total and the posted moves, so repeating a report
 // changes nothing. The final report also completes the order.
+//
+// A Production (`job`) holds the order and its output moves, with the ordered (`planned`), posted
+// and reported (`good`) quantities. rpc_.press() performs a workflow transition, like a button in
+// Tryton's UI. A list field such as "outputs" is changed with commands such as ["write", ids,
+// values], ["create", rows] and ["delete", ids]. "uom" is a unit of measure.
 //
 // A notice is a report for an operator to check. It does not stop the operation.
 #include <algorithm>
@@ -67,6 +72,7 @@ Result<Effects::Production> Effects::production(const Value& document) {
   TRY_ASSIGN(const Decimal ordered, quantity_of(job.order));
   TRY_ASSIGN(job.planned, converted(ordered, job.order));
   TRY_ASSIGN(job.good, converted(good, job.order));
+  // Totals the posted moves, and notes whether another user has written the most recent of them.
   std::string latest;
   for (Value& move : job.outputs) {
     if (text_at(move, "/state") != "done") continue;
@@ -158,6 +164,7 @@ Result<void> Effects::post_output(const Production& job) {
     return fail(Errc::forbidden,
                 "cannot post the produced quantity, because the production order in the ERP does "
                 "not list its product as an output");
+  // A created move copies its locations and price from this move.
   const Value& pattern = job.outputs.back();
   const Id unit = id_at(job.outputs.front(), "uom");
   json::Array open = job.outputs;

@@ -10,6 +10,16 @@
 // A pick is a quantity that the warehouse has really taken, according to the operation's document.
 // The adapter rewrites the inventory moves to match the picks. To assign a move means to reserve
 // its stock, and to post it means to book it irreversibly.
+//
+// These helpers are defined in other files:
+//
+//   rpc_.press()   Performs a workflow transition, like a button in Tryton's UI.
+//   InventoryMove  Holds a move of either kind. `bin` is its source, and `to` its destination.
+//   spread()       Divides the document's lines into parts, each for one outgoing move.
+//   fits()         Tests whether the existing inventory moves take exactly the picks.
+//   allocate()     Computes the inventory moves that the picks need.
+//
+// The constant `outgoing` is the name of Tryton's model for a customer shipment.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -136,17 +146,18 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
   for (const Line& line : lines) by_item[line.product].push_back(pick_of(line));
   std::vector<Pick> picks;
   for (const auto& item : by_item) {
+    // Method 1. fits_mixed() succeeds only for an item that is planned in several units.
     const auto fitted = fits_mixed(item.second, present);
     if (!fitted) continue;
     picks.insert(picks.end(), fitted->begin(), fitted->end());
     std::erase_if(lines, [&item](const Line& line) { return line.product == item.first; });
   }
+  // Method 2.
   auto divided = spread(lines, ordered);
   if (!divided && divided.error().code == Errc::invalid_argument) {
-    // The units could not be inferred in line order. Lines that add up to the planned total of a
-    // unit get that unit, and lines with exactly the quantity of a move go first. That may leave
-    // only one unit for the other lines. The argument `true` makes each line prefer moves in its
-    // own unit.
+    // Method 3. Lines that add up to the planned total of a unit get that unit, and lines with
+    // exactly the quantity of a move go first. That may leave only one unit for the other lines.
+    // The argument `true` makes each line prefer moves in its own unit.
     std::vector<Pick> open(lines.size());
     std::ranges::transform(lines, open.begin(), pick_of);
     for (const auto& [at, unit] : units_by_total(open, ordered)) {
@@ -201,15 +212,20 @@ Result<void> Effects::pick(Id shipment, const Effect& effect) {
   return {};
 }
 
-// Rewrites the shipment's inventory moves so that they match `picks`.
+// Rewrites the shipment's inventory moves (`present`) so that they match `picks`. The steps are:
+//   1. Decide where the picks without a bin are taken from.
+//   2. Read the quantities that the open outgoing moves need (`wanted`).
+//   3. Compute the inventory moves (`needed`). A move with an ID reuses an existing move.
+//   4. Release the reservations, and then update, create and delete the moves in one call.
 Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
                                     const std::vector<InventoryMove>& present) {
   TRY_ASSIGN(const json::Array rows,
              rpc_.read(outgoing, {shipment}, {"outgoing_moves", "warehouse_storage"}));
   if (rows.empty()) return fail(Errc::conflict, "the shipment no longer exists in the ERP");
   // A pick without a bin normally uses the bin of the item's first move. If the item is reserved in
-  // several bins and that bin has too little, the pick gets the whole storage zone as its source
-  // instead. The ERP then chooses the bins when it assigns the move.
+  // several bins (`scattered`) and the picks exceed the first bin's quantity, the pick gets the
+  // whole storage zone as its source instead. The ERP then chooses the bins when it assigns the
+  // move.
   std::map<Id, Id> first_bin;
   std::set<Id> scattered;
   // The quantity left in the first bin, by product and unit.

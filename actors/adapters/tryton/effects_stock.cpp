@@ -1,6 +1,7 @@
 // Implements the Tryton adapter's "stock_move", "count" and "receipt" operations. An Effect is one
 // outbound operation. Each operation creates its record unless an earlier attempt has done so, and
-// then advances the record's workflow from its current state.
+// then advances the record's workflow from its current state. The constants `internal`, `inventory`
+// and `incoming` name the Tryton models of these three records.
 //
 // A goods receipt has two kinds of stock moves:
 //   - Incoming moves go from the supplier to the warehouse's input zone. The origin of each is a
@@ -9,7 +10,12 @@
 //     when the goods are received. The origin of each is an incoming move.
 //
 // spread() divides the document's lines into parts, each of which belongs to one move. To assign a
-// move means to reserve its stock, and to post it means to book it irreversibly.
+// move means to reserve its stock, and to post it means to book it irreversibly. rpc_.press()
+// performs a workflow transition, like a button in Tryton's UI. A list field is changed with
+// commands such as ["write", ids, values] and ["create", rows].
+//
+// The variable `receipt` is the ID of a goods receipt. The type Receipt and receipt_of() are
+// unrelated, and confirm any operation to the hub.
 #include <algorithm>
 #include <set>
 
@@ -220,7 +226,9 @@ Result<void> Effects::receive_into_bins(Id receipt, std::vector<InventoryMove> m
   std::vector<Pick> arrived;
   Value changes = Value::array();
   for (InventoryMove& move : moves) {
-    move.bin = move.to;  // fits() compares `bin`, which here must be the destination.
+    // fits() tests whether the moves already match the goods. It compares `bin`, so that field gets
+    // the destination here.
+    move.bin = move.to;
     // The first part updates the existing move, and each further part becomes a copy of it.
     std::optional<Value> first;
     for (const Line& part : parts) {
