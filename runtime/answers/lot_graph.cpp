@@ -1,3 +1,14 @@
+// Builds the LotGraph from production records and ledger entries (the add_*() functions), and
+// answers the recall's questions from it. A Move is a stored ledger entry, and a LotMove is its
+// interpretation by meaning_of(). Raw reads JSON fields, and yields "" for a missing text.
+//
+// For example, a job that makes the lot P from the plant's own lot M has these moves:
+//
+//   stock      -> production   60 of lot M   an issue: Job::taken of M is 60
+//   production -> stock        50 of lot P   reason "production": Job::made of P is 50
+//   production -> stock        10 of lot M   a leftover: Job::taken of M falls to 50
+//
+// Compound map keys join their parts with '\0', so a search for "LOT\0" finds all entries of a lot.
 #include "runtime/answers/lot_graph.hpp"
 
 #include <algorithm>
@@ -24,8 +35,9 @@ bool lists_nothing(Raw input) {
   return quantity && quantity->is_zero();
 }
 
-// Sets the `side` of both ends. The types of the two locations take precedence. The move's reason
-// assigns a side only if neither location already has that type.
+// Sets the role (`side`) of both ends from the move's reason. For example, the reason "ship" makes
+// the target a customer. The location types take precedence, so a reason assigns no role that
+// either location already has as its type.
 void infer_sides(LotMove& move) {
   // A reversal runs in the opposite direction of the move that its reason describes.
   LotMove::End& source = move.reverses.empty() ? move.from : move.to;
@@ -114,6 +126,7 @@ void LotGraph::add_maker(const std::string& name, const std::string& item,
     keep_(item.size() + number.size());
 }
 
+// Records a production order's items, dates, planned product lot and planned material.
 void LotGraph::add_job(std::string_view key, const record::Record& stored) {
   const Raw order{stored.value.view()};
   const std::string number = order["order"].text();
@@ -264,9 +277,9 @@ void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& en
   Job& known = job(move.job);
   if (is_issue) add_user(uses_[item].moved, known);
   if (is_issue) lot(name).is_used = true;
-  // `taken` serves to distinguish material from products. A purchased lot can be mistaken for a
-  // product only if it is transferred or sent to a subcontractor, so other issues of it are
-  // skipped.
+  // Job::taken is used only to tell a job's leftover material from its products. A purchased lot
+  // can be mistaken for a product only if it is transferred or sent to a subcontractor, so other
+  // issues of a purchased lot are not recorded.
   if (move.job.empty() ||
       (lot(name).is_purchased && move.to.type != Side::supplier && move.reason != "transfer"))
     return;
@@ -277,6 +290,9 @@ void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& en
   at->second = at->second.plus(quantity).value_or(quantity);
 }
 
+// Subtracts a reversal from its original's quantity in `unreversed_`. The original is marked as
+// inexact, and so never becomes void, if the reversal does not simply swap its two ends. A reversal
+// of a reversal makes both earlier moves inexact.
 void LotGraph::add_reversal(const record::StateReader& view, std::string_view key,
                             const Move& entry, const record::Record& reversal) {
   const LotMove move = meaning_of(view, key, entry);
@@ -312,6 +328,11 @@ bool LotGraph::is_void(std::string_view key) const {
   return rest != unreversed_.end() && rest->second.is_zero() && !inexact_.contains(rest->first);
 }
 
+// Indexes one move in three steps:
+//
+//   1. Record what the move shows about the target lot: its purchase, maker and use.
+//   2. List the move under its lots, and link the two lot numbers if they differ.
+//   3. Update the totals of the move's job and shipment, through the other add_*() functions.
 void LotGraph::add_move(const record::StateReader& view, std::string_view key, const Move& entry,
                         const record::Record& stored) {
   const LotMove move = meaning_of(view, key, entry);
@@ -323,6 +344,9 @@ void LotGraph::add_move(const record::StateReader& view, std::string_view key, c
     if (from.type == Side::supplier && move.reason != "opening") known.is_purchased = true;
     const bool is_back =
         move.reason == "return" || move.reason == "consumption" || !move.reverses.empty();
+    // Goods from a supplier count as bought unless the move names a job. They count as made if
+    // their lot number changes, or if they come from production or a subcontractor and are not
+    // merely coming back (`is_back`).
     if (from.side == Side::supplier && move.job.empty()) {
       insert(known.bought, item);
     } else if (from.lot != to.lot ||
@@ -403,6 +427,8 @@ bool LotGraph::is_supplied_by_customer(const LotMove& move, const std::string& i
       move.to.lot.empty())
     return false;
   const Lot& known = lot(move.to.lot);
+  // The goods cannot be a return if the lot had not yet gone to any customer, and the plant neither
+  // bought this item under the lot number nor makes the item.
   return at < known.first_departure && !known.bought.contains(item) && !products_.contains(item);
 }
 
@@ -428,6 +454,8 @@ integration::DatedAmounts LotGraph::shipped_with_lot(const std::string& shipment
 bool LotGraph::is_leftover(const std::string& number, const std::string& name) {
   const Job& known = job(number);
   const auto& makers = lot(name).makers;
+  // The lot is a product if one of its items is the order's own item, or if the order is a maker of
+  // that item without having taken at least as much of it as came out.
   for (const std::string& item : lot(name).items) {
     if (known.items.contains(item)) return false;
     if (!makers.contains({item, number})) continue;
@@ -478,6 +506,8 @@ std::set<std::string> LotGraph::passed_through(const std::string& number) {
 
 bool LotGraph::has_new_product(const std::string& number) {
   const Job& known = job(number);
+  // An output lot is the job's own creation if it was not purchased, and the job either took none
+  // of it or moved out more than it took.
   const auto is_new = [&](const auto& output) {
     const std::string prefix = output.first + '\0';
     const auto taken = known.taken.lower_bound(prefix);
@@ -507,6 +537,8 @@ bool LotGraph::has_used_lot(const std::string& number, const std::string& item) 
   return std::ranges::count(uses.reported, user) + std::ranges::count(uses.moved, user) != 0;
 }
 
+// Three sources can show that a job used the item: its order, its reports and its issues. The first
+// loop handles jobs with only an order, and the second loop handles the other two sources.
 std::set<std::string> LotGraph::users_without_lot(const std::string& item, const Period& in_stock,
                                                   const Period& at_line) const {
   std::set<std::string> users;
@@ -532,8 +564,8 @@ std::set<std::string> LotGraph::users_without_lot(const std::string& item, const
       continue;
     const Job* user = jobs_.contains(number) ? &jobs_.at(number) : nullptr;
     const bool is_reported = reported.contains(user), is_moved = moved.contains(user);
-    // Skip the job if its lot is known after all. That is so if only its reports or only its issues
-    // lack the lot and the other kind names one, or if only its order names a lot.
+    // Skip the job if another source names the lot. Either its issues lack the lot but its reports
+    // name it, or the reverse, or only its order names a lot.
     if ((is_reported && !bare.is_reported) || (is_moved && !has_bare_move) ||
         (planned.contains(user) && !is_reported && !is_moved))
       continue;
@@ -551,6 +583,8 @@ bool LotGraph::has_bare_return(const std::string& item, const std::set<std::stri
   return returns != bare_returns_.end() && !shipments.empty() &&
          std::ranges::any_of(returns->second, [&](const auto& one) {
            return one.second.meets(period) &&
+                  // A return counts if it names one of the shipments, or a shipment for which the
+                  // ledger shows no lot of the item.
                   (shipments.contains(one.first) || shipped_with_lot(one.first, item).empty());
          });
 }

@@ -1,9 +1,17 @@
 // The part of LotTrace that checks where goods may have escaped the trace: under another lot number
-// or spelling, in a record without a lot, or in a purged record.
+// or spelling, in a record without a lot, or in a purged record. Each finding adds a "gap", which
+// marks the answer as incomplete.
+//
+// `trace_` holds the result of the trace. Its `lots` are the affected lots, beginning with the
+// requested lot, and its `books` has an entry for each of them. `graph_` (LotGraph) indexes all
+// lots and production orders ("jobs"), whether affected or not.
 //
 // A lot's "life" is the period in which it may have been in the plant. A record that names an item
 // but no lot can concern the lot only during its life. A "namesake" is an unrelated purchased item
 // with the same lot number, and is ignored.
+//
+// end_life() runs once for each traced lot. check_makers() and check_trail() run after all lots
+// have been traced.
 #include <algorithm>
 #include <utility>
 
@@ -21,8 +29,10 @@ using integration::plain_spelling;
 
 }  // namespace
 
-// A lot that went to a supplier is never a coincidence. The supplier may have made or packed the
-// product and delivered it under another item code.
+// An item is a namesake if it was bought under this lot number, whereas the goods made under that
+// number are of other items. The requested lot has no namesakes. Neither has a lot that went to a
+// supplier, because the supplier may have made or packed the product and delivered it under another
+// item code.
 bool LotTrace::is_namesake(const std::string& lot, const std::string& item) {
   const LotGraph::Lot& known = graph_.lot(lot);
   return lot != trace_.lots.front() && known.bought.contains(item) && known.is_made_in_ledger &&
@@ -33,6 +43,8 @@ bool LotTrace::is_namesake(const std::string& lot, const std::string& item) {
 void LotTrace::check_spelling(const std::string& lot) {
   const auto like = spellings_.find(plain_spelling(lot));
   if (like == spellings_.end() || trace_.books.contains(lot)) return;
+  // Two spellings, such as "0042" and "42", count as different lots only if each has its own
+  // purchase or production, and may_be_one_lot() rules out a connection.
   if (!graph_.has_origin(lot) || !graph_.has_origin(like->second) ||
       graph_.may_be_one_lot(lot, like->second))
     add_gap(
@@ -74,8 +86,14 @@ void LotTrace::check_trail() {
                 job, item);
 }
 
-// Adds the period in which the lot may have been in the plant to `lives_`. The period has a start
-// only if the lot's first event is its arrival, and an end only if nothing of the lot is left.
+// Adds the life of the lot that has just been traced to `lives_`, and resets `events_` and
+// `arrival_` for the next lot. These hold the period of the lot's records and the time of its first
+// purchase or production.
+//
+// The life has a start only if the lot's first event is its arrival. It has an end only if it has a
+// start and nothing of the lot is left, in stock, in transit or as a return without a lot number.
+// Both ends are widened by `booking_delay`. For example, a lot that arrived on 10 March and was
+// used up on 20 March lives from 3 to 27 March.
 void LotTrace::end_life(const std::string& lot, bool has_leftovers) {
   const Period events = std::exchange(events_, {});
   const WallTime arrival = std::exchange(arrival_, WallTime::max());
@@ -113,9 +131,12 @@ Period LotTrace::life_at_line(const std::string& item) const {
   return {life.from, unreported_.contains(item) ? WallTime::max() : life.to};
 }
 
-// `mark` is the summary that a purged record leaves behind. Returns true if that record may have
-// belonged to this recall. Marks from before cluster version 5 name no lots, so only their time can
-// be compared.
+// Returns true if a purged record may have belonged to this recall. `mark` is the summary that the
+// record has left behind, with its lots, items, job and times. `is_of_job` is true for a production
+// order or report, and false for a shipment.
+//
+// If no remaining record mentions the requested lot, every mark counts. Marks from before cluster
+// version 5 name no lots, so only their time can be compared.
 bool LotTrace::is_missed(const record::Record& mark, bool is_of_job) {
   if (!trace_.is_known) return true;
   const Raw row{mark.value.view()}, lots = row["lots"];

@@ -64,7 +64,9 @@ class Reversals {
   bool is_out_of_force(std::string_view key, const Decimal& quantity) const;
 
  private:
+  // Maps the key of each reversal to the key of the entry that it reverses.
   std::map<std::string, std::string, std::less<>> originals_;
+  // The key and the quantity of each reversal, by the key of the reversed entry.
   std::multimap<std::string, std::pair<std::string, Decimal>, std::less<>> by_original_;
 };
 
@@ -87,7 +89,7 @@ class Locations {
   bool may_be_within(const std::string& code, const std::string& area) const;
 
  private:
-  // It limits the walk up the hierarchy, because the parents may form a cycle.
+  // The limit for the walk up the hierarchy, because the parents may form a cycle.
   static constexpr int depth_max = 16;
 
   struct Location {

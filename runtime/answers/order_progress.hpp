@@ -16,11 +16,21 @@ namespace mainstay::answers {
 // A tolerance for comparisons, because the ERP rounds converted quantities.
 inline constexpr double erp_rounding = 0.999;
 
+// Converts the number to a double.
 double approximately(const Decimal& number);
 
-// Accumulates the delivery progress of one order from its lines.
+// Accumulates the delivery progress of one order. Set `requested`, `today` and `item`, call add()
+// for each order line, and then read name(), due() and percent(). The caller maintains `doubt`,
+// `shipments` and `differing`.
+//
+// A line's "unshipped" quantity is still owed to the customer. Its "open" quantity is the same, but
+// is 0 once the line is closed. For example, a line of 10 with 6 shipped has 4 open. If it is then
+// closed, it has 0 open and is "closed short".
 struct Progress {
+  // One result row per order line.
   json::Array lines;
+  // `is_known` is false if the progress cannot be determined. The other flags are true if any line
+  // has a shipped quantity, has an open quantity, or is closed short.
   bool is_known = true, has_shipped = false, has_open = false, is_closed_short = false;
   // Lines have different units, so the order's percentage is the mean of each line's shipped share.
   // `shares` is the sum of these shares, and `due_lines` is their number.
@@ -31,6 +41,7 @@ struct Progress {
   // If it is not empty, only the lines of this item determine when the order is due.
   std::string item;
   std::string first_due;  // The earliest due date of the open lines.
+  // True if an open line has no due date.
   bool lacks_due = false;
   // Whether the ERP states delivered quantities, and whether they are less than was shipped.
   bool erp_counts = false, erp_counts_less = false;
@@ -42,6 +53,7 @@ struct Progress {
   void add(const json::Value& line, std::string_view status);
   // Sets the row's quantities, and adds them to the order's progress.
   Result<void> fill(json::Value& row, const json::Value& line, std::string_view status);
+  // Sets the field "overdue" in the row of an open line, and updates `first_due` and `lacks_due`.
   void note_due(json::Value& row);
   // Returns the name of the progress, such as "partial", for an order with this stored status.
   std::string name(const std::string& status) const;

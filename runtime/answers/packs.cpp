@@ -58,11 +58,20 @@ std::set<WallTime> Packs::arrivals_of(const std::string& item, std::set<std::str
   return periods;
 }
 
-// The result depends on the sizes with which the boxes arrived:
+// Classifies the lot's boxes in three steps:
 //
-// - If all arrived with one size, that size applies to every move.
+//   1. Sum the stock per unit, to detect goods that were repacked into another unit.
+//   2. Move relabelled boxes back to the periods in which they first arrived.
+//   3. Collect the sizes of all arrivals, and of the arrivals that are still in stock.
+//
+// The result depends on these sizes:
+//
+// - If all boxes arrived with one size, that size applies to every move.
 // - Otherwise, if the boxes that are still in stock have one size, it applies to that stock only.
 // - Otherwise no size is known, and each move uses the factor of its own time.
+//
+// For example, 5 boxes of 12 arrive without a lot, later 8 boxes of 10, and 6 boxes remain. The
+// newest arrival covers all 6, so the size 10 applies to the stock only.
 Packs::Size Packs::size_of(const std::string& item, const std::string& lot, const std::string& unit,
                            integration::ItemUnits& units) const {
   const auto found = lots_.find({item, lot});
@@ -81,10 +90,11 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
   // A negative balance in some unit means that goods left in another unit than they arrived in.
   const bool is_repacked =
       std::ranges::any_of(stock_by_unit, [](const auto& one) { return one.second.is_negative(); });
-  // Goods without a lot are assumed to leave first in, first out, so the newest arrivals remain in
-  // stock. The two maps hold the sizes of all arrivals and of the arrivals that are still in stock,
-  // each with a period in which the size applied.
+  // Both maps go from a size to a period in which it applied. `arrived` covers all arrivals, and
+  // `stocked` only the arrivals that may still be in stock. Goods without a lot are assumed to
+  // leave first in, first out, so only their newest arrivals remain.
   std::map<Decimal, WallTime> arrived, stocked;
+  // The sizes of the periods with outgoing moves, from the period being visited to the newest.
   std::set<Decimal> issued_later;
   bool is_doubtful = false;
   Decimal rest = stock_by_unit[unit];
@@ -112,6 +122,8 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
     if (stocked.empty() || rest > Decimal{}) stocked.emplace(size, period->first);
     if (lot.empty() || lot == "-") rest = rest.minus(period->second.arrived).value_or(rest);
   }
+  // The three results follow the list above the function. In the last case, the result is also
+  // doubtful if no arrival is known and goods were moved away under several sizes.
   if (arrived.size() == 1 && !stock_by_unit[unit].is_negative() &&
       (!is_repacked || arriving.size() == 1))
     return {arrived.begin()->second};

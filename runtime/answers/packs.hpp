@@ -2,8 +2,10 @@
 // size that it had when it arrived, even if the item's factor changes later. For example, a lot
 // that arrived in boxes of 12 still counts 12 per box after the item has changed to boxes of 10.
 //
-// The size is derived from all stock moves of the items whose factors have changed. A "period" is a
-// time span in which an item's factors did not change. The class starts no threads.
+// The size is derived from all stock moves of the items whose factors have changed. Pass each of
+// these moves to add(), and then call size_of(). A "period" is a time span in which an item's
+// factors did not change, and is represented by one time within it. integration::ItemUnits supplies
+// the periods and the factors. The class starts no threads.
 #pragma once
 
 #include <map>
@@ -31,6 +33,8 @@ class Packs {
   // Adds a stock move that happened at `at`. Returns true if that used more memory.
   bool add(const Move& move, WallTime at, const Locations& locations,
            integration::ItemUnits& units);
+  // Returns the size of the lot's packs in this unit. A lot without moves in that unit gets a
+  // default Size.
   Size size_of(const std::string& item, const std::string& lot, const std::string& unit,
                integration::ItemUnits& units) const;
 

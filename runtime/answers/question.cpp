@@ -1,3 +1,11 @@
+// Runs a query's steps, builds its answer, and implements the checks for data that the answer may
+// lack. Each such finding is a "gap". The checks look for:
+//
+// - Writes of the other region that have not arrived. record::Pairing describes that replication.
+// - Adapters that have stopped receiving (stopped_sources()). may_write() tells whether an adapter
+//   writes a collection that the query reads.
+// - Dead letters ("letters") that mention the query's codes (Subjects), and quarantined files.
+// - Purged records. Each leaves a summary, called a mark, in the collection hub-purged.
 #include "runtime/answers/question.hpp"
 
 #include <algorithm>
@@ -23,7 +31,13 @@ using json::Value;
 
 namespace {
 
-// Returns true if the other region's writes may be delayed by more than one lease period.
+// Returns true if the other region's writes may be delayed by more than one lease period. That is
+// so in four cases:
+//
+// - This region was created from the other's backup, and has merged nothing since.
+// - This region has taken over, and the other's last commits may still arrive.
+// - Nothing has been merged for a lease period.
+// - The last merged commit is a lease period behind the other region's clock.
 bool may_lack_peers_writes(const record::Pairing& pairing, WallTime now) {
   if (!pairing.is_paired()) return false;
   if (!pairing.has_heard_peer()) return pairing.has_joined();

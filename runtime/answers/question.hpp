@@ -66,6 +66,9 @@ inline constexpr Gap untyped_locations_gap{
     "The collection 'locations' gives no clear type for these locations, so they count "
     "as on hand"};
 
+// A subclass schedules its work as steps, with the then*() functions. The steps produce the answer
+// with add_row(), set() and add_gap(). The caller repeats advance() until it returns true, and then
+// calls body().
 class Question {
  public:
   explicit Question(Asker asker) : asker_{std::move(asker)} {}
@@ -157,9 +160,12 @@ class Question {
   CodeNames names_{asker_.may_see};
   std::deque<std::function<bool()>> steps_;
   const record::StateReader* view_ = nullptr;
+  // The work left in this slice, the bytes passed to keep(), and the number of JSON rows.
   std::size_t budget_ = 0, kept_ = 0, count_ = 0;
   std::optional<Error> error_;
   std::map<std::string, std::optional<std::uint16_t>> indexes_;  // A cache, valid for one slice.
+  // The result rows. `rows_` holds them as comma-separated JSON text, and `sheet_` holds them for
+  // CSV.
   std::string rows_;
   Sheet sheet_;
   json::Value fields_ = json::Value::object();

@@ -1,10 +1,18 @@
 // The recall query, which lists the shipments and customers that received a lot or any product made
-// from it. LotTrace finds the affected lots, and this class compares their stock moves with the
-// shipments. A Flow is the quantity in one move or shipment line, and its `rest` is the part that
-// the other side does not match. Any unexplained quantity adds a "gap", which marks the answer as
-// incomplete.
+// from it. The base class LotTrace finds the affected lots and reads their stock moves. This class
+// then works in four steps:
 //
-// A warehouse's shipment (the "original") can also be stored as a "copy" from the ERP.
+//   1. Read all shipments, and collect their lines for the affected lots.
+//   2. Match each lot's moves to customers with these lines (balance()).
+//   3. Find the customers that the lines and moves do not name (plan_customers()).
+//   4. List the rows, and add up the totals per customer and lot (plan_rows()).
+//
+// A Flow is the quantity in one move or shipment line, and its `rest` is the part that the other
+// side does not match. For example, a move of 10 and a line of 8 leave the move with a rest of 2.
+// Any unexplained quantity adds a "gap", which marks the answer as incomplete.
+//
+// A warehouse's shipment (the "original") can also be stored as a "copy" from the ERP. Its goods
+// must count only once.
 #pragma once
 
 #include <cstddef>
@@ -54,7 +62,7 @@ class Recall final : public LotTrace {
     return values.size() == 1 ? *values.begin() : "";
   }
 
-  // These functions are defined and explained in recall_shipments.cpp.
+  // Step 1, which reads the shipments. recall_shipments.cpp explains these functions.
   void take_shipment(std::string_view key, const record::Record& stored,
                      const std::set<std::string>& counted);
   static Flow head_of(std::string_view key, Raw shipment);
@@ -64,15 +72,18 @@ class Recall final : public LotTrace {
   void check_lines_without_lot();
   void take_possible_copy(const std::string& key);
 
-  // These functions are defined and explained in recall.cpp.
+  // Step 2, which matches moves with lines and adds gaps for the differences. recall.cpp explains
+  // these and the following functions.
   void check_repetitions(const Flows& lines);
   void check_unbooked(const std::string& lot, const Flows& lines);
   void check_conservation(const std::string& lot, const DeliveryBook& book);
   void balance(const std::string& lot);
+  // Step 3, which finds missing customers in the shipments' headers and in the orders.
   void plan_customers();
   integration::Fact fact_at(const char* collection, const std::string& key);
   std::string customer_of_order(const std::string& number, const std::set<std::string>& shipments);
   void note_parties(std::string_view key, Raw shipment);
+  // Step 4, which counts and lists the entries.
   void plan_rows();
   void check_identity(const Flow& flow, Customer& customer);
   void note_holder(const std::string& lot, const Flow& flow);
@@ -83,6 +94,7 @@ class Recall final : public LotTrace {
   void set_list(const char* name, json::Array rows);
   void sum_up();
 
+  // The keys of the shipments that may be copies. They are read after all other shipments.
   std::vector<std::string> possible_copies_;
   std::map<std::string, std::string>
       originals_;  // Maps a copy's system and shipment number to the original's shipment number.
@@ -91,6 +103,7 @@ class Recall final : public LotTrace {
   std::multimap<std::string, std::size_t> positions_;
   std::set<std::string> copied_;  // The keys of the shipments that have a copy.
   std::vector<Entry> entries_;
+  // False if the ledger does not show some lot's whole origin, or lacks a move for a shipment line.
   bool is_all_in_ledger_ = true;
   // The customers that received each lot, by lot and location.
   std::map<std::pair<std::string, std::string>, std::set<std::string>> holders_;
@@ -98,6 +111,7 @@ class Recall final : public LotTrace {
   std::map<std::tuple<const std::string*, std::string, std::string>, Decimal> held_;
   // The flows that lack a customer, by shipment.
   std::map<std::string, std::vector<const Flow*>> unknown_;
+  // The parties that the shipments name for each flow in `unknown_`.
   std::map<const Flow*, Parties> of_shipments_;
   // The customers of the orders, by number and key.
   std::map<std::string, std::map<std::string, std::string>> of_orders_;

@@ -1,5 +1,13 @@
 // The part of the recall query that reads the shipments, and books their lines for the affected
 // lots. recall.hpp defines the terms.
+//
+// trace().books has one DeliveryBook per affected lot. To "book" a line is to append it to that
+// book as a Flow: to `delivered` if the goods have left, and otherwise to `waiting`. graph()
+// indexes the ledger's moves, and units() converts between an item's units. spend() and keep()
+// account for the query's work and memory.
+//
+// Ordinary shipments go directly to take_shipment(). Possible copies go through
+// take_possible_copy() afterwards, and check_lines_without_lot() runs last.
 #include <optional>
 
 #include "runtime/answers/recall.hpp"
@@ -25,6 +33,8 @@ void Recall::take_shipment(std::string_view key, const record::Record& stored,
   shipment["lines"].items([&](Raw line) {
     const std::string lot = named_lot(line["lot"].text());
     const auto book = trace().books.find(lot);
+    // A line of an unaffected lot matters only if its number may be a misspelling of an affected
+    // lot.
     if (book == trace().books.end() && !lot.empty()) return check_spelling(lot);
     trace().is_known = trace().is_known || !lot.empty();
     if (!head) head = head_of(key, shipment);
@@ -115,8 +125,13 @@ void Recall::check_lines_without_lot() {
               number);
 }
 
-// Books a shipment that may be the ERP's copy of another. A copy's lines count only if they show
-// a delivery of the lot that appears in neither the original nor the ledger.
+// Books a shipment that may be the ERP's copy of another. A copy's lines count only if they show a
+// delivery of the lot that appears in neither the original nor the ledger.
+//
+//   1. A shipment without affected items or lots, or without an original, is handled as usual.
+//   2. Otherwise, collect in `counted` the items that the original or the ledger accounts for.
+//   3. If either document names an affected lot, book the copy's remaining items. A gap is
+//      added if the two documents differ.
 void Recall::take_possible_copy(const std::string& key) {
   const auto stored = view().find_record("shipments", key);
   if (!stored || stored->tombstone) return;
@@ -141,8 +156,9 @@ void Recall::take_possible_copy(const std::string& key) {
     const std::string lot = named_lot(text_of(line, "lot")), item = text_of(line, "item");
     const bool is_reached = trace().books.contains(lot);
     has_lot = has_lot || is_reached;
-    // An item is not counted again if the original already accounts for it, or if the ledger
-    // shows its lot for this shipment.
+    // If the two documents agree, the original accounts for every item whose lot it names. If they
+    // differ, it accounts only for its affected lots that have left. An item is also accounted for
+    // if the ledger shows its lot for this shipment.
     if ((agrees ? !lot.empty() : is_reached && has_left) ||
         !graph().shipped_with_lot(number, item).empty())
       counted.insert(item);

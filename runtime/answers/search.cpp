@@ -1,9 +1,18 @@
-// The search query, which finds records by a business number such as an order number. It compares
-// the number with whole keys, with the part of a key after the "system/" prefix, and with indexed
-// values. Names, barcodes, lots and dead letters have no index, so they are found by scanning.
+// The search query, which finds records by a business number such as an order number. It works in
+// these steps:
 //
-// The then*() functions of the base class schedule steps that run later. A "gap" marks the answer
-// as incomplete, and gives the reason.
+//   1. For each collection, compare the number with the keys and the indexed values (plan()).
+//      Keys often begin with a system's name, so SO-17 is also looked up as erp/SO-17.
+//   2. If that identifies an order or a shipment, check whether the number is also a lot.
+//   3. Scan the dead letters and the fields without an index, such as names, barcodes and lots
+//      (plan_scans()). For an identified order or shipment that is not also a lot, the field
+//      scan covers only master data and shipments.
+//   4. Add gaps for purged records and missing messages (check_missing()).
+//   5. List the hits, best match first.
+//
+// The base class Question runs the query in time slices. Its then*() functions schedule steps that
+// run later, and a step is repeated until it returns true. spend() and keep() account for work and
+// memory. A "gap" marks the answer as incomplete, and gives the reason.
 #include <algorithm>
 
 #include "runtime/answers/missing_messages.hpp"
@@ -123,8 +132,9 @@ class Search final : public Question {
            });
   }
 
-  // Checks whether the number is a lot, by searching the stock balances of one more item. Returns
-  // true when the lot was found or no items remain.
+  // Checks whether the number is a lot, by searching the stock balances of one more item. The first
+  // scan finds the next item, and the second scan looks for the lot under it. Returns true when the
+  // lot was found or no items remain.
   bool search_next_item() {
     // This check is needed only if the scan of all documents would otherwise be skipped.
     if (last_item_.empty() && !(is_identified() && asker().may_see("stock_moves"))) return true;
@@ -188,6 +198,9 @@ class Search final : public Question {
     });
   }
 
+  // Returns how the field at `path`, such as "lines/lot", matches the search text. A barcode (GTIN)
+  // matches regardless of leading zeros. Names and descriptions also match in part, regardless of
+  // case.
   std::optional<Match> match_at(Raw object, std::string_view path) const {
     if (const std::size_t slash = path.find('/'); slash != path.npos) {
       const Raw inner = object[path.substr(0, slash)];
@@ -234,8 +247,9 @@ class Search final : public Question {
     return fields;
   }
 
-  // Adds a gap if the collection has purged records, and the search would have compared one of the
-  // fields in `meant`.
+  // Adds a gap if a purged record of the collection might have matched by a field value. `meant` is
+  // the result of meanings(). Only the searched fields that are in `meant` matter, or all fields if
+  // it is empty.
   void check_purged_values(const std::string& collection, const std::set<std::string>& meant) {
     const auto row = view().find_collection(collection);
     if (!row) return;
@@ -303,8 +317,10 @@ class Search final : public Question {
         });
   }
 
-  // Finds the next "system/" key prefix and searches the keys under it. Returns true when the
-  // collection is finished.
+  // Finds the next "system/" key prefix after `after_`, and searches the keys under it. For
+  // example, on reaching the key "erp/A1", it looks up "erp/NUMBER" and moves `after_` past all
+  // keys that begin with "erp/". `after_` is also set if the slice's budget is spent, or to skip a
+  // number series (see `plain_keys_max`). Returns true when the collection is finished.
   bool search_next_system(const std::string& collection) {
     std::string system;
     view().scan_records(collection, "", std::exchange(after_, {}),

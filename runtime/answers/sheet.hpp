@@ -38,6 +38,7 @@ class SheetColumn {
   // Returns whether a spreadsheet may treat the numeric value as a number without altering it.
   bool can_be_number(const json::Value& value) const;
 
+  // Whether the column's title names an amount or date field, or a code field such as "lot".
   bool has_amounts_or_dates_, has_codes_;
   // True if all numbers in the column get an apostrophe.
   bool protects_numbers_ = false;

@@ -1,5 +1,7 @@
 // The stock query. Current stock comes from the ledger's balances, and past stock from its entries.
-// Quantities are added per item and unit, then converted, then added up to the result rows.
+// Quantities are added per item and unit into Holdings, then converted, then added up to the result
+// rows. If an item needs a conversion and its factors have changed, its current stock is also
+// summed from the entries, because a balance has no time by which to choose the factor.
 //
 // - A "position" is a balance's key. It is the list of its dimension values, each followed by a
 //   zero byte.
@@ -74,7 +76,8 @@ class Stock final : public Question {
   };
   using Holdings = std::unordered_map<std::string, Holding>;
 
-  // These functions are defined and explained in stock.cpp.
+  // These functions schedule the query, sum the balances, convert units and build the rows.
+  // stock.cpp explains them.
   integration::ItemUnits& units();
   void plan_rows();
   void plan_dimensions();
@@ -92,7 +95,8 @@ class Stock final : public Question {
   bool is_location_included(const std::string& location);
   json::Value row_of(const Sum& sum) const;
 
-  // These functions are defined and explained in stock_entries.cpp.
+  // These functions sum the ledger's entries, and check their times against the cut-off and the
+  // opening stock. stock_entries.cpp explains them.
   void plan_entries();
   void note_commit(const record::Record& entry);
   void note_packs(const record::Record& entry);
@@ -116,9 +120,11 @@ class Stock final : public Question {
   Locations locations_;
   // The cached results of `is_location_included`(), by location.
   std::unordered_map<std::string, bool> counted_;
+  // Whether units may be converted, and whether the scan of the entries has been scheduled.
   bool converts_ = false, reads_entries_ = false;
   bool may_net_locations_ = false;  // A row may mix locations inside and outside the plant.
   std::optional<integration::ItemUnits> units_;
+  // The key joins the item and the values of the result's dimensions, except for the unit.
   Holdings holdings_;
   // The holdings, in the order of their creation.
   std::vector<Holdings::value_type*> order_;
@@ -126,10 +132,13 @@ class Stock final : public Question {
   Packs packs_;
   Reversals reversals_;
   std::map<std::string, Opening> openings_;  // By lot_location().
+  // True if some entry may be dated before the opening stock, which takes another scan to check.
   bool may_precede_opening_ = false;
   std::unordered_map<std::string, WallTime> first_commits_;  // By item.
   std::vector<Sum> sums_;
+  // The position at which sum_balances() continues in the next slice.
   std::string after_;
+  // Entries that were committed after this revision are ignored.
   record::Revision revision_ = 0;
   record::TimeState times_;
   // `late_` counts the included entries that were committed after the cut-off. `undated_` counts

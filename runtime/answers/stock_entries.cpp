@@ -1,5 +1,13 @@
-// The part of the stock query that adds up the ledger's entries. It computes past stock, and the
-// current stock of items whose factors have changed. stock.hpp defines the terms.
+// The part of the stock query that adds up the ledger's entries. stock.hpp defines the terms. There
+// are two modes:
+//
+// - Past stock (`query_.at` is set): sum_entry() adds every entry before the cut-off.
+// - Current stock: recount_entry() adds only the entries of the items in `recounted_`, whose
+//   factors have changed. All other items keep the sums of their balances.
+//
+// An entry has two ends. It subtracts its quantity at "from", and adds it at "to". The "current
+// entry" is in `move_`, and `original_` is the entry that it reverses, if any. holding_at() returns
+// the Holding for a position, or null if the query leaves that position out.
 #include <algorithm>
 #include <chrono>
 
@@ -65,6 +73,7 @@ void Stock::note_packs(const record::Record& entry) {
   if (packs_.add(move_, at, locations_, units())) keep(row_cost);
 }
 
+// Adds those ends of the current entry whose item is in `recounted_`.
 void Stock::recount_entry(const record::Record& entry) {
   if (recounted_.contains(move_.dimension("to", "item"))) note_packs(entry);
   for (const char* end : {"from", "to"})
@@ -82,6 +91,7 @@ Stock::Holding* Stock::add_end(std::string_view end, const record::Record& entry
     const record::Record& fact = original_ ? *original_ : entry;
     const Raw data = Raw{fact.value.view()}["data"];
     period = units().period_of(holding->item, integration::fact_time(data["time"].text(), fact));
+    // Only a holding with such entries is later checked for doubtful factors, by check_factors().
     if (!data["origin"].is_object() || data["reason"].text() == "opening")
       holding->is_loaded = true;
     auto& part = holding->lots[{move_.dimension(end, "lot"),
@@ -100,7 +110,9 @@ bool Stock::is_in_force(std::string_view id) {
          (holding_at(position_at("from")) != nullptr || holding_at(position_at("to")) != nullptr);
 }
 
-// Returns the entry's stated time, if any. A plain date is interpreted in the plant's time zone.
+// Returns the time that an entry states in its `data`, or nullopt if the commit time applies. The
+// field `extension.day` takes precedence over `time`. A plain date is returned without a zone, so
+// that `cut_off_` interprets it in the plant's time zone.
 std::optional<TimeParts> Stock::time_of_entry(std::string_view id, Raw data) {
   if (query_.by_commit_time) return std::nullopt;
   Raw given, day;
@@ -137,6 +149,8 @@ std::optional<TimeParts> Stock::time_of_entry(std::string_view id, Raw data) {
 void Stock::sum_entry(std::string_view id, const record::Record& entry) {
   const Millis committed{static_cast<Millis::rep>(times_.time_of(entry))};
   auto time = time_of_entry(id, move_.field("data"));
+  // `posted` applies if there is no stated time. For a reversal, it is the original's commit time,
+  // unless the query goes by commit times.
   const Millis posted = original_ && !query_.by_commit_time
                             ? Millis{static_cast<Millis::rep>(times_.time_of(*original_))}
                             : committed;
@@ -150,6 +164,8 @@ void Stock::sum_entry(std::string_view id, const record::Record& entry) {
     return;
   }
   note_packs(entry);
+  // Without a dimension "location", both ends may fall into one holding and cancel out. That is
+  // reported as a gap.
   if (may_net_locations_)
     if (const Holding* source = holding_at(position_at("from"));
         source != nullptr && source == holding_at(position_at("to")))
@@ -193,9 +209,13 @@ void Stock::note_opening_times(std::string_view id, const record::Record& entry,
   }
 }
 
-// Reports entries that are dated before the opening stock. The opening stock probably includes
-// them, so they would count twice. Nothing is reported if an adapter posted whichever of the two
-// was committed later, because a person has then decided to count both.
+// Reports entries that are dated before the opening stock of their lot and location. For example,
+// an opening stock on 1 March probably includes a receipt of 20 February, which would then count
+// twice.
+//
+// Of the entry and the opening stock, the one that was committed later decides. If an adapter
+// posted it (it has `data.origin`), nothing is reported, because a person has then decided to count
+// both.
 void Stock::plan_earlier_moves() {
   then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
     if (entry.revision > revision_) return;
