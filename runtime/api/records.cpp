@@ -1,9 +1,20 @@
 // The routes that put, patch, delete and list records, and that read a record's current or earlier
-// version.
+// version. A Call is one HTTP request with the means to answer it. Its backend() is the node.
 //
-// A read of one record takes the cheapest path that works. answer_without_blocking() tries a lookup
-// that never blocks. If that fails, answer_on_http_thread() tries a lookup that may block, and
-// finally opens a read view. Both lookups respond through answer_newest().
+// A write is parsed into a command. submit() (writing.hpp) commits that command and responds.
+//
+// A read of one record first waits in await_need() until this node meets the requested consistency
+// level (ReadNeed). It then takes the cheapest path that works:
+//
+//   1. answer_without_blocking() tries Backend::glance(), a lookup that never blocks.
+//   2. answer_on_http_thread() tries Backend::look_up(), a lookup that may block.
+//   3. The same function finally opens a "view", which is a snapshot of all records.
+//
+// Both lookups respond through answer_newest(). A read of an earlier version always needs a view.
+//
+// records_response() builds one page of a list. For a count or a CSV file, answer_whole_list()
+// reads all pages and combines them. A "tombstone" is the marker that a deleted record leaves
+// behind.
 #include <algorithm>
 
 #include "runtime/answers/filter.hpp"
@@ -94,13 +105,16 @@ Result<ReadRequest> read_request_of(const Request& request) {
   return read;
 }
 
-// Returns true if a read's header If-None-Match matches the version, so the client already has it.
+// Returns true if the read's header If-None-Match matches `version`, so the client already has that
+// version. "If-None-Match: *" is parsed as `must_be_absent`, and matches every version.
 bool has_version(const record::Condition& condition, record::Version version) {
   const auto& versions = condition.version_is_not;
   return condition.must_be_absent ||
          std::find(versions.begin(), versions.end(), version) != versions.end();
 }
 
+// Returns the response for a record that exists: 412 if If-Match fails, 304 if If-None-Match
+// matches, and otherwise the value. `instance` is the request's path, for the error document.
 Response value_response(const record::Record& record, const ReadRequest& read,
                         const std::string& instance) {
   Response response;
@@ -164,9 +178,11 @@ void read_record(const CallPtr& call) {
   });
 }
 
+// A parsed request to list the records of a collection.
 struct RecordList {
   std::string collection, prefix, after;
   std::size_t limit = 0;
+  // Set if the list is read through an index. `prefix` and `after` are then unused.
   std::optional<IndexQuery> query;
   bool deleted = false;  // If true, deleted records are listed instead of live ones.
   answers::Filter filter;
@@ -224,6 +240,10 @@ void append_deletion(std::string& out, std::string_view key, const record::Recor
   out += ",\"time\":\"" + time_text(times.time_of(record)) + "\",\"deleted\":true}";
 }
 
+// Builds one page of the list. The records come from an index if there is a query, and otherwise
+// from a scan in key order. `row` is the collection's metadata, if there is any. Page collects the
+// JSON items. Its take_row() is called for each scanned record, and returns false once the page is
+// full. `next` is the cursor from which the client requests the following page.
 Result<Response> records_response(const record::StateReader& view, const RecordList& list) {
   TRY_ASSIGN(const auto row, collection_in(view, list.collection));
   if (!list.filter.empty()) {
@@ -238,6 +258,8 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
   // which bounds the work of a count or a selective filter.
   std::size_t unlisted_bytes = 0;
   std::string next, warning;
+  // Adds a live record to the page if it passes the filter. A "doubtful" record differs from the
+  // filter only in trailing zeros. It is left out, and the response gets a warning.
   const auto add = [&](std::string_view key, const record::Record& record) {
     const auto match = list.filter.match(record.value.view());
     if (match == answers::Filter::Match::doubtful)
@@ -256,7 +278,8 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
     TRY(scan_query(view, list.collection, row, *list.query, page, next, add));
     if (auto bounds = row ? warning_about(view, *row, *list.query) : ""; !bounds.empty())
       warning = std::move(bounds);
-    // The scan is skipped if deleted records are wanted and the collection has none.
+    // The other branch scans in key order. It is skipped if deleted records are wanted and the
+    // collection has none.
   } else if (!list.deleted || !row || row->tombstones != 0) {
     const auto times = list.deleted ? record::read_time_state(view) : record::TimeState{};
     std::string last;

@@ -1,6 +1,10 @@
-// The routes that the other region uses for replication. It fetches pages of changes with a long
-// poll. It also reads this region's "duties", which are the adapters and services that it runs as
-// the primary.
+// The routes that the other region uses for replication. It fetches this region's changes in
+// batches, called pages, with a long poll. It also reads this region's "duties", which are the
+// adapters and services that this region runs as the primary.
+//
+// region::PageSource scans the commits and decides when they make a page that is worth sending. Its
+// scanned() is the last revision that it has examined, and starts at the request's `after`.
+// PagePoll does the waiting between the scans.
 #include <algorithm>
 #include <limits>
 
@@ -30,6 +34,7 @@ class PagePoll : public std::enable_shared_from_this<PagePoll> {
   // this one. In that case, the poll first waits until this node has reached the same revision.
   void begin() {
     if (source_.scanned() <= call_->backend().revision()) return poll();
+    // wait() ends at a revision after its first argument, so `- 1` waits for scanned() itself.
     wait(source_.scanned() - 1, until_, &PagePoll::poll);
   }
 
@@ -48,6 +53,8 @@ class PagePoll : public std::enable_shared_from_this<PagePoll> {
       const auto admitted = still_admitted(*call_, **view);
       return admitted ? answer(**page) : call_->refuse(admitted.error());
     }
+    // There is no page yet. If the scan saw no commits, the poll waits for the next commit. If it
+    // saw only commits that are not worth sending, the poll first pauses (see page_poll_interval).
     if (source_.scanned() == before) return wait_for_commit();
     wait(source_.scanned() + page_poll_revisions, std::min(until_, now() + page_poll_interval),
          &PagePoll::wait_for_commit);

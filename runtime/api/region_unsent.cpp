@@ -1,5 +1,9 @@
 // The route GET /v1/region/unsent, which lists this region's writes that the other region has not
 // acknowledged.
+//
+// record::Pairing is the stored state of the link between the two regions. Its `self` is this
+// region's number, and `acknowledged` is the last revision of this region that the other region has
+// confirmed. A "tombstone" is the marker that a deleted record leaves behind.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -56,12 +60,14 @@ Result<void> check_own_revision(const record::StateReader& view, const record::P
                           since, pairing.self_name, first, last, pairing.peer_name));
 }
 
-// Returns true if the caller may see this token or collection declaration. Other records always
-// pass, because their collections were already filtered.
+// Returns true if the caller may see the record. Only tokens and collection declarations are
+// checked here. For all other records, unsent_response() has already checked the access to their
+// collection.
 bool may_list_unsent(const Principal& principal, std::string_view collection, std::string_view key,
                      const record::Record& record) {
-  // A revoked token is listed for every caller, because its tombstone reveals only the ID. If the
-  // revocation were omitted, it would be lost, and the token would be valid in the other region.
+  // A revoked token is listed for every caller, because its tombstone reveals only the ID. The
+  // other region has not received the revocation. If the list omitted it too, the token would stay
+  // valid there.
   if (collection == record::system_collection::tokens)
     return record.tombstone || principal.may_see(collection);
   if (collection != record::system_collection::collections) return true;
@@ -86,10 +92,13 @@ void append_unsent(std::string& out, std::string_view collection, std::string_vi
   out += '}';
 }
 
-// Returns true if the tombstones of all deletions after `since` still exist. Tombstones normally
-// expire with the retention window, and `floor` is the revision up to which they may be gone. From
-// the revision `kept_since` on, both regions have a cluster version that keeps a tombstone until
-// the other region has acknowledged it.
+// Returns true if the tombstones of all deletions after the revision `since` still exist, so that
+// the list misses no deletion. Either of two conditions guarantees that:
+//
+//   - `since` is at least `floor`, the revision up to which old tombstones may have expired.
+//   - The regions are paired, and `since` is at least `kept_since` and the acknowledged
+//     revision. From `kept_since` on, both regions have a cluster version that keeps a
+//     tombstone until the other region has acknowledged it.
 bool has_all_deletions(const record::StateReader& view, const record::Pairing& pairing,
                        record::Revision since) {
   if (view.counters().floor <= since) return true;
@@ -133,6 +142,7 @@ Result<http::Response> unsent_response(const record::StateReader& view, const Un
                       });
   http::Response response = std::move(page).finish(json_string(last));
   if (!has_all_deletions(view, pairing, since))
+    // The page is already JSON text, so the field is inserted after its opening brace.
     response.body =
         Bytes{std::string{response.body.view()}.insert(1, R"("may_lack_deletions":true,)")};
   return response;

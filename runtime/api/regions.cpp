@@ -11,6 +11,11 @@
 // Each route parses its request into a PlannedAction, whose arguments are a name, the audit log's
 // target, the equivalent command line and a planning function. run_planned_action() calls that
 // function on current data, and then either commits the plan or, in a dry run, describes it.
+//
+// The functions region::plan_…() hold the rules. Each returns a region::Plan with the command to
+// commit (`change`), descriptions for the operator (`effects` and `warnings`), and a `refusal` if
+// the action is not allowed. Members reads the fields of a JSON body, and its finish() rejects
+// unknown fields. `wrong_at` receives the JSON pointer to an invalid field.
 #include "runtime/api/regions.hpp"
 
 #include <algorithm>
@@ -93,6 +98,8 @@ http::Response carried_out_response(const std::string& result, record::Revision 
 http::Response retried_response(const Call& call, const record::Operation& first,
                                 const record::Command& identity) {
   record::Outcome outcome = record::answered_form(first.outcome);
+  // The key was first used for a different request, which is an error. If the client has cancelled
+  // ("fenced") the key, that outcome is reported instead.
   if (first.request_hash != identity.request_hash && outcome.refused != Errc::operation_fenced) {
     outcome = {};
     outcome.refused = Errc::operation_reused;
@@ -318,6 +325,8 @@ void run_planned_action(const CallPtr& call, ActionReader read_action) {
   if (auto valid = record::validate(identity); !valid) return call->refuse(valid.error());
   identity.request_hash =
       request_hash({http::to_string(request.method), request.path(), request.body.view()});
+  // when_shown() waits until this node has applied all committed writes, and then runs the
+  // callback.
   when_shown(call, {ReadLevel::linearizable, 0},
              [call, action = *std::move(action), is_dry_run = *is_dry_run, identity] {
                plan_and_act(call, action, is_dry_run, identity);

@@ -79,8 +79,8 @@ Result<void> check_value(const http::Request& request, std::string_view also = {
 
 Result<void> check_no_body(const http::Request& request);
 
-// Convert between a position in a list (any bytes) and an opaque cursor that needs no URL encoding.
-// Decoding fails with invalid_argument for a malformed cursor.
+// These functions convert between a position in a list (any bytes) and an opaque cursor that needs
+// no URL encoding. Decoding fails with invalid_argument for a malformed cursor.
 std::string token_of_position(std::string_view bytes);
 Result<std::string> position_of_token(std::string_view token);
 

@@ -5,7 +5,11 @@
 //   - A failed message of a durable actor (namespace mail).
 //
 // Each kind of actor runs as a service with the kind's name. Its "mail" collection holds its
-// messages, timers and dead letters.
+// messages, timers and dead letters, each as a mail::Row.
+//
+// need_flows() checks that the caller's token may access the given internal collections.
+// change_rows() runs a change: it calls `plan` on current data, submits the resulting write and
+// audits it. In a dry run, it responds with the result of `describe` instead.
 #include <algorithm>
 
 #include "runtime/api/body.hpp"
@@ -89,8 +93,8 @@ Result<http::Response> service_letters_page(const record::StateReader& view,
   const auto retries = mail::judge_retries(view, asked.service);
   mail::scan(view, asked.service, queue_prefix(mail::Lane::dead),
              [&](std::string_view queue, std::string_view name) {
-               // A dead letter's ID is its sort key `queue` without the two-character prefix of its
-               // type.
+               // `queue` is the row's sort key. For a dead letter, it is "d/" followed by the
+               // letter's ID. Letters up to the cursor `after` were on earlier pages.
                if (queue.substr(2) <= asked.list.after) return true;
                const auto letter = mail::find(view, asked.service, std::string{name});
                if (!letter || !page.take_row()) return false;
@@ -123,9 +127,13 @@ std::vector<mail::Row> actor_letters(const record::StateReader& view, const std:
   return rows;
 }
 
-// Retries or discards the dead letter in the path. The ID is tried as a failed change first, and
-// then as failed actor messages, of which a retry may name several. A discard may also name an
-// actor's message that is still waiting.
+// Retries or discards the dead letter whose ID is in the path. The first matching case applies:
+//
+//   1. The ID names a failed change, which is retried or discarded.
+//   2. A retry names one or more failed actor messages, separated by commas.
+//   3. A discard names one failed actor message.
+//   4. The idempotency key is known, so the request repeats an earlier one.
+//   5. A discard names an actor's message that is still waiting.
 void change_service_letter(const CallPtr& call, bool is_retry) {
   std::string wrong_at;
   const auto service = service_of_letter(*call, wrong_at);
@@ -143,6 +151,8 @@ void change_service_letter(const CallPtr& call, bool is_retry) {
       write.command = mail::retry_together(view, service, std::move(rows));
     } else if (rows.size() == 1) {
       write.command = mail::discard_and_note(view, service, rows.front());
+      // The discarded letter may carry the flags "overtaken" and "superseded", which also apply to
+      // earlier letters. pass_on_mark() moves the flags to the preceding letter.
       record::append(write.command, mail::pass_on_mark(view, service, rows));
     } else if (record::find_outcome(view, operation)) {
       // The client has repeated the request, and its first attempt has removed the dead letter. The

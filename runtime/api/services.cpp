@@ -1,8 +1,12 @@
 // The routes that list the services with their nodes and health, and that pause, resume, move and
 // forget a service.
 //
-// The "placement" of a service is the row that assigns it to a node. Each kind of durable actor
-// also runs as a service, and its "mail" collection holds its waiting messages and timers.
+// The "placement" of a service is the row that assigns it to a node. placement::Health combines
+// that row with the nodes' reports, and its `cause` names the service's state. The routes that
+// change a placement are shared with the adapters (steering.hpp).
+//
+// Each kind of durable actor also runs as a service, and its "mail" collection holds its waiting
+// messages and timers.
 #include "runtime/api/services.hpp"
 
 #include "runtime/api/flows.hpp"

@@ -3,6 +3,15 @@
 // has signed in there, the client sends the provider's code and the verifier to POST /v1/sign-in.
 // The node then creates a "session", which is a stored token with an expiry time and the person's
 // ID at the provider (`subject`). The node keeps no state between the two requests.
+//
+// The second request runs through these steps:
+//
+//   1. finish_sign_in() has oidc::Provider, the client for the identity provider, exchange the
+//      code for an oidc::Person. Its `rights` are an error if the person has no access.
+//   2. open_session() generates the token with draw_token(), and submits the write to store it.
+//   3. answer_session() writes the audit entry, and returns the token to the client.
+//
+// deny() rejects a call like Call::refuse(), but also logs and audits the rejection.
 #include "runtime/api/sign_in.hpp"
 
 #include <memory>
@@ -106,8 +115,9 @@ void answer_session(const CallPtr& call, const NewToken& made,
   const std::string target =
       fmt::format("{} ({}, subject {})", made.id, to_string(made.record.role), made.record.subject);
   if (!outcome) {
-    // The failure is audited, because the token may still be stored, although its secret is never
-    // returned.
+    // The write's outcome is unknown, so the token may have been stored although the client never
+    // gets its secret. The failure is therefore audited. The audit entry uses a copy of the call
+    // with a fresh deadline.
     write_audit(sign_in_call(call->context, call->request, call->responder, call->principal),
                 {"sign in", target, outcome_text(outcome), ""}, [] {});
     return call->refuse({Errc::unavailable, "the cluster cannot store the sign-in: " +

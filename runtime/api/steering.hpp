@@ -5,6 +5,10 @@
 // The "placement" of an adapter or service is the row that assigns it to a node. Its "epoch" is a
 // fencing token that grows with each assignment. A function with "placed" in its name works for
 // both adapters and services.
+//
+// placement::Tables names two collections: `placed` holds the placements, and `nodes` holds one row
+// per node with the definitions that the node has. Its `one` and `many` are the words for messages,
+// such as "service" and "services".
 #pragma once
 
 #include <string>

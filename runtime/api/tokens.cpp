@@ -143,9 +143,12 @@ Result<NewToken> new_token_of(const Call& call, std::string& wrong_at) {
   return made;
 }
 
-// Returns true if the token that this request generated is stored. The outcome of a write is marked
-// as replayed if its idempotency key was seen before. That does not prove an earlier request,
-// because the node itself resends a write whose outcome it did not learn.
+// Returns true if the token `made`, which this request generated, is stored.
+//
+// The caller uses it for an outcome that is marked as replayed, which means that the idempotency
+// key was seen before. That has two possible causes. Either the client has repeated its request,
+// and a different token is stored. Or this node has resent its own write after missing the outcome,
+// and `made` is stored.
 bool is_ours(const Call& call, const NewToken& made) {
   const auto found = call.backend().look_up(tokens, made.id);
   return found && found->record && !found->record->tombstone;

@@ -8,6 +8,8 @@
 
 namespace mainstay::api {
 
+// A token that was generated but is not stored yet. `text` is the complete token with its secret,
+// "mst_ID_SECRET". `record` holds only the hash of `text`.
 struct NewToken {
   std::string id, text;
   TokenRecord record;

@@ -19,18 +19,22 @@ namespace {
 
 namespace mail = cluster::mail;
 
-// Adds the kinds of side effects in the commit to `effects`. A commit from release 0.7 can hold the
-// turns of several actors, and its writes are then attributed to all of them.
+// Adds the kinds of side effects in the commit to `effects`. `actor` is "KIND/KEY". Release 0.7 can
+// put the turns of several actors into one commit. The writes in such a commit count as effects of
+// each of these actors.
 void add_turn_effects(const record::StateReader& view, const record::Commit& commit,
                       const std::string& actor, std::set<std::string>& effects) {
   for (const record::Change& change : commit.changes) {
+    // collection_of("") is the prefix of all mail collections. Outside of them, a change counts
+    // unless it is the actor's own state or lies in an internal collection ("hub-…" or "_…").
     if (!change.collection.starts_with(mail::collection_of(""))) {
       if (ledger_in(view, change.collection))
         effects.insert("ledger entries");
       else if (!change.collection.starts_with("hub-") && !change.collection.starts_with('_') &&
                change.collection + "/" + change.key != actor)
         effects.insert("writes to other records");
-      // In a mail collection, the keys of messages begin with 'm'.
+      // The other branch handles a change in a mail collection, where the keys of messages begin
+      // with 'm'. Only a message that this actor has sent counts.
     } else if (change.kind == record::ChangeKind::put && change.key.starts_with('m')) {
       const auto row = record::record_at(view, change.collection, change.key, commit.revision);
       if (row && *row && mail::row_of(change.key, (*row)->value.view()).sender == actor)
@@ -62,9 +66,10 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
   const auto inspect_version = [&](const record::Record& version) {
     if (version.revision <= target) return false;
     const auto author = record::decode_author(version.author.view());
-    // Versions that no actor wrote have no side effects, except for a deletion by an operator,
-    // which also removes the timers. If that deletion is older than the retention window, the
-    // timers' tombstones may have expired, so its effects are unknown.
+    // A version that was not written by an actor has no side effects, and is skipped. The exception
+    // is a deletion by an operator, which also removes the actor's timers. The scan below finds the
+    // tombstones of those timers. If the deletion is older than the retention window, the
+    // tombstones may have expired, so its effects are unknown.
     const bool is_old_deletion = version.tombstone && version.revision <= view.counters().floor;
     if (author && author->kind != record::AuthorKind::actor && !is_old_deletion) return true;
     is_unknown = version.revision <= view.counters().floor;

@@ -8,7 +8,19 @@
 // format.
 //
 // A dry run also returns a PlannedChange, which is only a description for the client. The functions
-// named warn_about_…() add the risks of going back to an older release to it.
+// named warn_about_…() add warnings to it about the risks of going back to an older release.
+//
+// The rules are in runtime/upgrade, and this file only connects them to HTTP:
+//
+//   upgrade::Facts        The hosts' rows, together with the cluster's voters and versions.
+//   upgrade::make_plan()  Checks that an upgrade can start, and returns its plan.
+//   upgrade::steer()      Applies an operator's command (upgrade::Ask) to the plan.
+//   upgrade::judge()      Compares a node's latency and memory use with the other nodes'.
+//   upgrade::health_of()  Summarizes the state, and names any decision for the operator.
+//
+// need_flows() and level_of_flow_read() check that the caller's token may access the collection
+// upgrade::rows. change_rows() calls its first function on current data, and submits and audits the
+// resulting write. Its second function describes the change for a dry run.
 #include <algorithm>
 #include <array>
 
@@ -126,13 +138,15 @@ Value node_progress_value(const std::optional<upgrade::Plan>& plan, const upgrad
        {"connected", Value::boolean(is_connected)},
        {"step", Value::string(std::string{upgrade::step_of(plan, host, is_connected)})},
        {"figures", plan ? release_comparison_value(*plan, facts, host) : Value{}}});
-  // These are the reasons for a rollback, a differing read result and a failed start or rehearsal.
-  // The last one that is not empty is shown.
+  // `why` is the reason for a rollback, `differs` describes a read with a differing result, and
+  // `problem` describes a failed start or rehearsal. All three set the same JSON field, so the last
+  // non-empty text is shown.
   for (const std::string* problem : {&host.why, &host.differs, &host.problem})
     record::set_if_any(value, "problem", *problem);
   return value;
 }
 
+// Returns, for each of the operator's commands, whether it is possible and otherwise why not.
 Value upgrade_actions_value(const std::optional<upgrade::Plan>& plan) {
   using upgrade::Ask;
   Value actions = Value::object();
@@ -288,8 +302,9 @@ void warn_about_held_lots(const Call& call, const record::StateReader& view,
                    release, lots)});
 }
 
-// Warns about the kinds of actors that follow the changes of a collection. The collection
-// "hub-follows" shares their progress between the regions, which releases before 0.8.0 do not use.
+// Warns about each kind of actor that follows the changes of a collection. The two regions share
+// the progress of such a kind through the collection "hub-follows". Releases before 0.8.0 do not
+// use that collection, so the actors may handle changes again after a switch to the other region.
 void warn_about_followers(const record::StateReader& view, const std::string& release,
                           PlannedChange& planned) {
   if (!upgrade::is_older(release, "0.8.0")) return;
@@ -334,8 +349,9 @@ void warn_about_open_reports(const Context& context, const record::StateReader& 
 void warn_about_return_to(const Call& call, const record::StateReader& view,
                           const std::string& release, PlannedChange& planned) {
   if (const record::Pairing pairing = record::read_pairing(view); pairing.is_paired()) {
-    // Passing `release` twice yields only the warnings about the other region. The caller already
-    // has the warnings about the change of release.
+    // older_release_warnings() takes the former release, the target release and the other region's
+    // version. With the same release twice, it yields only the warnings about the other region. The
+    // caller already has the warnings about the change of release.
     for (auto& warning : upgrade::older_release_warnings(release, release, pairing.peer_version))
       planned.warnings.push_back(std::move(warning));
     warn_about_followers(view, release, planned);
@@ -345,6 +361,7 @@ void warn_about_return_to(const Call& call, const record::StateReader& view,
   warn_about_open_reports(*call.context, view, release, planned);
 }
 
+// Describes the start of an upgrade or downgrade for a dry run.
 Result<PlannedChange> plan_upgrade_start(const Call& call, const record::StateReader& view,
                                          const upgrade::UpgradeRequest& wish) {
   const ClusterView cluster = call.backend().cluster();

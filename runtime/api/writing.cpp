@@ -174,6 +174,13 @@ void submit(const CallPtr& call, Write write, Render render) {
             const std::function<void()>& answer) { answer(); });
 }
 
+// A write runs through these steps:
+//
+//   1. The command is validated, gets its author, and is submitted to the backend (the node).
+//   2. `done` receives the outcome. It gets a view if the write was rejected for lack of space
+//      or because another region must take it.
+//   3. as_the_first_time() replaces the rejection of a retry with the first attempt's outcome.
+//   4. `afterwards` sees the outcome, and then response_of() builds the response.
 void submit(const CallPtr& call, Write write, Render render, Afterwards afterwards) {
   if (auto valid = record::validate(write.command); !valid) {
     call->refuse(valid.error());

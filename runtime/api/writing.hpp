@@ -31,11 +31,13 @@ Result<void> check_writable(const std::string& collection);
 // Returns the request's header Idempotency-Key, or a generated key if there is none.
 Result<std::string> operation_for(const Call& call);
 
-// Gets the view that as_the_first_time() needs, and passes it to `then` on the request's thread.
-// When the cluster is low on disk space, the leader rejects writes without checking whether they
-// are retries of applied writes, so this node must check that itself. Set `needs_view` if a
-// write was rejected in that way. `then` receives a linearizable view if the flag is set and the
-// read succeeds, and otherwise null.
+// The next three functions keep a retry correct while the cluster is low on disk space. The leader
+// then rejects a write without checking whether it is a retry of an applied write. This node must
+// therefore look up the idempotency key itself, for which it needs a view of the records.
+//
+// check_for_duplicates() only gets that view, and passes it to `then` on the request's thread. Set
+// `needs_view` if refused_for_space() is true. `then` receives a linearizable view if the flag is
+// set and the read succeeds, and otherwise null.
 void check_for_duplicates(const CallPtr& call, bool needs_view,
                           std::function<void(const record::StateReader*)> then);
 // Returns true if the write was rejected because the cluster is low on disk space.

@@ -42,8 +42,11 @@ bool began_after(const ClusterSeen& later, const ClusterSeen& earlier) {
 }
 
 // Returns true if `earlier` has archived user writes after the restore that `ancestry` describes.
-// Such writes lie beyond both the restored position (`inherited`) and the end of its archive at the
-// time of the restore (`offered`). Returns false if that restore recorded no position.
+// Returns false if that restore recorded no position.
+//
+// For example, the archive of `earlier` ended at entry 100 (`offered`), and the operator restored
+// up to entry 80 (`inherited`). The writes in entries 81 to 100 were left out on purpose and do not
+// count. A user write in entry 101 does.
 bool wrote_since_restore(const ClusterSeen& earlier, const Ancestry& ancestry) {
   const auto ends_within = [&earlier](const Positions& positions) {
     const auto found = positions.find(earlier.cluster);
@@ -69,8 +72,9 @@ bool ClusterSeen::succeeds(const ClusterSeen& other) const {
   if (is_retired || end == 0 || !descends_from(other.cluster)) return false;
   if (other.is_retired) return true;
   if (std::ranges::any_of(other.copies, is_origin)) return false;
-  // Even an idle cluster archives every hour. After two hours without activity, this cluster has
-  // therefore stopped while `other` kept running.
+  // `other` has taken user writes since the restore, and was still active more than two hours after
+  // this cluster's last activity. Even an idle cluster archives every hour, so this cluster has
+  // stopped while `other` kept running.
   if (wrote_since_restore(other, ancestry) &&
       other.last_activity > last_activity + std::chrono::hours{2})
     return false;

@@ -2,13 +2,16 @@
 //
 // Every restore creates a cluster with its own ID. The cluster whose backup was restored is its
 // "ancestor", and the restored cluster records how much of each ancestor's history it inherited.
-// The restored cluster "replaces" an ancestor if two conditions hold:
+// Three relations build on each other. For a cluster B and an earlier cluster A:
 //
-//   - The ancestor has archived no user writes since the restore.
-//   - The ancestor has not recorded it as a "copy", which started while the ancestor still ran.
+//   descends_from  B was restored from A, directly or through other restores.
+//   succeeds       B descends from A, and is not a "copy". A copy, such as a test restore,
+//                  started while A still ran, and A has recorded that.
+//   replaces       B succeeds A and has a backup, and A has archived no user writes since the
+//                  restore.
 //
-// Otherwise, an operator must choose. An operator can also "retire" a cluster, which gives up its
-// data.
+// A cluster that is replaced is no longer current. If several clusters are current, an operator
+// must choose. An operator can also "retire" a cluster, which gives up its data.
 //
 // No private key is needed. All functions that take a Storage (the backup storage) can fail with
 // its errors.

@@ -85,7 +85,9 @@ Result<std::optional<Hole>> gap_before_log(Storage& storage, const Archive& arch
   const SegmentName& first = archive.segments.front();
   const SetName* before = nullptr;
   for (const SetName& set : archive.sets) {
+    // The first segment contains or directly follows this backup's entry, so there is no gap.
     if (set.entry + 1 >= first.first && set.entry <= first.end.entry) return std::optional<Hole>{};
+    // Skips a backup that is later than the first segment, or earlier than the candidate `before`.
     if (set.entry + 1 >= first.first || (before != nullptr && before->entry > set.entry)) continue;
     const auto contents = read_contents(storage, set);
     if (!contents && contents.error().code == Errc::unavailable) return Failure{contents.error()};

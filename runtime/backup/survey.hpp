@@ -1,8 +1,11 @@
 // Determines what a backup repository can restore, without a private key. It reads the file
 // listings and the "catalogue", which consists of the unencrypted files that describe the backups
-// and the archived log. It leaves the decisions to the restore planner (rebuild_plan.hpp). The
-// backup service and the commands verify, prune and restore all use it. All functions can fail with
-// the errors of Storage, the backup storage.
+// and the archived log. The backup service and the commands verify, prune and restore all use it.
+// All functions can fail with the errors of Storage, the backup storage.
+//
+// The decisions are left to the restore planner (rebuild_plan.hpp). Its make_plan() takes an
+// Archive, which lists one cluster's backups and log files, and returns the Plan for a restore. A
+// Hole is a gap in the archived log.
 //
 // A "set" is one backup. A "segment" is one file of the archived log, and its "receipt" is the
 // catalogue file with its size and checksum. A "rescue" is a backup made from a stopped node's
@@ -43,8 +46,8 @@ Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const 
 
 // --- One cluster ---
 
-// Adds the catalogue's information to `archive`, which is any recorded fork and the last segment
-// that has a receipt.
+// Adds two facts from the catalogue to `archive`: any recorded fork, and the last segment that has
+// a receipt.
 Result<void> add_catalogue(Storage& storage, ClusterId cluster, Archive& archive);
 // Returns an Archive with the given backups, all log segments and the catalogue's information.
 Result<Archive> read_archive(Storage& storage, ClusterId cluster, std::vector<SetName> sets);
@@ -64,7 +67,8 @@ struct Base {
 Result<Base> find_base(Storage& storage, std::vector<SetName> sets,
                        const std::vector<std::string>& recipients);
 // Lists the segments from the backup `base` to the entry `head`, or to the end of the log if that
-// is later. The folders of earlier days are not read.
+// is later. The folders of earlier days are not read. `sizes` receives the sizes of the listed
+// files.
 Result<std::vector<SegmentName>> list_log_since(Storage& storage, ClusterId cluster,
                                                 const std::optional<SetName>& base,
                                                 consensus::Index head, SegmentSizes& sizes);

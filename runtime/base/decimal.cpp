@@ -45,7 +45,8 @@ Result<Decimal> Decimal::parse(std::string_view text) {
   if (!json::is_number(text))
     return fail(Errc::invalid_argument,
                 "'" + std::string{text.substr(0, 64)} + "' is not a decimal number");
-  // Trailing zeros after the decimal point count toward the scale, so "1.50" has the scale 2.
+  // `e` is the position of the exponent marker, or the end of the text. Trailing zeros after the
+  // decimal point count toward the scale, so "1.50" has the scale 2.
   const std::size_t e = std::min(text.find_first_of("eE"), text.size());
   const std::size_t point = text.substr(0, e).find('.');
   const std::size_t fraction_digits = point == std::string_view::npos ? 0 : e - point - 1;

@@ -5,6 +5,10 @@
 //
 // Archiving proceeds in "rounds". A round saves all entries that the node had applied when the
 // round began, and may take several calls of save().
+//
+// Entries may be archived twice: first in small segments, and later again in one large segment that
+// makes a restore faster. For example, after the segments 1-10, 11-20, … 91-100, the archiver also
+// writes 1-100. Only then may the node discard these entries from its log (SavedLog::needed_from).
 #pragma once
 
 #include <atomic>
@@ -112,6 +116,7 @@ class Archiver {
 
   // Starts a round, whose goal is the node's last applied entry.
   Result<Goal> begin();
+  // Calls ArchiverParts::before_downgrade for each entry that lowers the cluster version.
   Result<void> announce_downgrades(const std::vector<consensus::Entry>& entries) const;
   // Writes one file, and returns true if there is more to save.
   Result<bool> save_piece(const Goal& goal);
@@ -121,6 +126,7 @@ class Archiver {
   // Merges the recent small segments into a large one if that is due.
   Result<void> write_large(const Goal& goal);
   std::vector<consensus::Entry> entries_after(consensus::Index entry) const;
+  // Skips the entries that the node has already discarded, and records them in `log_.hole`.
   void pass_hole();
 
   const ArchiverParts parts_;

@@ -67,7 +67,9 @@ Result<void> Guard::inspect(Storage& storage) {
     return shared_with_copy(storage,
                             "another cluster with the same ID has claimed it for its own backups");
   if (has_claim()) is_incumbent_ = true;
-  // The copy has inherited the current token, so the counterclaim needs a different token.
+  // The copy was cloned from this cluster, so it may have the current token among its own
+  // `writers`. It would then take this instance's next claim for its own. That claim therefore gets
+  // a different token.
   if (is_challenged_ && mine_ && mine_->writer == parts_.token)
     parts_.token = hex_of(xxh3_128(parts_.token + last_->writer));
   remember_token();
@@ -91,6 +93,8 @@ Result<void> Guard::identify(Storage& storage) {
                           std::any_of(root.begin(), root.end(), [this](const StorageEntry& one) {
                             return one.name == to_string(parts_.cluster);
                           });
+  // Any repository is accepted after forget(), or if this cluster has never claimed one or archived
+  // to one.
   const bool is_first_contact = accepts_any_ || (remembered.claim == 0 && remembered.head == 0);
   if (!is_first_contact && !is_adopted && !MUTANT(repository_id_ignored))
     return fail(
@@ -107,7 +111,8 @@ Result<void> Guard::identify(Storage& storage) {
 }
 
 // Returns true if a copy of the cluster wrote the claim. A claim with a lower number than the
-// cluster has stored is not foreign, and only indicates an outdated copy of the repository.
+// cluster's last one is not foreign. It only shows that the repository was reverted to an earlier
+// state.
 bool Guard::is_foreign(const Claim& claim) const {
   const Remembered& remembered = parts_.remembered;
   return remembered.claim != 0 && claim.number >= remembered.claim && !claim.writer.empty() &&
@@ -130,9 +135,11 @@ Result<bool> Guard::claim(Storage& storage, Index applied) {
   // claim.
   const std::optional<Claim>& before = is_challenged_ ? mine_ : last_;
   // The existing log is continued only if this cluster is known to have written it, with the same
-  // keys. Otherwise, the claim requires a fresh backup at or after the entry `applied`. For
-  // example, a second cluster from the same restore plan has the same ID but no stored claim. The
-  // log that it finds may be too old to be compared with its own.
+  // keys. Otherwise, the claim requires a fresh backup at or after the entry `applied`.
+  //
+  // For example, two clusters that were restored from the same plan have the same ID. The second
+  // has never stored a claim, but finds the log of the first. That log may be too old to be
+  // compared with its own log, so it must not be continued.
   const bool log_continues =
       !parts_.remembered.needs_backup && before && before->number >= parts_.remembered.claim &&
       (is_challenged_ || is_among(parts_.remembered.writers, before->writer) ||
@@ -187,10 +194,10 @@ Failure Guard::refuse_foreign_log(Storage& storage, Index common, const std::str
 
 Failure Guard::shared_with_copy(Storage& storage, const std::string& evidence) {
   is_diverged_ = true;
-  // This cluster may be the original that was stopped while its copy took over, which cannot be
-  // told from here. The refusal is therefore recorded, so that a restore learns that there are two
-  // clusters. An instance that had a claim and lost it is certainly the copy, so it records
-  // nothing. If the write fails, the next attempt repeats it.
+  // The repository gets a note that a cluster was refused, so that a restore learns that there are
+  // two clusters. The refused cluster may be the original, which was stopped while its copy took
+  // over. The note is omitted if this instance had a claim and lost it, because it is then
+  // certainly the copy. If the write fails, the next attempt repeats it.
   if (!mine_ && !MUTANT(refusal_not_recorded))
     static_cast<void>(write_refusal(storage, parts_.cluster, parts_.remembered.head));
   return fail(

@@ -6,9 +6,17 @@
 // then writes a numbered "claim" file with that token to the repository. A claim whose token is not
 // stored in the cluster therefore comes from a copy.
 //
-// After writing its claim, a starting instance waits. If it belongs to a copy, the original's
-// running instance (the "incumbent") sees the foreign claim in the meantime, and is "challenged".
-// It responds with a later claim that has a fresh token, which locks the copy out.
+// An instance goes through these steps:
+//
+//   1. `inspect()` identifies the repository and reads its last claim.
+//   2. The caller commits remembered(), and then calls claim().
+//   3. If the repository had an earlier claim, the caller waits and calls `inspect()` again.
+//   4. If its claim is still the last, the instance is the "incumbent", and may write.
+//
+// The wait lets a running original defend its repository. For example, the original holds claim 7
+// when a copy starts and writes claim 8. The original sees that foreign claim, and is "challenged".
+// It responds with claim 9, which has a fresh token. After its wait, the copy finds claim 9 with a
+// token that it does not know, and stops.
 #pragma once
 
 #include <cstdint>
@@ -103,7 +111,10 @@ class Guard {
   // Checks that this is the remembered repository. On the first contact, it adopts the repository's
   // ID, or gives it one.
   Result<void> identify(Storage& storage);
+  // Returns true if a copy of the cluster wrote the claim.
   bool is_foreign(const Claim& claim) const;
+  // Adds this instance's token to Remembered::writers, and drops an old token if there are too
+  // many.
   void remember_token();
   Result<void> put_claim(Storage& storage, std::uint64_t number, consensus::Index sets_from);
   // Returns the error that stops the backups because a copy may use the repository.

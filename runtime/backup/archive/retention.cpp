@@ -76,9 +76,16 @@ bool frees_files(const Archive& archive, const SetName& base) {
                      [&base](const SegmentName& one) { return one.end.entry <= base.entry; });
 }
 
-// Checks the candidates for the base, newest first, and returns those that the window must not rely
-// on. Backups from older releases have no checksums that can be verified without a private key, so
-// one more full backup is then kept in reserve.
+// Returns the candidates for the base that the window must not rely on. It checks the newest
+// candidate first. Each rejected candidate joins `doubtful`, so that base_of() returns the next
+// older one. The outcome for a candidate is one of these:
+//
+//   damaged       Doubtful. The damage is added to `pruning`.
+//   a "rescue"    Doubtful. It was made from a stopped node's disk.
+//   verified      It is the base, and the search ends.
+//   unverifiable  An older release made it, so its checksums need a private key. It is doubtful,
+//                 and so are the other candidates with the same full backup (`unproven_full`).
+//                 The search ends at the next older full backup, which serves as a reserve.
 Result<std::vector<SetName>> doubtful_sets(Storage& storage, const Archive& archive, WallTime now,
                                            std::chrono::days window, Pruning& pruning) {
   std::vector<SetName> doubtful;
@@ -86,11 +93,10 @@ Result<std::vector<SetName>> doubtful_sets(Storage& storage, const Archive& arch
   while (const SetName* base = base_of(archive, now, window, doubtful)) {
     if (!frees_files(archive, *base) || MUTANT(prune_trusts_base)) break;
     TRY_ASSIGN(const SetCheck check, check_set(storage, *base, Depth::checksums));
+    // `full` is the log entry of the candidate's full backup, or its own entry if it is a full one.
     const consensus::Index full = base->full_entry.value_or(base->entry);
     if (!check.damage.empty()) {
       pruning.damage.push_back("the backup " + base->text() + " is damaged: " + check.damage);
-      // A backup of a stopped node (a "rescue") is always doubtful. Any other backup ends the
-      // search if it is verified, or if a newer unverifiable candidate had a different full backup.
     } else if (!check.contents || !check.contents->is_rescue) {
       if (check.is_proven || unproven_full.value_or(full) != full) break;
       unproven_full = full;
@@ -102,13 +108,16 @@ Result<std::vector<SetName>> doubtful_sets(Storage& storage, const Archive& arch
 
 // Takes segments off the deletion list `segments` if their replacement is not verified. `behind` is
 // the base's log entry. A segment that ends after it is on the list because larger segments hold
-// its entries, so these must have matching checksums.
+// its entries, so these must have matching checksums. For example, the segment 11-20 is deleted
+// only if the merged segment 1-100 matches its receipt.
 Result<void> keep_unreplaced(Storage& storage, const Archive& archive, consensus::Index behind,
                              std::vector<SegmentName>& segments) {
   if (MUTANT(prune_trusts_large_file)) return {};
   std::vector<SegmentName> deletable;
   // fewest() returns the smallest list of segments that covers the log after `behind`.
   const std::vector<SegmentName> kept = fewest(archive.segments, behind, UINT64_MAX);
+  // Caches, for each segment in `kept`, whether it matches its receipt. The check reads the whole
+  // file.
   std::vector<std::optional<bool>> proven(kept.size());
   std::size_t from = 0;  // Both lists are sorted by first entry.
   for (const SegmentName& one : segments) {

@@ -1,6 +1,11 @@
 // Decides which files a backup repository can delete, so that every point in time within the
 // retention window stays restorable. A "set" is one backup, and a "segment" is one file of the
-// archived log.
+// archived log. An Archive lists the sets and segments of one cluster. The "catalogue" consists of
+// the unencrypted files with their checksums.
+//
+// dispensable() judges by the file names alone. plan_pruning() also verifies the files that remain.
+// plan_expiry() handles a whole cluster that a restored cluster has replaced (lineage.hpp). None of
+// them deletes anything.
 #pragma once
 
 #include <chrono>

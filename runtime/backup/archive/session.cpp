@@ -1,7 +1,16 @@
-// inspect() lists the repository, but does not judge the log that it finds. The next save() does
-// that in check_history(), because the node must first have applied everything that was committed
-// before the listing. A segment that does not fit the node's own log or commits then proves that a
-// copy of the cluster, with the same ID, has written to the repository.
+// `inspect()` lists the repository, but does not judge the log that it finds. The next save() does
+// that, because the node must first have applied everything that was committed before the listing.
+// A segment that does not fit the node's own log or commits then proves that a copy of the cluster,
+// with the same ID, has written to the repository.
+//
+// save() takes these steps:
+//
+//   1. check_history() compares the listed segments' entry numbers and terms with the node's log.
+//      It calls check_content(), which compares their marks with the node's commits.
+//   2. The Guard writes a claim, unless this instance already holds the last one.
+//   3. is_undisturbed() checks that the claim and the last receipt are still in place.
+//   4. The Archiver writes segments, and write_receipts() confirms them.
+//   5. note_copies() looks for clusters that were restored from this one.
 #include "runtime/backup/archive/session.hpp"
 
 #include <algorithm>
@@ -91,6 +100,7 @@ Result<RepositorySession::Seen> RepositorySession::inspect() {
     if (!seen.base.damage.empty()) seen.base.set.reset();
   }
   archiver_.continue_after(unchecked_, seen.sets);
+  // Planning a restore of the latest state from the base backup reveals a gap in the log after it.
   if (seen.base.set) {
     const auto plan = make_plan({{*seen.base.set}, unchecked_}, {});
     if (plan) seen.base.gap = plan->hole;
@@ -143,9 +153,9 @@ Result<void> RepositorySession::check_content(const record::StateReader& view) {
         fmt::format("the repository has a write with revision {} that this cluster never made",
                     mark.revision));
   }
-  // An instance commits its token before its first claim. Until that claim, every backup that this
-  // cluster has made therefore ends before the view's last entry. A later backup is another
-  // cluster's.
+  // Before its first claim, an instance commits its token, which adds a log entry. Every earlier
+  // backup of this cluster therefore ends before the view's last applied entry. If the base backup
+  // reaches that entry or has a later term, another cluster made it.
   const record::Counters own = view.counters();
   if (!guard_->has_claim() && base_ &&
       (base_->entry >= own.applied_index || base_->term > own.applied_term))
@@ -204,8 +214,9 @@ Result<Index> RepositorySession::check_history() {
     else if (segment.text() == guard_->remembered().foreign_segment)
       contradiction = "had not written that entry when the file appeared";
     if (contradiction.empty() || MUTANT(line_not_compared)) continue;
-    // The segment is remembered, because a copy may have the same term. The evidence would then
-    // vanish once this node's log has grown past the segment.
+    // The segment is remembered as foreign, because the contradiction may be temporary. A copy may
+    // use the same term as this cluster. Once this node's log has grown past the segment, the
+    // checks above would then accept it.
     if (!MUTANT(foreign_segment_forgotten)) guard_->note_foreign(segment);
     return guard_->refuse_foreign_log(
         *storage_, segment.first - 1,

@@ -3,10 +3,17 @@
 // from. After an error, the service continues with a fresh session and the same Guard. The class
 // starts no threads, and is not thread-safe.
 //
-// A "read point" is the log position that a linearizable read waits for. A "segment" is one file of
-// the archived log. Its "receipt" is an unencrypted file that confirms it, and may hold a "mark",
-// which is a fingerprint of the last commit. A "claim" is the file with which an instance of the
-// service marks the repository as its own.
+// The service first calls `inspect()`, then waits for a read point, and then calls save(), whose
+// result names the next step. The session combines these parts:
+//
+//   Guard      Owns the "claim", the file with which an instance of the service marks the
+//              repository as its own. It detects clones of the cluster, which have the same ID.
+//   Archiver   Writes the log entries to "segments", the files of the archived log.
+//   SizeCheck  Detects segments whose size has changed.
+//
+// A "read point" is the log position that a linearizable read waits for. A segment's "receipt" is
+// an unencrypted file that confirms it. It may hold a "mark", which is a fingerprint of the last
+// commit. The "head" is the last segment that has a receipt.
 #pragma once
 
 #include <memory>
@@ -72,13 +79,17 @@ class RepositorySession {
   static ArchiverParts guarded(ArchiverParts parts, const std::shared_ptr<Guard>& guard);
   // Checks that the listed segments belong to this cluster, and returns the last applied entry.
   Result<consensus::Index> check_history();
+  // Fills `marks_` from the receipts of the last segments that other writers have added.
   Result<void> read_marks(const std::optional<SegmentName>& head);
   // Checks that the collected marks and the base backup belong to this cluster's history.
   Result<void> check_content(const record::StateReader& view);
+  // Records in the repository which clusters were restored from this one while it still runs.
   Result<void> note_copies();
   // Returns true if this instance's claim and the last receipt still exist, and no later claim
   // does.
   Result<bool> is_undisturbed();
+  // Writes receipts for the segments just archived. `is_complete` is true if the archiver has
+  // finished its round.
   Result<void> write_receipts(bool is_complete);
 
   const std::shared_ptr<Guard> guard_;
@@ -99,7 +110,8 @@ class RepositorySession {
   // The data that `inspect()` has collected for check_content().
   std::vector<std::pair<SegmentName, Mark>> marks_;
   std::optional<SetName> base_;
-  // The entry before the first segment that another writer has added.
+  // The last entry before the segments that another writer has added. If these segments prove
+  // foreign, the fork is recorded after this entry.
   consensus::Index common_ = 0;
   // The end of the archived log at the last comparison, and the segments that this session has
   // written since then.

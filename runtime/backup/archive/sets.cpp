@@ -39,6 +39,8 @@ Result<bool> add_rows(SetWriter& set, store::LiveRows& rows, const TrackedBackup
 }  // namespace
 
 Result<MadeSet> make_set(Storage& storage, store::NodeStore& node, const SetOrder& order) {
+  // The rows come from store::LiveRows, which reads the node's records while writes continue.
+  // SetWriter compresses, encrypts and uploads them. `go_on` returns false to abort the backup.
   sys::let_others_to_the_disk_first();
   const auto go_on = [&order] { return !*order.stopping; };
   store::CopyPace pace;

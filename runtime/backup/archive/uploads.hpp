@@ -34,9 +34,12 @@ class Uploads {
   void discard();
 
  private:
+  // Fails with already_exists if the folder has files.
   Result<void> check_folder_is_new();
   Result<void> put_next(const std::string& content);
+  // The body of the upload thread. It runs until the queue is closed and empty, or an upload fails.
   Result<void> upload_queue();
+  // Drops the queued files, and waits for the upload thread to end.
   void end_thread();
 
   Storage& storage_;

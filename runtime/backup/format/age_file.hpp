@@ -33,7 +33,8 @@ class AgeWriter {
 
   std::string key_;
   std::uint64_t chunk_ = 0;
-  // The last chunk is encrypted differently, so one chunk is always held back.
+  // The data that is not encrypted yet. The last chunk gets a different nonce, so a chunk is held
+  // back until more data follows or finish() is called.
   std::string pending_;
   std::string sealed_;
 };

@@ -5,6 +5,18 @@
 //
 // A "set" is one backup, and a "segment" is one file of the archived log. All functions can fail
 // with the errors of Storage, the backup storage.
+//
+// The files are listed below. N is a number in hexadecimal, and C is "<cluster>/catalogue".
+//
+//   repository-<id>.json           The repository's ID.
+//   <cluster>/<set>/contents.json  The files of one backup.
+//   C/claim-<service>-N.json       A backup service marks the repository as its own.
+//   C/fork-N.json                  Two clusters with this ID have archived different logs.
+//   C/refused-N.json               A second cluster with this ID was denied the repository.
+//   C/ancestors.json               The clusters that this cluster was restored from.
+//   C/copy-<cluster>.json          A cluster was restored from this one while it still ran.
+//   C/retired-N.json               An operator has given up this cluster's data.
+//   C/receipts/…/<segment>.json    The confirmation that a segment was written.
 #pragma once
 
 #include <cstdint>
@@ -148,6 +160,7 @@ Result<std::optional<Mark>> read_mark(Storage& storage, const SegmentName& segme
 // Returns the size and checksum in the segment's receipt, or nullopt if there is no receipt or it
 // has no checksum.
 Result<std::optional<FileEntry>> read_receipt(Storage& storage, const SegmentName& segment);
+// Returns the segment whose receipt has the highest entry, or nullopt if there is no receipt.
 Result<std::optional<SegmentName>> read_head(Storage& storage, ClusterId cluster);
 // Returns the segments that have receipts, sorted by last entry.
 Result<std::vector<SegmentName>> list_receipts(Storage& storage, ClusterId cluster);

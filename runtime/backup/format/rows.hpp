@@ -65,6 +65,7 @@ class RowFiles {
   const std::optional<FiledRow>& row() const { return row_; }
 
  private:
+  // Returns the error `corrupt` for this backup, with the reason `why`.
   Failure damaged(const std::string& why) const;
   Result<void> read_file();
 

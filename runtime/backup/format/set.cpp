@@ -244,7 +244,8 @@ Result<void> SetWriter::put_contents(const std::string& sealed_manifest) {
 }
 
 Result<Manifest> SetWriter::finish() {
-  // Rows that remain in the digest were not added again, so they are written as deletions.
+  // Rows that remain in the digest were not added again, so they are written as deletions. No table
+  // has the number 255, so that position lies after all rows.
   if (full_) TRY(put_gone({std::numeric_limits<std::uint8_t>::max(), {}}));
   if (const auto ended = end_file(); !ended && !MUTANT(manifest_without_rows))
     return Failure{ended.error()};

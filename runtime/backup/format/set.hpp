@@ -2,6 +2,10 @@
 // store at one point in time. A differential backup (an "increment") has only the differences from
 // a full backup, but SetReader returns all of its rows like those of a full backup. Only one thread
 // at a time may use an object.
+//
+// A "digest" is a local file with the key and a hash of each row of the last full backup. The
+// Manifest describes a backup and lists its files. A Sealer compresses and encrypts one file,
+// Uploads stores the row files, and RowFiles reads them back.
 #pragma once
 
 #include <functional>
@@ -92,9 +96,14 @@ class SetWriter {
  private:
   SetWriter(Storage& storage, Manifest about, std::vector<Recipient> recipients, Sealer file,
             Options options);
+  // Appends a row or a deletion to the current row file.
   Result<void> put(const FiledRow& row);
   Result<void> end_file();
+  // Writes contents.json, the unencrypted list of the backup's files and their checksums.
   Result<void> put_contents(const std::string& sealed_manifest);
+  // The next three functions walk through the digest `full_` in step with add(). put_gone() writes
+  // a deletion for each of its rows before `until`. is_in_full() returns true if `row` is
+  // unchanged.
   Result<void> advance_full();
   Result<void> put_gone(std::pair<std::uint8_t, std::string_view> until);
   Result<bool> is_in_full(const Row& row);

@@ -37,9 +37,10 @@ consensus::Index last_entry_by(const Archive& archive, WallTime at) {
       if (one.end.at <= at &&
           std::tie(one.end.term, one.end.entry) > std::tie(last.term, last.entry))
         last = one.end;
-  // A segment may end with uncommitted entries that a later leader replaced. That shows as another
-  // segment with a higher term at the same or a lower index. The time in `last` says nothing about
-  // the later leader's entries, so the result is moved to before the end of that other segment.
+  // The segment that gave `last` may end with uncommitted entries that a later leader replaced.
+  // Another segment then ends with a higher term at the same or a lower index. For example, `last`
+  // is entry 90 of term 4, and another segment ends with entry 80 of term 5. The time in `last`
+  // says nothing about the entries of term 5, so the result becomes 79.
   for (const SegmentName& one : archive.segments)
     if (one.end.term > last.term && one.end.entry <= last.entry) last.entry = one.end.entry - 1;
   return last.entry;
@@ -50,9 +51,12 @@ Result<std::size_t> first_entry_after(const Archive& archive, const Segment& seg
   const WallTime wanted = *moment.at;
   const std::size_t count = segment.entries.size();
   if (segment.name.end.at <= wanted) return count;
-  // The cluster time may have been set back inside the segment, so the first late timestamp is not
-  // enough. `first` becomes the position after the last entry that is known not to be later than
-  // `wanted`. `before_first` is the cluster time just before that position.
+  // The cluster time may have been set back inside the segment, so the search cannot stop at the
+  // first timestamp after `wanted`. For example, with the times 10, 99, 12, 20 and `wanted` = 15,
+  // the result is the entry with the time 20.
+  //
+  // `first` becomes the position after the last entry that is known not to be later than `wanted`.
+  // `before_first` is the cluster time just before that position.
   const consensus::Index earlier = last_entry_by(archive, wanted);
   std::size_t first = from;
   WallTime before_first = before;

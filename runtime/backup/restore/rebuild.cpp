@@ -5,6 +5,11 @@
 //
 // The archived log has one folder per day, and the folders are listed only as far as a plan needs
 // them. An "operation" is a client's write, identified by its idempotency key.
+//
+// A restore to just before an operation takes two searches, because retries can put the key into
+// several log entries. find_operation() searches backwards, and finds the last such entry. The
+// replay then stops at the first such entry (count_wanted()). If the backup itself already has the
+// key, read_rows() rejects that backup.
 #include "runtime/backup/restore/rebuild.hpp"
 
 #include <algorithm>
@@ -55,8 +60,12 @@ bool merges_operation(const record::Command& command, const std::string& operati
          });
 }
 
-// Returns true if a command in the entry belongs to the operation. This includes a command KEY that
-// consists of several steps, if `operation` names one of those steps, such as KEY/2.
+// Returns true if a command in the entry belongs to the operation. A command matches in three
+// cases:
+//
+//   - Its key is `operation`, or a part of it such as `operation`/0.
+//   - It applies writes from the other region, one of which has such a key.
+//   - It consists of several steps, and `operation` names one of them, as KEY/2 does for KEY.
 Result<bool> contains_operation(const Entry& entry, const std::string& operation) {
   if (entry.kind != consensus::EntryKind::batch) return false;
   // A quick text search rules out most entries without decoding them. Entries with writes from the
@@ -121,9 +130,10 @@ Result<Rebuild> Rebuild::prepare(Storage& storage, std::vector<SecretKey> keys,
     rebuild.moment_.entry = found - 1;
   }
   TRY(rebuild.choose());
-  // If the newest backup is encrypted for other keys, the end of the log is too. A binary search
-  // finds the first segment that our keys cannot decrypt. That segment is dropped here, so that a
-  // dry run shows the real restore point.
+  // This loop applies to a restore of the latest state after a backup could not be decrypted. The
+  // keys were then changed at some point, so the end of the log is encrypted for other keys too. A
+  // binary search finds the first segment that the given keys cannot decrypt. That segment is
+  // dropped here, so that a dry run shows the real restore point.
   while (rebuild.damage_ && rebuild.damage_->code == Errc::unauthorized && !rebuild.moment_.at &&
          !rebuild.moment_.entry) {
     const std::vector<SegmentName>& segments = rebuild.plan_.segments;
@@ -155,6 +165,8 @@ void Rebuild::report_progress(const char* what, std::uint64_t done, std::uint64_
 // older days, and then the newer days.
 Result<void> Rebuild::list_days() {
   TRY_ASSIGN(days_, list_log_days(*storage_, cluster_));
+  // `until` estimates the time of the restore point. For a log entry, it is the time of the
+  // earliest backup that includes that entry.
   WallTime until = moment_.at.value_or(WallTime::max());
   for (const SetName& set : archive_.sets)
     if (moment_.entry && set.entry >= *moment_.entry) until = std::min(until, set.taken_at);
@@ -165,8 +177,8 @@ Result<void> Rebuild::list_days() {
   // 2, the order of listing becomes 3, 2, 1, 4, 5.
   std::reverse(newer, days_.end());
   std::rotate(days_.begin(), newer, days_.end());
-  // List two days, because wrong clocks may have put earlier entries into the day after the restore
-  // point.
+  // For a restore to a time, the day after the restore point and its own day are listed at once.
+  // Wrong clocks may have put earlier entries into the later day's folder.
   for (int i = 0; i < 2 && moment_.at && !days_.empty() && days_.back() >= log_day_of(until); ++i)
     TRY(list_next_day());
   return {};
@@ -307,8 +319,8 @@ Result<bool> Rebuild::read_rows(store::RowImport& import) {
     if (!row) return Failure{row.error()};
     if (!*row) break;
     // The table of idempotency keys shows that this backup already contains the write that the
-    // restore must exclude. The log entry that was found is thus only a retry, and an older backup
-    // is needed.
+    // restore must exclude. The log entry that find_operation() found was thus only a retry of that
+    // write, and an older backup is needed.
     if (!moment_.before.empty() && (*row)->table == operations_table &&
         is_part_of((*row)->key, moment_.before)) {
       drop(plan_.set);
@@ -354,6 +366,9 @@ Result<bool> Rebuild::replay(store::RowImport& import) {
   return true;
 }
 
+// Applies the segment's entries that follow the rebuilt state, up to the restore point. It first
+// checks that the segment continues that state. A mismatch directly after the backup is blamed on
+// the backup, and any later mismatch on the segment.
 Result<bool> Rebuild::apply(store::RowImport& import, const Segment& segment) {
   const auto refused = [&](const std::string& why) -> Result<bool> {
     report_damage({Errc::corrupt,

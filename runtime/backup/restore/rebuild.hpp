@@ -1,6 +1,11 @@
 // Rebuilds the records as of any restore point in a repository. It loads a backup (called a set in
 // the code) and replays the archived log after it. If a file is damaged, it uses other files that
 // lead to the same point. Only one thread may use a Rebuild.
+//
+// Three types come from rebuild_plan.hpp. Moment is the requested restore point: a time (`at`), a
+// log entry (`entry`), or the idempotency key of the first write to exclude (`before`). Archive
+// lists the known backups and "segments", which are the files of the log. Plan is the backup and
+// the segments to read. store::RowImport builds the restored store from the rows and log entries.
 #pragma once
 
 #include <functional>
@@ -60,8 +65,11 @@ class Rebuild {
 
   // --- Choosing the files to read ---
   Result<void> list_days();
+  // Adds the segments of the last day in `days_` to `archive_`, and removes that day.
   Result<void> list_next_day();
+  // Returns a plan, after listing as many further days as it needs.
   Result<Plan> plan_anew();
+  // Sets `plan_`, and opens its backup as `set_`.
   Result<void> choose();
   // Returns the index of the last log entry that contains the write with the idempotency key
   // `moment_.before`.
@@ -71,8 +79,9 @@ class Rebuild {
   Result<std::optional<consensus::Index>> find_operation_in(std::vector<SegmentName> segments,
                                                             consensus::Index& before);
 
-  // These functions read the chosen files. They return false if a file was unusable and has been
-  // dropped from `archive_`. The rebuild must then start again.
+  // These functions read the chosen files. read_rows() imports the backup, and replay() calls
+  // apply() for each segment. They return false if a file was unusable and has been dropped from
+  // `archive_`. The rebuild must then start again.
   Result<bool> read_rows(store::RowImport& import);
   Result<bool> replay(store::RowImport& import);
   Result<bool> apply(store::RowImport& import, const Segment& segment);
@@ -80,6 +89,7 @@ class Rebuild {
   // entries are already applied, and count without being checked.
   Result<std::size_t> count_wanted(const Segment& segment, std::size_t from) const;
 
+  // Drops a backup that is intact but does not suit this restore.
   void drop(const SetName& set) { std::erase(archive_.sets, set); }
   // Drops a damaged backup, and records it as lost because a restore without it may lack data.
   void lose(const SetName& set) {

@@ -29,6 +29,10 @@ std::string text_of(const LogPoint& point) {
 // Chooses a backup and segments within one history of the log. It first merges the segments into
 // stretches, which are ranges of entries without a gap. The "reach" of a backup is the end of the
 // stretch that continues directly after it.
+//
+// For example, the segments 1-50, 51-80 and 101-120 form the stretches 1-80 and 101-120. A backup
+// at entry 30 has the reach 80, and a backup at entry 100 has the reach 120. A restore to entry 70
+// uses the first backup and two segments. A restore to entry 90 fails because of the gap.
 class Planner {
  public:
   explicit Planner(Archive archive)
@@ -64,6 +68,7 @@ class Planner {
  private:
   // Returns the first entry that is known to be later than the requested time.
   Index first_later(const Moment& moment) const {
+    // Entries up to `earlier` count as early enough, even if a wrong clock gave them later times.
     const Index earlier = last_entry_by({{}, segments_, lost_}, *moment.at);
     Index first = moment.later.value_or(no_end);
     for (const auto* segments : {&segments_, &lost_})
@@ -122,6 +127,7 @@ Result<Plan> Planner::plan(const Moment& moment) const {
                     text_of(point_of(*oldest)));
   Plan plan{*best, {}, reach(*best), {}};
   plan.segments = fewest(segments_, best->entry, std::min(to, plan.end.entry));
+  // The log reaches the restore point, so the plan ends with the last file that is needed.
   if (plan.end.entry >= to) {
     if (!plan.segments.empty()) plan.end = plan.segments.back().end;
     if (plan.segments.empty()) plan.end = point_of(*best);
@@ -190,7 +196,8 @@ std::optional<Fork> find_fork(const Archive& archive, const std::vector<LogPoint
     const Span& span = term->second;
     const bool diverges = span.last.entry >= later_terms_begin && !MUTANT(fork_not_seen);
     if (diverges || term == terms.rbegin()) fork.histories.push_back(span.last);
-    // The histories may already differ anywhere in the first file of the later term.
+    // File names give only the term of each file's last entry, so the fork may lie anywhere in the
+    // first file of a later term. The shared part is therefore taken to end before that file.
     for (const SegmentName& one : archive.segments)
       if (diverges && one.end.term > term->first)
         fork.common = std::min(fork.common, one.first - 1);

@@ -77,9 +77,9 @@ Result<Rehearsed> Rehearsal::any() {
   return rebuild(sets, std::move(moment));
 }
 
-// Returns the backups made since the last key rotation or downgrade, or all backups if there are
-// none. The older backups need another key or release. They are not damaged, so the drill (the test
-// restore) leaves them out.
+// Returns the backups made since the last key rotation or downgrade. The older backups need another
+// key or release, which is not damage, so the test restore leaves them out. If no backup is recent
+// enough, all backups are returned.
 Result<std::vector<SetName>> Rehearsal::current_sets() const {
   TRY_ASSIGN(const Index from, sets_required_from(*parts_.storage, parts_.cluster));
   std::vector<SetName> sets = sets_;
@@ -103,6 +103,7 @@ Result<Rehearsed> Rehearsal::along(const Plan& plan) {
 Result<Index> Rehearsal::draw(const std::vector<SetName>& sets) const {
   const std::size_t which = parts_.random->between(0, sets.size() - 1);
   const SetName& from = sets[which];
+  // `sets` is sorted newest first, so the next later backup has the preceding index.
   const SetName* const next = which == 0 ? nullptr : &sets[which - 1];
   Archive archive{{from}, {}};
   TRY_ASSIGN(const auto days, list_log_days(*parts_.storage, parts_.cluster));
@@ -114,6 +115,8 @@ Result<Index> Rehearsal::draw(const std::vector<SetName>& sets) const {
     if (next != nullptr && day > log_day_of(next->taken_at)) break;
   }
   sort(archive.segments);
+  // `last` is the latest possible restore point: the end of the unbroken log after the chosen
+  // backup, but before the next backup.
   Index last = reach_of_sets(archive).front().entry;
   if (next != nullptr) last = std::min(last, next->entry - 1);
   auto files = fewest(archive.segments, from.entry, last);

@@ -56,8 +56,11 @@ class Rehearsal {
  private:
   explicit Rehearsal(Parts parts) : parts_{std::move(parts)} {}
   Result<Rehearsed> rebuild(std::vector<SetName> sets, Moment moment);
+  // Returns the backups that the current keys and release can restore.
   Result<std::vector<SetName>> current_sets() const;
+  // Returns the log entry of a random restore point.
   Result<consensus::Index> draw(const std::vector<SetName>& sets) const;
+  // Fails with `storage_full` if the scratch directory is too small for the backup.
   Result<void> check_room(const Manifest& manifest) const;
 
   Parts parts_;

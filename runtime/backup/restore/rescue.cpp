@@ -57,11 +57,16 @@ bool time_stood_still(const std::vector<Landmark>& landmarks, const LogPoint& po
 }
 
 // Compares the disk with a landmark. The disk's log must reach at least to the landmark's entry.
+// The first test that gives an answer decides. The tests compare the terms, then the times of the
+// last write up to that entry, and finally look for a commit with the landmark's time.
+// `time_is_unique` is false if other landmarks have the same time, so that such a commit proves
+// nothing.
 Result<Continuity::Kind> compare_at(const Landmark& landmark, bool time_is_unique,
                                     const RescuedDisk& disk) {
   using Kind = Continuity::Kind;
   const LogPoint& point = landmark.point;
-  // The disk ends with entries that a later leader has replaced. A restore ignores such a rescue.
+  // The disk has not reached the landmark's term, so it ends with entries that a later leader has
+  // replaced. A restore ignores such a rescue, and therefore loses nothing through it.
   if (disk.counters.applied_term < point.term) return Kind::proven;
   TRY_ASSIGN(const auto logged, disk.find_entry(point.entry));
   if (logged && logged->term != point.term) return Kind::diverged;
@@ -116,8 +121,8 @@ consensus::Index last_entry_archived_in(const std::vector<std::string>& ids,
 Result<Archive> read_committed_history(Storage& storage, ClusterId cluster) {
   Archive history;
   TRY_ASSIGN(history.segments, list_segments(storage, cluster));
-  // The last segment file may be missing. The head marker, a small file that records the end of the
-  // archived log, still gives that segment's name.
+  // The last segment's file may be missing. Its receipt, a small file that confirms the segment,
+  // still gives its name, and read_head() returns that name.
   TRY_ASSIGN(const auto head, read_head(storage, cluster));
   if (head) history.segments.push_back(*head);
   TRY_ASSIGN(const SetListing listing, list_sets_of(storage, cluster));

@@ -35,12 +35,15 @@ class LateArrivals {
       until_ = restored.counters().stamp.millis;
   }
 
-  // Sets the time of the restore point if it was given as an idempotency key. The first entry after
-  // the restore point contains the write with that key, so its time is used.
+  // Call it for each log entry after the restore point. If the restore point was given as an
+  // idempotency key, its time is not known yet. The first entry contains the write with that key,
+  // so that entry's time is used.
   void add_entry(const record::LogBatch& entry) {
     if (until_ == 0) until_ = entry.wall_millis;
   }
 
+  // Counts the writes in the page that the restored state lacks, although they were made by the
+  // time of the restore point.
   void add_page(const record::Page& page) {
     // Skips a page of another pairing, and a page that would leave a gap after the received
     // revisions.
@@ -68,6 +71,8 @@ class LateArrivals {
     pairing_.position_millis = std::max(pairing_.position_millis, page.end_millis);
   }
 
+  // Sets UndoneLog::peer_loss or UndoneLog::peer_notice if writes of the other region are or may be
+  // missing.
   void report(UndoneLog& log) const {
     if (!pairing_.is_paired()) return;
     // A primary normally lags a little behind its peer, which needs no notice. On a standby any lag

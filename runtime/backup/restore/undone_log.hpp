@@ -14,15 +14,17 @@
 namespace mainstay::backup {
 
 struct UndoneLog {
-  // The outbound operations that were completed or discarded after the restore point, as actions
-  // that store them in the restored cluster.
+  // The outbound operations (the hub's actions in external systems) that were completed or
+  // discarded after the restore point. Each value is the action that stores one of them in the
+  // restored cluster.
   std::map<std::string, record::Action> operations;
   std::set<std::string> tokens;  // The IDs of restored tokens that were revoked later.
   // Whether text was erased after the restore point.
   bool has_erasure = false;
-  // A log holds the other region's writes in the order of their arrival. A restore can therefore
-  // lack writes that were made before the restore point. The next two messages describe such
-  // writes, and are empty if there are none.
+  // With two paired regions, the log holds the other region's writes in the order of their arrival
+  // here. A write that the other region made before the restore point may have arrived after it,
+  // and the restore then lacks that write. The next two messages describe such writes, and are
+  // empty if there are none.
   std::string peer_loss;  // Set if an outage had delayed the writes.
   // Set if the writes were only in transit, or the log does not show them.
   std::string peer_notice;

@@ -57,6 +57,7 @@ class Retries {
   Millis requested_pause_{0};
 };
 
+// Returns true for the errors that are worth a retry: unavailable and deadline_exceeded.
 bool is_temporary(const Error& error);
 
 // Decides the result of a write that failed with the error `exists` because its file was already

@@ -77,6 +77,8 @@ class S3VersionListing : public S3Pages {
   std::optional<WallTime> last_replaced_at() const { return last_replaced_at_; }
 
  private:
+  // Records one listed version of the object `name`, and chooses it if it fits best so far.
+  // `is_latest` is the server's flag for the object's current version.
   void consider(const std::string& name, Version version, bool is_latest);
 
   const std::string prefix_;

@@ -37,6 +37,7 @@ class S3Storage final : public Storage {
 
  private:
   S3Storage(const StorageOptions& options, std::unique_ptr<S3Client> client);
+  // Requests the next page of `listing`, with retries, and adds it to the listing.
   template <class Listing>
   Result<void> read_page(Listing& listing);
   // Lists all versions on first use, so that every later call sees the same repository.
@@ -46,6 +47,7 @@ class S3Storage final : public Storage {
 
   const std::string url_;
   const std::optional<WallTime> as_of_;
+  // True if `as_of` or `original_versions` is set, which makes the storage read-only.
   const bool reads_versions_;
   const std::unique_ptr<S3Client> client_;
   std::unique_ptr<S3VersionListing> versions_;

@@ -29,6 +29,7 @@ class CallWatch {
   // Counts the beginnings and ends of calls, so it is odd during a call.
   std::shared_ptr<std::atomic<std::uint64_t>> steps_ =
       std::make_shared<std::atomic<std::uint64_t>>(0);
+  // The value of `steps_` at the last waiting(), and the time at which that value was first seen.
   std::uint64_t seen_ = 0;
   MonotonicTime seen_since_{};
 };
