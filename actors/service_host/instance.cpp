@@ -1,3 +1,7 @@
+// An Instance sits between a service and the node's cluster::Cluster. Writes, waits and reads first
+// check that the instance is still open, and are then forwarded. For a service that may hang, two
+// helpers protect the node. A RevocableView is a read view whose transaction close() can end. The
+// actor run_callbacks() gives the service's callbacks a thread of their own.
 #include "actors/service_host/instance.hpp"
 
 #include <utility>
@@ -33,8 +37,9 @@ caf::behavior run_callbacks(caf::event_based_actor* self) {
   return {[](const RunCallback& callback) { callback.run(); }};
 }
 
-// Calls `done` with an error, unless this thread is already inside such a call. A callback that
-// retries immediately would otherwise recurse until the stack overflows.
+// Calls `done` with an error. A callback that retries at once would be rejected again, and would
+// recurse until the stack overflows. A nested call on the same thread therefore returns without
+// calling `done`.
 template <class Answer>
 void reject_call(const Instance::Done<Answer>& done, const Error& error) {
   // `rejecting` stays unexpired for as long as `until_return` lives, which is while `done` runs.
@@ -141,6 +146,7 @@ void Instance::submit_fenced(record::Command command, MonotonicTime deadline,
   const std::size_t fence_at = command.checks.size() - parts_.fence.size();
   ++parts_.instances->commits;
   ++parts_.instances->commits_in_flight;
+  // The callback keeps a copy of the command, in case it must be resent under a derived key.
   record::Command again = command;
   parts_.cluster->submit(
       std::move(command), deadline,
@@ -150,11 +156,14 @@ void Instance::submit_fenced(record::Command command, MonotonicTime deadline,
         const bool is_fenced = outcome && outcome->refused == Errc::precondition_failed &&
                                outcome->part == record::Part::check &&
                                outcome->position >= fence_at;
+        // A replayed rejection may stem from an outdated instance that used the same key. The
+        // command is resent under a derived key, so that this instance's own fence is checked.
         if (is_fenced && outcome->replayed && derived_ids < derived_ids_max) {
           again.operation = next_operation_id(again.operation);
           return self->submit_fenced(std::move(again), deadline, std::move(done), derived_ids + 1);
         }
         done(std::move(outcome));
+        // The fence has rejected the command, so this instance counts as outdated and is stopped.
         if (const caf::actor service = is_fenced ? self->service_actor() : caf::actor{})
           caf::anon_send_exit(service, caf::exit_reason::user_shutdown);
       });

@@ -1,6 +1,10 @@
 // Tracks the resources of one running instance of a service, which are its access to the cluster,
-// its read views and its child actors. The host cannot stop a hung thread, but it can revoke all of
-// these resources. Thread-safe.
+// its read views and its child actors. The host (the actor that runs this node's services) cannot
+// stop a hung thread, but it can revoke all of these resources. Thread-safe.
+//
+// An Instance is one run of the service. Instances is the host's handle to the current run, and
+// outlasts restarts. The service's "fence" is a set of checks that is added to each of its writes,
+// and that fails once the service has been reassigned.
 #pragma once
 
 #include <atomic>
@@ -26,8 +30,8 @@ namespace mainstay::service_host {
 
 class Instance;
 
-// Derives the idempotency key with which to resend a command that was rejected by a fence. A fence
-// is the set of checks that fail once a service has been reassigned.
+// Derives the idempotency key with which to resend a command that a fence has rejected. `refused`
+// is the key of the rejected command.
 //
 // The cluster stores each outcome under its idempotency key, including the rejection of an outdated
 // instance's command. A successor that uses the same key gets that rejection replayed. The
@@ -77,6 +81,7 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
     // True for code from a user's library. Its views are then revocable, and its callbacks run on a
     // separate thread.
     bool may_hang = false;
+    // The encoded identity that is recorded as the author of the service's writes.
     Bytes author = {};
   };
   Instance(Parts parts, caf::actor_addr service)
@@ -98,7 +103,9 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
 
   // Registers a child actor, which close() kills.
   void adopt(const caf::actor& child);
+  // Stores the state of the service's worker process, which branches() reports.
   void show_worker(WorkerProcess worker);
+  // Returns the worker process and the child actors as entries of the supervision tree.
   std::vector<cluster::Branch> branches(const std::string& service) const;
 
   void submit(record::Command command, MonotonicTime deadline, Done<record::Outcome> done) override;
@@ -112,8 +119,10 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
   std::string make_operation_id() override { return parts_.cluster->make_operation_id(); }
 
  private:
+  // If the service may hang, wraps `done` so that it runs on the thread of `callbacks_`.
   template <class Answer>
   Done<Answer> off_node_threads(Done<Answer> done);
+  // Returns the service's actor, or null after close().
   caf::actor service_actor() const;
 
   const Parts parts_;

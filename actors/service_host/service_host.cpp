@@ -1,3 +1,4 @@
+// Each tick calls manage(), which makes a pass with check_services() if a pass is due.
 #include "actors/service_host/service_host.hpp"
 
 #include <algorithm>
@@ -47,9 +48,8 @@ constexpr Millis stop_max{1'500};
 constexpr Millis close_after{5'000};
 // The leader has this time to move a hung service before it starts again on the same node.
 constexpr Millis move_wait{2'000};
-// If a definition does not set `answers_within`, hang detection uses this value, because the
-// default says nothing about how long the service's handlers take. The service is first replaced
-// after twice this time.
+// Replaces the default `answers_within` in hang detection, because that default says nothing about
+// how long the service's handlers take. A silent service is first replaced after twice this time.
 constexpr Millis assumed_answers_within{5 * 60'000};
 // Each hung instance keeps its thread, so a node replaces a service only this many times.
 constexpr std::ptrdiff_t hung_instances_max = 2;
@@ -208,7 +208,8 @@ Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
     next_check_ = parts_.clock->monotonic() + check_at_least_every;
     role_ = placement::region_role(*view);
     may_act_ = placement::may_act(*view, parts_.clock->wall());
-    // declare_collections() has committed, so the view has every write from before this process.
+    // Quarantines needs a view with all writes from before this process. The commits in
+    // declare_collections() ensure that.
     writes = quarantines_.update(*view, defined_names());
     note_progress();
     show_node(*view, standing, writes);
@@ -465,7 +466,7 @@ std::vector<ServiceHost::Start> ServiceHost::stop_and_start(const record::StateR
       service->leave();
       failed_.erase(failed);
     }
-    // This is also true for a service that has not failed.
+    // A service that has not failed needs no delay, so it always counts as due.
     const bool is_restart_due =
         !failed_.contains(service->name) || now >= failed_.at(service->name).again;
     if (!epoch || !is_restart_due || running_.contains(service->name)) continue;

@@ -16,6 +16,15 @@
 // services, except for the kinds that serve their own region.
 //
 // Each node has two hosts, one for the integration hub's adapters and one for all other services.
+//
+// The host works with these types from other files:
+//
+//   Service         One valid definition. It supplies the service's actors and metrics.
+//   Instances       A handle to the running service. close() cuts it off from the cluster.
+//   Quarantines     Tracks the services that must not run, because they crashed a node.
+//   FailureBackoff  Decides how long to decline a failed service, and when silence is a hang.
+//   NodePort        Makes blocking reads and commits on the cluster.
+//   Standing        A snapshot of this node's role, such as whether it leads or is draining.
 #pragma once
 
 #include <atomic>
@@ -106,6 +115,15 @@ struct HostParts {
   std::function<std::vector<record::Command>(const record::StateReader&)> upkeep = {};
 };
 
+// A service moves between three maps of the host:
+//
+//   running_   start() adds the service, and stop() moves it to `ending_`.
+//   ending_    The service was asked to stop. on_down() erases it when its supervisor exits.
+//   failed_    The supervisor exited unasked (on_down), or the service hung (on_hung).
+//              The service waits here for its restart, and start() takes it out.
+//
+// A service can be in `running_` or `failed_` while an earlier instance is still in `ending_`. In
+// function names, "show" means to publish a state as a record, a metric or a status for the API.
 class ServiceHost final : public caf::event_based_actor {
  public:
   ServiceHost(caf::actor_config& config, HostParts parts);
@@ -115,6 +133,7 @@ class ServiceHost final : public caf::event_based_actor {
   void on_exit() override;
 
  private:
+  // A service that was started on this node and has not been asked to stop.
   struct Running {
     caf::actor supervisor;
     ServicePtr service;
@@ -124,8 +143,10 @@ class ServiceHost final : public caf::event_based_actor {
     kit::ChildStatus status;  // The latest status from the service's supervisor.
     std::vector<kit::ChildStatus> children;
     std::shared_ptr<Instances> instances;
+    // The time within which the service should respond. It is the basis of hang detection.
     Millis answers_within{0};
     MonotonicTime active_at;  // When the service last responded or committed.
+    // The instances' commit count at the last check. A change proves that the service is active.
     std::uint64_t commits = 0;
   };
   // A service whose supervisor has given up, or that has hung. It is restarted at the time `again`.
@@ -138,6 +159,7 @@ class ServiceHost final : public caf::event_based_actor {
     std::string service;
     std::uint64_t epoch = 0;
     std::shared_ptr<Instances> instances;
+    // The time at which the service loses its access to the cluster if it is still running.
     MonotonicTime close_at;
   };
   // The failure history of a service on this node. It is reset when the definition changes, or when
@@ -148,6 +170,7 @@ class ServiceHost final : public caf::event_based_actor {
     std::uint64_t prefer = 0;
     FailureBackoff backoff = {};
   };
+  // A service that the current pass has decided to start.
   struct Start {
     ServicePtr service;
     std::uint64_t epoch = 0;
@@ -156,6 +179,7 @@ class ServiceHost final : public caf::event_based_actor {
   };
 
   void on_host_tick();
+  // Records that the connection to another node has opened or closed.
   void on_link(NodeId node, BootId boot, bool is_open);
   void on_exit_request(const caf::exit_msg& request);
   void on_stop_deadline();
@@ -163,7 +187,10 @@ class ServiceHost final : public caf::event_based_actor {
   // Handles a supervisor's list of children. Updates the service's status, and detects a hang.
   void on_list(const std::string& service, const caf::actor_addr& supervisor,
                const kit::ChildList& list);
+  // Records the hang as a failure. Closes the hung instance and schedules its replacement, unless
+  // too many earlier instances still hang.
   void on_hung(const std::string& service);
+  // During shutdown, exits once all supervisors and all their child actors have exited.
   void quit_if_idle();
 
   // Makes the next pass happen soon. tick_at() moves the next tick forward to `time`.
@@ -181,7 +208,13 @@ class ServiceHost final : public caf::event_based_actor {
   // Returns whether a pass is due. A node without definitions makes a pass only rarely, unless it
   // is the leader and other nodes may have definitions.
   bool must_check(const cluster::Standing& standing);
-  // Makes one pass. It reads the rows once, and reports, stops, starts and assigns services.
+  // Makes one pass:
+  //
+  //   1. Declares the collections that the services need, if that is still due.
+  //   2. Opens one view, and collects the writes and the services to start. Services that
+  //      must no longer run here are stopped at once.
+  //   3. Closes the view. Commits each service's `first` command, and starts the service.
+  //   4. Commits the other writes.
   Result<void> check_services(const cluster::Standing& standing);
   Result<void> declare_collections();
   Result<void> write(record::Command command);
@@ -215,6 +248,7 @@ class ServiceHost final : public caf::event_based_actor {
   // epoch, so that this instance can no longer write.
   std::vector<Start> stop_and_start(const record::StateReader& view,
                                     std::vector<record::Command>& writes);
+  // Stops the services that no longer have a usable definition, and forgets their failures.
   void stop_undefined();
   void reset_failures_if_changed(const ServicePtr& service, const placement::Placement& placed);
   bool has_too_many_hung(const std::string& service) const;
@@ -233,10 +267,13 @@ class ServiceHost final : public caf::event_based_actor {
   void start(const Start& what);
   void stop(const std::string& service);
 
+  // The options and dependencies that the constructor received.
   const HostParts parts_;
+  // The boot ID, which identifies this run of the node's process, as it is written in the rows.
   const std::string boot_text_;
   const std::shared_ptr<std::atomic<bool>> stopping_ = std::make_shared<std::atomic<bool>>(false);
   cluster::NodePort port_;
+  // The definitions on this node, as of the last tick.
   ServicesPtr services_;
   Quarantines quarantines_;
   std::set<std::string> shown_;  // The names that have a quarantine metric.
@@ -268,7 +305,7 @@ class ServiceHost final : public caf::event_based_actor {
   std::map<std::string, FailureHistory> past_;
   const std::shared_ptr<std::atomic<std::size_t>> live_children_ =
       std::make_shared<std::atomic<std::size_t>>(0);
-  // The last logged error of a pass.
+  // The last logged error of a pass. It keeps the same error from being logged on every tick.
   std::string trouble_;
   bool quitting_ = false;
 };

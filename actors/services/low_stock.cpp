@@ -1,3 +1,14 @@
+// For each batch of changes, the service takes these steps:
+//
+//   1. add_level_keys() finds the stock levels that the changes may affect.
+//   2. proposal_for() adds up the item's stock at the level's location and all locations below it.
+//   3. shortage_of() compares that stock with the minimum.
+//   4. on_changes() commits the resulting proposals.
+//
+// service::Self is the service's access to the cluster. Its finish() commits a command together
+// with the position in the change feed. service::must() returns a result's value or throws its
+// error. integration::Amounts maps units to quantities, and integration::ItemUnits converts between
+// an item's units.
 #include "actors/services/low_stock.hpp"
 
 #include "runtime/base/definition_table.hpp"

@@ -23,7 +23,9 @@ class ServiceLevels {
   caf::behavior make_behavior();
 
  private:
+  // Starts the next probe, unless a probe is still pending.
   void ask();
+  // Handles the result of a probe. `served` is true if the cluster answered successfully.
   void on_answered(bool served);
 
   service::Self& self_;

@@ -1,3 +1,20 @@
+// The applier has three jobs, each started by a message:
+//
+//   ApplyEntries     Applies committed entries to the RecordStore, and reports the results.
+//   InstallSnapshot  Replaces the records with a snapshot from another node.
+//   SyncTick         Syncs the records, and then calls maintain_log().
+//
+// Results go out through `listeners_` to the replica (the actor that runs Raft) and the gateway
+// (the actor that answers this node's clients). `shared_` holds atomic values that other threads
+// read and set. A "hold" is a request, for example by a service, to keep the log from a given index
+// on.
+//
+// This node's own snapshot file has this life cycle. begin_copy() asks the copier for the file.
+// offer() makes the finished file available to peers. withdraw() ends that offer once the file is
+// not needed, and prune() has the file deleted.
+//
+// Two flags in `shared_` describe an upgrade. `upgrade_ahead` means that this node has yet to
+// switch releases. `on_trial` means that it has switched and could still be rolled back.
 #include "actors/storage/applier.hpp"
 
 #include <algorithm>
@@ -189,10 +206,14 @@ void Applier::on_sync_tick() {
 }
 
 void Applier::maintain_log() {
-  // An older release cannot start while the log holds a change of the cluster version that it
-  // cannot read. If the rows are in an older format and fully converted, serve_older_releases()
-  // therefore has that part of the log discarded. Rows of version 1 always count as older, because
-  // release 0.5.0 cannot read any log entry that changes the version.
+  // The cluster version selects the data format, and is lowered before a downgrade. An older
+  // release cannot start while the log holds an entry that changes the version and that it cannot
+  // read. serve_older_releases() has that part of the log discarded if the stored rows allow a
+  // downgrade:
+  //
+  //   is_older      The rows are in a format older than this release's newest. Version 1 always
+  //                 counts, because release 0.5.0 cannot read any change of the version.
+  //   is_converted  No row is newer than the current cluster version.
   const record::ClusterVersion rows = records_.newest_row_version();
   const bool is_older = rows == 1 || rows < record::newest_version();
   const bool is_converted = rows <= records_.version();

@@ -72,7 +72,9 @@ class Applier final : public caf::event_based_actor {
   Result<void> install(const consensus::SnapshotMeta& snapshot);
   // Reports applied entries. `jumped` means that a snapshot installation has skipped entries.
   void publish_result(store::ApplyResult result, bool jumped);
+  // Copies the record store's revision and stored cluster time to `shared_`.
   void show_revision();
+  // Schedules the next SyncTick.
   void await_sync_tick();
   // Discards log entries and snapshot files that are no longer needed, and starts a snapshot copy
   // if one is needed.
@@ -80,13 +82,16 @@ class Applier final : public caf::event_based_actor {
   bool keeps_rollback_point() const;
   // Calls withdraw() if the current snapshot is no longer needed or usable.
   void release_snapshot();
+  // Asks the copier for a snapshot file, unless the data is suspect or a failed copy was recent.
   void begin_copy();
   // withdraw() stops offering the current snapshot to peers, and offer() starts offering one.
   void withdraw();
   void offer(consensus::SnapshotMeta snapshot);
+  // Handles a failed snapshot copy, by postponing the next copy or by stopping the process.
   void try_copy_later(const Error& why);
   // Asks the log writer to discard the entries that are no longer needed.
   void compact();
+  // Asks the copier to remove the snapshot files that are no longer used.
   void prune();
   // Publishes whether this node has a rollback point.
   void show_rollback_point();
@@ -97,8 +102,10 @@ class Applier final : public caf::event_based_actor {
   const std::shared_ptr<SharedState> shared_;
   const std::shared_ptr<const Listeners> listeners_;
   const store::FatalHandler fatal_;
+  // The committed entries that have arrived and are not applied yet.
   std::vector<consensus::Entry> queued_;
   consensus::Term term_ = 0;  // The term of the last applied entry.
+  // Decides how much of the log to keep, and tracks the current snapshot. It does no I/O.
   replica::LogKeeper log_;
   MonotonicTime copy_began_;
   MonotonicTime next_copy_;  // The earliest time for the next snapshot copy.

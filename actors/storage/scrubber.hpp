@@ -1,9 +1,9 @@
 // The scrubber actor periodically rereads all stored data and verifies it against its checksums and
-// the state hash. This is needed because the incrementally updated hash cannot detect a bit that
-// flips on disk.
+// the state hash (a hash of all records). This is needed because the incrementally updated hash
+// cannot detect a bit that flips on disk.
 //
-// The node does not repair corruption by itself. It reports a different state hash (a hash of all
-// records) from then on, and the majority decides which node is right (guarantee P6 in
+// The node does not repair corruption by itself. After the scrubber has found corruption, the node
+// reports a different state hash, and the majority decides which node is right (guarantee P6 in
 // docs/guarantees.md). The actor has its own thread, because it reads all data from disk.
 #pragma once
 
@@ -31,6 +31,7 @@ class Scrubber final : public caf::event_based_actor {
  private:
   void on_scrub_tick();
   void on_check_snapshot(const CheckSnapshot& request);
+  // Verifies the log and the records once. Returns false if it was interrupted.
   bool scrub();
   void clear_damage_marker();
 

@@ -1,3 +1,18 @@
+// The actor has a sending side and a fetching side. Each side handles both forms of snapshot:
+//
+//                     snapshot file             row stream
+//   send a chunk      serve(), read_piece()     serve_rows()
+//   store a chunk     take()                    take_rows()
+//   check timeouts    on_snapshot_tick()        wake_rows()
+//   end the fetch     finish()                  finish_rows()
+//
+// A fetch starts in begin_pull(). ask() requests chunks, and is called again after each chunk and
+// on each tick. Every finished fetch ends in report(), which tells the replica (the actor that runs
+// Raft) the result.
+//
+// ChunkWindow (`window_`) tracks which chunks of a file to request next. RowFetch (`rows_`) does
+// the same for a row stream, and also stages the rows. RowServer reads this node's rows for the
+// peers' streams.
 #include "actors/storage/snapshots.hpp"
 
 #include <algorithm>
@@ -128,6 +143,8 @@ void Snapshots::begin_pull(const PullSnapshot& request) {
 // snapshot that this node offers to peers is removed last, and only if necessary.
 Result<void> Snapshots::make_room(const consensus::SnapshotMeta& wanted) {
   store::RecordStore& records = store_.records();
+  // The loop has two rounds. The first keeps the offered snapshot, and the second does not. Both
+  // keep the files that peers are fetching.
   for (const auto& kept :
        {std::vector{store_.log().snapshot().index}, std::vector<consensus::Index>{}}) {
     TRY_ASSIGN(const std::uint64_t lacking, records.lacking_for(wanted));

@@ -55,9 +55,12 @@ class Snapshots final : public caf::event_based_actor {
   void on_frame(const peer_link::FrameReceived& received);
   void on_peer_down(NodeId peer);
   void on_snapshot_tick();
+  // Makes sure that the next SnapshotTick arrives within `delay`.
   void tick_within(Millis delay);
 
+  // Starts a fetch at once. It replaces a running fetch, unless that is the same file transfer.
   void begin_pull(const PullSnapshot& request);
+  // Postpones the next fetch after a failure, and lengthens the delay for the next failure.
   void back_off();
   // Publishes a lack of disk space through `show_problem_`. Any other outcome clears the problem.
   void show_outcome(const Result<void>& outcome);
@@ -71,6 +74,7 @@ class Snapshots final : public caf::event_based_actor {
   // Tells the replica how a fetch has ended.
   void report(const consensus::SnapshotMeta& snapshot, bool ok);
 
+  // Removes this node's own snapshot files if the disk has no room for `wanted`.
   Result<void> make_room(const consensus::SnapshotMeta& wanted);
   // serve() answers a peer's request for a chunk, and take() stores a received chunk.
   void serve(NodeId to, const wire::SnapshotRequest& request);
@@ -79,8 +83,11 @@ class Snapshots final : public caf::event_based_actor {
   void take(NodeId from, const wire::SnapshotChunk& chunk);
   // Sends the next chunk requests of the running fetch.
   void ask();
+  // Ends the fetch of a snapshot file. `ok` means that all bytes have arrived.
   void finish(bool ok);
+  // Records that a peer is fetching the file, so that the file is not removed.
   void note_served(const std::string& id);
+  // Publishes the disk usage, and whether free space is low.
   void watch_space();
 
   store::NodeStore& store_;
@@ -97,6 +104,7 @@ class Snapshots final : public caf::event_based_actor {
   MonotonicTime rows_began_;
   std::set<NodeId> connected_;
   std::unique_ptr<replica::RowServer> row_server_;
+  // Slows down the sending of rows while this node is busy applying entries.
   store::CopyPace serving_pace_;
   std::optional<PullSnapshot> delayed_;  // A fetch that is postponed until `next_pull_`.
   MonotonicTime next_pull_;

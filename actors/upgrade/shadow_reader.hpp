@@ -34,6 +34,7 @@ class ShadowReader {
   Result<void> answer(const upgrade::Plan& plan);
 
  private:
+  // Compares the previous round's results. Returns a description of a difference, or "".
   std::string difference(const upgrade::Plan& plan);
   std::optional<upgrade::Answers> read(record::Revision revision);
   Result<json::Value> row(const std::string& key);
@@ -45,6 +46,7 @@ class ShadowReader {
   MonotonicTime next_question_{};
   std::uint64_t question_ = 0;  // The ID of the last round, or 0 if there was none.
   std::uint64_t plan_ = 0;      // The number of the upgrade plan that the last round belongs to.
+  // The commit that the last round reads, and this node's own results for it.
   record::Revision revision_ = 0;
   upgrade::Answers expected_;
 };

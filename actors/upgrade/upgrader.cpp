@@ -1,3 +1,24 @@
+// On each tick, poll_plan() reads the plan and takes these steps:
+//
+//   1. It tells the storage actors whether they must keep the data for a rollback.
+//   2. follow_plan() restarts this node if the plan assigns another release to it.
+//   3. rehearse() and watch_workloads() test the target release.
+//   4. publish_status() writes this node's row.
+//   5. advance_plan() moves the plan forward, on the leader only.
+//   6. compare_answers() and measure() compare the two releases.
+//
+// The actor works with these types from other files:
+//
+//   Plan           The upgrade from the release `from` to the release `to`. The first `moved`
+//                  nodes in `order` must run `to`.
+//   Installation   Checks the releases on this host, and selects the release that starts next.
+//   Choice         That selection, with the release on trial and the last failed release.
+//   Host           One node's row. `self_` is this node's.
+//   Facts          The state of all nodes, from which upgrade::next() computes the next step.
+//   Rehearser      Lets the target release replay a copy of this node's log.
+//   WorkloadWatch  Detects services and adapters that the upgrade has stopped from working.
+//   ShadowReader   Sends the same API reads to both releases, and compares the responses.
+//   Prober         Measures latency and memory use. One period's result is a "window".
 #include "actors/upgrade/upgrader.hpp"
 
 #include <algorithm>
@@ -76,6 +97,8 @@ void Upgrader::on_exit() {
 
 void Upgrader::on_upgrade_tick() {
   if (leaving_ || *parts_.node_stopping) return;
+  // The node has measurements (`windows`) once it has probed its latency. Its ticks are then
+  // randomized.
   delayed_send(this, self_.windows.empty() ? tick : irregular_tick(), UpgradeTick{});
   check_readiness();
   const cluster::Standing standing = parts_.backend->standing();
@@ -194,7 +217,7 @@ void Upgrader::follow_plan(const upgrade::Plan& plan, const upgrade::Choice& cho
   const bool as_trial = release == plan.to;
   if (as_trial && parts_.storage->rollback_point != storage::RollbackPoint::ready) return;
   if (as_trial && !succeeded_or_log(announce_leaving(plan))) return;
-  // From here on, no further snapshot is made for the upgrade.
+  // While `on_trial` is set, the applier makes no further snapshot for the upgrade.
   if (as_trial) parts_.storage->on_trial = true;
   const std::uint64_t applied = parts_.backend->cluster().applied;
   if (succeeded_or_log(as_trial ? parts_.installation->choose_for_trial(release, applied)

@@ -71,40 +71,54 @@ class Upgrader final : public caf::event_based_actor {
 
  private:
   void on_upgrade_tick();
+  // Returns true once this node has caught up with the cluster since its start.
   bool is_up_to_date();
   // Updates `self_.ready_since`, which tells the leader whether this node is ready.
   void check_readiness();
   // Reads the plan, and does everything that it currently requires of this node.
   Result<void> poll_plan();
+  // Switches this node to the release that the plan assigns to it. `choice` says which release the
+  // starter would launch, and whether that release is on trial.
   void follow_plan(const upgrade::Plan& plan, const upgrade::Choice& choice);
+  // After a restart, reloads this node's measurements from its row.
   void take_windows_over(const upgrade::Plan& plan);
   // Probes this node's latencies and memory use. Each period's result is stored as a window.
   void measure(const upgrade::Plan& plan);
   // Starts or polls the rehearsal if it is this node's turn.
   void rehearse(const upgrade::Plan& plan);
+  // Checks that services and adapters still work under the target release.
   Result<void> watch_workloads(const upgrade::Plan& plan);
+  // Runs the shadow reads, which compare the API responses of the two releases.
   Result<void> compare_answers(const upgrade::Plan& plan);
+  // Stores in this node's row that the node is about to restart. Fails if the plan has changed.
   Result<void> announce_leaving(const upgrade::Plan& plan);
   static bool succeeded_or_log(const Result<void>& change);
   // Restarts the node with the selected release.
   void leave();
+  // Rolls this node back if it is on trial. It is called after a long time without a leader.
   void return_alone();
   // Brings `self_` up to date, and stores it as this node's row with write_self().
   Result<void> publish_status(const std::optional<upgrade::Plan>& plan);
   Result<void> write_self();
+  // On the leader, moves the plan to its next step once the nodes are ready for it.
   Result<void> advance_plan(const upgrade::Plan& plan);
+  // Rereads the plan, and stores the result of `to` unless that is nullopt.
   Result<void> change(const std::function<std::optional<upgrade::Plan>(const upgrade::Plan&)>& to);
+  // Raises or lowers the cluster version, and stores any failure in the plan.
   Result<void> set_version(const upgrade::Plan& plan, record::ClusterVersion version);
   // Collects the state of all nodes, from which the leader decides the plan's next step.
   upgrade::Facts facts();
+  // Returns the record `key` of the upgrade collection, or nothing if it cannot be read.
   std::optional<json::Value> row(const std::string& key) const;
   Result<void> write(record::Command command);
 
   const Parts parts_;
   const std::shared_ptr<std::atomic<bool>> up_to_date_ = std::make_shared<std::atomic<bool>>(false);
   cluster::NodePort port_;
+  // True once this process has declared the upgrade collection.
   bool declared_ = false;
   bool leaving_ = false;
+  // The last logged error of poll_plan(). It keeps the same error from being logged on every tick.
   std::string trouble_;
   // This node's status, as stored in its row.
   upgrade::Host self_;

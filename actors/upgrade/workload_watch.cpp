@@ -1,3 +1,10 @@
+// observe() compares the workloads on the nodes that run the old release with those on the upgraded
+// nodes. placement::Health is a workload's state as the nodes report it, and workload_of() reduces
+// it to the states below. An outage on an upgraded node first delays the upgrade. If the outage
+// lasts too long, it sets `fault_`, which causes a rollback.
+//
+// For example, a service worked under the old release and fails on an upgraded node. The upgrade
+// waits, and is rolled back unless the service recovers within 15 seconds.
 #include "actors/upgrade/workload_watch.hpp"
 
 #include <set>
@@ -130,9 +137,12 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
   // `worked` maps a workload's name to whether it worked under the old release. For an adapter, the
   // entry "<name> upgraded" records that it has worked under the target release.
   json::Value worked = known;
+  // Step 1: record which workloads work on the nodes that still run the old release.
   for (const auto& [name, one] : workloads_under(plan.from, view, plan, wall))
     if (one.state != Workload::State::starting)
       worked.set(name, json::Value::boolean(one.state == Workload::State::working));
+  // Step 2: rebuild `outages_` from the upgraded nodes. An outage that continues keeps its start
+  // time from `before`.
   std::optional<record::Command> pausing;
   auto before = std::exchange(outages_, {});
   for (const auto& [name, one] : workloads_under(plan.to, view, plan, wall)) {
@@ -152,6 +162,7 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
       outage = {now, now};
       continue;
     }
+    // Wait while the outage is within its time limits. Only the first fault is kept.
     if (!fault_.empty() ||
         (now - outage.counts_from < one.patience() && now - outage.began < silence_max))
       continue;
@@ -168,6 +179,7 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
       if (pausing) worked.set(name, json::Value::boolean(false));
     }
   }
+  // Step 3: store `worked` if it has changed, together with any pause of the plan.
   if (worked == known || !view.find_collection(upgrade::rows)) return std::nullopt;
   record::Command update = record::guarded_put(view, upgrade::rows, workloads_key, worked);
   if (pausing) record::append(update, *std::move(pausing));

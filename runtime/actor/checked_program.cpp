@@ -1,3 +1,15 @@
+// A new version of the program goes through these steps:
+//
+//   1. refresh() notices changed files. It waits until they stop changing, and meanwhile lets
+//      workers start from the copy of the last passed version.
+//   2. check() starts the installed program once with try_out().
+//   3. If the program starts, stage() and keep() copy it, and accept() publishes it.
+//   4. Otherwise reject() publishes a fallback, and the check is repeated with backoff. The
+//      fallback is the copy of the last passed version or, failing that, the frozen copy.
+//
+// A Worker runs one process of the program, and a Launch holds the command that starts it.
+// ProgramFiles lists the program's files with stamps that change when a file changes. The functions
+// that list, hash and copy these files are in program_files.hpp.
 #include "runtime/actor/checked_program.hpp"
 
 #include <algorithm>
@@ -101,6 +113,8 @@ Millis CheckedProgram::refresh(const std::stop_token& stop) {
     needs_check_ = true;
     retry_after_ = Millis{0};
     if ((has_changed || is_first) && passed_) {
+      // Before the first check, nothing has been published, so the stored version's definition and
+      // hash are used.
       Current next = is_first ? Current{passed_->definition, {{}, passed_->hash}, {passed_->hash}}
                               : *current();
       next.launch.command = command_of_copy();
@@ -169,7 +183,10 @@ Result<void> CheckedProgram::try_instead_of_worker(const json::Value& definition
 
 void CheckedProgram::check(const std::stop_token& stop) {
   const sys::Path alone = options_.kept / "alone";
+  // An empty stamp means that the marker file does not exist.
   bool runs_alone = !sys::file_stamp(alone).empty();
+  // A program that cannot run twice can be checked only after its running worker has stopped. The
+  // published hash is empty if no version runs.
   const bool must_stop = runs_alone && !current()->content.hash.empty();
   if (must_stop && retry_after_ != Millis{0})
     return;  // A periodic recheck does not justify interrupting the worker.
@@ -207,6 +224,7 @@ void CheckedProgram::check(const std::stop_token& stop) {
 bool CheckedProgram::has_stayed_unchanged(const ProgramFiles& before) {
   const std::set<std::string> changed = changed_files(before, list());
   const bool is_expected = changed == generated_;
+  // A file counts as generated if it changed during both this check and the previous one.
   generated_ = changed;
   std::erase_if(generated_, [this](const std::string& name) { return !disturbed_.contains(name); });
   disturbed_ = changed;
@@ -274,8 +292,8 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
     next.launch.hash = passed_->hash;
     next.content.cannot_start = !try_out(next.definition, next.launch.command, stop);
   }
-  // If installed data files have changed, the copy's command is wrapped in `env -C`, which makes
-  // the copy the working directory.
+  // command_of_copy() wraps the command in `env -C COPY` if the installed data files differ from
+  // those in the copy. The presence of "-C" therefore shows that the data has changed.
   const bool has_new_data = std::ranges::count(next.launch.command, "-C") != 0;
   // The frozen copy is the last resort, because files that a worker creates in it are lost when it
   // is replaced.
@@ -289,9 +307,10 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
   if (stop.stop_requested()) return;
   const bool has_copy = !next.content.cannot_start;
   if (has_copy) next.content.hash = next.launch.hash;
-  // The running worker has already loaded the old version of the file that fails, so it can
-  // continue if only that file has changed. Otherwise it could still import another changed file or
-  // read changed data, and it is restarted from the copy.
+  // Decide whether the running worker must restart from the copy. If only one file has changed,
+  // that file caused the failure, and the worker has already loaded its old version and can
+  // continue. If more files or the data have changed, the worker could still load them, so it is
+  // restarted once.
   if (has_copy && (has_new_data || changed_files(accepted_, seen_).size() > 1) &&
       !std::exchange(has_switched_to_copy_, true))
     ++next.launch.serial;

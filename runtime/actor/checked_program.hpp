@@ -67,7 +67,9 @@ class CheckedProgram {
 
   // Lists the installed program files.
   ProgramFiles list() const;
+  // Returns whether a deployment script is currently installing files.
   bool is_being_deployed() const;
+  // Returns whether the data files had changed and have stayed the same since the last call.
   bool has_data_settled();
   // Starts the installed version as a check, and then calls accept() or reject().
   void check(const std::stop_token& stop);
@@ -75,8 +77,10 @@ class CheckedProgram {
   // alongside the first, and `*runs_alone` is set if that process cannot start.
   Result<void> try_out(const json::Value& definition, std::vector<std::string> command,
                        const std::stop_token& stop, bool* runs_alone = nullptr);
+  // Stops the current worker, and then calls try_out(). It serves programs that cannot run twice.
   Result<void> try_instead_of_worker(const json::Value& definition, const std::stop_token& stop,
                                      bool* runs_alone);
+  // Returns whether the check counts, because the files did not change unexpectedly during it.
   bool has_stayed_unchanged(const ProgramFiles& before);
   // stage() copies the installed files to KEPT/new. keep() makes that copy the last passed version,
   // and removes older copies.
@@ -96,6 +100,7 @@ class CheckedProgram {
   // A file stamp is a string that changes whenever the file changes.
   std::string definition_stamp_;
   Definition installed_;  // The last valid definition that was read.
+  // The last version that passed the check, if any.
   std::optional<Version> passed_;
   // The installed files at the last refresh(), and at the last check that passed.
   ProgramFiles seen_, accepted_;
@@ -105,10 +110,16 @@ class CheckedProgram {
   // The file stamps of the data files that the program reads at startup. Workers may write these
   // files at any time, so they are not part of `seen_`, where a change would postpone the check.
   std::map<std::string, std::string> data_;
+  // `is_data_changing_` is true if a data file differed at the last refresh(). `has_new_data_` is
+  // true from the end of such a change until accept() restarts the workers.
   bool is_data_changing_ = false, has_new_data_ = false;
   // The number of consecutive checks during which files changed unexpectedly.
   int disturbances_ = 0;
+  // `needs_check_` is true until the installed files have passed. `has_switched_to_copy_` is true
+  // once reject() has restarted the workers from the copy. accept() clears both flags.
   bool needs_check_ = true, has_switched_to_copy_ = false;
+  // The pause between the last check (`checked_at_`) and the next. It is 0 unless the installed
+  // files have failed a check and have not changed since.
   Millis retry_after_{0};
   MonotonicTime checked_at_;
   mutable std::mutex mutex_;

@@ -1,3 +1,14 @@
+// A batch is built in these steps:
+//
+//   1. Each turn gets a Draft of its own, whose `batch_` points to the batch's Draft.
+//   2. A read looks in the turn's writes, then in the batch, and then in the replica (Records).
+//   3. absorb() moves the turn's reads and writes into the batch's Draft, as one step.
+//   4. command() turns the batch's reads into conditions, and adds the actions of all steps.
+//
+// For example, if the first turn writes a record and the second turn reads it, the second turn sees
+// the uncommitted value. That read adds no condition, because both turns are in the same command.
+//
+// MUTANT() is false, except in test builds that plant a bug on purpose.
 #include "runtime/actor/draft.hpp"
 
 #include <algorithm>

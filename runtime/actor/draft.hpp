@@ -146,6 +146,7 @@ class Draft {
   // which makes it a condition of the command.
   Result<Read> read_stored(const Name& name);
   Result<Bytes> read(const Name& name);
+  // Returns the declaration of a ledger. Fails if the collection is not a ledger.
   Result<record::LedgerDeclaration> ledger_of(const std::string& name);
   void write(const Name& name, Bytes value, bool is_entry = false);
   // Appends the turn's writes to the batch's actions as one step.
@@ -156,6 +157,7 @@ class Draft {
   // this draft.
   Result<const record::RangeRows*> query(const record::RowRange& range);
   const Query* known_query(const record::RowRange& range) const;
+  // Without range conditions, protects a query of the collection by adding to `guard_rows_`.
   Result<void> take_guard_row(const std::string& collection);
   // Returns the writes of this draft and its batch to the collection, by key.
   std::map<std::string, Bytes> written_to(const std::string& collection) const;

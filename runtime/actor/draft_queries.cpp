@@ -90,6 +90,8 @@ std::set<std::string> forms_in_index(const record::StateReader& view, const std:
     const std::string clock = time_text(*time + zone);
     const std::string second =
         record::index_key(json::Value::string(clock.substr(0, clock.find('.')))).value_or("");
+    // Each scan reads one index entry, and sets `next` to continue after that index key. `next`
+    // stays empty, which ends the loop, once the keys no longer start with `second`.
     for (std::string next = second; !next.empty();)
       view.scan_index(stored.id, index->id, std::exchange(next, {}), "",
                       [&](std::string_view form, std::string_view) {

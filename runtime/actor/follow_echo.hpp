@@ -1,5 +1,7 @@
-// Traces a record change back through the actor turns that caused it, in order to detect feedback
-// loops between follow rules and actors. This code does no I/O.
+// Traces a record change back through the turns (handler runs) of durable actors that caused it, in
+// order to detect feedback loops. A follow rule calls an actor whenever a record of a collection
+// changes. If that actor then writes to the same collection, the rule calls it again. This code
+// does no I/O.
 #pragma once
 
 #include <string>

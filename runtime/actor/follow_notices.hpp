@@ -1,7 +1,8 @@
-// Notices warn an operator when a follow rule may have delivered too much, too little or in the
-// wrong order. A notice is a dead letter without a method, and stays until it is discarded. Each
-// rule has at most one notice per topic, so notices cannot fill the dead-letter queue. This code
-// does no I/O.
+// Builds the notices that warn an operator when a follow rule may have delivered too much, too
+// little or in the wrong order. A follow rule calls a durable actor's method whenever a record of a
+// collection changes. A notice is a dead letter without a method, and stays until it is discarded.
+// Each rule has at most one notice per topic, so notices cannot fill the dead-letter queue. This
+// code does no I/O.
 #pragma once
 
 #include <cstdint>

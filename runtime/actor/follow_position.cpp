@@ -1,3 +1,13 @@
+// Reads, adjusts and saves the FollowPosition of an actor kind. Three events make the stored
+// position unusable as it is:
+//
+//   The rules have changed.          adopt() renames or retires the stored rules.
+//   The primary region has changed.  translate() converts the other region's revisions.
+//   The change feed has expired.     skip_gap() makes the rules reload the changed records.
+//
+// Each region numbers its commits (revisions) separately. A record::FeedMark states one position in
+// both regions' numbers. record::Pairing describes the link to the other region. The store's
+// `floor` is the revision up to which the change feed has been discarded.
 #include "runtime/actor/follow_position.hpp"
 
 #include <algorithm>
@@ -140,6 +150,10 @@ FollowRule rule_of(const std::string& id) {
 // A stored rule that is missing from `rules` was removed. An added rule with the same collection
 // and key field is its "heir". This counts as a rename of the method, so the heir continues with
 // the removed rule's progress.
+//
+// For example, "orders on_order /customer" is removed and "orders count /customer" is added. The
+// added rule is the heir, and does not receive the existing orders again. Every removed rule is
+// recorded in `retired`, whether or not it has an heir.
 void FollowPosition::adopt(const std::vector<FollowRule>& rules) {
   std::set<std::string> known = loaded;
   known.insert(reloading.begin(), reloading.end());
@@ -155,6 +169,8 @@ void FollowPosition::adopt(const std::vector<FollowRule>& rules) {
       return rule.collection == old.collection && rule.key == old.key;
     });
     if (loading == id) loading = heir == added.end() ? "" : id_of(*heir);
+    // Determine how far the removed rule had got. A rule that was still reloading is complete only
+    // up to `reload_after`. The progress of a rule that had not finished its first load is unknown.
     RoutedVersions routed =
         was_loaded || was_reloading ? RoutedVersions{done, stamps, overlap} : RoutedVersions{};
     if (was_reloading) routed.done = {reload_after, 0};
@@ -197,6 +213,7 @@ std::string renamed_method(const record::StateReader& view, const std::string& k
   const auto is_alike = [&](const FollowRule& rule) {
     return rule.collection == collection && keys.contains(rule.key);
   };
+  // If such a rule was removed without an heir, the method was not simply renamed.
   for (const auto& [id, retired] : position.retired)
     if (is_alike(rule_of(id)) && !retired.has_heir) return method;
   for (const FollowRule& rule : rules)
@@ -204,6 +221,12 @@ std::string renamed_method(const record::StateReader& view, const std::string& k
   return heirs.size() == 1 ? *heirs.begin() : method;
 }
 
+// Chooses between the two stored rows, and adjusts the chosen position:
+//
+//   1. The local row is used, unless the other region may have routed changes since it was saved.
+//   2. In that case the replicated row is used, and translated to this region's revisions.
+//   3. If the chosen row is missing or stale, the position starts at the newest revision.
+//   4. If the change feed no longer reaches the position, the gap is skipped.
 FollowPosition read_follow_position(const record::StateReader& view, const std::string& kind,
                                     const cluster::FeedPosition& seen) {
   const record::Counters counters = view.counters();

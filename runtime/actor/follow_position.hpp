@@ -1,5 +1,7 @@
-// The position up to which the follow rules of a durable actor kind have turned record changes into
-// messages ("routed" them).
+// Stores how far a kind of durable actor has read the change feed. A follow rule calls an actor's
+// method whenever a record of a collection changes. "Routing" turns such a change into a message
+// for the actor. An added rule first "loads" the collection, which means that it receives all
+// existing records.
 //
 // The position is stored twice. One row stays in its region and is also used by release 0.7.0. The
 // other row is replicated, so that the other region can continue from it. docs/formats/actors.md
@@ -39,8 +41,9 @@ struct RoutedVersions {
 // A rule that was removed from the definition, with the progress that it had made. A revision of 0
 // means that this progress is unknown.
 struct RetiredRule : RoutedVersions {
-  // True if the removed rule really had another method than the ID of this entry says. adopt()
-  // files such a copy under the method of each added rule that may be its replacement.
+  // True if this entry is an alias. If a rule is removed and a rule with another method and another
+  // key field is added for the same collection, the added rule may be its replacement. adopt() then
+  // also stores the removed rule's progress under an ID that has the added rule's method.
   bool had_other_method = false;
   // True if a rule with another method has taken over its progress. The entry then matters only if
   // the rule is added again.

@@ -1,3 +1,14 @@
+// The central function is list_program(), which finds the program's files. Two kinds of copy are
+// made from that list. An ordinary copy (copy_program) holds only the program. A frozen copy
+// (freeze_program) also holds the data files that the program read at startup. Both get symbolic
+// links to the remaining installed files, and command_in_copy() rewrites the command to run them.
+//
+// For example, `python3 order.py` becomes:
+//
+//   env PYTHONPATH=COPY/.python python3 COPY/order.py
+//
+// PYTHONPATH names a directory with a generated sitecustomize.py, a module that Python runs at
+// every start. The Python snippets below are the parts of that module.
 #include "runtime/actor/program_files.hpp"
 
 #include <algorithm>
@@ -132,6 +143,7 @@ void add_program_file(ProgramFiles& files, const std::string& name, const sys::P
 // Adds the program's files below `root`. For a tree outside the definition's directory, `prefix` is
 // "/" and only code files are added.
 void add_program_tree(ProgramFiles& files, const sys::Path& root, const std::string& prefix) {
+  // The directories still to visit, each with the prefix (`lead`) of its files' names in `files`.
   std::deque<std::pair<sys::Path, std::string>> open{{root, prefix}};
   std::set<sys::Path> visited;
   for (; !open.empty() && visited.size() < program_directories_max; open.pop_front()) {
@@ -219,6 +231,7 @@ ProgramFiles list_program(const sys::Path& directory, const std::vector<std::str
   // words are the program's arguments.
   bool has_program = false;
   for (const std::string& word : command) {
+    // Skip the interpreter, which can only be the first word of the command.
     if (&word == command.data() && command.size() > 1 && is_interpreter(word)) continue;
     const sys::Path path = directory / word;
     const std::string name = name_within(directory, word);

@@ -1,3 +1,6 @@
+// The sandbox runs the node's real scheduler (Shard), one for each kind, on three substitutes.
+// LocalProgram calls the handlers directly instead of in a worker process. MemoryRecords applies
+// commands at once to records in memory. SteppedClock moves only when the sandbox sets it.
 #include "runtime/actor/sandbox.hpp"
 
 #include <algorithm>

@@ -1,3 +1,6 @@
+// The part of Shard that runs turns. next() builds a batch with fill(), which calls run_call() or
+// run_stored() for each item. finish() passes the commit's outcome to complete() or repeat().
+// MUTANT() is false, except in test builds that plant a bug on purpose.
 #include "runtime/actor/shard.hpp"
 
 #include <algorithm>
@@ -168,7 +171,7 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
       hold_call(own);
       continue;
     }
-    // Such a turn needs a command of its own. If the batch has turns, it waits for the next batch.
+    // These turns need a command of their own, so they wait if the batch already has turns.
     batch.is_closed = item.runs_alone || item.failures != 0 || !draft.has_steps();
     if (batch.is_closed && batch.turns != 0) return;
     item.has_run = false;
@@ -177,8 +180,8 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
     const bool takes_time = ahead.last.is(json::Type::null);
     const Result<bool> ran =
         item.call ? run_call(item, turn, ahead) : run_stored(item, turn, ahead);
-    // The error of a blocked call is returned without a commit, so no condition validates it. The
-    // call is therefore repeated alone on an up-to-date replica first.
+    // A blocked call fails without a commit, so nothing checks that its reads were current. Before
+    // the error is returned, the replica catches up and the call is run once more, alone.
     if (!ran && item.call && !std::exchange(item.runs_alone, true) && records_.catch_up()) continue;
     if (!ran) {
       obstruct(own, ran.error());
@@ -332,7 +335,7 @@ Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft, TurnAh
 }
 
 Result<void> Shard::answer(const Item& item, const mail::Row& request, Draft& draft) {
-  // If the handler rejected the message, the first removal was discarded.
+  // run_stored() has removed the message already, but a rejection discards that removal.
   TRY(draft.remove(collection_, item.name));
   sequence_.witness(draft.stamp());
   mail::Answer made =
@@ -385,9 +388,9 @@ Result<void> Shard::overtake_letters(const Item& item, const mail::Row& message,
       if (stored) letter = mail::row_of(name, stored->view());
       return stored && letter.is(mail::Lane::dead);
     };
-    // The second read detects a timer that this turn has cancelled. It also adds a condition, so
-    // that writing the mark cannot restore a dead letter that an operator concurrently retries or
-    // discards.
+    // Find the last earlier dead letter that still exists. get() sees whether this turn cancelled
+    // it, as it can a failed timer. It also adds a condition, so that writing the mark cannot
+    // restore a dead letter that an operator concurrently retries or discards.
     letters_.each_before(line, message, item.sort_key, [&](const std::string& name) {
       return !(is_letter(name, draft.peek_before(collection_, name)) &&
                is_letter(name, draft.get(collection_, name))) &&
@@ -452,7 +455,7 @@ void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
         report_.timer_lateness =
             std::max(report_.timer_lateness, Millis{now_millis()} - Millis{item.millis});
     }
-    // A timer (name prefix 't') that set a timer with no later due time must not starve calls.
+    // If a timer (prefix 't') sets a timer that is due no later, calls stop waiting for timers.
     if (item.name.starts_with('t') && item.timer_millis <= item.millis)
       for (Item& waiting : box.items) waiting.passes_timers = true;
     item.reply.revision = item.extent.revision(outcome);
@@ -487,8 +490,8 @@ void Shard::repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_a
     box.items[at].is_in_doubt |= !is_rejection && !is_refusal && error.code != Errc::storage_full;
   }
   Item& first = box.items.front();
-  // A fenced operation ID also prevents storing the receipt for an earlier rejection, so the
-  // fencing error replaces that rejection.
+  // A client can cancel (fence) its call's idempotency key. The receipt of an earlier rejection
+  // then cannot be stored either, so the fencing error replaces that rejection.
   if (error.code == Errc::operation_fenced && was_alone && first.call) first.rejection.reset();
   if (is_rejection && !was_alone) return;
   if (is_rejection && !first.rejection) {

@@ -6,9 +6,17 @@
 // be destroyed at any time without losing stored work. It does no I/O of its own and is not
 // thread-safe.
 //
+// The owner drives it in a loop:
+//
+//   1. call() and scan() put work (Items) into the actors' mailboxes.
+//   2. next() runs the turns of the ready mailboxes, and returns one command for them.
+//   3. The owner submits that command to the cluster.
+//   4. finish() answers the callers if the command has committed, or repeats the turns.
+//
 // Terms:
 //
-// - "Mail" means an actor's stored messages.
+// - "Mail" means an actor's stored messages. A mail::Row is one stored message, timer, receipt or
+//   dead letter.
 // - A call is a client's request, which exists only in memory until its turn. Its result is stored
 //   as a receipt, which answers any retry. An asynchronous call is only stored as a message.
 // - A followed change is a change to a record in a collection that the kind subscribes to. Routing
@@ -17,6 +25,7 @@
 //   and a turn "conflicts" if such a condition fails.
 // - An actor is blocked if its first stored message cannot run. Calls then overtake its messages.
 // - A group is a set of turns that the program runs in advance, in one round trip.
+// - The Program runs the user's handlers, and Records reads this node's replica.
 //
 // The implementation has three files:
 //
@@ -108,6 +117,7 @@ class Shard {
     std::optional<wire::ActorCall> call = {};
     Respond respond = {};
     MonotonicTime deadline = {};
+    // How often the handler has failed on this item.
     std::uint32_t failures = 0;
     bool runs_alone = false;   // True after a batch that contained the item was rejected.
     bool is_in_doubt = false;  // True if an earlier command with this item may still commit.
@@ -146,11 +156,13 @@ class Shard {
   };
   using Mailboxes = std::map<std::string, Mailbox, std::less<>>;
   using Box = Mailboxes::iterator;
+  // The turns that are committed together in one command, and the mailboxes that they come from.
   struct Batch {
     std::vector<Box> boxes;
     std::size_t turns = 0;
     // True once the batch accepts no further turns.
     bool is_closed = false;
+    // The time after which the batch should start no further turn.
     MonotonicTime closes_at;
   };
   // The draft for one turn, and the turn's result if it has already run in a group.
@@ -167,6 +179,13 @@ class Shard {
   bool is_blocked(std::string_view key) const;
   // Fails if the shard cannot accept the call, because it is not usable or is overloaded.
   Result<void> admit(const wire::ActorCall& call) const;
+  // Runs the turns of one mailbox, and adds them to the batch and its `draft`. For each item:
+  //
+  //   1. An expired call is dropped.
+  //   2. A call that must wait for an earlier message or timer is held back.
+  //   3. The turn runs in a draft of its own, or its result is taken from `group`.
+  //   4. A finished turn joins the batch if it fits. A turn that must be retried pauses the
+  //      mailbox, and a blocked turn goes to obstruct().
   void fill(Batch& batch, Draft& draft, Group& group, Box box);
   static mail::Row message_of_call(const Item& item);
   // Returns whether the stored row still matches the loaded item and may run. Since the scan, the
@@ -183,9 +202,12 @@ class Shard {
   Result<bool> attempt(Item& item, mail::Row& message, Draft& draft, TurnAhead& ahead);
   // Stores the reply to a message whose sender has asked for one, as a message to that sender.
   Result<void> answer(const Item& item, const mail::Row& request, Draft& draft);
+  // Stores a failed message as a dead letter. Fails if the kind has too many dead letters.
   Result<void> make_dead_letter(Item& item, mail::Row message, Draft& draft);
+  // Marks the actor's earlier dead letters, to record that a later message has run before them.
   Result<void> overtake_letters(const Item& item, const mail::Row& message, Draft& draft) const;
   std::string describe(const mail::Row& message) const;
+  // After a commit, answers the mailbox's committed calls and removes its committed items.
   void complete(Mailbox& box, const record::Outcome& outcome);
   // Prepares the mailbox's submitted turns to run again after their command has failed.
   // `is_refusal` means that the state machine rejected the command, so it certainly did not commit.
@@ -198,33 +220,50 @@ class Shard {
   // - A full disk blocks the turn, and so does `wrong_region` for a single turn.
   // - After any other error, the turns run again after a short pause.
   void repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_alone);
+  // Marks the actor as blocked if calls have waited too long behind a message that keeps
+  // conflicting. The calls can then overtake that message.
   void let_calls_pass(Mailbox& box) const;
+  // Handles a turn that cannot run. A call fails, and a stored message blocks its actor.
   void obstruct(Mailbox& box, const Error& error);
   // Removes the item from the counters or from `loaded_`. The caller removes it from its mailbox.
   void forget(const Item& item);
+  // These two functions return whether the mailbox's next item is a call that must wait, because an
+  // earlier timer or message of its actor has not run yet.
   bool awaits_timer(Box box, Draft& draft) const;
   bool awaits_mail(Box box, Draft& draft);
+  // Waits until the replica has every acknowledged write. Returns false if that fails.
   bool pass_barrier();
+  // Delays the waiting call at the front of the mailbox, or moves earlier input ahead of it.
   void hold_call(Mailbox& box);
   // Returns the send time in a stored message, or 0 if the message does not exist.
   std::uint64_t sent_millis(const std::string& name) const;
+  // Returns whether the item arrived after the time `due`.
   bool is_after(const Item& item, std::uint64_t due) const;
+  // Removes the stored items from the mailbox that must run after a timer that was due at `due`. A
+  // later scan loads them again.
   void yield_to_timer(Mailbox& box, std::uint64_t due);
   // Puts the mailbox into `ready_` or `sleeping_`, or deletes it if it is empty.
   void schedule(Box box);
+  // Ends the backoff of a blocked actor.
   void wake(std::string_view key);
   void warn(std::string text);
 
   std::optional<mail::Row> message_for_group(const Item& item, Draft& draft) const;
+  // run_group() runs the first turn of each ready actor in advance. prepare() returns the item's
+  // result from that group if it is still valid, and otherwise an empty draft.
   Group run_group(Draft& draft);
   Prepared prepare(Group& group, Draft& draft, const Item& item);
 
+  // Requests the declaration of the kind's collections. Returns true once they are usable.
   bool set_up(const record::StateReader& view);
+  // Chooses the follow rules to use while the shards have different definitions. Returns a problem
+  // description, or "".
   std::string agree_on_rules(const record::StateReader& view);
   void scan_messages(const record::StateReader& view, SlotScan& slot);
   void scan_timers(const record::StateReader& view, SlotScan& slot);
   bool add_message(std::string_view key, Item item);
   void add_timer(std::string_view key, std::string_view name, std::uint64_t due);
+  // Returns the commands that remove expired receipts.
   std::deque<record::Command> sweep(const record::StateReader& view) const;
   void finish_chore(std::uint64_t ticket, const std::optional<Error>& error);
 
@@ -234,6 +273,7 @@ class Shard {
   Records& records_;
   Program& program_;
   const sys::Clock& clock_;
+  // Reads the change feed, and builds the commands that route followed changes.
   Following following_;
   // Generates the sort keys of the messages that this shard stores.
   Sequence sequence_;

@@ -8,6 +8,18 @@
 // rows by their `queue`, which consists of the row's type ("lane"), its slot and its time. The
 // "window" is the set of stored items that are loaded into memory. A "sent" message comes from a
 // client or an actor, and not from a followed change.
+//
+// scan() takes these steps:
+//
+//   1. It checks the kind's collections, and counts the dead letters.
+//   2. It prepares the maintenance commands (chores). `following_` reads the change feed and
+//      builds the command that turns ("routes") followed changes into messages.
+//   3. For each slot, it loads the messages and then the due timers into the actors' mailboxes.
+//
+// A call is not stored, so no scan orders it. Instead, awaits_mail() and awaits_timer() check just
+// before its turn whether earlier input is outstanding, and hold_call() then delays it.
+//
+// MUTANT() is false, except in test builds that plant a bug on purpose.
 #include <algorithm>
 #include <bitset>
 #include <utility>
@@ -254,6 +266,9 @@ bool Shard::set_up(const record::StateReader& view) {
 // Loads a slot's messages into the mailboxes. In a kind with follow rules, messages and changes run
 // in commit order. The index lists a sent message under a time before its commit, so the scan holds
 // the message in `found` until it reaches the correct position.
+//
+// For example, a sent message is indexed at time 10 but was committed at time 14, and a change was
+// committed at time 12. The scan meets the message first, but loads the change before it.
 void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
   struct Found {
     std::string name;
@@ -298,6 +313,9 @@ void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
       slot.timers_before = std::min(slot.timers_before, one.millis);
       return is_complete = false;
     }
+    // Skip a message that is already loaded, or whose actor has an earlier item that was left out.
+    // Any other message joins `found`, under its commit position if it must be ordered among
+    // changes.
     if (slot.left_out.contains(key) || (loaded_.contains(one.name) && !is_blocked(key))) {
       slot.note(name, one.millis);
     } else if (options_.follow.empty() || !mail::is_sent(name)) {
@@ -347,7 +365,8 @@ void Shard::scan_timers(const record::StateReader& view, SlotScan& slot) {
           awaited);
     if (!must_wait && awaited.empty() && loaded_.emplace(name, due).second)
       add_timer(key, name, due);
-    // The mailbox may still hold an earlier timer that this timer has replaced.
+    // If this timer is now loaded, the scan continues. The due time is compared too, because the
+    // mailbox may still hold an earlier timer of the same name.
     const auto loaded = loaded_.find(std::string{name});
     if (loaded != loaded_.end() && loaded->second == due) return true;
     slot.left_out[std::string{key}] = due;
@@ -429,6 +448,7 @@ void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
 // Returns whether the next item is a call without a receipt that arrived after one of its actor's
 // timers was due.
 bool Shard::awaits_timer(Box box, Draft& draft) const {
+  // This reference is the actor's mailbox.
   const Mailbox& slot_count = box->second;
   const Item& item = slot_count.items[slot_count.submitted];
   if (!item.call || item.millis < first_timer_millis_ || item.call->key != box->first ||

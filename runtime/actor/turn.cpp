@@ -1,6 +1,11 @@
-// The name of a stored timer starts with 't', which is how this file tells timers from other
-// messages. A timer's `sent_millis` is its due time. A warning for an operator (a "notice") is
-// stored as a dead letter with the actor key "*".
+// Runs one turn of a durable actor. Execution::run() sends the message and the actor's state to the
+// program, answers the program's read requests, and then applies the program's final message.
+// Nothing is committed here. Reads and writes go to the Draft, which the caller commits.
+//
+// A mail::Row is a stored message, timer, call result (receipt) or dead letter. Its `queue` is the
+// key by which such rows are sorted. The name of a stored timer starts with 't', which is how this
+// file tells timers from other messages. A timer's `sent_millis` is its due time. A warning for an
+// operator (a "notice") is stored as a dead letter with the actor key "*".
 #include "runtime/actor/turn.hpp"
 
 #include <algorithm>
@@ -316,9 +321,10 @@ class Execution {
     return {};
   }
 
-  // Warns about a timer that was set to a past time, as happens when history is imported. The node
-  // cannot know whether that deadline was missed, or was met by the next record of the history, so
-  // neither order is always right.
+  // Warns about a timer that was set to a past time, as happens when history is imported. For
+  // example, an imported order sets a payment deadline that lies last year, so the timer fires at
+  // once. The next imported record may be the payment that met the deadline. The node cannot know
+  // that when the timer fires.
   //
   // The timer's turn therefore leaves a marker, and the actor's next input turns the marker into a
   // notice for an operator. A call that changes nothing, or input from the actor itself, does not
@@ -337,6 +343,7 @@ class Execution {
     TRY_ASSIGN(const Bytes stored, draft_.peek_before(collection, name));
     if (stored.empty()) return {};
     const mail::Row fired = mail::row_of({}, stored.view());
+    // Input that was sent long after the timer's turn is unrelated to the import.
     if (mail::millis_of(fired.queue) + history_gap_ms_max < message_.sent_millis) return {};
     TRY(draft_.remove(collection, name));
     return report_backdated(collection, fired.method);

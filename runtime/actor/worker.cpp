@@ -1,3 +1,13 @@
+// A process goes through these states:
+//
+//   1. advance_start() launches it as `starting_`, and sends it the kind and its settings.
+//   2. The process replies with its handshake (`hello`), and then replaces `running_`.
+//   3. run() and run_group() exchange lines of JSON with it.
+//   4. end_running() stops it after a crash, a timeout or a protocol violation. The next call of
+//      tend() starts another process.
+//
+// sys::ChildProcess owns the process and the connection to it. It passes each line that the program
+// prints to log_output().
 #include "runtime/actor/worker.hpp"
 
 #include <algorithm>

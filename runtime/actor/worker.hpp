@@ -63,6 +63,8 @@ class Worker final : public Program {
   Result<void> advance_start(const Launch& launch, MonotonicTime deadline = {});
   // Validates the process's handshake message `hello`, and returns the methods that it lists.
   Result<std::set<std::string>> methods_in(const json::Value& hello) const;
+  // Sends the turns as one group, and collects their final messages. Fails if the process dies,
+  // times out or violates the protocol.
   Result<json::Array> exchange_group(json::Array turns);
   // Stops the running process, and returns a description of its end. `cause` is unavailable if it
   // has exited, deadline_exceeded for a timeout, storage_full for the memory limit, too_large for

@@ -1,5 +1,5 @@
-// Relates the doctor's findings to each other, so that alerts neither report the symptoms of a
-// known cause nor resolve too early. This code does no I/O.
+// Relates the findings of the doctor (the node's health check) to each other, so that alerts
+// neither report the symptoms of a known cause nor resolve too early. This code does no I/O.
 #pragma once
 
 #include <cstdint>

@@ -51,6 +51,8 @@ std::string subject_field(std::string_view title) {
 std::string mail_body(std::string_view text) {
   constexpr std::size_t line_bytes = 57;
   std::string canonical, body;
+  // This turns each "
+  // " into CRLF, and copies all other characters unchanged.
   for (const char c : text) (canonical += c == '\n' ? "\r" : "") += c;
   for (std::size_t at = 0; at < canonical.size(); at += line_bytes)
     body += base64(canonical.substr(at, line_bytes)) + "\r\n";
@@ -128,6 +130,9 @@ bool is_chat(const Channel& channel) {
 std::string mail_of(const Channel& channel, const Message& message) {
   const std::string body = mail_body(mail_text(message, mail_text_bytes_max) + "\n");
   const std::uint64_t millis = sys::millis_of(message.time);
+  // The arguments are the date, the sender, the recipients, the subject, the three parts of the
+  // Message-ID, and the body. The Message-ID is <MILLIS.HASH@DOMAIN>, with 16 hex digits of a hash
+  // and the sender's domain.
   return fmt::format(
       "Date: {:%a, %d %b %Y %H:%M:%S} +0000\r\n"
       "From: Mainstay <{}>\r\n"

@@ -1,3 +1,15 @@
+// Two threads drive the Notifier. read() may block on the disk. It loads the definition, runs the
+// doctor, and passes the result (a Reading) to the Tracker. notify() never blocks, and takes these
+// steps:
+//
+//   1. It merges the alerts that the peers have sent into the Tracker.
+//   2. serve() collects each channel's finished delivery. If this node is the channel's sender,
+//      it then sends the notices that the Tracker reports as due.
+//   3. retry_deferred() resends mails to recipients that rejected them temporarily.
+//
+// A Survey holds the status reports of all nodes. Each report includes that node's status(), which
+// is how the nodes agree on a sender without the replicated log. A node is "settled" if it has
+// observed all findings for long enough to be a reliable sender.
 #include "runtime/alerts/notifier.hpp"
 
 #include <algorithm>
@@ -96,10 +108,12 @@ Result<DefinitionPtr> Notifier::reload() {
   changed_ = now;
   definition_ = *loaded;
   for (auto& [name, outbox] : outboxes_) outbox.status = {};
-  // A deferred mail without notices is dropped. Its recipients may no longer be in the definition.
+  // The recipients of the deferred mails may no longer be in the definition. Clearing a mail's
+  // notices makes retry_deferred() drop it.
   for (Deferred& mail : deferred_) mail.message.notices.clear();
   lock.unlock();
-  // The loader may have left out an invalid channel. Loading again returns that channel's error.
+  // If no valid definition was loaded before, the loader returns the valid channels of a partly
+  // invalid file once, and the error on its next call. Loading again therefore reveals that error.
   return *loaded ? reload() : loaded;
 }
 

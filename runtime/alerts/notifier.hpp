@@ -88,18 +88,27 @@ class Notifier {
   };
   using Peers = std::map<NodeId, doctor::AlertStatus>;
 
+  // Reads the definition from disk, and makes it current if it is valid.
   Result<DefinitionPtr> reload();
+  // Passes `memory_` and the sent alerts to `parts_.save`, if they have changed.
   void save();
+  // Sends a test message to every channel, and waits for the results.
   Result<json::Value> send_samples();
   Message message_of(const Definition& definition, std::vector<Notice> notices) const;
   // The caller of the functions below must hold `mutex_`.
   Millis check_interval() const;
+  // Restores the sent alerts that the previous process saved, unless a peer has newer information.
   void recall_alerts(const Peers& peers);
+  // Passes one run of the doctor to `tracker_`, `memory_` and `gauges_`.
   void observe(const Reading& reading);
   Peers merge_peer_statuses(const doctor::Survey& survey);
+  // Returns whether this node has observed all findings for long enough to be a reliable sender.
   bool is_settled() const;
+  // Returns whether this node, rather than one of its peers, must send to the channel.
   bool is_sender(const std::string& channel, const Peers& peers) const;
+  // Returns whether this node's last delivery failed on every channel other than the heartbeats.
   bool reaches_nobody() const;
+  // Collects the result of the channel's last delivery, and starts the next delivery if it is due.
   void serve(const Channel& channel, const Peers& peers);
   void retry_deferred();
   void note_result(const std::string& channel, const Delivery& result);
@@ -111,9 +120,14 @@ class Notifier {
   mutable std::mutex mutex_;  // It guards all members below, and is never held during I/O.
   DefinitionPtr definition_;
   std::string definition_error_;
-  // The times of the next reload, of the load that first found a definition, of the definition's
-  // last change, of the last full diagnosis, of the last observed Reading (which may be a fallback
-  // diagnosis), and of the last call of notify().
+  // The times of these events:
+  //
+  //   next_load_   the next reload of the definition
+  //   defined_     the load that first found a definition
+  //   changed_     the definition's last change
+  //   diagnosed_   the last full diagnosis
+  //   observed_    the last observed Reading, which may be a fallback diagnosis
+  //   notified_    the last call of notify()
   MonotonicTime next_load_, defined_, changed_, diagnosed_, observed_, notified_;
   // True if the last Reading came from an up-to-date node that could also read its records.
   bool sees_all_ = false;
@@ -121,10 +135,14 @@ class Notifier {
   // True if more nodes have a different address for some channel than have this node's address.
   // Those nodes should then send.
   bool is_outvoted_ = false;
+  // The crashes, stop times and sent alerts that are kept across restarts.
   Memory memory_;
   doctor::LocalFaults faults_;
+  // Publishes the findings as metrics.
   FindingGauges gauges_;
+  // Decides which notices are due on each channel.
   Tracker tracker_;
+  // Estimates the time until the disk is full.
   DiskTrend disk_;
   std::map<std::string, Outbox> outboxes_;
   std::deque<Deferred> deferred_;

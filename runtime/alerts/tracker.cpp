@@ -1,3 +1,18 @@
+// An alert goes through these stages:
+//
+//   1. observe() creates it when the doctor first reports the problem.
+//   2. While the problem is present, `lasted` grows. A `firing` notice is due at the delay.
+//   3. After that, a reminder is due at intervals, and another `firing` notice if the problem grows.
+//   4. Once the problem has provably ended, `gone_for` grows. A `resolved` notice is due at the
+//      definition's delay.
+//   5. The alert is erased when it is absent, `lasted` is back at 0 and `sent` is empty.
+//
+// For example, with a delay of 60 s, a warning fires after it has been present for 60 s. It is
+// reported as resolved 60 s after it has ended.
+//
+// Three functions from causes.hpp relate problems to each other. explains() says that one problem
+// causes another. conceals() says that a problem may be hidden rather than solved. extent_of()
+// measures a problem's size.
 #include "runtime/alerts/tracker.hpp"
 
 #include <algorithm>
@@ -213,6 +228,7 @@ void Tracker::advance(Alert& alert, bool present, Millis step, const Reading& re
                       const Definition& definition) {
   const Millis delay = delay_of(alert.problem, definition);
   const WallTime now = reading.diagnosis.time;
+  // The step counts only if the problem was present in both readings, or absent in both.
   if (std::exchange(alert.present, present) == present)
     alert.lasted = std::clamp(alert.lasted + (present ? step : -step), Millis{0}, delay);
   if (present || !proves_end(reading, alert.problem, alert.node))
@@ -227,6 +243,7 @@ void Tracker::advance(Alert& alert, bool present, Millis step, const Reading& re
   // leaves room for further warnings.
   if (present && alert.lasted >= delay && alerts_.size() < alerts_max / 2)
     note_owed(alert.sent, definition);
+  // Remove the bookkeeping entries and sent notices that are no longer needed.
   for (const Channel& channel : definition.channels)
     if (!is_owed(alert.sent, channel.name) || is_explained(alert, channel, definition, now))
       alert.sent.erase(owed_prefix + channel.name);
@@ -317,6 +334,8 @@ void Tracker::record_sent(const Channel& channel, const std::vector<Notice>& not
       alert.summary = notice.summary;
     }
     Sent& sent = alert.sent[channel.name];
+    // `updates` counts the notices that follow each other closely, and lengthens growth_wait(). The
+    // entry's time always increases, because the nodes keep the entry with the later time.
     const bool is_update =
         !sent.resolved && age_of_notice(alert.sent, channel.name, now) < 2 * growth_wait_max;
     sent = {std::max(sys::millis_of(now), sent.time_ms + 1),

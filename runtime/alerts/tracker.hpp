@@ -76,6 +76,7 @@ class Tracker {
     // The size of the problem at the last reading that had it. It is UINT64_MAX before that.
     std::uint64_t extent = UINT64_MAX;
 
+    // Sets `extent`, and lowers the baseline of the sent notices if the problem has shrunk.
     void resize(std::uint64_t to);
   };
   // An upcoming notice. It is due when `waited` reaches `wait`.
@@ -87,6 +88,7 @@ class Tracker {
   // Updates the alert for one reading. `step` is the time since the previous reading.
   void advance(Alert& alert, bool present, Millis step, const Reading& reading,
                const Definition& definition);
+  // Returns whether the channel has already received an open alert that is the cause of `alert`.
   bool is_explained(const Alert& alert, const Channel& channel, const Definition& definition,
                     WallTime now) const;
   // Returns the next notice about the alert for this channel, or nullopt if none is coming.

@@ -1,3 +1,10 @@
+// A LotMove is a stock move with two ends, `from` and `to`. Each end has a `type`, which is the
+// kind of its location, and a `side`, which is its role in this move. The two are equal unless the
+// move's reason implies another role. A Moment orders moves by time and then by commit.
+//
+// add() is called for each end of a move that has the lot, and updates the account of that end. For
+// example, a receipt of 100 and a shipment of 120 leave the stock account at -20, which close()
+// reports as overdrawn.
 #include "runtime/answers/lot_accounts.hpp"
 
 #include <algorithm>
@@ -24,8 +31,9 @@ Flow flow_at(const std::string& location, const std::string& item, const std::st
 }  // namespace
 
 bool begins_lot(const LotMove& move) {
-  // A change of the lot number is a relabeling. If the source has no lot, this holds only if the
-  // goods were on hand, which is what the sides up to `stock` mean.
+  // A change of the lot number is a relabeling. If the source has no lot number, the move counts
+  // only if the goods were on hand. `<= Side::stock` selects the two on-hand sides, `untyped` and
+  // `stock`.
   if (move.from.lot != move.to.lot && (!move.from.lot.empty() || move.from.side <= Side::stock))
     return true;
   if (takes_back(move) || move.reason == "count") return false;
@@ -72,6 +80,8 @@ Flows LotAccounts::left_at_suppliers() {
   for (const Exchange& one : exchanges_) {
     // The first receipt is the lot's purchase, and does not bring back goods that were sent out.
     if (one.change.is_negative() && std::exchange(begins_at_supplier_, false)) continue;
+    // `away` holds the quantity that is at each supplier, by location and unit. A receipt reduces
+    // it, but never below zero.
     Flow& flow = away[{one.location, one.unit}];
     flow = flow_at(one.location, has_rest(flow) ? flow.item : one.item, one.unit,
                    std::max(Decimal{}, flow.rest.plus(one.change).value_or(flow.rest)));

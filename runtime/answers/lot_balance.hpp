@@ -57,8 +57,16 @@ struct ProductionBook {
   // replaces the planned material of an unfinished order.
   Flows reported, planned, finished;
 
-  // The fields below are results, which uses() sets.
-  // Reported material that has no matching issue. `amount` is the job's reported total.
+  // The fields below are results, which uses() sets. `unbooked`, `direct` and `at_line` differ as
+  // in these examples for one job:
+  //
+  //   issued  reported  in its order   unbooked  direct  at_line
+  //   10      7         -              0         0       3
+  //   4       7         -              3         3       0
+  //   4       no report 7              0         3       0
+  //
+  // `unbooked` is reported material that has no matching issue. `amount` is the job's reported
+  // total.
   Flows unbooked;
   // Material used without an issue. This is `unbooked`, plus the quantities that orders without
   // reports list beyond their issues.

@@ -3,8 +3,13 @@
 // so a recall's cost does not depend on the number of production stages. Quantities are read later,
 // and only for the lots that the recall reaches. The class starts no threads.
 //
+// The recall fills the graph with the add_*() functions. It then walks from a lot to the jobs that
+// used it, and on to the lots that these jobs made. The other queries find possible links where the
+// records lack a lot number or use several numbers for the same goods.
+//
 // A "job" is a production order. An "issue" is a stock move of material into production. "Bare"
-// means without a lot number.
+// means without a lot number. In parameters, `name` is a lot number and `number` is a job's number.
+// Move is a ledger entry as stored, and LotMove is its interpretation. Raw reads stored JSON text.
 #pragma once
 
 #include <algorithm>
@@ -92,8 +97,8 @@ class LotGraph {
     Period events;  // The period that covers the job's reports and moves.
     // The order's start and end. Without them, it is any time up to the order's commit.
     Period stated;
-    bool is_dated = false;
     // True if the order states a start or an end.
+    bool is_dated = false;
     bool is_shared = false;  // True if production orders for different items have this number.
     // The net quantity of each lot that came out of production. `made` counts the moves with the
     // reason "production", and `moved_out` counts the moves with other reasons.
@@ -219,22 +224,33 @@ class LotGraph {
   };
 
   static std::optional<Adjustment> adjustment_of(const LotMove& move, const Move& entry);
+  // Records the times of arrivals without a lot, first departures to customers, finds and
+  // write-offs.
   void add_arrival(const LotMove& move, const Move& entry, const std::string& item,
                    const record::Record& stored);
   BareUse& bare_use(const std::string& item, const std::string& number);
+  // Appends `user` to `users`, unless it is already the last element.
   void add_user(std::vector<const Job*>& users, const Job& user);
+  // Records that the job `number` made the lot `name` of the item.
   void add_maker(const std::string& name, const std::string& item, const std::string& number);
+  // Records material that a job received or gave back, and goods that a supplier delivered for it.
   void add_use(std::string_view key, const LotMove& move, const Move& entry,
                const record::Record& stored);
+  // Returns true if the lot is leftover material of the job rather than its product. The job then
+  // moved out no more of the lot than it received.
   bool is_leftover(const std::string& number, const std::string& name);
   Side type_of(const std::string& location);
+  // Appends a record's key to the `records` of the lot `name`.
   void add_record(const std::string& name, Collection collection, std::string_view key);
+  // Records a move out of production as output of its job.
   void add_output(const LotMove& move, const Move& entry);
   void add_shipped(const LotMove& move, const Move& entry, const std::string& item);
+  // Adds a nonempty `name` to `names`, and reports the added memory to `keep_`.
   void insert(std::set<std::string>& names, const std::string& name);
 
   std::function<void(std::size_t)> keep_;
   Locations locations_;
+  // Caches type_of() by location.
   std::unordered_map<std::string, Side> types_;
   std::unordered_map<std::string, Lot> lots_;
   std::unordered_map<std::string, Job> jobs_;
