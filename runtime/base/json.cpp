@@ -1,3 +1,8 @@
+// Implements json::Value, parsing, serialization, exact numbers, JSON pointers and merge patches.
+//
+// Boost.JSON does only the parsing. Reading<Handler> runs its parser over one text and calls the
+// handler for each token. Listener is the base class of such handlers, and defines the types `Code`
+// (an error code) and `Text` (a string view).
 #include "runtime/base/json.hpp"
 
 #include <algorithm>
@@ -132,8 +137,17 @@ const Value* item_at(const Array& items, const std::string& step) {
   return good ? &items[index] : nullptr;
 }
 
-// Appends the shortest text of a number. Very large and very small numbers get an exponent, and all
-// others use plain notation.
+// Appends the canonical text of a JSON number, which is the same for all equal numbers. Very large
+// and very small numbers get an exponent, and all others use plain notation.
+//
+// number_of() splits the number into `digits` and `point`, so that its magnitude is 0.`digits` *
+// 10^`point`. These examples show the four branches in order:
+//
+//   text    digits  point  result
+//   1.5e50  15      51     15e49
+//   0.050   5       -1     0.05
+//   1.2e3   12      4      1200
+//   12.50   125     2      12.5
 void append_canonical_number(std::string& out, std::string_view text) {
   constexpr std::int64_t plain_max = 40;
   const Number number = number_of(text);
@@ -460,6 +474,8 @@ Number number_of(std::string_view text) {
     if (down) exponent = -exponent;
     text = text.substr(0, e);
   }
+  // Joins the digits on both sides of the decimal point, and then strips the leading and trailing
+  // zeros. Each leading zero that is removed lowers `point` by one.
   const std::size_t point = std::min(text.find('.'), text.size());
   number.digits = text.substr(0, point);
   if (point < text.size()) number.digits += text.substr(point + 1);
@@ -506,6 +522,9 @@ const Value* find(const Value& root, std::string_view pointer) {
   return at;
 }
 
+// Applies a JSON merge patch. A null in the patch deletes a field, an object is merged recursively,
+// and any other value replaces the old value.
+//
 // The time is linear in the sizes of the target and the patch, so that a large patch of a large
 // object does not stall the calling thread.
 void merge(Value& target, const Value& patch) {
@@ -521,6 +540,7 @@ void merge(Value& target, const Value& patch) {
   const std::size_t before = members.size();
   if (is_large)
     for (std::size_t i = 0; i < before; ++i) indexes.emplace(members[i].first, i);
+  // Returns the index of the field in `members`, or members.size() if the target lacks the field.
   const auto index_of = [&](std::string_view name) {
     if (!is_large) {
       const auto at = std::find_if(members.begin(), members.end(),

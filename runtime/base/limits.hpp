@@ -38,8 +38,8 @@ inline constexpr std::size_t index_build_bytes = 4 * mib;
 // The total size of the stored values that one command may read, parse and replace. The limit is
 // needed because a small command can cause a lot of such work.
 inline constexpr std::size_t command_read_bytes_max = 16 * mib;
-// When the commands of one log entry have read this much, its remaining commands are rejected as
-// `busy`.
+// When the commands of one log entry have together read this many bytes of stored values, the
+// entry's remaining commands are rejected as `busy`.
 inline constexpr std::size_t entry_read_bytes_max = 32 * mib;
 inline constexpr std::size_t ledger_dimensions_max = 8;
 inline constexpr std::size_t ledger_exceptions_max = 64;
@@ -65,7 +65,8 @@ inline constexpr std::uint32_t zone_isolation_seconds_max = 600;
 
 // --- stores ---
 inline constexpr std::size_t lmdb_key_bytes_max = 511;  // The limit in Debian's build of LMDB.
-// The newest entries, which are kept decoded in memory for sending to followers.
+// The total size of the newest log entries that are kept decoded in memory for sending to
+// followers.
 inline constexpr std::size_t log_tail_bytes_max = 32 * mib;
 // The number of terms whose log positions are kept in memory. Older terms are read from disk.
 inline constexpr std::size_t log_term_runs_max = 4096;
@@ -173,6 +174,7 @@ static_assert(record_value_bytes_max + record_key_bytes_max < batch_bytes_max);
 static_assert(batch_bytes_max + append_bytes_max < frame_bytes_max);
 static_assert(log_tail_bytes_max >= inflight_bytes_max,
               "a window to a healthy follower comes from memory");
+// The terms of the next three sums are the maximum sizes in bytes of the parts of an LMDB key.
 static_assert(8 + 1 + collection_name_bytes_max + 1 + record_key_bytes_max + 1 + 8 <=
                   lmdb_key_bytes_max,
               "an expiry's key, and so a record's and a superseded version's");

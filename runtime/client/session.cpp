@@ -1,3 +1,15 @@
+// A request passes through these layers:
+//
+//   ask()            turns an error response into an Error
+//   seek()           renews a rejected token, and decides whether the outcome is unknown
+//   try_endpoints()  tries the leader (try_leader()), and then each endpoint in turn
+//   attempt()        sends one HTTP request through http::Client
+//
+// LeaderRoute (`route_`) remembers which endpoint is the leader. http::retry_soon() is true for the
+// error codes that mean "not carried out, try again": busy, not_ready, not_leader and unavailable.
+//
+// The flag `perhaps_done` is set when an attempt may have had an effect, for example after a
+// timeout. It is never cleared, because a later failure does not undo that attempt.
 #include "runtime/client/session.hpp"
 
 #include <algorithm>
@@ -39,14 +51,17 @@ Errc code_of_proxy(int status) {
 }
 
 // Returns true if the request should be retried because a load balancer sent it to the wrong
-// region. A load balancer that follows the primary region needs some seconds to notice a handover.
+// region. After the primary role has moved to another region, the load balancer needs some seconds
+// to notice the move.
 bool awaits_balancer(const Result<http::Reply>& reply, const Terms& terms) {
   return reply && reply->status == 409 && terms.repeat == Repeat::always &&
          reply->headers.find("Mainstay-Balancer") && problem_of(*reply).code == Errc::wrong_region;
 }
 
-// Returns true if a rejection with this code can occur before the idempotency key is looked up, so
-// that it says nothing about earlier attempts. A rejection by a proxy has the code `internal`.
+// Returns true if a rejection with this code does not show whether an earlier attempt at the same
+// write was applied. A node finds earlier attempts by looking up the idempotency key, and these
+// rejections can occur before that lookup. A rejection by a proxy has the code `internal`, and is
+// thus among them.
 bool ignores_earlier_attempts(const http::Call& call, Errc code) {
   const int status = http_status_of(code);
   return status == 401 || status == 403 || status >= 500 ||
@@ -85,7 +100,8 @@ std::string Session::token() const {
 
 bool Session::renew_token(const std::string& rejected) {
   std::error_code error;
-  // A pipe cannot be read twice.
+  // Only a regular file is read again. A pipe has already been consumed by the first read of the
+  // token.
   if (!std::filesystem::is_regular_file(options_.token_file, error)) return false;
   const std::string content =
       sys::read_text_file(options_.token_file, token_file_bytes_max).value_or("");
@@ -191,6 +207,16 @@ Result<Answer> Session::seek(const http::Call& call, const Terms& terms) {
                   good.error().message);
 }
 
+// Goes round the endpoints, starting at `first_`, and pauses after each full round. An attempt ends
+// in one of four ways:
+//
+//   1. The certificate is not trusted. The request fails if this holds for all endpoints.
+//   2. A load balancer chose the wrong region. The next endpoint is tried.
+//   3. The response is a success or a final rejection, and is returned.
+//   4. The attempt failed otherwise. The next endpoint is tried, unless the request may have
+//      been carried out and must not be repeated (Repeat::unless_sent).
+//
+// At the deadline, the function returns the last error.
 Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms,
                                       bool& perhaps_done) {
   const std::vector<config::Endpoint>& endpoints = options_.endpoints;
@@ -203,6 +229,7 @@ Result<Answer> Session::try_endpoints(const http::Call& call, const Terms& terms
   if (is_routed)
     if (auto answer = try_leader(call, terms, perhaps_done)) return *std::move(answer);
   std::size_t distrusted = 0;  // The endpoints in this round whose certificates are not trusted.
+  // The last certificate error, which is appended to the final error message.
   std::string distrust;
   Millis pause{0};
   for (std::size_t attempts = 0;; ++attempts) {

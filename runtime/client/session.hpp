@@ -116,6 +116,8 @@ class Session {
   bool may_route(const http::Call& call, const Terms& terms) const;
   // Sets `perhaps_done` if the write may have been applied although no definite response arrived.
   std::optional<Answer> try_leader(const http::Call& call, const Terms& terms, bool& perhaps_done);
+  // Records in `route_` which node responded at this endpoint, and which node it named as the
+  // leader.
   void learn_leader(std::size_t endpoint, const http::Reply& reply);
   // Makes `endpoint` the first choice for later requests.
   void stay_at(std::size_t endpoint);
@@ -125,6 +127,7 @@ class Session {
   const Pause pause_;
   http::Client client_;
   std::atomic<std::size_t> first_;  // The index of the endpoint that is tried first.
+  // When `first_` last moved to another endpoint. Options::away_max counts from this time.
   std::atomic<MonotonicTime> away_since_{MonotonicTime{}};
   LeaderRoute route_;
   mutable std::mutex token_mutex_;

@@ -148,6 +148,9 @@ Address address_of(std::string_view name) {
 }
 
 std::string message_queue(std::string_view key, const Order& order) {
+  // For example, slot 7 with the order {1700000000000, 42, 3} gives
+  // "m/07/1700000000000-000000000000002a000000000003". The fixed widths make the text sort like the
+  // numbers.
   return fmt::format("m/{:02}/{:013}-{:016x}{:012x}", slot_of(key), order.millis, order.major,
                      order.minor);
 }
@@ -214,7 +217,9 @@ Answer answer_to(std::string_view kind, const Row& request, std::string_view rep
   const std::size_t slash = request.sender.find('/');
   const std::string key = request.sender.substr(slash + 1);
   std::string id = hex_of(xxh3_128(fmt::format("{}/{}", kind, request.name))) + "-answer";
-  // The ID starts with the answering actor's prefix, like the IDs of all messages that it sends.
+  // The first digits of the ID are replaced with effect_prefix(), a hash of the answering actor's
+  // kind and key. All messages that an actor sends have this prefix, so that they can be found by
+  // it.
   const std::string prefix = effect_prefix(kind, address_of(request.name).key);
   id.replace(0, prefix.size(), prefix);
   Row row{.name = message_name(key, id),
@@ -427,10 +432,13 @@ record::Command retry(const record::StateReader& view, std::string_view kind, Ro
   return retry_together(view, kind, {std::move(letter)});
 }
 
+// A retry moves each letter back to the position that it had as a waiting message
+// (former_sort_key()), and clears its error.
 record::Command retry_together(const record::StateReader& view, std::string_view kind,
                                std::vector<Row> letters) {
-  // `marks` moves the flags `is_overtaken` and `is_superseded` to the earlier letters that remain
-  // dead letters (mail_order.hpp).
+  // The flags `is_overtaken` and `is_superseded` of a dead letter also apply to the earlier letters
+  // (mail_order.hpp). The retried letters stop being dead letters, so the actions in `marks` copy
+  // their flags to the nearest earlier letters that remain.
   record::Command command, marks = pass_on_mark(view, kind, letters);
   for (Row& letter : letters) {
     // A dead letter without a method only reports a problem, such as a gap in the change feed. It

@@ -1,7 +1,18 @@
 // Stores the messages, timers, receipts and dead letters of durable actors, together called "mail".
-// A receipt is the stored result of a client's call. Each actor kind keeps its mail in the
-// collection hub-mail-KIND, which has an index on /queue. docs/formats/actors.md describes the
-// format. The functions do no I/O.
+// A durable actor is identified by its kind and its key, and handles its messages one at a time.
+// Each actor kind keeps its mail in the collection hub-mail-KIND, with one record (a Row) for each
+// item. The collection has an index on /queue.
+//
+//   message      A client's call, a message from another actor, or a change to a record in a
+//                collection that the kind follows (subscribes to). It waits to be handled.
+//   timer        A message that an actor has scheduled for itself.
+//   receipt      The stored result of a client's call. A retry of the call gets this result.
+//   dead letter  A message or timer that failed. It stays until it is retried or discarded.
+//
+// A "reply" is the value that a handler returns. An "answer" is a message that carries a reply or
+// an error back to an actor that asked for it.
+//
+// docs/formats/actors.md describes the format. The functions do no I/O.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +31,9 @@ namespace mainstay::cluster::mail {
 inline constexpr const char* declaration =
     R"({"description":"Messages, timers and receipts of actors",)"
     R"("indexes":[{"name":"queue","pointer":"/queue"}]})";
-// Actor keys are hashed into this many slots. Stored rows depend on this number. Every allowed
-// number of shards divides it.
+// Actor keys are hashed into this many slots. The actors of a kind are divided among shards, and
+// each shard handles a set of slots. Every allowed number of shards therefore divides this number.
+// Stored rows depend on it.
 inline constexpr std::uint32_t slots = 60;
 inline constexpr std::size_t key_bytes_max = 200;
 inline constexpr std::size_t body_bytes_max = 64 * 1024;
@@ -37,6 +49,8 @@ struct Row {
   std::string queue = {};
   std::string method = {};
   std::string body = {};  // JSON text. A receipt keeps the reply here.
+  // KIND/KEY of the sending actor, or COLLECTION/KEY of the changed record. Empty for a client's
+  // call and for a timer.
   std::string sender = {};
   std::uint64_t sent_millis = 0;  // For a timer, this is when it is due.
   // Whether the message delivers a record that already existed when the actor kind began to follow
@@ -54,7 +68,8 @@ struct Row {
   // that it had as a dead letter, which preserves the letter's ID.
   std::string former_queue = {};
   std::uint64_t failed_millis = 0;
-  // In a receipt, the hash of the program that failed while handling the call.
+  // In the receipt of a failed call, the hash of the actor's program at that time. A retry of the
+  // call runs again if the program has changed since.
   std::string crashed_code = {};
   // For a dead letter: the actor has since handled a later message or timer.
   bool is_overtaken = false;
@@ -86,7 +101,9 @@ struct Address {
 };
 Address address_of(std::string_view name);
 
-// The sort key that determines the order in which messages are delivered.
+// The sort key that determines the order in which messages are delivered. Messages are sorted by
+// `millis` (a Unix time), then by `major`, and then by `minor`. For a change to a followed record,
+// `major` is the revision of the commit, and `minor` is the index of the change in that commit.
 struct Order {
   std::uint64_t millis = 0, major = 0, minor = 0;
 };
@@ -115,6 +132,7 @@ Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis);
 // REQUIRES: `message.error` is set.
 Row dead_letter_of(Row message, std::uint64_t now_millis);
 
+// A message that answers another actor's request, with the mail collection in which to store it.
 struct Answer {
   std::string collection;
   Row row;
@@ -125,9 +143,11 @@ struct Answer {
 // REQUIRES: `request.reply_to` is set.
 Answer answer_to(std::string_view kind, const Row& request, std::string_view reply,
                  const Order& order, std::uint64_t now_millis);
-// Gives an answer another name. Call it if an earlier answer with the same name is still stored.
+// Gives an answer another Row::name, by appending a hash to its ID. Call it if an earlier answer
+// with the same name is still stored, so that the earlier answer is not overwritten.
 void rename(Answer& answer);
 
+// These two functions convert a row to and from the JSON text of its record.
 std::string to_text(const Row& row);
 Row row_of(std::string name, std::string_view text);
 std::optional<Row> find(const record::StateReader& view, std::string_view kind, std::string name);

@@ -1,3 +1,13 @@
+// Every function here works on Row::queue, which has one of these forms:
+//
+//   m/SLOT/TIME-MAJORMINOR  a waiting message. MAJOR has 16 hex digits, and MINOR has 12.
+//   d/TIME-CHECKSUM         a dead letter. TIME is the time of its first failure.
+//
+// Row::former_queue holds the other form. A dead letter keeps its position as a message there, and
+// a retried message keeps its position as a dead letter.
+//
+// The helpers come from mail.hpp. message_queue() builds the first form, address_of() splits a
+// Row::name into the actor's key and the message's ID, and scan() and find() read stored rows.
 #include "runtime/cluster/mail_order.hpp"
 
 #include <algorithm>
@@ -15,9 +25,12 @@ namespace mainstay::cluster::mail {
 
 namespace {
 
-// Returns the key prefix of the row's line, or "" if the row has no such line. A letter without a
-// method only reports a problem, and is in no line. Timers and messages from clients have no sender
-// line.
+// Returns the text that identifies the row's line, or "" if the row has no such line. The text
+// consists of the actor's key and, for a sender line, the sender. Each key in LetterLines::names_
+// starts with it.
+//
+// A letter without a method only reports a problem, and is in no line. Timers and messages from
+// clients have no sender line.
 std::string line_of_message(Line line, const Row& row) {
   if (row.method.empty() || (line == Line::sender && row.sender.empty())) return {};
   return fmt::format("{}\n{}\n", address_of(row.name).key, line == Line::sender ? row.sender : "");
@@ -32,9 +45,10 @@ std::string sort_key_in_line(Line line, const Row& row, const std::string& sort_
   return row.former_queue.empty() ? "~" : row.former_queue;
 }
 
-// Classifies the retry of a followed change by comparing it with the current record. The marks are
-// not enough, because an actor does not receive every change to its record, such as a deletion or a
-// corrected key.
+// Classifies the retry of a followed change by comparing it with the current record. The flags
+// Row::is_overtaken and Row::is_superseded are not enough, because they are set only when the actor
+// handles a later message. Some changes never reach the actor, such as a deletion, or a correction
+// of the field that holds the actor's key.
 Retry judge_record(const record::StateReader& view, std::string_view kind, const Row& letter) {
   if (is_sent(letter.name)) return Retry::in_order;
   // The sender of a followed change is COLLECTION/KEY. `current` is that record as it is today, and
@@ -44,11 +58,14 @@ Retry judge_record(const record::StateReader& view, std::string_view kind, const
       view.find_record(letter.sender.substr(0, slash), letter.sender.substr(slash + 1));
   const auto routed = view.find_record(collection_of(kind), letter.name);
   if (!current || !routed)
-    // The letter may itself report the deletion, whose tombstone has expired.
+    // The record's history cannot be compared. The letter may itself report the deletion of the
+    // record, whose tombstone has expired, so it is not known to be outdated.
     return Retry::overtaken;
   // The letter is outdated if the record was written again after the change was queued. Release
-  // 0.7.0 may have queued both writes together without leaving a mark. For its letters, which have
-  // no `former_queue`, the times of the two writes are therefore compared too.
+  // 0.7.0 may have queued two writes to the record together, without marking the first as
+  // superseded. The revisions do not reveal that case. For letters of that release, which have no
+  // `former_queue`, the time of the record's last write is therefore also compared with the time of
+  // the letter's change.
   const bool is_outdated = current->revision > routed->created_revision ||
                            (letter.former_queue.empty() &&
                             record::read_time_state(view).time_of(*current) > letter.sent_millis);
@@ -78,6 +95,8 @@ std::string followed_key(const record::StateReader& view, const std::string& kin
   }
   if (key != nullptr && key->is(json::Type::string)) return key->text();
   if (key == nullptr || !key->is(json::Type::number)) return {};
+  // Removes the trailing zeros of the fraction, so that 7.0 becomes 7. A Decimal has the value
+  // units / 10^scale.
   auto number = Decimal::parse(key->text());
   if (!number || !check_key(key->text())) return key->text();
   while (number->scale() != 0 && number->units() % 10 == 0)
@@ -89,8 +108,8 @@ std::string followed_key(const record::StateReader& view, const std::string& kin
 
 std::string sort_key_among_changes(const record::TimeState& times, std::string_view name,
                                    std::string_view queue, const record::Record& stored) {
-  // The last part of a place is 12 hex digits, which give a change's index within its commit. A
-  // first digit of 'f' sorts after all changes.
+  // A sort key ends with 12 hex digits, which give a change's index within its commit. A first
+  // digit of 'f' sorts after all changes.
   constexpr std::uint64_t after_changes = 0xf000'0000'0000;
   // The other 11 digits come from the message's `queue`, and order the messages within one commit.
   constexpr std::size_t count_digits = 11;
@@ -115,7 +134,8 @@ record::Revision revision_of_change(std::string_view queue) {
   return revision;
 }
 
-// Release 0.7.0 did not store the position, so its letters are ordered by their time of failure.
+// Release 0.7.0 did not store `former_queue` in a dead letter. Such a letter returns to the
+// position given by its time of failure.
 std::string former_sort_key(const Row& letter) {
   if (!letter.former_queue.empty()) return letter.former_queue;
   return message_queue(address_of(letter.name).key,
@@ -167,8 +187,9 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
     return true;
   });
   // Each line is walked from its latest letter to its earliest, because a mark also applies to the
-  // earlier letters. `verdicts` carries the result along the line, and `is_last` is true for the
-  // line's latest letter. A letter gets the worse of the results from its two lines.
+  // earlier letters. `verdicts` holds the result so far for each line. `own` points to the entry
+  // for the current letter's line, and `is_last` is true for the line's latest letter. A letter
+  // gets the worse of the results from its two lines.
   for (const Line line : {Line::actor, Line::sender}) {
     std::ranges::sort(letters, std::greater{}, [line](const Row& one) {
       return sort_key_in_line(line, one, former_sort_key(one));
@@ -191,6 +212,8 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
 record::Command pass_on_mark(const record::StateReader& view, std::string_view kind,
                              const std::vector<Row>& letters) {
   record::Command command;
+  // A letter that is marked as superseded is always marked as overtaken too, so this tests for both
+  // marks.
   if (std::ranges::none_of(letters, &Row::is_overtaken)) return command;
   LetterLines lines;
   lines.update(view, kind);

@@ -1,7 +1,12 @@
 // Orders the messages of a durable actor, and decides whether retrying a dead letter would break
-// that order. A "followed change" is a message that reports a change to a record in a collection
-// that the actor kind follows. A "place" is a position in the delivery order, in the format of
-// Row::queue. The functions do no I/O.
+// that order. For example, message A fails and becomes a dead letter, and the actor then handles
+// message B. A retry would deliver A after B.
+//
+// An actor receives two sorts of messages. A "sent message" comes from a client or another actor. A
+// "followed change" reports a change to a record in a collection that the actor kind follows
+// (subscribes to). Both are stored as a Row (mail.hpp). Row::name is the key of that record, and
+// the text Row::queue gives the position in the delivery order. A "sort key" is such a position, in
+// the format of Row::queue. The functions do no I/O.
 #pragma once
 
 #include <functional>
@@ -19,17 +24,24 @@ namespace mainstay::cluster::mail {
 // followed changes.
 bool is_sent(std::string_view name);
 
-// Returns the key of the actor that a followed record refers to at `pointer`, or "" if there is
-// none. Numbers are normalized, so 7 and 7.0 refer to the same actor. However, an actor that
-// already exists under a key such as 7.0 keeps that key.
+// Returns the key of the actor that receives the changes to a followed record. `value` is the
+// record's value, and the key is read from its field at the JSON pointer `pointer`. Returns "" if
+// that field holds no string or number.
+//
+// Numbers are normalized, so 7 and 7.0 refer to the same actor. However, an actor that already
+// exists under a key such as 7.0 keeps that key.
 std::string followed_key(const record::StateReader& view, const std::string& kind,
                          const std::string& collection, const std::string& pointer,
                          const json::Value& value);
 
-// Returns the place of a sent message among the followed changes. A followed change is queued at
-// the commit that made it. A sent message belongs at the end of the commit that stored it
-// (`stored`). Its own `queue` refers to an earlier commit, because a sender cannot know its commit
-// in advance.
+// Returns the sort key with which a waiting message is merged with the followed changes, so that
+// all are delivered in commit order. `name`, `queue` and `stored` are the message's Row::name,
+// Row::queue and record. `times` gives the time of a commit.
+//
+// A followed change is queued at the commit that made it. A sender cannot know its commit in
+// advance, so the `queue` of a sent message is too early. For example, a message is prepared at
+// revision 10 and stored by commit 12. Its sort key then follows the changes of commit 12, and
+// precedes the changes of commit 13.
 std::string sort_key_among_changes(const record::TimeState& times, std::string_view name,
                                    std::string_view queue, const record::Record& stored);
 
@@ -40,16 +52,21 @@ record::Revision revision_of_change(std::string_view queue);
 // Returns the Row::queue to which a retry returns a dead letter.
 std::string former_sort_key(const Row& letter);
 
+// Selects one of the two sequences to which a dead letter belongs. See LetterLines.
 enum class Line : std::uint8_t { actor, sender };
 
-// An index of the dead letters of one actor kind. It sorts them into sequences called lines. Each
-// actor has one line with all its letters (Line::actor). It also has one line for each actor or
-// record that sends to it, with only that sender's letters (Line::sender).
+// An in-memory index of the dead letters of one actor kind. It sorts them into sequences called
+// lines. Each actor has one line with all its letters (Line::actor). It also has one line for each
+// actor or record that sends to it, with only that sender's letters (Line::sender).
 //
 // When an actor handles a message, earlier letters can no longer be retried in order. Two flags,
 // called marks, record this. The last earlier letter in the actor line gets Row::is_overtaken, and
 // the last earlier letter in the sender line gets Row::is_superseded. A mark also applies to all
 // earlier letters in the same line, so only one letter per line has to be updated.
+//
+// For example, an actor has the letters A1 and A2 from sender A, followed by B1 from sender B. It
+// then handles A3 from sender A. B1 is marked as overtaken, which covers all three letters. A2 is
+// marked as superseded, which covers A1 and A2.
 class LetterLines {
  public:
   using Test = std::function<bool(const std::string& name)>;
@@ -71,6 +88,7 @@ class LetterLines {
   std::map<std::string, std::vector<std::string>> sort_keys_;
 };
 
+// The effect that retrying a dead letter would have on the order of messages, from best to worst.
 enum class Retry : std::uint8_t {
   in_order,
   overtaken,  // The retry may run after the actor has handled a later message.

@@ -1,3 +1,11 @@
+// A backup service writes its status to a row, and its last listing of the repository to another
+// row. This file parses both, and evaluates a service in three steps:
+//
+//   1. saved_state_of() parses the status row.
+//   2. measure_loss() counts the commits that the service has not saved yet.
+//   3. exposure_of() derives the state of the protection, and its Cause (a reason code).
+//
+// "Bookkeeping" commits (is_bookkeeping()) hold no user data, and do not count as a loss.
 #include "runtime/cluster/recovery.hpp"
 
 #include <algorithm>
@@ -41,8 +49,9 @@ json::Value listed_set_value(const Listing::Set& set) {
   return value;
 }
 
-// Returns the cause of the problem in a service's row. The stored code counts only if it was
-// written for the current problem, which its time shows. An unknown code counts as
+// Returns the cause of the problem in a service's row. The field "problem_cause" holds a code and
+// the start time of the problem that the code describes. If that time differs from "problem_since",
+// the code belongs to an earlier problem and is ignored. An unknown code counts as
 // `repository_error`.
 Cause cause_in(const json::Value& row) {
   const std::string problem = text_of(row, "problem");
@@ -136,7 +145,8 @@ SavedState saved_state_of(const json::Value& row) {
   return saved;
 }
 
-// Leaves the figures unknown if the retained changes do not reach back to the backup.
+// Leaves `unsaved_commits` and `unsaved_since` unchanged if some commits after the last saved one
+// have expired (`counters.floor`), because they can no longer be examined.
 void measure_loss(const record::StateReader& view, std::uint64_t commits_max, SavedState& saved) {
   if (saved.revision == 0 && !saved.restorable_until) return;
   const auto revision =
@@ -146,8 +156,9 @@ void measure_loss(const record::StateReader& view, std::uint64_t commits_max, Sa
   if (!revision || *revision < counters.floor) return;
   const record::TimeState times = record::read_time_state(view);
   std::uint64_t commits = 0, read = 0;
-  // Counts the commits after the backup, except bookkeeping commits, which hold no user data. When
-  // either limit is reached, all remaining commits are counted without being read.
+  // Counts the commits after the last saved one, except bookkeeping commits. The scan stops when it
+  // has counted `commits_max` commits, or has read `commits_read_max` commits (`is_last`). All
+  // remaining commits are then assumed to hold user data, and are added to the count.
   view.scan_commits(*revision, [&](const record::Commit& commit) {
     const bool is_last = ++read == commits_read_max;
     if (is_bookkeeping(commit) && (!is_last || commit.revision == counters.revision)) return true;
@@ -189,6 +200,15 @@ std::string Exposure::text() const {
                      lost_commits == 1 ? "" : "s", why);
 }
 
+// The first rule that applies gives the state:
+//
+//   unknown    The caller's data may be stale (`now` is empty).
+//   no_backup  The service has reported no restorable time.
+//   failing    The repository is wrong or has diverged.
+//   unknown    The state of the service is unknown.
+//   failing    The service is not running, or reports a problem.
+//   behind     A write has been unsaved for too long, or the last saved commit is unknown.
+//   safe       None of the above.
 Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   using State = Exposure::State;
   Exposure exposure;
@@ -209,9 +229,12 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   };
   if (saved.at) exposure.report_age = age_of(saved.at);
   const bool runs = saved.state == "running";
-  // A service that is not running reports that as its fault, unless its repository is invalid.
+  // If the service is not running, the cause is `not_running` instead of the problem that it last
+  // reported. An invalid repository takes precedence over both.
   const Cause fault = runs || is_repository_invalid ? saved.cause : Cause::not_running;
   exposure.reason = fault == Cause::not_running ? "its state is " + saved.state : saved.problem;
+  // The age of the oldest unsaved write. If that is unknown, the age of the last restorable time is
+  // used.
   const Millis unsaved =
       saved.unsaved_commits == 0
           ? Millis{}

@@ -39,6 +39,7 @@ struct Listing {
     std::string damage = {};
   };
 
+  // The cluster's ID and the repository's name.
   std::string cluster, repository;
   std::string at;               // Empty if the repository has never been listed.
   std::string problem;          // Why the last attempt to list the repository failed.
@@ -50,7 +51,8 @@ struct Listing {
 json::Value to_value(const Listing& listing);
 Listing listing_of(const json::Value& row);
 
-// A backup service's row in `states`, together with the service's status in the cluster.
+// The status of one backup service. Most fields come from the service's row in the collection
+// `states` (backups.hpp), where the service reports what it has saved.
 struct SavedState {
   struct Set {
     std::string name;
@@ -59,9 +61,13 @@ struct SavedState {
   std::string cluster, repository, problem;
   Cause cause = Cause::none;  // The cause of `problem`.
   std::string running;        // The kind of the backup in progress, or "".
+  // `at` is the time of the service's last report, and `problem_since` is when `problem` began.
+  // `restorable_until` is the latest time that the backups can restore. `next_full` is when the
+  // next full backup is due.
   std::optional<WallTime> at, problem_since, restorable_until, next_full;
   Set full, increment;            // The newest full backup and the newest differential backup.
   record::Revision revision = 0;  // The last commit that can be restored, or 0 if it is unknown.
+  // The log index of the newest full or differential backup.
   std::uint64_t newest_set_entry = 0;
   // Related clusters in the repository between which a restore cannot choose.
   std::vector<std::string> rivals;

@@ -82,8 +82,10 @@ StopSafety can_stop_safely(const ClusterView& view, NodeId node) {
       node == view.self ? view.takes_part : member != nullptr && member->takes_part;
   const std::uint64_t other_ready_voters =
       view.voters_taking_part - (takes_part && view.voters_taking_part > 0 ? 1 : 0);
-  // A lagging follower may have been promoted without having applied that change, so its own member
-  // list is not reliable. It counts as a non-voter only if all voters take part without it.
+  // On a follower, the member list may be outdated, because the follower may have been promoted
+  // without having applied that change. The follower therefore relies on the leader's counts. If
+  // the other ready voters already make up all voters, the follower cannot be a voter. In every
+  // other case it is treated as one.
   const bool voter = leads ? member != nullptr && member->voter : other_ready_voters < view.voters;
   if (!voter) return can_stop_non_voter_safely(node);
   return can_stop_voter_safely(node, view.voters, other_ready_voters,

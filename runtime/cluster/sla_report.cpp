@@ -21,8 +21,9 @@ bool overlaps(const Span& a, const Span& b) {
   return a.from < b.until && b.from < a.until;
 }
 
-// Returns the part of the month from the first recorded span to the last time for which every node
-// has reported.
+// Returns the part of the month that has complete measurements. It starts with the first recorded
+// span. It ends `settled_after` before the end of the last span, because some nodes may not have
+// reported that final period yet.
 Span measured_part(const std::vector<Span>& served, const Span& month) {
   // `known` starts inverted, and grows to cover all spans.
   Span known{month.until, month.from};
@@ -70,9 +71,10 @@ Clocks clocks_of(const json::Value& status) {
 
 Result<Report> report_of(const Month& month, std::vector<Span> served, const Clocks& clocks,
                          WallTime now) {
-  // A span that was recorded while the clocks were ahead lies in the future, and the time up to it
-  // would count as an outage. The report fails while such a period reaches beyond the present.
-  // Otherwise, spans in the future are dropped.
+  // A span that was recorded while the clocks were ahead lies in the future, and the gap before it
+  // would count as an outage. The report therefore fails if a period of wrong clocks overlaps the
+  // month and reaches beyond the present. Otherwise, the spans that start in the future are
+  // dropped.
   for (const Span& period : clocks.uncertain)
     if (overlaps(period, month.span) && period.until > now + clock_error_max)
       return fail(Errc::conflict,

@@ -49,9 +49,10 @@ struct Report {
   bool stale = false;
 };
 
-// Builds the report for one month. `now` is the time on the caller's own clock. Fails with
-// `not_found` if nothing was measured in that month, and with `conflict` if the cluster's clocks
-// are wrong.
+// Builds the report for one month. `served` holds the periods in which the cluster was recorded as
+// available, and each gap between them is an outage. `now` is the time on the caller's own clock.
+// Fails with `not_found` if nothing was measured in that month, and with `conflict` if the
+// cluster's clocks are wrong.
 Result<Report> report_of(const Month& month, std::vector<Span> served, const Clocks& clocks,
                          WallTime now);
 

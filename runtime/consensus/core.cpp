@@ -1,11 +1,23 @@
 // Implements the public methods of the Raft core, the dispatch of incoming messages, and the
 // assembly of each Ready (the batch of outputs that the caller must process).
 //
+// The state is in Core::Impl (core_impl.hpp). These members appear most often:
+//
+//   log          the durable entries, and the in-memory entries that follow them
+//   persists     the disk writes that the caller has received but not yet reported as durable
+//   memberships  the current member list, and earlier lists that a truncation could restore
+//   progress     on a leader, how far each member's log matches
+//   rounds       on a leader, the heartbeat rounds that confirm linearizable reads
+//   pulling      the snapshot that the caller is downloading
+//   installing   the snapshot that is replacing this node's log and state
+//
 // A change to the term, the vote or the log passes through three stages. It is "unhanded" while it
 // exists only in memory, "handed" once a Ready has given it to the caller as a Persist, and
 // "stored" once the caller reports that it is durable. Messages in `outgoing` are sent at once.
 // Messages in `waiting` are sent only when all earlier changes are stored. Committed entries are
 // "emitted" when a Ready returns them. `strangers` counts the dropped messages.
+//
+// MUTANT(name) guards a deliberate bug for mutation testing, and is false in a normal build.
 #include "runtime/consensus/core.hpp"
 
 #include <algorithm>
@@ -155,6 +167,8 @@ void Core::Impl::dispatch(const Message& message) {
   ++strangers;
 }
 
+// Completes all writes up to `mark`, and releases the messages that waited for them. A leader
+// counts itself only for durable entries, so the commit index may advance as a result.
 void Core::Impl::stored(const PersistMark& mark) {
   for (PendingPersist& persist : persists.complete(mark)) {
     if (persist.stores_to > log.stored()) log.stored_to(persist.stores_to);
@@ -172,6 +186,8 @@ void Core::Impl::stored(const PersistMark& mark) {
   advance_commit();
 }
 
+// `applying` holds the last index and the size of each emitted batch that is not applied yet.
+// Removing the applied batches lets can_apply() release more entries.
 void Core::Impl::applied(Index index) {
   ASSERT_MSG(index <= emitted, "applied more than was committed");
   applied_to = std::max(applied_to, index);
@@ -338,6 +354,7 @@ Status Core::Impl::status() const {
   status.installing_snapshot = installing.has_value();
   status.conflict = conflict;
   status.reach = reach;
+  // A leader gets no reports from itself, so its own item is filled from the local state.
   for (const auto& [id, member] : progress) {
     const bool self = id == options.id;
     status.snapshot_wanted = status.snapshot_wanted || member.snapshot_wanted;

@@ -48,6 +48,7 @@ struct CoreOptions {
   std::uint32_t election_ticks_max = 30;
   // A leader transfers the leadership if its own write to disk has been pending for this long.
   std::uint32_t disk_stall_ticks = 40;
+  // A member counts as close to the end of the leader's log if it lacks at most this many entries.
   std::uint32_t promote_lag_entries = 1000;
   // A learner is promoted to a voter once it has stayed within `promote_lag_entries` of the end of
   // the leader's log for this many ticks.
@@ -74,9 +75,11 @@ struct CoreOptions {
   // between two nodes that both have the default priority and no zone.
   bool has_zone = false;
   std::uint8_t priority = limits::node_priority_default;
-  // The delay before a voter that can reach more voters becomes the leader.
+  // The leader transfers the leadership to a voter that has been able to reach more voters than the
+  // leader for this long.
   std::uint32_t reach_delay_ticks = 250;
-  // The delay before a voter with a higher priority becomes the leader.
+  // The leader transfers the leadership to a voter that has been preferable by its higher priority
+  // for this long.
   std::uint32_t failback_ticks = 3000;
 };
 
@@ -178,6 +181,7 @@ struct Status {
   Term term = 0;
   NodeId vote;
   NodeId leader;  // Unset if the leader is unknown.
+  // The first and the last index of the log, and the index up to which the log is durable.
   Index first = 0;
   Index last = 0;
   Index stored = 0;

@@ -63,9 +63,12 @@ struct Core::Impl {
   bool has_ready() const;
   Ready take_ready();
   Persist take_persist();
+  // Moves the messages in `waiting` to the Ready, or holds them for an earlier disk write.
   void route_waiting(Ready& ready);
   std::vector<Entry> take_committed();
+  // Returns true if the next Ready can carry committed entries.
   bool can_apply() const;
+  // Returns true if the next Ready needs a disk write.
   bool must_persist() const;
   Status status() const;
   // Creates a message to a member, addressed to its current incarnation.
@@ -74,6 +77,7 @@ struct Core::Impl {
   void send(Message message);  // Sends the message with the next Ready.
   // Sends the message once all state changes so far are durable.
   void send_after_stored(Message message);
+  // Drops the append replies in `waiting`, because their entries are about to be replaced.
   void forget_waiting_acks();
 
   // --- election.cpp ---
@@ -83,6 +87,7 @@ struct Core::Impl {
   void campaign(bool forced);
   void start_candidacy(bool forced);
   void request_votes(MessageType type, Term campaign_term, bool forced);
+  // Counts the votes, and moves on to the next role if the election is won or lost.
   void check_election();
   bool may_campaign() const;
   // Returns true if the whole log, the term and the vote are durable.
@@ -92,14 +97,20 @@ struct Core::Impl {
   void reset_election_timer();
   // Returns the extra ticks that this node waits before it campaigns.
   std::uint32_t election_patience() const;
+  // Sets an election timeout of only a few ticks.
   void campaign_soon();
   void become_follower(Term new_term, NodeId new_leader);
   void become_leader();
   void leave_leadership();
   void forget_leader();
   bool is_from_second_leader(const Message& message) const;
+  // Records that the sender leads this term, and restarts the election timer.
   void hear_leader(const Message& message);
+  // Returns true if this node is the leader, or heard from a leader within the minimum election
+  // timeout.
   bool leader_is_fresh() const;
+  // Adopts the message's higher term where Raft requires it. Returns false if the message must be
+  // dropped.
   bool accept_higher_term(const Message& message);
   void answer_lower_term(const Message& message);
   void on_vote(const Message& message);
@@ -108,14 +119,18 @@ struct Core::Impl {
   void on_pre_vote_reply(const Message& message);
   // Abandons this node's pre-vote in favor of a better candidate.
   void yield_to_rival(const Message& message);
+  // Counts a candidate's vote for itself, once that vote is durable.
   void own_vote_stored(const HardState& durable);
+  // Makes a leader step down if it has not heard from a quorum for an election timeout.
   void check_quorum();
   void report_unreachable(NodeId peer);
 
   // --- replication.cpp ---
   Result<Index> propose(std::vector<Entry> entries);
+  // Appends an entry to the leader's own log, and returns its index.
   Index append_own(Entry entry);
   void send_appends();
+  // Resets the per-tick limit on the bytes that are sent to each lagging member.
   void tick_catch_up();
   void send_appends_to(NodeId id, Progress& progress);
   // The purpose of an append message. A `probe` has no entries, and checks whether the logs match.
@@ -132,7 +147,9 @@ struct Core::Impl {
   void on_append_rejected(const Message& message, Progress& progress);
   void on_heartbeat(const Message& message);
   void on_heartbeat_reply(const Message& message);
+  // Records that a member has stored the leader's entries up to `index`.
   void acknowledged(NodeId id, Progress& progress, Index index);
+  // On a leader, commits the entries that a quorum has stored.
   void advance_commit();
   void commit_to(Index index);
   bool committed_in_this_term() const;
@@ -144,7 +161,9 @@ struct Core::Impl {
   void on_read_index_reply(const Message& message);
   bool can_begin_read_round() const;
   void begin_read_round();
+  // Contacts the remaining voters if a read round is still unconfirmed.
   void tick_reads();
+  // Answers the reads whose round of heartbeats a quorum has confirmed.
   void deliver_reads();
   void answer_read(const ReadRequest& request, Index index);
   void refuse_reads();
@@ -153,21 +172,30 @@ struct Core::Impl {
   // --- membership.cpp ---
   bool is_addressed_to_us(const Message& message) const;
   bool sender_is_known(const Message& message) const;
+  // Returns true if an unknown sender may belong to a membership that this node has not received
+  // yet.
   bool sender_may_be_newer(const Message& message) const;
   VoterSets voter_sets() const;
   bool is_voter(NodeId id) const;
+  // Returns true if this node is a voter, or would be one again if uncommitted changes were
+  // truncated.
   bool may_be_voter() const;
   Result<Index> propose_membership(Membership next);
   Result<void> may_change_membership() const;
+  // Adds and removes items of `progress`, so that it matches the current membership.
   void sync_progress();
   void tick_promotion();
   void step_down_if_removed();
 
   // --- transfer.cpp ---
   Result<void> transfer(NodeId to);
+  // Aborts a transfer that takes too long.
   void tick_transfer();
+  // Gives up the leadership if this node should not lead.
   void tick_handover();
+  // Returns true if the leader's disk has stalled for so long that another node should lead.
   bool tick_disk_stall();
+  // Tells the target of the transfer to campaign, if it has the whole log.
   void try_timeout_now(NodeId id, const Progress& progress);
   void on_timeout_now(const Message& message);
   enum class Ranking : std::uint8_t { by_log, by_merit };
@@ -181,6 +209,7 @@ struct Core::Impl {
 
   // --- preference.cpp ---
   Merit own_merit() const;
+  // Returns true if any member has a zone or a priority other than the default.
   bool has_labelled_member() const;
   void tick_preference();
   bool may_be_preferred(NodeId id, const Progress& member) const;
@@ -188,9 +217,11 @@ struct Core::Impl {
 
   // --- snapshot.cpp ---
   void offer_snapshot(NodeId id, Progress& progress);
+  // Offers a snapshot that is sent as a stream of database rows instead of a file.
   void offer_rows(NodeId id, Progress& member);
   NodeId choose_row_source(NodeId receiver, const Progress& member) const;
   void send_offer(NodeId id, const Progress& member);
+  // Repeats the snapshot offers that are still open.
   void tick_offers();
   void on_snapshot(const Message& message);
   void on_snapshot_reply(const Message& message);
@@ -211,9 +242,12 @@ struct Core::Impl {
   Index compare_last_write(const Message& probe) const;
   Index compare_entries(const Message& append) const;
   void snapshot_lacks_writes(const SnapshotMeta& snapshot);
+  // Records that the leader's log contradicts this node's log, and stops following that leader.
   void begin_conflict(Conflict::Kind kind, Index index);
+  // Confirms the conflict if the ignored leader keeps sending heartbeats.
   void watch_conflicting_leader(const Message& message);
   bool conflict_allows_vote(const Message& request) const;
+  // Called when `commit` has advanced. It ends a conflict that has thereby been resolved.
   void note_commit();
 
   // --- Constant after construction ---
@@ -253,6 +287,7 @@ struct Core::Impl {
   std::uint32_t election_timeout = 0;
   std::uint32_t leader_silence = 0;  // Ticks since the last message from a leader.
   std::uint32_t heartbeat_elapsed = 0;
+  // Ticks since the leader's last check_quorum() test.
   std::uint32_t quorum_elapsed = 0;
   // The next three fields tell a stall of the leader's own disk from a stall of all disks. While
   // the leader's disk is slow, another voter proves that its disk works by storing the entry
@@ -264,6 +299,7 @@ struct Core::Impl {
       // The remaining pre-votes that use a very short timeout, because the connection to the leader
       // closed.
       0;
+  // `election_timeout` is the very short timeout that campaign_soon() sets.
   bool timer_is_quick = false;
 
   // --- Elections ---
@@ -297,7 +333,8 @@ struct Core::Impl {
   // A "row stream" is a snapshot that is sent as database rows instead of a file. This is the
   // leader's commit index in its latest offer of one.
   Index offered_commit = 0;
-  // The row stream in `pulling` has been received, but is installed only after the next offer.
+  // The row stream in `pulling` has been received, but is ahead of `offered_commit`. It is
+  // installed only if the leader's next offer shows that the leader has committed that far.
   bool rows_staged = false;
   std::optional<SnapshotMeta> installing;
   // `installing` has not been handed to the caller in a Persist yet.
@@ -316,6 +353,7 @@ struct Core::Impl {
   bool draining = false;
   bool disk_low = false;
   bool quarantined = false;
+  // The number of voters that this node can reach, including itself.
   std::uint8_t reach = 0;
 
   // --- The next Ready ---

@@ -1,9 +1,24 @@
 // Implements Raft elections, with randomized timers, pre-vote, voting, check-quorum and role
 // changes. See Ongaro's thesis, section 9.6 for pre-vote and section 6.2 for check-quorum.
 //
+// An election has these steps:
+//
+//   1. The timer expires in tick_election(), and campaign() requests pre-votes.
+//   2. With a quorum of pre-votes, start_candidacy() raises the term and requests real votes.
+//   3. With a quorum of votes, become_leader() appends a no-op entry.
+//
+// check_election() counts the votes in steps 2 and 3. A node that loses becomes a follower again.
+//
 // There are two shortcuts. A follower whose connection to the leader closes makes up to three
-// "quick" campaigns, with a timeout of only a few ticks. A "forced" election, which a leadership
-// transfer orders, skips the pre-vote and is allowed although the leader is alive.
+// "quick" campaigns, with a timeout of only a few ticks. `quick_campaigns` counts the remaining
+// ones, and `timer_is_quick` is set while such a timeout runs. A "forced" election, which a
+// leadership transfer orders, skips the pre-vote and is allowed although the leader is alive.
+//
+// The state is declared in core_impl.hpp. `persists` holds the disk writes that are not durable
+// yet, and `handed` is the term and vote last given to the disk. `pulling` and `installing` are set
+// while a snapshot is downloaded and installed. `conflict` is set if a leader's log contradicts
+// this node's. MUTANT(name) guards a deliberate bug for mutation testing, and is false in a normal
+// build.
 #include "runtime/consensus/core_impl.hpp"
 
 namespace mainstay::consensus {
@@ -328,6 +343,8 @@ bool Core::Impl::is_from_second_leader(const Message& message) const {
 void Core::Impl::hear_leader(const Message& message) {
   if (role != CoreRole::follower || leader != message.from) {
     become_follower(term, message.from);
+    // A leader that later reports a lower read index has lost committed entries, and its reads are
+    // rejected.
     read_floor = commit;
   }
   leader_incarnation = message.from_incarnation;

@@ -1,5 +1,11 @@
 // Implements membership changes, which affect one member at a time (Ongaro's thesis, section 4.1).
 // It also decides from which senders the core accepts messages.
+//
+// A member is identified by its node ID and its incarnation, which is the random ID of its data
+// directory. `memberships` (MembershipHistory) tracks the member lists in the log. A list takes
+// effect as soon as it is appended. On a leader, `progress` records how far each member's log
+// matches. MUTANT(name) guards a deliberate bug for mutation testing, and is false in a normal
+// build.
 #include "runtime/base/limits.hpp"
 #include "runtime/consensus/core_impl.hpp"
 

@@ -69,9 +69,9 @@ class Progress {
   // For a learner, how many ticks it has stayed close enough to the end of the log to be promoted.
   std::uint32_t close_ticks = 0;
   std::uint32_t offer_ticks = 0;  // Ticks since the snapshot was last offered.
-  // The bytes of already committed entries that were sent in this tick, minus the bytes of entries
-  // proposed in this tick. The leader pauses when this reaches a limit, which bounds the rate at
-  // which a lagging member catches up.
+  // Limits the rate at which a lagging member catches up. Sending already committed entries adds
+  // their bytes, and proposing new entries subtracts theirs. The leader stops sending to the member
+  // when the value reaches a limit, and resets it at each tick.
   std::int64_t catch_up_bytes = 0;
   // Check for lost appends when the member next replies to a heartbeat.
   bool check_for_loss = false;

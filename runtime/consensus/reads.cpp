@@ -1,6 +1,12 @@
 // Implements ReadIndex for linearizable reads (Ongaro's thesis, section 6.4). The leader confirms
 // with one round of heartbeats that it is still the leader. Followers request the read index from
 // the leader. See docs/decisions/0015-fewer-messages.md.
+//
+// On the leader, `rounds` (ReadRounds) queues the reads and tracks which voters have confirmed each
+// round. On a follower, `forwarded_reads` holds the reads that await the leader's reply. Results go
+// to `read_states` as {context, index}, where `context` is the caller's ID for the read, and the
+// index 0 rejects the read. MUTANT(name) guards a deliberate bug for mutation testing, and is false
+// in a normal build.
 #include "runtime/consensus/core_impl.hpp"
 
 namespace mainstay::consensus {
@@ -33,6 +39,7 @@ void Core::Impl::on_read_index(const Message& message) {
     rounds.confirm(message.from, rounds.newest());
     deliver_reads();
   }
+  // This node and the requesting follower both count as confirmations of the leadership.
   const auto votes = [&](NodeId id) { return id == options.id || id == message.from; };
   if (committed_in_this_term() && has_quorum(voter_sets(), votes))
     return answer_read(request, commit);

@@ -1,6 +1,14 @@
-// Encodes and decodes a recording of Raft inputs (input_ring.hpp). Numbers are varints with seven
-// bits per byte, and the high bit is set in all but the last byte. A length precedes each
-// variable-size value and each half of the ring. A CRC32C ends the dump.
+// Encodes and decodes a recording of Raft inputs (input_ring.hpp). The recording is a ring with two
+// halves, and a dump has this layout:
+//
+//   dump:  magic, size of older half, older half, size of newer half, newer half, CRC32C
+//   half:  one Checkpoint (the core's status), followed by Inputs (calls to the core)
+//
+// Numbers are varints with seven bits per byte, and the high bit is set in all but the last byte. A
+// length precedes each variable-size value. Of a payload, only the length is written.
+//
+// Writer and Reader are called with a list of values, and handle each value with the overload of
+// one() for its type. After the first failure, `good_` stays false.
 //
 // The codec is separate from runtime/wire, because the consensus layer must not depend on the wire
 // layer. The format need not be stable, because a dump is read with the release that wrote it.

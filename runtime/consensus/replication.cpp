@@ -1,11 +1,22 @@
 // Implements log replication: proposals, appends, their replies, and the commit index (Raft paper,
 // sections 5.3 and 5.4).
 //
+// An entry passes through these steps:
+//
+//   1. propose() appends it to the leader's log, and sets `dirty`.
+//   2. Because of `dirty`, the next Ready (batch of outputs) calls send_appends().
+//   3. A follower accepts it in on_append(), and replies once it is durable.
+//   4. on_append_reply() records the reply, and advance_commit() commits it with a quorum.
+//
 // The leader keeps a Progress for each member. It "probes" a member with single appends until it
 // knows where their logs match, and then replicates without waiting. An append without entries is
-// either such a probe or a "notice", which only announces the commit index. Setting `dirty` makes
-// the next Ready call send_appends(). Appends and heartbeats also carry the number of the newest
-// read round in `context`, so that each reply confirms the leadership for waiting reads.
+// either such a probe or a "notice", which only announces the commit index.
+//
+// Appends and heartbeats also serve other parts of the core. They carry the number of the newest
+// read round in `context`, so that each reply confirms the leadership for waiting reads (`rounds`).
+// describe_last_write(), check_append() and check_heartbeat() detect a disk that was rolled back to
+// an older copy. try_timeout_now() continues a leadership transfer. MUTANT(name) guards a
+// deliberate bug for mutation testing, and is false in a normal build.
 #include <algorithm>
 #include <utility>
 
@@ -154,6 +165,8 @@ void Core::Impl::on_append(const Message& message) {
   commit_heard = std::max(commit_heard, message.commit);
   if (installing) return;  // The log is about to be replaced. The leader will send again.
   if (!check_append(message)) return;
+  // `before_commit` means that the append starts among the entries that this node has already
+  // committed. Such an append is acknowledged, but adds no entries.
   const bool before_commit = message.index < commit;
   const bool matches =
       message.index <= log.last() &&
@@ -168,8 +181,9 @@ void Core::Impl::on_append(const Message& message) {
   reply.context = message.context;
   reply.applied = applied_to;
   if (before_commit) {
-    // If a disk was rolled back, even the leader of the term that committed these entries may lack
-    // them. The reply therefore does not skip ahead to the commit index.
+    // Standard Raft would acknowledge this node's whole commit index, because a leader has all
+    // committed entries. After a disk was rolled back, the leader may lack some of them. The reply
+    // therefore covers at most the entries in this append.
     reply.index = std::min(commit, message.index + message.entries.size());
   } else {
     accept_entries(message);

@@ -1,8 +1,10 @@
-// Every restore generates a new incarnation (the ID of a data directory), so a plan cannot recreate
-// a member that has already voted. The nodes therefore do not know each other's incarnations yet.
-// The log of a restored node starts with placeholders instead of members. In place of an
-// incarnation, each placeholder holds the same fingerprint of the restored data. No real node is a
-// voter yet.
+// Forms a cluster from several nodes that were each restored from a backup.
+//
+// A membership must name each node's incarnation (the random ID of its data directory). Every
+// restore generates a new incarnation, so that it cannot recreate a member that has already voted.
+// The nodes therefore do not know each other's incarnations yet, and the log of a restored node
+// starts with placeholders instead of members. In place of an incarnation, each placeholder holds
+// the same fingerprint (hash) of the restored data. No real node is a voter yet.
 //
 // The nodes announce their fingerprints to each other. When all fingerprints match, the node with
 // the lowest ID appends the real membership as the first entry, and signals the others to start.

@@ -26,7 +26,7 @@ namespace {
 constexpr Index write_search_entries_max = 256;
 
 // The value of a fingerprint (the hash of a write) if no write was found. Releases before 0.6.0
-// send 0. Real fingerprints are 2 or more, because find_last_write() sets that bit.
+// send 0. A real fingerprint is never 0 or 1, because find_last_write() combines it with `| 2`.
 constexpr std::uint64_t write_not_found = 1;
 
 // The result of a backward search for the last entry that holds a write. No entry after `index`
@@ -49,8 +49,9 @@ LastWrite find_last_write(const UnstableLog& log, Index up_to) {
   return {index};
 }
 
-// Returns true if this node or the leader has discarded the entry with the last write, so that only
-// the terms can be compared.
+// Returns true if log compaction prevents a comparison of the last writes. `own` is this node's
+// last write. Either the search for it ran into this node's compacted entries, or the leader's
+// search (`hint_term`, `hint_index`) stopped without a result before it reached that write.
 bool is_compacted(const LastWrite& own, const UnstableLog& log, const Message& append) {
   if (!own.found()) return own.index > 0 && own.index < log.first();
   return append.hint_term == write_not_found && own.index <= append.hint_index;
@@ -92,6 +93,8 @@ Index Core::Impl::compare_term(Index index, Term leaders_term) const {
 // have the same index but different fingerprints, or if one log has a write after the other's last
 // write.
 Index Core::Impl::compare_last_write(const Message& probe) const {
+  // In a probe, `hint_index` is the index of the leader's last write, and `hint_term` is the
+  // fingerprint of that write. An older release sends no fingerprint.
   if (probe.hint_term == 0 || probe.hint_index > probe.index || !options.compare_payloads ||
       !log.matches(probe.index, probe.log_term) || MUTANT(last_write_not_compared))
     return 0;
@@ -124,9 +127,14 @@ bool Core::Impl::check_append(const Message& append) {
   const bool may_differ_earlier = differs != 0;
   if (differs == 0) differs = compare_entries(append);
   if (differs == 0) return true;
-  // The logs differ. If this node has a write at or after that point, or cannot rule one out, the
-  // leader may lack a write. Otherwise the logs might still differ at an earlier write, unless the
-  // difference was found in the appended entries themselves.
+  // The logs differ at the index `differs`. There are three cases:
+  //
+  //   1. This node has a write at or after that index, or cannot rule one out. The leader may
+  //      lack that write, so the conflict is `missing_writes`.
+  //   2. The difference lies before the appended entries, so an earlier write may differ too.
+  //      This node rejects the append, and asks for a probe at its own last write.
+  //   3. The difference is in the appended entries, and affects no write of this node. The
+  //      conflict is `other_entries`.
   const LastWrite write = find_last_write(log, log.last());
   const bool may_be_lost = write.index >= differs || is_compacted(write, log, append);
   if (may_be_lost && !MUTANT(lost_writes_start_over))
@@ -185,8 +193,9 @@ void Core::Impl::begin_conflict(Conflict::Kind kind, Index index) {
 }
 
 // Confirms the conflict if the ignored leader keeps sending heartbeats. A leader without a quorum
-// would step down within two election timeouts. Both heartbeats and ticks are counted, because a
-// few delayed heartbeats prove nothing.
+// would step down within two election timeouts, so this function waits for three. It requires both
+// that this time has passed and that enough heartbeats for it have arrived. A few delayed
+// heartbeats from a leader that has already stepped down thus cannot confirm the conflict.
 void Core::Impl::watch_conflicting_leader(const Message& message) {
   if (!conflict || message.type != MessageType::heartbeat) return;
   if (conflict->kind == Conflict::Kind::rolled_back)

@@ -1,11 +1,20 @@
 // Implements snapshot transfer in the Raft core (Ongaro's thesis, chapter 5). The core handles only
-// metadata. The leader offers a snapshot, the follower's caller downloads the data outside the core
-// (`pulling`), and one disk write (a Persist) then switches the node over (`installing`). The old
-// log and state stay valid until that write is durable.
+// metadata. A transfer has these steps:
+//
+//   1. The leader offers a snapshot (offer_snapshot()), and repeats the offer until it is answered.
+//   2. The follower sets `pulling` and `offer_pull` (on_snapshot()). The next Ready then asks the
+//      core's caller to download the data.
+//   3. The caller reports the download (snapshot_received()), and the follower sets `installing`.
+//   4. One disk write (a Persist) switches the node over. The old log and state stay valid until
+//      that write is durable. finish_installing() then replies to the leader.
 //
 // There are two kinds of snapshot. A snapshot file comes from the leader, and has a fixed index. A
 // "row stream" is read directly from the database of the leader or of another follower. Its offer
 // names only the oldest acceptable index, and the state that arrives may be newer.
+//
+// For example, the leader offers index 100 while its commit index (`offered_commit`) is 150. Rows
+// that arrive at index 140 are installed at once. Rows at index 160 are set aside (`rows_staged`),
+// and are installed only if the next offer has a commit index of at least 160.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -71,6 +80,7 @@ void Core::Impl::send_offer(NodeId id, const Progress& member) {
   offer.snapshot = member.offered();
   if (is_row_stream(offer.snapshot.id)) {
     offer.commit = commit;
+    // In an offer, the field `hint_index` carries the ID of the node that streams the rows.
     offer.hint_index = choose_row_source(id, member).value;
   }
   send(std::move(offer));

@@ -1,3 +1,13 @@
+// An adapter definition is loaded in these steps (AdapterFiles::take()):
+//
+//   1. DefinitionFiles (`files_`) reads the file and its mappings, and watches them for changes.
+//   2. integration::parse_definition() converts them to an AdapterDefinition.
+//   3. Libraries (`loader_`) opens the definition's shared library, if it names one. The library
+//      adds its kinds to AdapterKinds, which creates an adapter from the name of its kind.
+//   4. try_out() creates the adapter once, to find errors in its settings.
+//
+// take_each() repeats this for every file. If a file is invalid, it records the error and keeps the
+// previous definition.
 #include "runtime/daemon/adapters.hpp"
 
 #include <utility>

@@ -68,8 +68,10 @@ class AdapterFiles {
   integration::DefinitionsPtr now_;
   // The result of shown() for each adapter name.
   std::map<std::string, json::Value> shown_;
+  // The paths of the libraries that are already loaded.
   std::set<std::string> libraries_;
   Libraries loader_;
+  // Runs the test of a library's adapter on another thread, with a timeout.
   SettingsChecks checks_;
 };
 

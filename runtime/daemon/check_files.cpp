@@ -43,9 +43,9 @@ bool access_is_denied(const std::string& path, int access) {
 // Returns true if mainstayd has launched this check. That is the case if the parent process has
 // that name, or if the data directory's lock file holds the parent's process ID.
 //
-// Before mainstayd switches to another release, it lets that release check the files. The caller
-// then skips the actor programs. A broken program is equally broken in both releases, so it must
-// not block an upgrade or a rollback.
+// Before mainstayd switches to another release, it lets that release check the files. In that case,
+// check_files() does not test the actor programs. A broken program is equally broken in both
+// releases, so it must not block an upgrade or a rollback.
 bool is_asked_by_node(const config::Config& config) {
   const auto parent =
       sys::File::open("/proc/" + std::to_string(::getppid()) + "/comm", sys::File::Mode::read);

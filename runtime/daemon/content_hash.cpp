@@ -26,7 +26,8 @@ bool is_site_setting(const json::Member& setting, bool is_in_list) {
   const std::string name = lower(setting.first);
   const std::string text = setting.second.is(json::Type::string) ? setting.second.text() : "";
   if (name.ends_with("_file") || name.ends_with("-key")) return true;
-  // The value is a URL, and is not a template with a {placeholder}.
+  // The value is a URL, and is not a template with a {placeholder}. The "://" must come before any
+  // space or markup, so that a text that merely mentions a URL does not count.
   if (text.find("://") < text.find_first_of(" {<") && text.find('{') == std::string::npos)
     return true;
   if (text.starts_with('/') && has_last_word(name, {"directory"})) return true;
@@ -86,7 +87,8 @@ std::string content_hash(json::Value definition, const std::map<std::string, std
           word = json::Value::string(word.text().substr(word.text().rfind('/') + 1));
   }
   insert_named_files(definition, files);
-  // The "@RELEASE" suffix stays readable, so that only hashes of the same release are compared.
+  // The "@RELEASE" suffix of the library is appended unhashed. A reader can thus see whether two
+  // hashes come from the same release, and compare them only then.
   return hex_of(xxh3_128(json::canonical_text(definition) + library)).substr(0, 16) +
          library.substr(std::min(library.find('@'), library.size()));
 }

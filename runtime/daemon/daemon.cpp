@@ -1,3 +1,14 @@
+// A node's life has these steps:
+//
+//   1. run() loads the adapter and service definitions (AdapterFiles, ServiceFiles).
+//   2. It opens the store::NodeStore, which holds the Raft log and the records.
+//   3. It starts the node::Node, which owns the actors that replicate and serve the data.
+//   4. serve() starts the HTTP server and the background jobs, and waits for a signal.
+//   5. After a stop signal, serve() drains the node, and stops the server and the actors.
+//   6. run() returns, or restarts the process as another release during an upgrade.
+//
+// upgrade::Installation knows the installed releases and which of them starts next. The pointer to
+// it may be null. The asks_*() functions in signals.hpp give each signal its meaning.
 #include "runtime/daemon/daemon.hpp"
 
 #include <algorithm>
@@ -184,6 +195,7 @@ Result<http::ServerOptions> server_options(const config::Config& config, api::Ba
   options.tls_certificate = config.api_tls_certificate;
   options.tls_key = config.api_tls_key;
   options.threads = config.http_threads;
+  // The server "borrows" the network loop, and serves small (brief) requests on it.
   if (serves_on_network_thread(config)) options.borrowed = {&network.context(), api::is_brief};
   options.connections_max = connections_max(config);
   options.idle_timeout = config.http_idle_timeout;
@@ -211,6 +223,8 @@ api::ApiOptions api_options(const config::Config& config, const metrics::NodeMet
 // once. If a switch to another release is pending, the first stop signal only cancels that switch.
 bool ends_at_once(const std::optional<int>& signal) {
   if (!signal || !asks_to_end(*signal) || asks_to_start_again(*signal)) return false;
+  // A null `successor` means that no switch was pending, or that an earlier signal has cancelled
+  // it.
   return successor.exchange(nullptr) == nullptr;
 }
 
@@ -324,6 +338,9 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
     log_error("mainstayd", "{}", to_string(options.error()));
     return EXIT_FAILURE;
   }
+  // `monitor` fills the metric history and the event log. `sign_in` handles single sign-on,
+  // `notifier` sends alerts, and `samples` tests sample files against adapters. The API routes
+  // refer to all four.
   Monitor monitor{node.backend(), metrics, node.clock()};
   api::ApiOptions routes = api_options(config, metrics, monitor, adapters);
   oidc::Client sign_in{config.services_directory, node.clock()};
@@ -387,6 +404,7 @@ int run(const config::Config& config, const Surroundings& around) {
            config.node_id, config.data_directory);
   return_freed_memory_in_background();
   watch_threads();
+  // These objects record which adapter or service has crashed the process.
   sys::CrashNotes adapter_crashes{config.data_directory, "adapter"};
   sys::CrashNotes service_crashes{config.data_directory, "service"};
   const Libraries libraries{config.data_directory, around.release, true};
@@ -422,6 +440,8 @@ int run(const config::Config& config, const Surroundings& around) {
   ServerMeter server_meter;
   int exit_code = EXIT_FAILURE;
   std::jthread watchdog;
+  // The block ends the node and the actor system before the store is closed. `watchdog` is outside
+  // the block, so that it also limits the time that their destructors take.
   {
     kit::ActorSystemConfig system_config;
     caf::actor_system system{system_config};

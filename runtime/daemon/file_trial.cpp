@@ -1,3 +1,12 @@
+// The test of an adapter that reads a folder has three steps (read_in_folder()):
+//
+//   1. The file is written to the subdirectory "in" of a TrialFolder.
+//   2. A copy of the adapter's settings is pointed at that folder (settings_in()).
+//   3. A real adapter is created from these settings, and reads the file.
+//
+// An adapter reads inbound messages with fetch() and decode(). It reads the external system's data
+// for a reconciliation with observe(). OneAdapter holds the parsed definition, and the factories
+// (`kinds`) that create an adapter from it.
 #include "runtime/daemon/file_trial.hpp"
 
 #include <algorithm>

@@ -88,6 +88,8 @@ Result<void> Libraries::load(const sys::Path& path, const Accept& accept) {
     return {};
   }
   if (loaded.error().code != Errc::wrong_version) return Failure{loaded.error()};
+  // The library was built for another release. A loader without a release has no copies to fall
+  // back on.
   if (release_.empty()) return fail(Errc::unsupported, loaded.error().message);
   const auto kept = load_kept(file, accept);
   if (!kept)
@@ -106,6 +108,15 @@ std::string Libraries::version_of(const sys::Path& path) const {
   return copy == loaded_.end() || copy->second.empty() ? "" : copy->second + "@" + release_;
 }
 
+// Loads `file` through a copy, in these steps:
+//
+//   1. Write the copy, named after the hash of the content. Content that was already rejected
+//      fails at once.
+//   2. Open the copy, or the original if the copy cannot be used.
+//   3. Let `accept` check the library.
+//   4. Mark the copy as the last accepted one, and delete the older copies.
+//
+// `kept` holds the result of storing the copy. A failure to store it causes only a warning.
 Result<std::string> Libraries::load_and_keep(const sys::Path& file, const Accept& accept) {
   std::error_code ignored;
   const std::string content = keeps_ && !std::filesystem::is_empty(file, ignored)
@@ -144,6 +155,7 @@ Result<std::string> Libraries::load_and_keep(const sys::Path& file, const Accept
 Result<std::string> Libraries::load_kept(const sys::Path& file, const Accept& accept) const {
   TRY_ASSIGN(std::string name, sys::read_file(copies_of(file) / accepted_name, limits::kib));
   // If root checks the configuration, it must not run code that the node's user could have written.
+  // The copies are in the data directory, so root loads them only if it owns that directory.
   const sys::Path data_directory = root_.parent_path().parent_path();
   if (struct ::stat status{}; !keeps_ && ::getuid() == 0 &&
                               (::stat(data_directory.c_str(), &status) != 0 || status.st_uid != 0))

@@ -108,6 +108,8 @@ class WatchedKinds {
     for (KindDefinition& one : next.usable)
       if (one->runs_actors())
         one = kinds_.try_emplace(one->name, *one, root_ / one->name).first->second.definition();
+    // `checked_` is replaced only if the installed definitions or a checked definition have
+    // changed.
     if (is_new || next.usable != checked_->usable)
       checked_ = std::make_shared<const service_host::Definitions>(std::move(next));
     return checked_;

@@ -1,3 +1,7 @@
+// The test uses the adapter's real code. read_in_folder() and read_as_message() (file_trial.hpp)
+// decode a file into TriedMessage values, each with its documents or an error. try_mapping()
+// applies a mapping to one document, and describes the records and outbound operations that it
+// would produce. api::SampleFile is the request, with the file and the name of the adapter.
 #include "runtime/daemon/sample_tester.hpp"
 
 #include <string>
@@ -64,6 +68,8 @@ class SampleRun {
     }
   };
 
+  // Returns the error for a request that names something that the adapter's definition does not
+  // have.
   Failure lacks(const std::string& what) const {
     return fail(Errc::invalid_argument, "adapter '" + sample_.adapter + "' has no " + what);
   }
@@ -130,9 +136,9 @@ class SampleRun {
     for (const auto& exported : adapter_.definition.exports) {
       if (exported.collection != sample_.exported) continue;
       TriedMessage input = message;
-      // Such an export maps an instruction instead of the plain record. An instruction is the
-      // record as prepared for one receiver, with an action and net quantities. Null means that
-      // there is nothing to send.
+      // An export with `takes_instruction` maps an instruction instead of the plain record. An
+      // instruction is the record as prepared for one receiver, with an action and net quantities.
+      // sample_instruction() returns null if there is nothing to send.
       if (exported.takes_instruction && input.documents) {
         Value& document = input.documents->front();
         document =

@@ -1,3 +1,12 @@
+// A service definition is loaded in these steps (ServiceFiles::take()):
+//
+//   1. DefinitionFiles (`files_`) reads the file, and watches it for changes.
+//   2. service_definition_of() parses it.
+//   3. Libraries (`loader_`) opens the definition's shared library, if it names one.
+//   4. The service's kind (`made_by`) is looked up, and checks the settings.
+//
+// take_each() repeats this for every file. If a file is invalid, it records the error and keeps the
+// previous definition. sys::CrashNotes (`crashes_`) records which service has crashed the process.
 #include "runtime/daemon/services.hpp"
 
 #include <algorithm>

@@ -53,6 +53,7 @@ class ServiceFiles {
   service_host::DefinitionsPtr now_ = std::make_shared<const service_host::Definitions>();
   std::map<std::string, Library> libraries_;
   Libraries loader_;
+  // Runs a library's check of the settings on another thread, with a timeout.
   SettingsChecks checks_;
 };
 

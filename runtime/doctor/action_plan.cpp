@@ -1,3 +1,7 @@
+// The plan is derived from the Evidence, which is the data that the doctor has collected. Its
+// `nodes` hold one NodeSeen for each node, with the node's readiness and its ClusterView (the
+// cluster's status as that node reports it). A node that did not respond has no view. The action is
+// a wire::AdminRequest, whose `member` is the node that it applies to.
 #include "runtime/doctor/action_plan.hpp"
 
 #include <algorithm>
@@ -17,6 +21,8 @@ namespace {
 
 using ActionKind = wire::AdminRequest::Kind;
 
+// The name of an action in JSON, its description for people, and the arguments of the `mainstay`
+// command that performs it.
 struct ActionWords {
   std::string_view name;
   std::string description, command;
@@ -73,6 +79,8 @@ class Planner {
     return node != nullptr && node->view ? &*node->view : nullptr;
   }
 
+  // Adds a consequence that concerns one node. `text` continues a sentence that starts with the
+  // node's name.
   void note(const char* code, NodeId node, const char* text, bool is_warning = false) {
     plan_.effects.push_back({code, is_warning, {{"node", node}}, node_name(node) + text});
   }
@@ -223,6 +231,8 @@ class Planner {
   void describe_change(const consensus::Membership& current, const consensus::Membership& next) {
     const consensus::Member* before = current.find(node_);
     const consensus::Member* after = next.find(node_);
+    // A new member starts as a learner with `auto_promote`, and is counted as the voter that it
+    // will become.
     const bool joins = after != nullptr && after->auto_promote;
     if (joins && before != nullptr)
       note("replaces-member", node_,
@@ -242,8 +252,10 @@ class Planner {
     warn_about_zones(next, joins);
   }
 
-  // Warns if the cluster would no longer survive the loss of a zone. A node that is not a member
-  // yet has no links to the others, so its zone comes from its own view.
+  // Warns if the cluster would no longer survive the loss of a zone. It takes the current members
+  // with their zones, applies the change to that list, and tests each zone. `joins` is true if the
+  // change adds the node. A node that is not a member yet has no links to the others, so its zone
+  // comes from its own view.
   void warn_about_zones(const consensus::Membership& next, bool joins) {
     std::vector<MemberView> members = labelled_members(evidence_);
     // A cluster in a single zone is not meant to survive the loss of that zone.

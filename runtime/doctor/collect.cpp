@@ -1,3 +1,12 @@
+// The doctor's checks are called conditions. They read only the Evidence, which holds one struct
+// for each object that was found, such as AdapterSeen or ServiceSeen. Two of its lists are filled
+// from several places in this file:
+//
+//   unseen   the data that could not be read, with the reason
+//   stopped  the adapters and services that are not running, with the cause
+//
+// The order in collect_stored_state() matters. The adapters and services first add to `stopped`.
+// collect_backups() and collect_region() then remove the items that must not be reported.
 #include "runtime/doctor/collect.hpp"
 
 #include <algorithm>
@@ -83,8 +92,8 @@ void add_stopped(const char* type, const json::Value& row, Evidence& evidence) {
   // No node has a definition. "candidates" lists the nodes with a valid definition, and "mistakes"
   // lists the nodes with an invalid one.
   if (items_at(row, "candidates").empty() && items_at(row, "mistakes").empty()) {
-    // An item that has run (epoch) but is assigned to no node was retired by an operator with the
-    // `forget` command. It is not reported.
+    // An item with a nonzero "epoch" has run before. If it is assigned to no node, an operator has
+    // retired it with the `forget` command, and it is not reported.
     if (number_at(row, "node") == 0 && number_at(row, "epoch") != 0) return;
     work.cause = Cause::removed;
   }
@@ -105,9 +114,9 @@ void collect_services(const Fetch& fetch, Evidence& evidence) {
 }
 
 // Reads the adapters with their reconciliations. An adapter has the state "standby" if the other
-// region runs it, and "unknown" if this node's data is stale. The local timestamps then grow old
-// even though the adapter works. They are therefore set aside with a 0, which disables the checks
-// for overdue work.
+// region runs it, and "unknown" if this node's data is stale. In both cases the local timestamps
+// grow old even though the adapter works. The function therefore sets `oldest_pending` and
+// `every_ms` to 0, which disables the checks for overdue work.
 void collect_adapters(const Fetch& fetch, Evidence& evidence) {
   const auto with_reconciliations = [&](const json::Value& row) {
     AdapterSeen adapter = adapter_of(row);
