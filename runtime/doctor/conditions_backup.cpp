@@ -20,9 +20,9 @@ namespace {
 
 using BackupCause = cluster::backups::Cause;
 
-// A stalled backup is reported after one minute. For this much longer, the finding is marked as an
-// early warning, which does not change the doctor's exit code. Scripts rely on the exit code
-// staying 0 until a backup has been stalled for five minutes.
+// A stalled backup is reported after one minute. For the following `early_warning_for`, the finding
+// is marked as an early warning, which does not change the doctor's exit code. Scripts rely on the
+// exit code staying 0 until a backup has been stalled for five minutes.
 constexpr std::chrono::minutes early_warning_for{4};
 constexpr std::int64_t overdue_seconds_max = 24 * 3600;
 constexpr std::int64_t drill_overdue_seconds_max = 2 * 3600;
@@ -201,6 +201,8 @@ void drill_gone(const Evidence& evidence, Found& found) {
   if (evidence.reported) add_gone(evidence.reported->drills, evidence.drills, "drill", found);
 }
 
+// `strict` is set by the option --strict. `reported` names the backup and drill services that have
+// ever run, and is unset if the doctor could not read the services completely.
 void backup_none(const Evidence& evidence, Found& found) {
   if (evidence.strict && evidence.reported && evidence.reported->backups.empty() &&
       evidence.backups.empty())

@@ -5,9 +5,20 @@
 // collected. For each problem, the function calls found.add(subject, observation, advice,
 // parameters). The table at the end lists each check with its name, severity, meaning and risk.
 //
-// A view is the state of the cluster as one node reports it. The doctor takes two samples of each
-// node. `view` is the second sample and `before` is the first, and growth() is the increase of a
-// counter between them.
+// Evidence::nodes has one NodeSeen for each node that the doctor has queried. Its `view` is the
+// state of the cluster as that node reports it, and is unset if the node did not respond. A view
+// lists the members, each as a MemberView. The doctor takes two samples of each node. `view` is the
+// second sample and `before` is the first. The checks use these helpers:
+//
+//   newest_view()       the view with the highest Raft term, preferring views with a leader
+//   leader_view()       the leader's own view, or null
+//   is_up()             the member responds with its expected data directory, or it does not
+//                       respond but is connected to the leader and is not stuck
+//   behind()            the number of committed log entries that a member lacks
+//   stands_still()      the member lacks entries, and received none between the samples
+//   sample(), growth()  the value of a metric, and its increase between the samples
+//
+// A function named unless_...() or if_...() adapts a piece of advice to the cluster's situation.
 #include <algorithm>
 #include <array>
 
@@ -69,8 +80,8 @@ bool has_lost_majority(const Evidence& evidence) {
 }
 
 // Returns true if the voter is running, but the leader reported in both samples that it does not
-// take part. A voter takes part if it responds, has caught up and is not draining. A draining voter
-// is excluded here, because it has its own check.
+// take part. A voter takes part if it responds, has caught up and is not draining. Returns false
+// for a draining voter, because forgotten_drain() reports that case.
 bool is_lagging(const Evidence& evidence, const MemberView& member) {
   const ClusterView* leader = leader_view(evidence);
   if (leader == nullptr || !member.voter || !is_up(evidence, member)) return false;
@@ -140,8 +151,9 @@ std::string unless_demo_restarts(const ClusterView& view, const std::string& com
   return "mainstay demo restart   # outside the demo, start the node's mainstayd process again";
 }
 
-// Advises a start instead of a restart. The node may in fact be running as part of a quorum that
-// the doctor cannot reach, and a start would not disturb it.
+// Returns advice for a node at `address` that seems to be down. The advice is to start the node,
+// not to restart it. The node may in fact be running as part of a quorum that the doctor cannot
+// reach, and a start command would not disturb it.
 std::string start_advice(const Evidence& evidence, const ClusterView& view,
                          const std::string& address) {
   std::string advice =
@@ -209,6 +221,8 @@ void no_quorum(const Evidence& evidence, Found& found) {
             start_command(evidence, *view), quorum_params(evidence, *view));
 }
 
+// Reports that a quorum of voters is up, but that no voter can be spared. A lagging voter does not
+// count as a spare.
 void one_failure_away(const Evidence& evidence, Found& found) {
   const ClusterView* view = newest_view(evidence);
   if (view == nullptr || voters_of(*view) < 2) return;
@@ -263,8 +277,9 @@ void leader_flapping(const Evidence& evidence, Found& found) {
   }
 }
 
-// Returns true for a restored node that waits for its cluster to form. Only a restored node already
-// has a cluster ID while it waits.
+// Returns true for a node that was restored from a backup and waits for its cluster to form.
+// `view->formed` means that the node has a cluster ID, and the readiness check "formed" fails while
+// the node waits. Only a restored node already has a cluster ID while it waits.
 bool awaits_restored_cluster(const NodeSeen& node) {
   return node.view && node.view->formed && !failure_of_check(&node, "formed").empty();
 }
@@ -287,6 +302,8 @@ void not_formed(const Evidence& evidence, Found& found) {
                 advice, {{"node", node.id}, {"restored", awaits_restored_cluster(node)}});
 }
 
+// Reports endpoints whose node belongs to another cluster, and nodes that rejected a peer from
+// another cluster between the two samples.
 void wrong_cluster(const Evidence& evidence, Found& found) {
   const ClusterView* newest = newest_view(evidence);
   if (newest == nullptr || !newest->formed) return;
@@ -320,6 +337,8 @@ void wrong_cluster(const Evidence& evidence, Found& found) {
   }
 }
 
+// Reports nodes that have this cluster's ID, but that the member list lacks or lists with another
+// incarnation (the ID of a data directory).
 void not_a_member(const Evidence& evidence, Found& found) {
   if (has_lost_majority(evidence) || std::ranges::any_of(evidence.nodes, awaits_restored_cluster))
     return;
@@ -348,6 +367,8 @@ void not_a_member(const Evidence& evidence, Found& found) {
   }
 }
 
+// Reports nodes that did not respond. It skips nodes that are known to be running: a `barred` node
+// failed only because of the token or its certificate, and an old release sends no reports.
 void unreachable_node(const Evidence& evidence, Found& found) {
   const ClusterView* newest = newest_view(evidence);
   if (newest == nullptr) return;  // The condition nobody-answers reports this case.
@@ -386,6 +407,8 @@ std::string reconnect_advice(const NodeSeen& leader, const NodeSeen& node,
       node.address, member.api_address, member.id.value, check);
 }
 
+// Reports voters that respond to the doctor, but that have no connection to the leader or make no
+// progress in replication.
 void stuck_peer(const Evidence& evidence, Found& found) {
   const ClusterView* leader = leader_view(evidence);
   if (leader == nullptr) return;

@@ -310,6 +310,7 @@ void reconciliation_old(const Evidence& evidence, Found& found) {
     for (const ReconciliationSeen& seen : adapter.reconciliations) {
       if (adapter.paused || seen.every_ms == 0) continue;
       const std::int64_t age = seconds_since(evidence, seen.last_run);
+      // The allowed age in seconds is `runs_missed_max` intervals plus one minute.
       const auto allowed = static_cast<std::int64_t>(runs_missed_max * seen.every_ms / 1000) + 60;
       if (seen.last_run != 0 && age <= allowed && seen.detail.empty()) continue;
       const std::string why = seen.detail.empty() ? "" : ": " + seen.detail;

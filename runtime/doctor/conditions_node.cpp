@@ -5,9 +5,11 @@
 // collected. For each problem, the function calls found.add(subject, observation, advice,
 // parameters). The table at the end lists each check with its name, severity, meaning and risk.
 //
-// A view is the state of the cluster as one node reports it. The doctor takes two samples of each
-// node. `view` is the second sample and `before` is the first, and growth() is the increase of a
-// counter between them.
+// Evidence::nodes has one NodeSeen for each node that the doctor has queried. Its `view` is the
+// state of the cluster as that node reports it, and is unset if the node did not respond. The
+// doctor takes two samples of each node. `view` is the second sample and `before` is the first.
+// sample() returns the value of a metric, and growth() returns its increase between the samples.
+// leader_view() is the leader's own view, and newest_view() is the view with the highest Raft term.
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -59,6 +61,7 @@ MemberView reference_clock(const ClusterView& view) {
     });
     return 2 * agreeing > std::ranges::count_if(view.members, is_measured);
   };
+  // The reporting node's offset from its own clock is 0, which is the default value.
   MemberView own;
   own.id = view.self;
   if (has_majority(own)) return own;
@@ -89,7 +92,8 @@ void clock_skew(const Evidence& evidence, Found& found) {
   const MemberView reference = reference_clock(*base);
   for (const MemberView& member : base->members) {
     const bool measured = member.connected || member.clock_offset_ms != 0;
-    if (!measured && !base->leader) continue;  // The reference may be the isolated node.
+    // Without a leader, the reference node may itself be cut off from the other nodes.
+    if (!measured && !base->leader) continue;
     const std::int64_t offset = measured ? member.clock_offset_ms - reference.clock_offset_ms
                                          : offset_by_http_date(find_node(evidence, member.id),
                                                                find_node(evidence, reference.id));
@@ -115,11 +119,13 @@ void slow_disk(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) {
     if (!node.view) continue;
     const double mean = mean_seconds(node, "mainstay_log_write_seconds") * 1000;
+    // `fsync_ms` is the slowest durable write in the second before a sample.
     const double worst = std::max(node.view->fsync_ms, node.before ? node.before->fsync_ms : 0.0);
     // Any disk has an occasional slow flush, so only two slow samples in a row or a slow mean are
     // reported.
     const double steady = node.before ? std::min(node.view->fsync_ms, node.before->fsync_ms) : 0;
-    // `worst` covers only two seconds, so it can miss the writes that raised the mean.
+    // The message omits `worst` if it is below the mean. This can happen because `worst` covers
+    // only two seconds, and may miss the writes that raised the mean.
     const std::string up_to = worst < mean ? "" : fmt::format(" and up to {:.0f} ms", worst);
     if (std::max(mean, steady) > fsync_ms_max)
       found.add(name_of(node),
@@ -185,6 +191,8 @@ struct Certificate {
   std::string_view kind = {};  // "peer", "ca" or "api".
 };
 
+// Returns the certificates that the running nodes report, followed by those in the files of the
+// inspected hosts.
 std::vector<Certificate> certificates_of(const Evidence& evidence) {
   const std::string replace_ca =
       "follow 'Replace the certificate authority' in docs/security.md. Nodes and clients must "
@@ -210,8 +218,8 @@ std::vector<Certificate> certificates_of(const Evidence& evidence) {
     const auto ca = static_cast<std::int64_t>(
         sample(node.metrics, "mainstay_ca_certificate_expires_timestamp_seconds"));
     all.push_back({name_of(node), "the cluster's CA certificate", replace_ca, ca, node.id, "ca"});
-    // The node reports the earliest expiry date in its chain. If that is the CA's date, renewing
-    // the peer certificate would not help.
+    // `peer` is the earliest expiry date in the node's certificate chain. If that is the CA's date,
+    // renewing the peer certificate would not help, so only the CA certificate is listed.
     if (peer != ca)
       all.push_back({name_of(node), "the node's peer certificate", renew, peer, node.id, "peer"});
     all.push_back({name_of(node), "the node's API certificate", renew_api,
@@ -391,7 +399,9 @@ constexpr std::array link_refusals{
 
 // Reports nodes that rejected incoming node-to-node connections between the two samples.
 void strangers(const Evidence& evidence, Found& found) {
-  // Handshakes with a frozen member time out. The condition unreachable-node reports that member.
+  // Handshakes with a frozen member time out and count as rejected connections. If a member does
+  // not respond, such rejections are ignored here, because the condition unreachable-node reports
+  // that member.
   const bool member_is_silent = std::ranges::any_of(evidence.nodes, [](const NodeSeen& node) {
     return node.id && !node.view && node.barred == Barred::no && !node.runs_old_release;
   });

@@ -61,7 +61,8 @@ void stored_time_ahead(const Evidence& evidence, Found& found) {
             reset_command(evidence, *node), {{"ahead_ms", ahead.count()}});
 }
 
-// All nodes are checked, because a node that has restarted no longer remembers the jump.
+// Reports that the clocks of most nodes have jumped at once. Any node's record of the jump is
+// enough, because a node that has restarted since then no longer remembers it.
 void clocks_jumped(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) {
     const Millis jump = clock_sample(node, "mainstay_clock_jump_seconds");

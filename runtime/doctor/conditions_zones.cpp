@@ -18,7 +18,8 @@ namespace mainstay::doctor {
 
 namespace {
 
-// An election takes two round trips and two disk writes, and must fit into the election timeout.
+// An election takes two network round trips and two disk writes, and must fit into the election
+// timeout. A link counts as slow if fewer than this many round trips fit.
 constexpr std::uint64_t round_trips_per_election_timeout = 5;
 
 bool is_single_zone(const cluster::ZoneLayout& layout) {

@@ -1,3 +1,6 @@
+// diagnose() combines two inputs. The Survey holds the latest report of each node, and gives the
+// fault tolerance and the nodes that could not be checked. The Evidence is the input of the checks.
+// find_problems() runs every check of catalogue() on it, and each Finding becomes a Problem.
 #include "runtime/doctor/diagnosis.hpp"
 
 #include <algorithm>

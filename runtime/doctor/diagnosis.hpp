@@ -59,7 +59,8 @@ struct Diagnosis {
   Verdict verdict() const;
 };
 
-// Runs all checks. `evidence` is evidence_of(survey) with the cluster's stored state added.
+// Runs all checks. `survey` holds the latest report of each node, as the calling node has received
+// them. `evidence` is evidence_of(survey) with the cluster's stored state added.
 Diagnosis diagnose(const Survey& survey, const Evidence& evidence);
 
 json::Value to_json(const Diagnosis& diagnosis);
@@ -67,13 +68,15 @@ json::Value to_json(const Diagnosis& diagnosis);
 // not a diagnosis.
 Result<std::vector<Problem>> problems_in(const json::Value& document);
 
-// Merges two lists of findings. The command-line tool computes `own` from `seen`, which it has
-// collected by querying the nodes directly. It has not read the cluster's stored state, such as
-// adapters and backups. `from_node` is the diagnosis of one node, which has read that state.
+// Merges the findings of the command-line tool with those of a node.
+//
+// The tool queries the nodes directly. `seen` is the evidence that it has collected, and `own`
+// holds its findings. The tool does not read the cluster's stored state, such as adapters and
+// backups. `from_node` holds the findings of one node, which has read that state.
 //
 // All findings in `own` are kept. A finding in `from_node` is added if only a node can make that
-// check, or if it concerns a node that did not respond to the tool. The result is sorted by
-// severity, and then by the position in `order`.
+// check, or if it concerns a node that did not respond to the tool. Duplicates are left out. The
+// result is sorted by severity, and then by the position of the condition in `order`.
 std::vector<Problem> merge_problems(std::vector<Problem> own, const Evidence& seen,
                                     const std::vector<Problem>& from_node,
                                     const std::vector<const Condition*>& order);
