@@ -60,9 +60,10 @@ bool stands_still(const Evidence& evidence, const ClusterView& leader, const Mem
   const MemberView* before = member_of(*seen->before, member.id);
   if (before == nullptr || before->match != member.match || behind(leader, member) == 0)
     return false;
-  // The member is stalled if it already lacked entries at the first sample. If it was up to date
-  // then, at least two entries must have been committed since, because a single entry may still be
-  // in flight at the second sample.
+  // The member lacks entries and has acknowledged none between the samples. That is a stall if it
+  // already lacked entries at the first sample. If it was up to date then, at least two entries
+  // must have been committed since, because a single entry may still be in flight at the second
+  // sample.
   return behind(*seen->before, *before) > 0 || leader.commit >= seen->before->commit + 2;
 }
 

@@ -10,8 +10,8 @@ namespace mainstay::doctor {
 
 namespace {
 
-// Builds the entry of another node from `heard`, which holds the state of the link to that node and
-// its recent reports.
+// Builds the entry of another node. `reports` has one cluster::Heard per node, which holds the
+// state of the link to that node, its latest report and an earlier one.
 SurveyedNode surveyed_peer(const MemberView& member, const cluster::NodeReports& reports,
                            MonotonicTime now) {
   const auto at = reports.find(member.id);
@@ -29,8 +29,9 @@ SurveyedNode surveyed_peer(const MemberView& member, const cluster::NodeReports&
   return node;
 }
 
-// Builds the entry of the observer. Its view and checks are read directly. Its other data comes
-// from the last report that it made for its peers.
+// Builds the entry of the observer. Its view and readiness checks are current. Its metrics, alerts
+// and supervision data come from the last report that it made for its peers, which `reports` holds
+// under the observer's own ID.
 SurveyedNode surveyed_self(ClusterView own, std::vector<Check> checks,
                            const cluster::NodeReports& reports, MonotonicTime now) {
   SurveyedNode node;
@@ -99,8 +100,9 @@ std::optional<std::uint64_t> Survey::lag_of(const SurveyedNode& node) const {
 cluster::StopSafety Survey::can_stop(const SurveyedNode& node) const {
   const ClusterView* view = leader();
   if (view == nullptr) view = node.view();
-  // Only the leader's view or the node's own view can decide. If neither is available, the
-  // observer's view is passed, so that the result explains why no leader has reported.
+  // Only the leader's view or the view of `node` itself can show that stopping is safe. If neither
+  // is available, the observer's view is passed, so that the result explains why no leader has
+  // reported.
   if (view == nullptr && own().leader != observer) view = &own();
   return cluster::can_stop_safely(view == nullptr ? ClusterView{} : *view, node.member.id);
 }

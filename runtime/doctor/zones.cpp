@@ -54,6 +54,7 @@ bool has_quorum_without(const Evidence& evidence, const std::vector<MemberView>&
         is_ready_voter(evidence, member.id))
       remaining.push_back(view);
   }
+  // One of the remaining voters must be connected to a quorum of them.
   return std::ranges::any_of(remaining, [&](const ClusterView* one) {
     const auto reached = std::ranges::count_if(
         remaining, [one](const ClusterView* other) { return is_linked(*one, other->self); });

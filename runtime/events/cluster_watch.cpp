@@ -47,7 +47,8 @@ void ClusterWatch::watch_leader(const cluster::ClusterView& view) {
             {"previous", Value::number(leader_.value)},
             {"term", Value::number(view.term)}},
            fmt::format("Node {} became the leader", leader));
-  // This is not reported as a change, because that node may have been the leader for a long time.
+  // The first leader that this node sees, or the same leader after a loss of contact, is reported
+  // as found. It is not a change, because that node may have been the leader for a long time.
   else if (!leader_ || reported_leaderless_)
     report("leader_found", Severity::info,
            {{"node", Value::number(leader)}, {"term", Value::number(view.term)}},
@@ -80,6 +81,8 @@ void ClusterWatch::watch_membership(const cluster::ClusterView& view) {
 void ClusterWatch::watch_member(const cluster::MemberView& member, std::optional<bool> draining) {
   Member& known = members_.at(member.id);
   if (member.connected) {
+    // `reachable` starts unset. The first connection to a member is not reported. A member that
+    // never connects is reported after `first_contact_within`.
     if (std::exchange(known.reachable, true) == false)
       report_node("node_reachable", Severity::info, member.id, "is reachable again");
   } else if (known.reachable.has_value() || now_ - known.first_seen >= first_contact_within) {

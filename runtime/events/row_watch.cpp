@@ -1,3 +1,13 @@
+// placement::Tables names the collections of either the adapters or the services:
+//
+//   placed  one Placement per adapter or service: its node, and whether it is paused
+//   nodes   one row per node, which lists the adapters or services that the node can run
+//   one     not a collection, but the word "adapter" or "service"
+//
+// An upgrade::Plan is the stored state of the latest rolling upgrade. Its field `moved` counts the
+// upgraded nodes, and the state `returning` is a rollback. A backups::SavedState is the stored
+// status of a backup service. The last field of an Event names the collection that a caller must be
+// allowed to read in order to see the event.
 #include "runtime/events/row_watch.hpp"
 
 #include <algorithm>
@@ -154,7 +164,8 @@ void RowWatch::watch_placement(const placement::Tables& tables, placement::Place
     const char* change = placed.paused ? "paused" : "resumed";
     found_.push_back(worker_event(tables, name, now_, change, std::string{"was "} + change));
   }
-  // Node 0 means unassigned. The last node is kept, so that the next assignment counts as a move.
+  // `placed.node` is 0 while no node is assigned. The previous node is then remembered, so that an
+  // assignment to a different node is later reported as a move and not as a start.
   if (placed.node == 0) {
     placed.node = known.node;
   } else if (placed.node != known.node) {
@@ -169,6 +180,8 @@ void RowWatch::watch_placement(const placement::Tables& tables, placement::Place
   known = std::move(placed);
 }
 
+// Records the current number of open dead letters. Increases are added up, and are reported at most
+// once per `letters_reported_every`.
 void RowWatch::watch_letters(const placement::Tables& tables, const std::string& name,
                              Worker& worker, std::size_t letters) {
   if (!is_first_ && letters > worker.letters) worker.letters_unreported += letters - worker.letters;

@@ -1,6 +1,7 @@
-// Detects the events of services, adapters, dead letters, backups, drills, upgrades and regions by
-// comparing successive views of the records. The first view yields only the past events whose time
-// is stored in the records.
+// Detects the events of services, adapters, dead letters, backups, drills, upgrades and regions.
+// These components store their state as records ("rows") in system collections. A node calls
+// observe() repeatedly with a read-only view of its records, and each view is compared with the
+// previous one. The first view yields only the past events whose time is stored in the records.
 #pragma once
 
 #include <map>
@@ -24,6 +25,7 @@ class RowWatch {
   // letters of one adapter or service are reported together, at most once per this interval.
   static constexpr Millis letters_reported_every{30'000};
 
+  // Returns the events since the last call.
   Events observe(const record::StateReader& view, WallTime now);
   // Returns the number of open dead letters of each adapter in the last view.
   std::map<std::string, std::size_t> adapter_letters() const;
@@ -33,6 +35,8 @@ class RowWatch {
   struct Worker {
     // Its assignment to a node. `placed.node` is the last node that ran it.
     placement::Placement placed;
+    // The number of open dead letters, the number of new dead letters that no event has announced
+    // yet, and the time of the last such event.
     std::size_t letters = 0;
     std::size_t letters_unreported = 0;
     WallTime letters_reported;
@@ -43,8 +47,9 @@ class RowWatch {
     std::optional<WallTime> failing_since;
   };
 
-  // `tables` selects either the adapters or the services, and names the collections that describe
-  // them.
+  // Each watch function compares rows with the remembered state, adds an event to `found_` for each
+  // difference, and updates that state. `tables` selects either the adapters or the services, and
+  // names the collections that describe them.
   void watch_workers(const record::StateReader& view, const placement::Tables& tables,
                      Workers& workers);
   bool have_letters_changed(const record::StateReader& view, const char* collection);
@@ -57,12 +62,16 @@ class RowWatch {
   void watch_upgrade(const upgrade::Plan& plan);
   WallTime time_or_now(const std::string& text) const;
 
+  // The time of the current call to observe(), and the events that it has found so far.
   WallTime now_;
   Events found_;
+  // True until the first view has been processed.
   bool is_first_ = true;
   Workers services_, adapters_;
+  // Counts the open inbound and outbound dead letters of an adapter.
   integration::LetterCounter letter_counter_;
-  std::map<std::string, std::optional<record::Collection>> letter_totals_;  // Keyed by collection.
+  // The metadata of each collection of dead letters in the previous view, by collection name.
+  std::map<std::string, std::optional<record::Collection>> letter_totals_;
   std::map<std::string, Backup> backups_;
   std::map<std::string, std::string> drills_;  // The time of the latest drill of each service.
   std::optional<upgrade::Plan> upgrade_;

@@ -1,3 +1,14 @@
+// Client::Core owns the client's thread, the idle connections and the running calls. Each call is
+// an Exchange, which runs these steps as a chain of asynchronous handlers:
+//
+//   1. start()         sets the deadline, and reuses an idle connection or calls connect()
+//   2. connect()       resolves the host and connects; on_connected() then starts TLS if needed
+//   3. write()         sends the request
+//   4. on_read()       parses the received bytes, and passes on the pieces of a streamed body
+//   5. finish_whole()  keeps the connection for reuse and decompresses the body
+//
+// Every outcome ends in finish(), which calls the caller's callback exactly once. A Transport is a
+// TCP socket with optional TLS.
 #include "runtime/http/client.hpp"
 
 #include <algorithm>
@@ -89,6 +100,7 @@ class Client::Core {
   tcp::resolver resolver_{context_};
   std::map<std::string, std::vector<std::shared_ptr<ServerConnection>>>
       idle_;  // Keyed by "host:port".
+  // The calls in progress.
   std::set<std::shared_ptr<Exchange>> open_;
   bool closed_ = false;
   std::thread thread_;
@@ -267,6 +279,9 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
       read_some();
   }
 
+  // Feeds the buffered bytes to the parser, and returns an error if the response is invalid.
+  // must_wait_for_more() holds back fewer than five bytes of a chunked body until more have
+  // arrived.
   error_code parse() {
     while (line_->buffer.size() > 0 && !parser_->is_done() &&
            !must_wait_for_more(*parser_, line_->buffer.size())) {
@@ -340,6 +355,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
     return true;
   }
 
+  // Returns the status and the header fields of the response, without the body.
   Reply head() const {
     Reply reply;
     reply.status = static_cast<int>(parser_->get().result_int());
@@ -380,15 +396,19 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
 
   Core& core_;
   const config::Endpoint endpoint_;
+  // The endpoint as "host:port". It is used in messages and as the key of the idle connections.
   const std::string name_;
   const Call call_;
   const MonotonicTime deadline_;
   Taking taking_;
+  // The caller's callback. It is null once the call has finished.
   Done done_;
   asio::steady_timer timer_;
   std::shared_ptr<ServerConnection> line_;
+  // The request line and header fields, which must stay alive during the write.
   std::string head_;
   std::optional<beast_http::response_parser<beast_http::string_body>> parser_;
+  // An error from sending the request. It is reported only if no complete response arrives.
   error_code write_error_;
   bool connected_ = false;
   bool answered_ = false;  // At least one byte of a response has arrived.

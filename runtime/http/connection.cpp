@@ -6,6 +6,15 @@
 //   answer, send      compress the response if useful, and write it
 //   on_sent           begins the next request, or lingers and closes
 //
+// `transport_` is the socket with optional TLS, and `reader_` parses one request. A BufferLease is
+// the connection's share of a server-wide memory budget. problem() turns an Error into an HTTP
+// error response.
+//
+// A connection may move between its own HTTP thread and the borrowed loop (connection.hpp). While
+// it is on that loop, is_away() is true, and it occupies one of a limited number of slots ("seats")
+// in `shared_.share`. choose_thread(), move_to(), join_round() and deliver() implement this in
+// borrowing.cpp.
+//
 // Connections have no timers of their own. Each sets `deadline_`, and IoThread::sweep() closes
 // those that are overdue.
 #include "runtime/http/connection.hpp"
@@ -298,6 +307,8 @@ void Connection::consume() {
     if (used == 0) break;
   }
   if (!reader_->is_done() && !hold_request()) return refuse_request(buffers_full());
+  // The thread is chosen once per request, as soon as its header is complete. After a move, this
+  // function runs again on the other thread.
   if (reader_->is_header_done() && !std::exchange(thread_chosen_, true))
     if (IoThread& chosen = choose_thread(); &chosen != thread_)
       return move_to(chosen, [this] { consume(); });
@@ -407,8 +418,8 @@ void Connection::post(std::function<void()> work) {
   home_->post(std::move(work));
 }
 
-// Charges the response to the memory budget. Only a response to a GET can be rejected, because any
-// other response may carry the outcome of a write.
+// Charges the response to the memory budget. Returns false if a response to a GET does not fit.
+// Other responses are always accepted, because they may carry the outcome of a write.
 bool Connection::hold_response(const Response& response) {
   if (head_request_) return true;
   if (!get_request_) {

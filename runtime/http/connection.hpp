@@ -1,4 +1,9 @@
-// One client connection of the HTTP server. This header is internal to runtime/http.
+// Declares the classes that serve the client connections of the HTTP server. This header is
+// internal to runtime/http.
+//
+//   Connection  reads requests from one socket, calls the handler and sends the responses
+//   IoThread    an event loop together with the connections that run on it
+//   Shared      the options, handler, counters and memory budgets of the whole server
 //
 // A connection runs on one IoThread at a time. That is either its own HTTP thread ("home") or the
 // "borrowed loop", which is another component's event loop that serves small ("brief") requests in
@@ -52,17 +57,22 @@ struct Shared {
   // The thread that compresses responses, so that compression does not delay other connections. It
   // is set once, before the server accepts connections.
   std::weak_ptr<IoThread> compressor;
+  // The number of responses that are queued for compression or being compressed.
   std::atomic<std::size_t> compressing = 0;
 
+  // While either flag is set, each connection closes after its response. A draining server keeps
+  // accepting connections, and a stopping server does not.
   std::atomic<bool> draining = false;
   std::atomic<bool> stopping = false;
   // The counters that Server::counts() reports.
   std::atomic<std::uint64_t> open = 0, accepted = 0, refused = 0, requests = 0, bad = 0,
                              timeouts = 0, streams = 0, handshakes_failed = 0,
                              requests_borrowed = 0, buffer_refusals = 0;
+  // The memory limits for requests that are being received, and for responses that are being sent.
   BufferBudget receiving{options.receiving_bytes_max}, sending{options.sending_bytes_max};
   LoopShare share;  // Limits the clients' use of the borrowed loop.
 
+  // Records that a connection has closed, and wakes up wait_until_closed().
   void closed_one() {
     --open;
     const std::lock_guard lock{closed_mutex};
@@ -134,6 +144,7 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
 
  private:
   std::shared_ptr<Shared> shared_;
+  // The event loop of an HTTP thread. It is unset for a borrowed loop.
   std::optional<boost::asio::io_context> own_;
   boost::asio::io_context& context_;
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{
@@ -148,6 +159,7 @@ class IoThread : public std::enable_shared_from_this<IoThread> {
   std::string date_;
 };
 
+// Exchange (responder.hpp) is the interface through which the handler sends its response.
 class Connection final : public Exchange, public std::enable_shared_from_this<Connection> {
  public:
   // If `refuse` is true, the connection exceeds the connection limit, and its first request is
@@ -183,30 +195,43 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   };
   // How the client finds the end of a response body.
   enum class Framing { length, chunked, until_close };
+  // One outstanding request for a piece of a streamed body (stream.cpp).
   class Ticket;
 
-  // The following functions are defined in connection.cpp, except for those that change threads
-  // (borrowing.cpp) and those that stream a body (stream.cpp).
+  // The TLS handshake and the reading of a request. consume() parses the buffered input. Functions
+  // are defined in connection.cpp, unless a comment names another file.
   void shake_hands();
   void on_handshake(boost::system::error_code error);
   void begin_request();
   void read();
   void on_read(boost::system::error_code error, std::size_t size);
   void consume();
+  // Changing threads (borrowing.cpp). choose_thread() selects the thread for a request whose header
+  // has arrived. deliver() sends a response, and first moves home if that response is large.
   bool is_away() const { return thread_ != home_.get(); }
   IoThread& choose_thread();
   void move_to(IoThread& other, std::function<void()> then);
   void deliver(Response response);
+  // Sends "100 Continue" to a client that waits for it before sending the body.
   void send_continue();
+  // dispatch_request() passes a complete request to call_handler(). On the borrowed loop,
+  // join_round() (borrowing.cpp) first queues the request in a batch with others.
   void dispatch_request();
   void join_round(Request request);
   void call_handler(Request request);
+  // Sends an error without calling the handler, and then closes the connection.
   void refuse_request(const Error& error, int status = 0);
+  // Returns true if the compressor thread has taken over the response.
   bool compress(Response& response);
+  // These two functions charge the request or the response to the server's memory budget. They
+  // return false if it does not fit.
   bool hold_request();
   bool hold_response(const Response& response);
   void send(Response response);
   void write_head(const Response& response, Framing framing);
+  // Streaming a body (stream.cpp). pull() requests one piece from the source, and on_piece() sends
+  // it. on_piece_lost() aborts the stream if the source dropped the request. The parameter `pull`
+  // is the number of that request. watch() keeps a read pending to notice a disconnect.
   void begin_stream(Response head, std::shared_ptr<BodySource> source);
   void watch();
   void pull();
@@ -215,6 +240,8 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   void end_stream();
   bool must_end_stream() const;
   void drop_source();
+  // Sends `head_`, `body_` and `tail`, and then calls `then`: on_piece_sent() within a stream, and
+  // on_sent() at the end of a response.
   void write(std::string_view tail, void (Connection::*then)(boost::system::error_code));
   void on_piece_sent(boost::system::error_code error);
   void on_sent(boost::system::error_code error);
@@ -227,8 +254,10 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   Shared& shared_;    // The IoThreads keep it alive.
   Transport transport_;
   std::string from_;  // The client's address.
+  // Received bytes that have not been parsed yet.
   boost::beast::flat_buffer buffer_;
   std::optional<RequestReader> reader_;
+  // The time after which IoThread::sweep() closes the connection.
   MonotonicTime deadline_ = MonotonicTime::max();
   MonotonicTime idle_since_{};  // When the last response ended.
   std::string head_;            // The header of the response or chunk that is being sent.
@@ -243,6 +272,7 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   unsigned brief_in_a_row_ = 0;
   State state_ = State::idle;
   bool refuse_;
+  // This flag and the next five describe the current request.
   bool keep_alive_ = false;
   bool http_1_0_ = false;
   bool head_request_ = false;

@@ -76,8 +76,10 @@ void Rounds::run_slice() {
   if (is_running_) run_after(passes_for_owner);
 }
 
-// Reports a slice to `share_` if it stalled the loop. Short slices are accumulated first, because
-// counting the page faults takes a system call, which would otherwise be needed for each request.
+// Reports a slice to `share_` if it stalled the loop, which may close the loop to clients. A stall
+// is a major page fault, or work that took at least `stall`. Counting the page faults takes a
+// system call. Short slices are therefore added up in `uncharged_`, and are checked together once
+// they total one `slice`.
 void Rounds::charge(MonotonicTime began, MonotonicTime now) {
   uncharged_ += now - began;
   if (uncharged_ < slice) return;

@@ -57,15 +57,20 @@ class Rounds : public std::enable_shared_from_this<Rounds> {
   void close();
 
  private:
+  // Moves the gathered requests to `ready_`.
   void begin_round(MonotonicTime now);
+  // Schedules run_slice() after this many passes of the event loop.
   void run_after(int passes);
   void run_slice();
+  // Reports the slice from `began` to `now` to `share_` if it has stalled the loop.
   void charge(MonotonicTime began, MonotonicTime now);
 
   boost::asio::io_context& loop_;
   const sys::Clock& clock_;
+  // Decides whether the clients may use the loop at present.
   LoopShare& share_;
   const std::function<std::int64_t()> count_faults_;
+  // Decides how long a request waits for its round.
   RoundPace pace_;
   boost::asio::steady_timer timer_{loop_};
   std::vector<Job> gathered_;  // The requests that wait for the next round.

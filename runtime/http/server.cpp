@@ -1,3 +1,12 @@
+// Server::Core owns the threads and the listening socket. The other types are in connection.hpp:
+//
+//   IoThread    an event loop with its connections. There is one per HTTP thread, one that only
+//               compresses responses, and one that wraps the borrowed loop, if there is any.
+//   Connection  serves one client socket
+//   Shared      the options, the handler and the counters, which all connections use
+//
+// The first HTTP thread accepts the connections and assigns them to the HTTP threads in turn. It
+// also reloads the certificates and serves HAProxy's agent-check.
 #include "runtime/http/server.hpp"
 
 #include <future>
@@ -202,6 +211,12 @@ void Server::Core::drain() {
   for (const auto& thread : threads_) thread->post([thread] { thread->begin_drain(); });
 }
 
+// Stops the server in four steps:
+//
+//   1. The first thread stops accepting connections.
+//   2. Each thread ends its change feeds and shortens the timeout of its idle connections.
+//   3. The caller waits up to `grace` for all connections to close.
+//   4. The remaining connections are closed, and the threads are joined.
 void Server::Core::stop(Millis grace) {
   if (std::exchange(stopped_, true) || running_.empty()) return;
   shared_->stopping = true;

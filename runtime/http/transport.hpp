@@ -1,5 +1,8 @@
-// An asynchronous TCP socket with optional TLS. Without TLS, the operations go directly to Asio. At
-// most one read and one write may be pending at a time. The handlers must keep the Transport's
+// An asynchronous TCP socket with optional TLS. Without TLS, the operations go directly to Asio.
+// With TLS, they go to a tls::Channel, which uses the socket without blocking. If the channel
+// reports that it must read or write first, the Transport waits for the socket and tries again.
+//
+// At most one read and one write may be pending at a time. The handlers must keep the Transport's
 // owner alive. This header is internal to runtime/http.
 #pragma once
 
@@ -25,6 +28,7 @@ class Transport {
  public:
   using Socket = boost::asio::ip::tcp::socket;
   using Error = boost::system::error_code;
+  // The buffers of one write, which are sent in order. Unused buffers are empty.
   using Parts = std::array<boost::asio::const_buffer, 3>;
 
   explicit Transport(Socket socket) : socket_{std::move(socket)} {}
@@ -94,6 +98,7 @@ class Transport {
     Error ignored;  // An error will occur again when the rest is written.
     std::size_t sent = socket_.write_some(parts, ignored);
     if (sent == boost::asio::buffer_size(parts)) return true;
+    // Skip the bytes that have been sent, and write the rest asynchronously.
     for (boost::asio::const_buffer& part : parts) {
       const std::size_t of_this = std::min(sent, part.size());
       part += of_this;

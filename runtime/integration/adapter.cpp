@@ -69,7 +69,7 @@ bool version_covers_content(const RawMessage& message) {
 }
 
 // The pause is stored in the receipt, which a failed result does not otherwise use. An additional
-// field would change the memory layout that adapter libraries depend on.
+// field in EffectResult would change the memory layout that adapter libraries depend on.
 EffectResult asked_to_wait(EffectResult result, Millis pause) {
   result.receipt = json::Value::object({{wait_member, json::Value::number(pause.count())}});
   return result;

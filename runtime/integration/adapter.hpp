@@ -54,8 +54,9 @@ struct RawMessage {
 std::string state_version(std::string_view content);
 bool is_state_version(std::string_view version);
 
-// The topic and the mark "version covers content" are stored as parameters in `content_type`. Set
-// `content_type` before you call set_topic() or set_version_covers_content().
+// RawMessage has no fields for the topic and for the mark "version covers content". The functions
+// below store both as parameters in `content_type`, so set `content_type` before you call
+// set_topic() or set_version_covers_content().
 
 // Names the topic, queue or other channel on which the message arrived. Use it if IDs are unique
 // only within a channel. Mappings read the topic with {"$context": "topic"}.

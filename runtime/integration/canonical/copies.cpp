@@ -34,7 +34,8 @@ class OriginalSearch {
         type_{collection.substr(0, collection.size() - 1)},
         system_{system_prefix(key)} {}
 
-  // Finds the original by `name`, which the copy states. For a shipment, the name is tried as:
+  // Finds the original by `name`, which the copy states in `extension.copy_of` or in its reference.
+  // The name is tried in this order, shown here for a shipment:
   //
   //   1. the end of the outbound operation's key, "shipment/<name>"
   //   2. the key of the original
@@ -50,7 +51,8 @@ class OriginalSearch {
               return numbered.size() < 2;
             });
     if (numbered.size() == 1) return std::move(numbered.front());
-    // If a shipment covers several orders, the name of each copy ends with " #" and the order.
+    // A shipment that covers several orders has one copy per order, with a name such as "S-17
+    // #SO-1". Try again without that suffix.
     const std::size_t part = name.rfind(" #");
     return part == std::string::npos ? std::nullopt : by_name(name.substr(0, part));
   }
@@ -60,8 +62,8 @@ class OriginalSearch {
   std::optional<Fact> by_reference(const std::string& reference) const {
     const std::string usual = "HUB:" + type_ + "/";
     if (reference.starts_with(usual)) return by_name(reference.substr(usual.size()));
-    // The prefix is a different one. The operation's key then begins at its type, or else after the
-    // first colon.
+    // The reference has a prefix other than "HUB:". Remove the suffix " #<order>", if any. The
+    // operation's key then begins at its type, such as "shipment/", or else after the first colon.
     const std::string whole = reference.substr(0, reference.rfind(" #"));
     const std::size_t at = whole.find(type_ + "/");
     return by_operation(whole.substr(at != std::string::npos ? at : whole.find(':') + 1));
@@ -103,9 +105,10 @@ class OriginalSearch {
     return fact;
   }
 
-  // Returns the record from which an outbound operation was created. The source's collection is in
-  // the field "collection". If the purge has shrunk an old operation's row to save space, it is in
-  // "in" instead. Only one of the two is set.
+  // Returns the record from which an outbound operation was created. The operation's field "source"
+  // has the record's key and collection. The collection is normally in the field "collection", but
+  // it is in "in" if the purge has shrunk the row to save space. Only one of the two is set, so
+  // they are concatenated.
   std::optional<Fact> source_of(const Value& operation) const {
     const Value* source = operation.find("source");
     if (source == nullptr || text_of(*source, "collection") + text_of(*source, "in") != collection_)
@@ -178,9 +181,9 @@ std::optional<Fact> original_of(const record::StateReader& view, std::string_vie
 }
 
 bool may_be_copy(std::string_view stored) {
-  // A copy of a shipment has the field `copy_of` or `reference` in `extension`. The search for the
-  // field name "extension" omits its first letter. If it finds nothing, both searches below fail
-  // too.
+  // A copy of a shipment has the field `copy_of` or `reference` in `extension`, so both names are
+  // searched from that field onward. The text "xtension" matches the field name "extension". If it
+  // is missing, `at` is npos and both searches fail.
   const std::size_t at = stored.find("xtension\"");
   return stored.find("copy_of\"", at) != stored.npos ||
          stored.find("\"reference\"", at) != stored.npos;
@@ -209,6 +212,8 @@ bool copy_agrees(std::string_view collection, const Fact& original, const Fact& 
   if (!are_orders && !has_left(copy.value)) return true;
   // The copy is in effect, so the original must be in effect too.
   if (are_orders ? original_status == "cancelled" : !has_left(original.value)) return false;
+  // For each item and lot, the original's amounts and the copy's negated amounts must sum to zero.
+  // `one.first.first` is the item, and `one.second` holds the amounts.
   return std::ranges::all_of(copy_differences(original, copy, are_orders), [&](const auto& one) {
     const auto rest = units.total(one.first.first, one.second, one.second.back().unit);
     return rest && rest->is_zero();

@@ -120,10 +120,14 @@ struct Assembly {
   }
 };
 
-// Builds the instruction document (`whole_`) for one record and one receiver. build_delivery()
-// handles shipments and receipts, whose quantities are in the line field `moved_`. It splits their
-// lines by order into Shares, and keeps the shares that the receiver wants. build_response()
-// handles the response to an order, and build_other() handles all other records.
+// Builds the instruction document (`whole_`) for one record and one receiver. build_response()
+// handles order responses. build_delivery() handles shipments and receipts, whose quantities are in
+// the line field `moved_`. build_other() handles the rest. RelatedOrder finds the receiver's record
+// of an order and matches lines to it. ItemUnits converts quantities. A delivery takes three steps:
+//   1. share_of() makes a Share for each order, and asks the receiver's filter if it is wanted.
+//   2. add_moved_line() copies each wanted line to `lines`, and adds it to its order line's total.
+//   3. add_share() writes these totals to `order_lines`, and the share itself to `orders`.
+// For example, lots of 3 and 4 pieces for one order line give two `lines` and one total of 7.
 class InstructionBuilder {
  public:
   InstructionBuilder(const record::StateReader& view, std::string_view collection,
@@ -208,6 +212,7 @@ class InstructionBuilder {
     line = std::move(converted);
   }
 
+  // Adds an order's line with its net quantity. `order_lines` omits lines with nothing left.
   void add_ordered_line(const Value& stated) {
     if (!stated.is(Type::object)) return;
     Assembly line{stated};
@@ -262,9 +267,9 @@ class InstructionBuilder {
     return share_of(number, related);
   }
 
-  // Returns whether the receiver's filter accepts the share only because of its party. The test
-  // repeats the filter with a party code that cannot exist, which is a line break. A filter that
-  // lists the ERP's code of a customer means that this customer is the receiver.
+  // Returns whether the receiver's filter accepts the share only because of its party. The filter
+  // must reject the share once the party is an impossible code (a line break). Such a filter lists
+  // the ERP's code of this customer, so the customer is the receiver and owns the namesake.
   bool is_wanted_for_party(const Share& share) const {
     Assembly offered{record_.value};
     address(offered, share);
@@ -272,6 +277,7 @@ class InstructionBuilder {
     return share.is_wanted && !receiver_.wants(offered.value, offered.unknown);
   }
 
+  // Fills in the share's order and party fields from `related`, and applies the receiver's filter.
   Share share_of(const std::string& number, const RelatedOrder& related) const {
     Share share{related};
     if (related.order() != nullptr)
@@ -302,6 +308,7 @@ class InstructionBuilder {
     return number.empty() ? Need::by_name : Need::always;
   }
 
+  // Builds the document of an order response, with an `outcome` for the order and for each line.
   bool build_response() {
     const Share share = share_of(text_of(record_.value, "order"));
     address(whole_, share);
@@ -428,6 +435,7 @@ class InstructionBuilder {
         add_to_total(share, stated, ordered, amounts.front());
     }
     const Fact* order = share.related.order();
+    // `extra_lines` gets the lines whose item the order lacks, and `ordered_lines` gets the others.
     const bool is_extra = order != nullptr && line.value.find("order_line") == nullptr &&
                           !has_item_of(*order, stated);
     if (is_extra && share.lists.value.find("extra_lines") == nullptr)
@@ -474,6 +482,7 @@ class InstructionBuilder {
     std::erase_if(shares, [](const auto& one) { return !one.second.is_wanted; });
     if (shares.empty()) return false;
     address(whole_, shares.begin()->second);
+    // If no share has a total, the instruction is defective. Otherwise empty shares are left out.
     const bool is_empty =
         std::ranges::all_of(shares, [](const auto& one) { return one.second.totals.empty(); });
     if (is_empty) defect_ = fmt::format("a line has no field '{}'", moved_);
@@ -540,6 +549,7 @@ class InstructionBuilder {
   const char* const moved_;
   ItemUnits units_;
   Assembly whole_;
+  // See Instruction::defect and Instruction::guessed_line.
   std::string defect_, guessed_line_;
 };
 

@@ -1,3 +1,6 @@
+// An OwnUnit is a unit code together with its size in the item's base unit, such as {"box", "12"}.
+// convert(quantity, from, to, units, rounding) converts a quantity with such a list. Quantities are
+// decimal strings.
 #include "runtime/integration/canonical/item_factors.hpp"
 
 #include <algorithm>
@@ -46,8 +49,10 @@ void add_replaced(const std::vector<OwnUnit>& before, const std::vector<OwnUnit>
   }
 }
 
-// Adds the factors that were replaced after the row was saved, by reading the item's history from
-// newest to oldest.
+// Adds the factors that were replaced after the row was saved. It reads the item's history from
+// newest to oldest, and compares each version with its successor. It stops at the time that the row
+// already covers, which is `factors.through` on entry. For example, if an update at 10:00 changed a
+// box from 12 to 10 pieces, it adds "1 box = 12 pieces until 10:00".
 void add_from_history(const record::StateReader& view, std::string_view key,
                       const record::Record& item, ItemFactors& factors) {
   const record::TimeState times = record::read_time_state(view);
@@ -85,6 +90,7 @@ std::vector<OwnUnit> ItemFactors::at(WallTime time) const {
     const auto quantity =
         is_base           ? sum_of_quotients({{{"1"}, {old->quantity}}}, {18, Rounding::half_even})
         : old->of == base ? Result<std::string>{old->quantity}
+                          // The old factor is in an earlier base unit, so it is converted.
                           : convert(old->quantity, old->of, base, units, {});
     const std::string& code = is_base ? old->of : old->unit;
     if (code == base) continue;

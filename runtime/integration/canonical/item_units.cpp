@@ -31,8 +31,11 @@ bool is_keyed_by_code(std::string_view key, const record::Record& item) {
 }
 
 // Returns the key prefixes of all systems that have items, such as "erp/". The first prefix is "",
-// for imported items, whose key is only their code. Other keys are "<system>/<code>", so the scan
-// reads one key of each system and skips the rest. `bare` counts the keys without a system.
+// for imported items, whose key is only their code. Other keys are "<system>/<code>".
+//
+// Each pass of the loop scans to the next key that has a prefix, and then skips all keys with that
+// prefix. `is_code` means that the prefix is only the start of an item code with a slash, and thus
+// names no system. `bare` counts the keys without a system.
 std::vector<std::string> systems_with_items(const record::StateReader& view) {
   std::vector<std::string> systems{""};
   std::size_t bare = 0;
@@ -181,6 +184,8 @@ Result<Decimal> ItemUnits::total(const std::string& item, const DatedAmounts& am
     others.push_back(*std::move(converted));
   }
   if (others.empty()) return same;
+  // Try the exact sum first. If it has no finite decimal form, or if a factor is itself rounded,
+  // round it to six places.
   auto digits = sum_of_quotients(others, {});
   if (!digits || has_fraction) digits = sum_of_quotients(others, {6, Rounding::half_even});
   if (!digits) return Failure{digits.error()};

@@ -50,16 +50,18 @@ class ItemUnits {
   // Switches to another view or record, and keeps the cached items.
   void use_view(const record::StateReader& view, std::string_view key = {});
 
-  // Returns whether the item exists in the record's own system, or in another system that also has
-  // one of the items in `ordered`.
+  // Returns whether `item` has a record in the system of `key`, or is an imported item without a
+  // system. An item of another system also counts if that system has one of the item codes in
+  // `ordered`.
   bool is_own_item(const std::string& item, const std::vector<std::string>& ordered) const;
   // The unit in which the item is counted, or "" if that is unknown.
   const std::string& base_unit(const std::string& item);
   // Returns whether any factor of the item has been replaced. A balance then cannot be converted
   // with a single factor.
   bool has_several_factors(const std::string& item);
-  // Returns a time that represents the period around `at` in which the item's factors did not
-  // change. All times in that period give the same result.
+  // Returns the last millisecond of the period around `at` in which the item's factors did not
+  // change, or WallTime::max() for the current period. Amounts with the same result use the same
+  // factors.
   WallTime period_of(const std::string& item, WallTime at);
 
   // Returns the exact sum of the amounts in `unit`. A result that has no finite decimal form is
@@ -71,6 +73,7 @@ class ItemUnits {
   Result<Decimal> sum(const std::string& item, const Amounts& amounts, const std::string& unit);
 
  private:
+  // Returns the item's factors from the cache, or reads them. They are empty for an unknown item.
   const ItemFactors& factors_of(const std::string& item);
 
   const record::StateReader* view_;

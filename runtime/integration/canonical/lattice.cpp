@@ -16,10 +16,9 @@ std::string_view name_of(Enum value, const std::array<std::string_view, n>& name
   return names[static_cast<std::size_t>(value)];
 }
 
-// The statuses of a collection in life-cycle order. Each status is followed by all statuses that
-// can still come after it. Thus "cancelled" follows the statuses that can be cancelled, and
-// precedes those in which the goods are gone. "exception" is not final, because an exception is
-// resolved later.
+// The statuses of a collection in life-cycle order. A record can move only to a status that is
+// listed later. Thus "cancelled" follows the statuses that can be cancelled, and precedes those in
+// which the goods are gone. "exception" is not last, because an exception is resolved later.
 struct StatusOrder {
   std::string_view collection;
   std::array<std::string_view, 7> statuses;

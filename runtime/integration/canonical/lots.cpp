@@ -88,7 +88,7 @@ std::string in_ascii_capitals(std::string_view text) {
       // offset from the space.
       c = static_cast<char>(' ' + (text[1] & 1) * 64 + (text[2] & 63));
       text.remove_prefix(2);
-      // U+3000 is the full-width space.
+      // U+3000, which the next branch tests for, is the full-width space.
     } else if (text.starts_with("\u3000")) {
       c = ' ';
       text.remove_prefix(2);

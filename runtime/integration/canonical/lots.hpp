@@ -25,9 +25,10 @@ std::string similar_lot(const record::StateReader& view, const std::string& item
                         const std::string& lot);
 
 // Finds the items that have a given lot. The ledger's balances are ordered by item and then by lot,
-// so the first query takes one lookup per item. Each item's cursor remembers the range of lots that
-// its last lookup has covered. Further queries therefore take few lookups if their lots are in
-// ascending order. The view must outlive this object.
+// so the first query takes one lookup per item. A cursor per item remembers the last lookup. For
+// example, if a lookup of lot "B" found "F" as the item's next lot, queries for "B" to "F" need no
+// further lookup for that item. Queries are thus cheapest in ascending order of lots. The view must
+// outlive this object.
 class LedgerLots {
  public:
   explicit LedgerLots(const record::StateReader& view) : view_{view} {}

@@ -1,16 +1,19 @@
 // One order can have several records, each with its own number. For example, a customer sends order
 // 4711 by EDI, and the hub creates it in the ERP as S001 with the `customer_reference` 4711. The
-// first record is the original, and the ERP's record is the copy. RelatedOrder keeps up to four
-// records:
+// first record is the original, and the ERP's record is the copy. original_of() and copy_of_order()
+// lead from one to the other. RelatedOrder keeps up to four records:
 //
 //   named_     the order whose number the document states
 //   own_       the receiver's record of the same order, which may be named_ itself
 //   namesake_  an order of the receiver with the right number but another customer code
 //   request_   the shipping request, if a shipment refers to no sales order
 //
-// A record belongs to the receiver if its key starts with `system_`, which is "<receiver>/". A line
-// of the document is first matched to a line of named_, and that line is then matched to a line of
-// own_.
+// If a shipment for S001 is sent to that customer, `named_` is S001 and `own_` is 4711. A record
+// belongs to the receiver if its key starts with `system_`, which is "<receiver>/".
+//
+// A line of the document is matched in two steps. LineMatcher (`matcher_`) finds the index of its
+// line in `named_`, and line_in_copy() then finds the corresponding line in `own_`. order_of_line()
+// returns the number of the order that a line of the document belongs to.
 #include "runtime/integration/canonical/related_order.hpp"
 
 #include <algorithm>
@@ -92,8 +95,16 @@ struct LineInCopy {
 };
 
 // Finds the line of `copy` that corresponds to `line` of `order`. Two records of the same order may
-// differ in line numbers, line order and item codes. Lines are matched by item, then by quantity,
-// then by date. A match without the item, or by position, is marked as a guess.
+// differ in line numbers, line order and item codes. The steps are:
+//
+//   1. Select the lines with the same item. If `copy` has exactly one, that is the result. If it
+//      has none, select the lines whose items occur in only one of the two records.
+//   2. Narrow the selection by quantity, and then by requested date.
+//   3. Pair the remaining lines of both records by position.
+//
+// For example, if `order` has 5 and 8 bolts and `copy` has 8 and 5, the quantity decides. If both
+// have 5 and 5, only the position decides. A match without the item, or by position, is marked as a
+// guess.
 LineInCopy line_in_copy(const Value& order, const Value& line, const Value& copy) {
   const std::string item = text_of(line, "item");
   // `from` holds the lines of `order` that cannot yet be told apart from `line`, and `to` holds the
@@ -123,6 +134,7 @@ LineInCopy line_in_copy(const Value& order, const Value& line, const Value& copy
   // A match by position needs some evidence: the same item, the same quantity, or two records that
   // have no item code in common.
   if (from.size() != to.size() || !(has_item || has_quantity || shares_no_code)) return {};
+  // If `line` is the n-th entry of `from`, the result is the n-th entry of `to`.
   return {*(to.begin() + (std::ranges::find(from, &line) - from.begin())),
           to.size() > 1 || !has_item};
 }
@@ -156,6 +168,7 @@ RelatedOrder::RelatedOrder(const record::StateReader& view, std::string_view col
     stated_party_ = text_of(document.value, party_field_);
     reference_ = text_of(document.value, "customer_reference");
   }
+  // Find `named_` first, and then the receiver's record of the same order.
   const bool is_purchase = collection == "receipts";
   choose(view, records_of_order(view, is_purchase ? "purchase_orders" : "orders", number));
   if (reference_.empty() && named_) reference_ = text_of(named_->value, "customer_reference");
@@ -205,7 +218,9 @@ void RelatedOrder::find_own(const record::StateReader& view) {
   if (other) customer_number_ = text_of(other->value, "order");
   if (named_ && !other) other = copy_of_order(view, named_->key, named_->value);
   if (!other) {
-    // The hub has not copied the order, but someone may have entered it in the ERP directly.
+    // The hub has not copied the order, but someone may have entered it in the ERP directly. Look
+    // for other orders whose number is `reference_`. A single such order of the same customer is
+    // the second record. Failing that, a single such order of the receiver is kept as `namesake_`.
     const std::string customer = named_ ? text_of(named_->value, "customer") : stated_party_;
     Facts referred = records_of_order(view, "orders", reference_);
     std::erase_if(referred, [this](const Fact& one) { return named_ && one.key == named_->key; });
@@ -281,6 +296,7 @@ bool RelatedOrder::may_be_ordered(const Value& line) const {
   if (!matcher_) return false;
   if (!lines_with_item(order()->value, text_of(line, "item")).empty()) return true;
   const auto index = matcher_->match_line(line);
+  // The line matches a line of `named_`, and the receiver's record has candidates for that line.
   return index && named_ &&
          line_in_copy(named_->value, items_at(named_->value, "lines")[*index], order()->value)
              .has_candidates;
@@ -327,9 +343,10 @@ bool is_extra_line(const Value& order, const Value& document, const Value& line,
   if (item.empty() || !text_of(line, "order_line").empty() ||
       !lines_with_item(order, item).empty() || !units.is_own_item(item, {item}))
     return false;
-  // If the sender never sets `order_line`, its field `line` holds the number of the order line. A
-  // line whose number occurs in the order is therefore extra only if `other` shows that the sender
-  // does set `order_line`.
+  // The document must have another line (`other`) whose item is in the order. A further test
+  // applies if the number of `line` occurs in the order. A sender that never sets `order_line` uses
+  // the field `line` for the order line's number, so `line` could then be an ordered line. It
+  // counts as extra only if `other` shows that the sender does set `order_line`.
   const bool has_ordered_number =
       std::ranges::any_of(items_at(order, "lines"), [&line](const Value& one) {
         return is_same_line_number(text_of(one, "line"), text_of(line, "line"));

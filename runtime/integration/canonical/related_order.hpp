@@ -1,6 +1,8 @@
-// Finds the order that a shipment, a receipt or an order response refers to. Several systems can
-// each have a record of that order, so it also finds the record that belongs to a given receiver.
-// It only reads the given view.
+// Finds the order that a shipment, a receipt or an order response (the "document") refers to.
+// Several systems can each have a record of that order, with different numbers. For example, a
+// customer's order 4711 may be S001 in the ERP. RelatedOrder therefore also finds the record that
+// belongs to the "receiver", which is the external system that the document will be sent to. A Fact
+// is a record with its key. The code only reads the given view.
 #pragma once
 
 #include <optional>
@@ -50,18 +52,26 @@ class RelatedOrder {
   const std::string& customer_number() const { return customer_number_; }
 
  private:
+  // The constructor's steps. choose() sets `named_`, find_own() sets `own_` or `namesake_`, and
+  // find_request() sets `request_`.
   void choose(const record::StateReader& view, Facts candidates);
   void find_own(const record::StateReader& view);
   void find_request(const record::StateReader& view, const Fact& document);
+  // Fails if the party that the document states contradicts the order.
   Result<void> check_party() const;
 
   const record::StateReader& view_;
+  // The document's key, the order number, and the receiver's key prefix, such as "erp/".
   const std::string document_, number_, system_;
   const char* party_field_;
+  // `stated_party_` is the customer or supplier that the document names for this order.
+  // `reference_` is the `customer_reference` of the document, or else of `named_`.
   std::string stated_party_, reference_, customer_number_, absence_;
   // `named_` is the record of the order that the document refers to, and `own_` is the receiver's
   // record of it. `request_` is the shipping request of a shipment that has no order.
   std::optional<Fact> named_, own_, namesake_, request_;
+  // Matches the document's lines to the lines of `named_`, or else of `own_`. It is unset if there
+  // is no order.
   std::optional<LineMatcher> matcher_;
 };
 
@@ -71,7 +81,8 @@ class RelatedOrder {
 bool is_extra_line(const json::Value& order, const json::Value& document, const json::Value& line,
                    const ItemUnits& units);
 
-// The number under which a shipment was requested.
+// Returns the number under which a shipment was requested. This is `extension.depositor_order`, or
+// else the shipment's own number.
 std::string delivery_number(const json::Value& shipment);
 // Compares a shipment with the receiver's request for it. Errors: not_found, if the shipment does
 // not report the requested lines.

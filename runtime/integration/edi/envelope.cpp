@@ -84,6 +84,13 @@ class InterchangeReader {
   }
 
  private:
+  // Reads the interchange header. Examples, with the ISA padding left out:
+  //
+  //   ISA*00**00**ZZ*SENDER*ZZ*RECEIVER*260131*1200*U*00401*000000042*0*P*>~
+  //   UNB+UNOC:3+SENDER:14+RECEIVER:14+260131:1200+42'
+  //
+  // In both, the control number is 42. A party's qualifier (ZZ, 14) precedes its ID in ISA, and
+  // follows it in UNB.
   Result<void> header() {
     const Segment& s = all_[at_++];
     if (s.tag != tags_.interchange) return wrong(s, "expected " + std::string{tags_.interchange});
@@ -131,6 +138,9 @@ class InterchangeReader {
     return {};
   }
 
+  // Reads a group with its transactions and its trailer. In X12, the header
+  // GS*PO*SENDER*RECEIVER*20260131*1200*42*X*004010~ has the functional identifier PO, the control
+  // number 42 and the version 004010.
   Result<void> group() {
     const Segment& s = all_[at_++];
     Group& made = out_.groups.emplace_back();
@@ -157,6 +167,8 @@ class InterchangeReader {
     return {};
   }
 
+  // Reads a transaction up to its trailer. The header is, for example, ST*850*0001~ in X12 or
+  // UNH+1+ORDERS:D:96A:UN' in EDIFACT, with the control numbers 0001 and 1.
   Result<void> transaction(Group& into) {
     const Segment& s = all_[at_++];
     Transaction& made = into.transactions.emplace_back();
@@ -242,6 +254,7 @@ Result<std::string> padded(const std::string& text, std::size_t size, const char
   return text + std::string(size - text.size(), ' ');
 }
 
+// Collects the text of an interchange, one segment at a time.
 class Lines {
  public:
   explicit Lines(const Envelope& envelope) : envelope_{envelope} {}
@@ -290,6 +303,16 @@ Result<std::string> isa(const Envelope& e) {
   return out + e.delimiters.segment;
 }
 
+// Writes an X12 interchange with one transaction. For the set 850, the control number 42 and three
+// segments, the result is:
+//
+//   ISA*...*000000042*0*P*>~
+//   GS*PO*SENDER*RECEIVER*20260131*1200*42*X*004010~
+//   ST*850*0001~
+//   (the three segments)
+//   SE*5*0001~
+//   GE*1*42~
+//   IEA*1*000000042~
 Result<std::string> write_x12(const Envelope& e, const std::string& set,
                               const std::string& group_id, const std::vector<Segment>& segments) {
   Lines lines{e};
@@ -308,6 +331,15 @@ Result<std::string> write_x12(const Envelope& e, const std::string& set,
   return lines.take();
 }
 
+// Writes an EDIFACT interchange with one message and no group. For the set ORDERS, the control
+// number 42 and three segments, the result is:
+//
+//   UNA:+.? '
+//   UNB+UNOC:3+SENDER:14+RECEIVER:14+260131:1200+42'
+//   UNH+1+ORDERS:D:96A:UN'
+//   (the three segments)
+//   UNT+5+1'
+//   UNZ+1+42'
 Result<std::string> write_edifact(const Envelope& e, const std::string& set,
                                   const std::vector<Segment>& segments) {
   Lines lines{e};
@@ -322,6 +354,7 @@ Result<std::string> write_edifact(const Envelope& e, const std::string& set,
                   composite({e.receiver.id, e.receiver.qualifier}),
                   composite({d.repetition == '\0' ? e.date.substr(2) : e.date, e.time}),
                   Element{e.control}};
+  // Element 9 of UNB (index 8) requests an acknowledgement, and element 11 marks test data.
   if (e.test || e.wants_acknowledgement) {
     unb.elements.resize(11);
     if (e.wants_acknowledgement) unb.elements[8] = Element{"1"};

@@ -1,4 +1,9 @@
-// Converts between EDI segments and JSON documents according to a guide.
+// Converts between EDI segments and JSON documents according to a guide. DocumentReader converts
+// segments to JSON, and DocumentWriter does the reverse.
+//
+// A Segment (segments.hpp) has a tag and elements, whose positions count from 1. An Element has one
+// or more repetitions (`repeats`), and each repetition is a list of strings (Components). For
+// example, QTY+21:5' has one element with one repetition, whose components are 21 and 5.
 //
 // Each segment becomes a JSON object. A "loop" is the list of segments that may follow a segment
 // and belong to it, such as the descriptions of an order line. They become fields of that segment's
@@ -44,6 +49,7 @@ class ElementConverter {
  public:
   ElementConverter(const ElementRule& rule, char decimal) : rule_{rule}, decimal_{decimal} {}
 
+  // Converts the text of the element or component that the guide calls `name`.
   Value of(const std::string& text, const std::string& name) const {
     const std::size_t comma = decimal_ == ',' ? text.find(',') : std::string::npos;
     if (comma == std::string::npos ||
@@ -51,6 +57,7 @@ class ElementConverter {
       return Value::string(text);
     return Value::string(std::string{text}.replace(comma, 1, "."));
   }
+  // Converts a composite element to an object with one field per non-empty component.
   Value of_parts(const Components& components) const {
     Value value = Value::object();
     for (std::size_t i = 0; i < components.size(); ++i) {
@@ -108,6 +115,9 @@ std::size_t read_groups(const Segment& segment, std::size_t position, const Elem
   return position;
 }
 
+// Converts the elements of one segment to an object, without the segments of its loop. The element
+// 21:5 gives {"qty": {"a": "21", "b": "5"}} with the composite rule qty(a,b), and {"a": "21", "b":
+// "5"} with the inlined rule (a,b).
 Result<Value> read_segment(const SegmentRule& rule, const Segment& segment, char decimal) {
   Value object = Value::object();
   std::size_t position = 1;
@@ -258,6 +268,7 @@ class DocumentWriter {
   std::vector<Segment> take() { return std::move(out_); }
 
  private:
+  // Appends the segment for the object `value`, followed by the segments of its loop.
   Result<void> segment(const SegmentRule& rule, const Value& value, const std::string& where) {
     if (!value.is(Type::object))
       return fail(Errc::invalid_argument, where + ": expected an object");
@@ -368,6 +379,7 @@ class DocumentWriter {
     return components;
   }
 
+  // Converts a value without named parts to an element. An array gives one repetition per item.
   static Result<Element> element_of(const Value& value, const std::string& where) {
     Element element;
     if (!value.is(Type::array)) {
@@ -399,6 +411,8 @@ class DocumentWriter {
     if (found == nullptr || found->is(Type::null)) return element;
     const std::string path = below(where, rule.name);
     if (rule.kind == Kind::simple) return element_of(*found, path);
+    // The element is a composite. Its value is one object, or an array with one object per
+    // repetition.
     const json::Array one{*found};
     for (const Value& item : found->is(Type::array) ? found->items() : one) {
       TRY_ASSIGN(Components components, components_of(item, rule.parts, path));

@@ -69,6 +69,9 @@ Result<Delimiters> delimiters_of_una(std::string_view text, std::size_t at) {
   return d;
 }
 
+// Splits one segment into elements, repetitions and components. In read(), `current` collects the
+// characters of a component. A delimiter ends its own level and all lower levels, so an element
+// separator also ends the repetition and the component.
 class Reader {
  public:
   Reader(std::string_view text, const Delimiters& delimiters) : text_{text}, d_{delimiters} {}
