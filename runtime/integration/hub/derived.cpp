@@ -1,9 +1,16 @@
 // An update has two phases. add_followers() collects the records that a change may affect.
 // write_followers() then recomputes each of them from all its facts, and writes it if it differs.
+// For example, a shipment of 4 for order 17 makes that order a follower. The order's line of 10
+// then gets shipped = 4 and open = 6.
+//
+// The arithmetic is in other files: fill_lines() for orders, fill_made() for production orders, and
+// settle_lot_status() for lots. ItemUnits converts units for them. scan_by() looks records up by an
+// indexed field. The adapter's epoch is checked in each commit, and ends if the adapter moves.
 //
 // In this file, a "subject" is the order or lot number that links a record to its facts.
 // "Uncounted" holds the messages about facts that could not be counted. A "copy" is the record that
-// another system creates for an order or shipment that the hub has sent to it.
+// another system creates for an order or shipment that the hub has sent to it. original_of() and
+// copy_of_order() follow that link. A record's `origin` names the message that last wrote it.
 #include "runtime/integration/hub/derived.hpp"
 
 #include <algorithm>
@@ -80,6 +87,7 @@ Facts facts_about(const record::StateReader& view, const Derivation& derivation,
               const auto stored = view.find_record(derivation.facts, key);
               if (!stored || stored->tombstone) return true;
               const auto value = json::parse(stored->value.view());
+              // Skip a fact that is unreadable, or that the index scan above has already found.
               return !value || text_of(*value, derivation.by) == subject ||
                      take(key, *value, *stored);
             });
@@ -176,6 +184,7 @@ void keep_shipped_at(const record::StateReader& view, std::string_view key, Valu
 // Followers.
 enum class FillCause : std::uint8_t { news, catch_up, new_mapping };
 
+// Returns whether the record is exempt from recomputation, by the rules given in Followers.
 bool is_left_alone(const record::Record& record, FillCause cause) {
   if (cause == FillCause::news) return false;
   const Value value = json::parse(record.value.view()).value_or(Value{});
@@ -321,8 +330,8 @@ std::optional<Action> letter_about(const record::StateReader& view, const Adapte
   return put_action(hub::letters, name, to_value(letter));
 }
 
-// Returns the write that brings a record up to date. Returns nothing if the record is already up to
-// date or cannot be updated.
+// Returns the write that brings a record up to date, or nothing if it is up to date or cannot be
+// updated. `record` is null if none is stored. `fresh` is the content to start from in that case.
 std::optional<Action> correction(const record::StateReader& view, const AdapterEpoch& epoch,
                                  const Followers::Records::value_type& follower,
                                  const record::Record* record, Uncounted& uncounted) {
@@ -494,6 +503,7 @@ void fill_if_kept(const record::StateReader& view, std::string_view collection,
         record.erase(marker);
       return forget(derivation, record);
     }
+    // An order that is read again unchanged keeps its stored derived fields.
     const auto stored = derivation.has_number ? find_value(view, collection, key) : std::nullopt;
     // The exporter of the collection reports uncountable facts, so the result is ignored here.
     if (!stored || without_remarks(without_derived(collection, *stored)) !=
@@ -504,6 +514,8 @@ void fill_if_kept(const record::StateReader& view, std::string_view collection,
   }
 }
 
+// A change to a fact adds the records with its order or lot numbers. A change to an order or a lot
+// status adds that record and the others with its number, since they compete for the same facts.
 void add_followers(const record::StateReader& view, std::string_view collection,
                    std::string_view key, const record::Record& record,
                    const std::function<bool(std::string_view)>& wanted, Followers& followers,
@@ -518,6 +530,7 @@ void add_followers(const record::StateReader& view, std::string_view collection,
     Followers::Records& records = derivation.has_number && is_old ? followers.untouched
                                   : is_remapped                   ? followers.remapped
                                                                   : followers.records;
+    // The changed record has derived fields itself. Without `has_number`, it is a lot status.
     if (collection == derivation.collection) {
       if (derivation.has_number && !is_old && is_only_reread(view, collection, key, record))
         continue;

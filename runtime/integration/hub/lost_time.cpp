@@ -55,7 +55,8 @@ Novelty novelty_of(const record::StateReader& view, const EffectRow& effect) {
 }
 
 bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& effect) {
-  // `first_restore` is the last restore before the change. A second restore must have followed it.
+  // Revisions order the events as follows: `first_restore`, the change, a second restore. Without
+  // both restores, the result is false.
   const record::Revision first_restore = record::last_restore(effect.source_revision);
   if (first_restore == 0 ||
       effect.source_revision >= restored_at(view, placement::region_role(view)))
@@ -70,8 +71,8 @@ bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& 
     const auto stored = view.find_record(hub::effects, key).value_or(record::Record{});
     const auto before = effect_row(json::parse(stored.value.view()).value_or(json::Value{}));
     if (!before) return false;
-    // This revision was really sent. The doubt remains only if that happened before
-    // `first_restore`.
+    // This earlier number was really sent. The operation's own number can have been used in the
+    // lost period only if that sending preceded `first_restore`.
     if (before->attempt > 0 && before->state == EffectState::acknowledged &&
         before->content != other_content)
       return stored.revision < first_restore;

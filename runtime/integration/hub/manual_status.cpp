@@ -1,3 +1,17 @@
+// A lot's status can come from three sources, which StatusOwner names: `hub` (calculated from the
+// quality results), `adapter` (a message from an external system) and `other` (a manual write).
+// owner_of_status() finds the source of the stored status. calculated_lot() computes the status
+// that the results imply. settle_lot_status() then chooses between the two:
+//
+//   owner           owner's status   calculated status   outcome
+//   hub             any              any                 the calculated status
+//   adapter, other  released         hold                hold, and the hub becomes the owner
+//   adapter, other  hold             released            hold, with a message for the operator
+//   adapter, other  hold             rejected            rejected, and the owner stays
+//
+// From other files: `Facts` holds the lot's quality results. fill_lot() sets the status fields from
+// them, and forget_lot() removes these fields. LedgerLots finds the items that have a lot number in
+// the stock ledger. `Uncounted` is a list of messages for the operator.
 #include "runtime/integration/hub/manual_status.hpp"
 
 #include <algorithm>
@@ -226,6 +240,12 @@ bool is_calculated_status(const record::StateReader& view, std::string_view key,
          owner_of_status(view, key, results, *stored) == StatusOwner::hub;
 }
 
+// The steps are:
+//
+//   1. Determine the owner, and `given`, which is the record with the owner's status.
+//   2. Replace `lot` with the record that the quality results imply.
+//   3. If the owner's status prevails (see the table at the top), put `given` back.
+//   4. Extend the status to all items that share the lot number.
 Uncounted settle_lot_status(const record::StateReader& view, std::string_view key,
                             const Facts& results, Value& lot) {
   const Value stored = find_value(view, "lot_status", key).value_or(Value::object());
@@ -254,6 +274,8 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
     if (severity_of_lot(lot) > severity_of_lot(given)) given.set("status", *lot.find("status"));
     if (given.find("item") == nullptr && !blocks_lot(given))
       set_if_any(given, "item", text_of(lot, "item"));
+    // Record the owner: `derived` is absent for an external system, and false for a manual status.
+    // The field is not added to an unchanged record for which the hub has derived nothing.
     if (owner == StatusOwner::adapter)
       given.erase("derived");
     else if (!is_stored || given.find("derived") != nullptr || lot.find("derived") != nullptr)

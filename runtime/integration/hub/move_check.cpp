@@ -1,3 +1,13 @@
+// objection() first updates the in-memory maps from the ledger, and then runs two checks:
+//
+//   against_opening()  A receipt of 5 is dated 1 March, and the opening stock of the same item,
+//                      lot and location was counted on 3 March. The count includes the 5.
+//   against_others()   The ERP has reported that 5 of an item left a location, and the
+//                      warehouse system reports the same quantity within a day.
+//
+// A move that passes is added to the maps at once, so that it is known before it is committed. In
+// this file, a "position" is a combination of item, lot and location. The ledger keeps balances for
+// each position, which scan_balances() visits.
 #include "runtime/integration/hub/move_check.hpp"
 
 #include <algorithm>
@@ -117,8 +127,9 @@ void MoveCheck::keep_up(const record::StateReader& view, WallTime now) {
   std::size_t others = 0;
   const auto read = [&](std::string_view key, const record::Record& stored) {
     const bool is_recent = WallTime{Millis{stored.stamp.millis}} > now - other_moves_kept;
-    // Opening moves are always needed. The text search finds them without parsing every entry, and
-    // also matches "Opening".
+    // An entry is parsed in three cases: all moves are needed, it is a recent entry of another
+    // adapter, or it may be an opening move. The search for "pening" finds both "opening" and
+    // "Opening" without parsing the entry.
     if (reads_all_ || (is_recent && !key.starts_with(own) && ++others < other_moves_max) ||
         stored.value.view().find("pening\"") != std::string_view::npos)
       note(key, Move{json::parse(stored.value.view()).value_or(Value{})});
@@ -137,11 +148,14 @@ void MoveCheck::keep_up(const record::StateReader& view, WallTime now) {
       return true;
     });
   revision_ = counters.revision;
+  // Unless all moves are read, `earliest_` only has to cover moves that are not committed yet.
   if (!reads_all_) earliest_ = {};
 }
 
 std::string MoveCheck::against_opening(const record::StateReader& view, const Move& move,
                                        WallTime now) {
+  // An ordinary move conflicts with a later opening move at either of its ends. `is_counted` means
+  // that an opening move exists for this very item and lot, and not only for the location.
   if (!move.is_opening) {
     for (const char* end : {"from", "to"}) {
       const std::string location = move.dimension(end, "location");

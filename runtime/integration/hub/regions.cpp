@@ -40,8 +40,9 @@ bool covers(const record::StateReader& view, const EffectRow& effect,
   const auto order = std::tie(version.stamp, version.origin_region) <=>
                      std::tie(effect.source_stamp, effect.source_region);
   if (order >= 0) return order == 0;
-  // The operation has the later timestamp. An old operation's row loses its source collection only
-  // if the source record can no longer change, so no later version exists.
+  // The operation has the later timestamp. If its row names no source collection, the row was
+  // reduced in size after the source record became final, so no later version of that record
+  // exists.
   if (effect.source_collection.empty()) return true;
   // Timestamps can go back between two pairings. The operation therefore cannot be from a later
   // version if `version` is still the current one.

@@ -1,3 +1,12 @@
+// A verification passes through these stages:
+//
+//   1. begin_verification() writes the rows as part of a restore. After a take-over, no row is
+//      written yet, and due_verification() computes the row as it should be.
+//   2. prepare_adapter() stores or completes the rows when the adapter starts.
+//   3. update_verification() waits for the resyncs of all adapters, then for the peer region,
+//      and then for the reconciliations (comparisons with the external system).
+//   4. It marks the row as done, unless an operator has already called end_verification().
+//
 // The state is kept in these fields of the two command rows:
 //
 //   restore/doubt  at                      when the adapter resumed, or "" if it has not yet
@@ -8,6 +17,12 @@
 //                  progress.left_types     the message types that the resync could not read
 //
 // In both rows, `asked_by` is the cause: "restore" or "take-over".
+//
+// placement::region_role() describes the last take-over. The "lost" region, or peer, is the region
+// that failed. It "acknowledges" the take-over after it has reconnected, and no more of its earlier
+// rows can arrive after that. novelty_of() determines whether a change was first made before the
+// loss (`repeated`) or after it (`fresh`). notice_changes() returns the writes that add or withdraw
+// notices for the operator.
 #include "runtime/integration/hub/verification.hpp"
 
 #include <algorithm>
@@ -169,6 +184,7 @@ std::optional<DueVerification> due_verification(const record::StateReader& view,
   return due;
 }
 
+// Returns the writes that store the verification row and, if needed, request the recovery resync.
 std::vector<Action> actions_of(const record::StateReader& view, const DueVerification& due,
                                bool has_source) {
   std::vector<Action> actions{put_command(due.row)};
@@ -177,11 +193,13 @@ std::vector<Action> actions_of(const record::StateReader& view, const DueVerific
   return actions;
 }
 
+// Returns the writes that bring the stored rows in line with the last take-over, if there are any.
 std::vector<Action> note_take_over(const record::StateReader& view,
                                    const AdapterDefinition& definition, WallTime now) {
   auto due = due_verification(view, definition.name);
   if (!due) return {};
-  // Reconciliations must pass again after the peer has returned.
+  // `at` is reset, because only a reconciliation that passes after this time may end the
+  // verification.
   due->row.at = time_text(now);
   return actions_of(view, *due, definition.source.has_value());
 }
@@ -283,6 +301,7 @@ std::vector<Action> prepare_adapter(const record::StateReader& view,
   std::vector<Action> actions = path_changes(view, definition, now);
   if (const auto noted = note_take_over(view, definition, now); !noted.empty())
     actions.insert(actions.end(), noted.begin(), noted.end());
+  // The take-over has already produced a complete resync request.
   if (std::ranges::count(actions, definition.name + "/" + sweep_id, &Action::key) != 0)
     return actions;
   // The restore wrote an incomplete resync request in two cases, which are handled here:
@@ -324,6 +343,7 @@ std::vector<Action> update_verification(const record::StateReader& view,
   if (detail.empty()) mark_command_done(patch);
   std::vector<Action> actions;
   if (has_peers_messages(view, definition.name))
+    // The lost region has delivered the missing messages, so the notices about them are withdrawn.
     actions = notice_changes(view, definition.name, {}, unsent_period);
   if (!patch.members().empty())
     actions.push_back(patch_action(hub::commands, command_key(*verification), patch));

@@ -1,3 +1,10 @@
+// Beginning is a Review, which is a background task that reads all past messages of the source page
+// by page. `parts_` gives it the adapter, the definition and the cluster port.
+//
+// The functions below depend on the kind of source. marks_rows() is true if the adapter fetches
+// only pending rows and marks them as done. consumes_messages() is true if the source keeps no
+// messages after they are read. remembered_ever() looks for any trace of a message in the hub.
+// is_recovery() identifies the resync that follows a restore or a take-over.
 #include "runtime/integration/hub/inbound/beginning.hpp"
 
 #include "runtime/base/checksum.hpp"

@@ -1,3 +1,12 @@
+// The main loop of Intake, take(), is at the end of this file. It uses these types:
+//
+//   Plan         The writes of one message, and its `end`: accepted, duplicate or parked.
+//   Group        The plans of one commit. `action_owner` maps each action to its plan.
+//   OpenLetters  The cache of the adapter's open dead letters, by ordering key.
+//   Remembered   The inbox's knowledge of a message: `is_same` for a duplicate, and
+//                `is_other` for the same ID and version with other content.
+//
+// MUTANT(x) is false in production. Tests enable it to inject the bug named x.
 #include "runtime/integration/hub/inbound/intake.hpp"
 
 #include <algorithm>
@@ -365,6 +374,10 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
     plan.notice(notice_of_left_receipts(view, system, receipt, names));
 }
 
+// 1. Look the message up in the inbox, and then in the digests of expired inbox rows.
+// 2. Drop a duplicate, and park a message that reuses an ID and version for other content.
+// 3. Park it if the store has rejected it or it must wait. Otherwise plan its records.
+// 4. Add its inbox row, even if it was parked, so that it counts as received.
 Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
                           const Shapes& shapes) {
   const RawMessage& message = incoming.message;
@@ -430,8 +443,8 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
   Value row = to_value(plan.inbox);
   if (incoming.recovers || incoming.is_new)
     row.set(read_again_member, Value::boolean(incoming.recovers));
-  // During a resync after a restore, `read_again_member` false marks a message as newer than all
-  // recovered ones. A replay must keep that mark.
+  // A replay rewrites the inbox row. If the old row marks the message as newer than the last
+  // restore or take-over (`read_again_member` is false), that mark is kept.
   if (incoming.letter && was_recovered(view, key) == false)
     row.set(read_again_member, Value::boolean(false));
   plan.add(put_action(hub::inbox, key, row));
@@ -519,6 +532,7 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
   return {};
 }
 
+// Each round commits the messages from `next` to `at`. After a rejection, `next` stays unchanged.
 Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> with) {
   // The ordering key is stored in rows and indexes. An overlong key is shortened, since it only has
   // to stay unique.
@@ -547,6 +561,7 @@ Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> wi
       group.action_owner.push_back(SIZE_MAX);
       group.command.actions.push_back(std::move(action));
     }
+    // Commit order: the writes that must precede the messages, the messages, and then `after`.
     TRY_ASSIGN(const Step made_way, commit_groups(port_, epoch_, std::move(group.before)));
     if (made_way == Step::ended) return made_way;
     TRY_ASSIGN(const record::Outcome outcome, commit(group));

@@ -5,7 +5,18 @@
 // thread-safe.
 //
 // Intake first computes the writes of each message as a Plan. It then commits consecutive plans
-// together as a Group. If a commit is rejected, it plans those messages again.
+// together as a Group. If a commit is rejected, it plans those messages again. The calls nest as
+// follows:
+//
+//   take()                    repeats the following until all messages are committed
+//     plan_group()            collects the messages for one commit
+//       plan()                one message: duplicate check and inbox row
+//         plan_records()      decoding, structure check and mapping
+//           plan_record()     one resulting record, or plan_entry() for a ledger entry
+//     commit()                then count() on success, or settle() after a rejection
+//
+// The inbox is the collection with one row per received message. A "shape", or fingerprint, is the
+// known structure of the messages of one type. A notice informs an operator and blocks nothing.
 #pragma once
 
 #include <cstdint>
@@ -52,11 +63,14 @@ struct Incoming {
   // Its dead letter, if this is a retry.
   std::optional<LetterRow> letter = std::nullopt;
   std::string letter_key = {};
+  // The time of the operator's command, if a backfill has read the message.
   WallTime asked_at = {};
   bool follows_reset = false;  // It comes from a position that an operator has set.
   // A cluster or region that was lost in a restore or a take-over has probably read the message.
   bool recovers = false;
-  bool is_new = false;  // A cluster or region that was lost had not finished reading it.
+  // The message is certainly not a repeat from before a restore or take-over, because the lost
+  // cluster or region had not finished reading it.
+  bool is_new = false;
   // An earlier release may have read the message and later deleted every trace of it.
   bool may_be_forgotten = false;
   bool is_of_read_file = false;  // An earlier release has read its file.
@@ -99,7 +113,9 @@ class Intake {
   Result<std::vector<MappedRecord>> records_in(const RawMessage& message, const std::string& at);
 
   const SourceCounts& counts() const { return counts_; }
+  // Returns the identities of the messages whose dead letters hold only a truncated body.
   TruncatedMessages truncated() const { return letters_.truncated(); }
+  // Returns the truncated dead letters that an operator has replayed, by key.
   std::map<std::string, LetterRow> truncated_replays() const {
     return letters_.truncated_replays();
   }
@@ -117,10 +133,14 @@ class Intake {
   // Decodes and maps the message, and plans each resulting record.
   void plan_records(const record::StateReader& view, const Incoming& incoming, Plan& plan,
                     const Shapes& shapes);
+  // Returns false, and parks the message, if its structure has changed in a breaking way.
   bool fits_shape(const Incoming& incoming, const Mapping& mapping, const json::Value& document,
                   Plan& plan, const Shapes& shapes);
+  // Fills `group` with the plans of the messages from index `at` on, and advances `at`.
   Result<void> plan_group(std::vector<Incoming>& messages, std::size_t& at, Group& group);
+  // Appends the writes for the fingerprints that the group has changed to `with`.
   void add_shapes(const Group& group, std::vector<record::Action>& with) const;
+  // Attaches the message's existing dead letter to `incoming`, if its stored body is truncated.
   void find_letter(const InboxRow& message, Incoming& incoming) const;
   // The next functions may turn `plan` into a dead letter. An admits_*() function returns true if
   // the update may proceed. A meets_*() function returns true if a special case applies and has
@@ -134,33 +154,48 @@ class Intake {
                          Plan& plan);
   bool admits_reuse(const record::StateReader& view, const Incoming& incoming,
                     const MappedRecord& mapped, const json::Value& stored, Plan& plan);
+  // Returns whether a message with a known ID and version only updates its own quality results.
   bool corrects_results(const record::StateReader& view, const Incoming& incoming,
                         const Plan& plan);
+  // Reports a duplicate that may really be a return to an earlier state, as in A, B, A.
   void plan_repeated(const record::StateReader& view, const Incoming& incoming, Plan& plan);
+  // Turns the plan's notices into writes.
   void add_notices(const record::StateReader& view, Plan& plan) const;
+  // Plans the write of one record. Returns false if the message has become a dead letter.
   bool plan_record(const record::StateReader& view, const Incoming& incoming,
                    const Mapping& mapping, MappedRecord mapped, Plan& plan);
   // Replaces the writes in `plan` with a dead letter. `barrier` identifies the stored state that
   // blocks the message.
   void park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,
             std::string barrier = {});
+  // Resolves the message's own dead letter, and the older ones that the message makes obsolete.
   void resolve_letters(const record::StateReader& view, const Incoming& incoming, Plan& plan);
+  // Adds a dead letter about an update that was skipped although it might be current.
   void report_skipped(const Incoming& incoming, Plan& plan);
+  // Adds the dead letter changes and the notices of an accepted message.
   void complete(const record::StateReader& view, const Incoming& incoming, Plan& plan);
   // Plans a dead letter for a message that the state machine would reject.
   void reject(const Incoming& incoming, const Error& error, Plan& plan);
+  // These two functions return the records that a message or a dead letter would write, even if the
+  // message is invalid.
   Mapped names_of(RawMessage message, const std::string& at);
   std::vector<MappedRecord> records_of(const LetterRow& letter);
+  // Returns whether the planned message makes this older dead letter obsolete.
   bool is_superseded(const record::StateReader& view, const Incoming& incoming, const Plan& plan,
                      const OpenLetters::Letter& letter) const;
   const record::Declaration& declaration_of(const record::StateReader& view,
                                             const std::string& collection);
+  // Returns false, and parks the message, if `value` violates the collection's schema.
   bool fits_schema(const Incoming& incoming, const record::Declaration& declaration,
                    const json::Value& value, Plan& plan);
+  // Like plan_record(), but for an entry of a ledger.
   bool plan_entry(const record::StateReader& view, const Incoming& incoming,
                   const record::Declaration& declaration, const MappedRecord& mapped, Plan& plan);
+  // Returns whether a ledger entry is a duplicate although its free-form data, `read`, differs from
+  // the `stored` data.
   bool repeats_entry(const Incoming& incoming, const std::string& key, const json::Value& stored,
                      const json::Value& read, Plan& plan) const;
+  // Spreads a message with many records over several commits, or parks it if that is impossible.
   void fit_into_commits(const record::StateReader& view, const Incoming& incoming,
                         std::size_t inbox_bytes, Plan& plan);
   Result<record::Outcome> commit(Group& group);
@@ -177,10 +212,12 @@ class Intake {
   cluster::Port& port_;
   SourceCounts counts_;
   OpenLetters letters_;
+  // Detects stock moves that would count goods twice.
   MoveCheck moves_{epoch_.adapter};
   // The errors of messages that the state machine has rejected, keyed by identity hash. An entry is
   // kept until the dead letter is committed.
   std::map<std::string, Error> refused_;
+  // The parsed declaration of each collection, with the revision at which it was declared.
   std::map<std::string, std::pair<record::Revision, record::Declaration>> declarations_;
   // The most messages per commit. It shrinks after a rejection, because all messages of a rejected
   // commit must be planned again.

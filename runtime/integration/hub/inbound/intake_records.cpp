@@ -9,6 +9,12 @@
 //   meets_other_topic()  A message with the same ID from another topic wrote the record.
 //   admits_reread()      The message may have been read before, and could undo a later change.
 //
+// `Incoming` is the message with the circumstances of its reading. Its `letter` is set if a dead
+// letter is being retried. `MappedRecord` is one update that the mapping has produced: a put, a
+// merge, a remove, or a post to a ledger. If its `lists` is not empty, it changes only single lines
+// of a document. `Plan` collects the message's writes. decide_late() and decide_reread(), from
+// other files, make the decisions that admits_late() and admits_reread() carry out.
+//
 // A record's field `origin` names the message that last wrote it, its mapping and its sequence. The
 // sequence is the sender's counter or timestamp that orders the record's versions. An update is
 // "disputed" if it is skipped although it might be current. The message is then accepted, but an
@@ -98,6 +104,8 @@ void keep_address(const Value& stored, Value& change) {
     change.find("extension")->erase("ship_to");
 }
 
+// Returns the stored record with a merge update applied. A missing record starts as
+// `mapped.initial`.
 Value merged_record(const std::optional<Value>& stored, MappedRecord& mapped) {
   Value value = stored.value_or(mapped.initial.is(Type::object) ? mapped.initial : Value::object());
   const bool amends_order = !mapped.lists.empty() && mapped.collection == "orders";
@@ -130,6 +138,8 @@ struct UpdateReview {
   std::optional<Value> kept;  // An edited record to keep instead of the mapped value.
 };
 
+// Runs the plausibility checks of update_doubts.hpp. Replaying a dead letter of the class
+// `conflict` overrides them, and yields only the notices.
 UpdateReview review_of(const RecordUpdate& update, const Incoming& incoming,
                        const Mapping& mapping) {
   UpdateReview review{"", notices_of_update(update), {}};
@@ -185,7 +195,8 @@ bool Intake::admits_late(const record::StateReader& view, const LateUpdate& upda
          barrier_code(update));
     return false;
   }
-  // A full resync of a polled table reads the rows as they are now.
+  // A resync usually brings old data. For a polled table, however, it reads the rows as they are at
+  // present, so an unknown state may be current even then.
   const bool is_new_state =
       update.is_current && !plan.was_read && is_state_version(update.incoming.message.version);
   // Report the skip only if the message may be current and a replay would really apply the update.
@@ -385,7 +396,16 @@ bool Intake::meets_purge(const record::StateReader& view, const Incoming& incomi
   return true;
 }
 
-// Plans the write of one mapped record. Returns false if the message has become a dead letter.
+// Plans the write of one mapped record. Returns false if the message has become a dead letter, and
+// true if the update was planned, skipped or unnecessary. A failed admits_*() call can mean either
+// a skip or a dead letter, so `plan.end` is consulted after it. The steps are:
+//
+//   1. Read the stored record, and prepare a check that it is unchanged at the commit.
+//   2. Stop if the message reuses an ID, or is older than the record.
+//   3. Handle a deletion.
+//   4. Compute the updated value, and check its plausibility.
+//   5. Stop if nothing changes, or if the write would undo a later change.
+//   6. Set the origin, check the schema and add the write.
 bool Intake::plan_record(const record::StateReader& view, const Incoming& incoming,
                          const Mapping& mapping, MappedRecord mapped, Plan& plan) {
   using Operation = MappedRecord::Operation;
@@ -396,6 +416,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   const record::Declaration& declaration = declaration_of(view, mapped.collection);
   if (mapped.operation == Operation::post && declaration.ledger)
     return plan_entry(view, incoming, declaration, mapped, plan);
+  // Step 1: the stored record. It is `live` if it exists and is not deleted.
   const auto before = view.find_record(mapped.collection, mapped.key);
   const bool live = before && !before->tombstone;
   if (!live && meets_purge(view, incoming, mapped, plan)) return true;
@@ -418,6 +439,8 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   if (stored) respell_lines(*stored, mapped);
   const RecordUpdate update{view, definition_, incoming.message.id, mapped,
                             stored ? *stored : none};
+  // Step 2: reused IDs and late updates. `is_news` means that the message is read for the first
+  // time.
   const bool is_news = may_be_news(incoming) && !plan.was_read && !incoming.is_of_read_file;
   if (is_news && stored && mapped.operation != Operation::post &&
       !admits_reuse(view, incoming, mapped, *stored, plan))
@@ -434,6 +457,8 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
       (mapped.operation != Operation::merge || mapped.value.find("status") != nullptr))
     if (std::string key = ordering_key_of(mapped); !letters_.of(key).empty())
       plan.outdated.insert(std::move(key));
+  // Step 3: a deletion. note_removal() stores its sequence, so that a late update cannot recreate
+  // the record.
   if (mapped.operation == Operation::remove) {
     if (live && !admits_reread(view, incoming, mapped, {}, plan))
       return plan.end != Plan::End::parked;
@@ -450,6 +475,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
     ++plan.records;
     return true;
   }
+  // Step 4: the updated value. fill_if_kept() adds the fields that the hub derives.
   UpdateReview review =
       is_news || incoming.letter ? review_of(update, incoming, mapping) : UpdateReview{};
   Value value;
@@ -470,7 +496,8 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
     return false;
   }
   if (mapped.operation != Operation::post) fill_if_kept(view, mapped.collection, mapped.key, value);
-  // Even with equal content, a write is needed to store a changed sequence.
+  // Step 5: whether to write. Even with equal content, a write is needed to store a changed
+  // sequence.
   const bool changes = !stored || is_late || without_origin(value) != without_origin(*stored) ||
                        moves_on(mapped, *stored);
   // An unchanged record counts as success. A clash with another topic that would change the record
@@ -484,6 +511,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
          plan);
     return false;
   }
+  // Step 6: the write.
   for (Notice& notice : review.notices) plan.notice(std::move(notice));
   if (review.kept && review.kept == stored) return true;
   if (review.kept) value = *std::move(review.kept);
@@ -491,8 +519,9 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
                      mapped.sequence, mapping.label()});
   if (!declaration.ledger && !fits_schema(incoming, declaration, value, plan)) return false;
   action.kind = ActionKind::put;
-  // While a lost region is away, a trailing space makes the text differ from that region's version,
-  // so that replication later records the two writes as a conflict.
+  // After a take-over, and until the lost region returns, a space is appended to the JSON text. If
+  // that region has imported the same message, the two texts then differ, and replication records a
+  // conflict. lost_changes.hpp needs that conflict to restore the region's later edits.
   action.value = Bytes{json::to_text(value).append(awaits_peer_ ? 1 : 0, unshared_write_mark)};
   plan.checks.push_back(std::move(check));
   plan.add(std::move(action));

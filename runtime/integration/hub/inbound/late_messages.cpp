@@ -1,11 +1,15 @@
-// decide_late() applies these rules in order:
+// The "sequence" is the sender's counter or timestamp for a record, and the stored sequence that
+// blocks an update is called the barrier. In a LateUpdate, `mapped` is the update and `incoming` is
+// its message. `incoming.letter` is set if an operator is replaying a dead letter, and
+// `incoming.asked_for` is set for a backfill. decide_late() applies these rules in order:
 //
-//   1. A replay by an operator overrides the stored sequence, which is called the barrier.
+//   1. The replay of a dead letter about a skipped update is always applied.
 //   2. If the sequences do not differ, the status has moved backwards: decide_by_status().
-//   3. If the stored sequence is a time in the future, it is wrong: decide_by_clock().
-//   4. A polled current state is applied in the hour that repeats after daylight saving time.
-//   5. A late change to single lines becomes a dead letter.
-//   6. Any other update is skipped, unless the counter has restarted: decide_by_series().
+//   3. Any other replay overrides the barrier, if that is still the one that it failed on.
+//   4. If the stored sequence is a time in the future, it is wrong: decide_by_clock().
+//   5. A polled current state is applied in the hour that repeats after daylight saving time.
+//   6. A late change to single lines becomes a dead letter.
+//   7. Any other update is skipped, unless the counter has restarted: decide_by_series().
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 
 #include <algorithm>

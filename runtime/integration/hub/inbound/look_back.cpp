@@ -2,9 +2,16 @@
 // stored records. The second scans the records for those that came from this source but that no
 // item produced. Their items have "vanished".
 //
-// A record's field `origin` names the system, message ID, version and mapping that last wrote it. A
-// "poll by status" selects only the items that have certain statuses, so an item that it omits need
-// not have been deleted.
+// The base class Review drives the run. It calls begin(), reads the source page by page, and calls
+// holds() for each item. After the next regular fetch, it passes the selected items to settle(),
+// which compares them again. It finally calls finish(), which is the second phase, until that
+// returns Step::idle. `parts_.intake` maps and imports messages. remembered_ever() determines
+// whether the hub has received this content (`is_same`), or only other content under the same ID
+// and version (`is_other`).
+//
+// A record's field `origin` names the system, message ID, version and mapping that last wrote it.
+// Its "sequence" is the sender's counter or timestamp. A "poll by status" selects only the items
+// that have certain statuses, so an item that it omits need not have been deleted.
 #include "runtime/integration/hub/inbound/look_back.hpp"
 
 #include "runtime/base/checksum.hpp"
@@ -245,6 +252,9 @@ std::optional<LookBack::Difference> LookBack::compare(const record::StateReader&
   std::optional<Difference> found;
   for (const MappedRecord& mapped : *records) {
     const Value stored = find_value(view, mapped.collection, mapped.key).value_or(Value{});
+    // `is_older` means that the source has gone back to an earlier version of the item that wrote
+    // the record. `is_late` means only that the record has a higher sequence, possibly from another
+    // item. A late or already known item is no difference unless it is also older.
     const bool is_older = has_later_version(view, identity, mapped, stored, known.is_same);
     const bool is_late = compare_sequences(mapped.sequence, sequence_of(stored)) < 0;
     if ((!is_older && (known.is_same || is_late)) || !would_change(view, mapped, stored)) continue;
@@ -321,8 +331,8 @@ void LookBack::find_vanished(const record::StateReader& view) {
         (collection == "shipments" && is_shipped_request(view, stored)))
       return;
     const std::string name = collection + "/" + std::string{key}, id = text_of(origin, "id");
-    // The origin of a ledger entry names no mapping.
-    // The label has the form "<mapping>@<version>".
+    // The label has the form "<mapping>@<version>". It is empty for a ledger entry, whose origin
+    // names no mapping.
     const std::string label = text_of(origin, "mapping"),
                       mapping = label.substr(0, label.rfind('@'));
     for (const auto& [type, own] : run_.selections)

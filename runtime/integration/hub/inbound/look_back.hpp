@@ -59,17 +59,25 @@ class LookBack final : public Review {
   Result<Step> finish(const std::map<std::string, Error>& failures) override;
   Millis pause_after(Millis page_took) const override;
 
+  // Returns the time between two look-backs.
   Millis interval() const;
+  // Returns one range for each message type that the look-back reads.
   std::deque<Range> ranges() const;
+  // Returns the write that stores the current time as the end of the last look-back.
   record::Action put_time() const;
   // Returns the records that an item produces, and marks them as seen in this run.
   Result<std::vector<MappedRecord>> map(const RawMessage& message);
+  // Returns how an item differs from its records, or nothing if there is nothing to report.
   std::optional<Difference> compare(const record::StateReader& view, const RawMessage& message);
+  // Returns the `origin` of an unfinished record of this source that no item has produced in this
+  // run. Returns null for any other record.
   json::Value origin_of_unseen(const std::string& collection, std::string_view key,
                                const record::Record& stored) const;
   // Scans the next batch of records for those that no item has produced in this run.
   void find_vanished(const record::StateReader& view);
+  // Asks the adapter which of the items in `run_.unselected` were really deleted, and reports them.
   void find_deleted();
+  // Adds a notice to the run, up to a limit for each kind and collection.
   void note(Notice notice, const std::string& collection = {});
 
   Run run_;

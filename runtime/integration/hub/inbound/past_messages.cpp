@@ -241,8 +241,10 @@ std::vector<Action> save_memory(const record::StateReader& view, const std::stri
   return {put_action(hub::states, memory_key(adapter), row)};
 }
 
-// The age is the time since the position was saved, plus a margin. An empty inbox shows that the
-// adapter ran idle for `inbox_kept` after its last read. The margin is then subtracted instead.
+// Normally the age is the time since the position was saved, plus a margin of half of `inbox_kept`.
+// If the inbox is empty, all its rows have expired, so the adapter ran idle for `inbox_kept` after
+// its last read. The margin is then subtracted instead. For example, with a position from 20 days
+// ago and a margin of 7 days, the age is 27 days, or 13 days with an empty inbox.
 Millis age_of_read_files(const record::StateReader& view, const AdapterDefinition& definition,
                          WallTime now) {
   const Millis margin = definition.source->inbox_kept / 2;

@@ -1,3 +1,18 @@
+// decide_reread(), at the end of this file, selects the rule by the way in which the message came:
+//
+//   decide_replayed()   An operator has replayed its dead letter.
+//   decide_forgotten()  An earlier release may have read it and kept no trace.
+//   decide_recovered()  It may have been read in the period that a restore or take-over lost.
+//
+// Each rule returns `apply`, `skip` or `park` (create a dead letter). The rules walk back through
+// the record's history with version_at() and version_before(). author_of() determines who wrote a
+// version: a client, the hub's calculation of derived fields, or a message. A `recovered_message`
+// had already been read before the loss, and a `new_message` had not. RegionRole describes this
+// region, its pairing with another region, and the last take-over.
+//
+// For example, a restore loses the import of an order with the quantity 10. A client then enters
+// the order with the quantity 12. The resync reads the message again, which would undo the client's
+// write, so the message becomes a dead letter.
 #include "runtime/integration/hub/inbound/rereading.hpp"
 
 #include <algorithm>
@@ -163,6 +178,8 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
   const Value stored = last ? last->value() : Value{};
   if (has_higher_sequence(update, stored)) return apply_reread();
   const Value origin = member_or_null(stored, origin_member);
+  // `order` is negative if this message is older than the message that wrote the record, and zero
+  // if it is that message. The versions of different IDs are unordered.
   const auto order = text_of(origin, "id") == update.message.id
                          ? compare_versions(update.message.version, text_of(origin, "version"))
                          : std::partial_ordering::unordered;
@@ -176,8 +193,9 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
   // The record has only one version, from another message. Had this message been read, there would
   // be a second one.
   const bool is_untouched = is_first_write && !origin.is(json::Type::null);
-  // Messages are read in their original order. A message that follows one from the lost period is
-  // therefore too recent to have expired.
+  // A message from the lost period wrote the record, and the resync reads messages in their
+  // original order. This message is therefore from that period too, and is too recent to have been
+  // forgotten.
   const bool follows_lost =
       incoming.recovers && author_of(view, *current) == Author::recovered_message;
   return order > 0 || is_untouched || follows_lost ? apply_reread() : park_reread(update);

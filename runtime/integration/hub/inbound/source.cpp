@@ -1,3 +1,9 @@
+// Each step() runs the first task that has work: poll_requests(), storing a changed error state,
+// learn_archive(), trim(), and finally read_on(), which reads messages. `adapter_` talks to the
+// external system. `intake_` deduplicates, maps and commits the messages. `port_` reads and writes
+// the cluster's records. `path_` is the heartbeat row, which shows other nodes how far the source
+// is.
+//
 // Besides fetching, the worker reads old messages in two ways. A backfill runs on a command, and a
 // full resync (sweep) is a backfill of everything. A review is a background task that starts by
 // itself. There are three reviews:
@@ -7,7 +13,8 @@
 //   look_back  finds changes that polling has missed
 //
 // The source has "caught up" when a fetch leaves nothing to read. A digest is the small row that
-// replaces an expired inbox row, so that a duplicate of its message is still recognized.
+// replaces an expired inbox row, so that a duplicate of its message is still recognized. Releases
+// before 0.7.0 kept no digests, and `memory_.has_gaps` records that they have expired rows.
 #include "runtime/integration/hub/inbound/source.hpp"
 
 #include <algorithm>
@@ -226,6 +233,7 @@ Result<Step> Source::read_on() {
   // Whether old messages can be read now. Except for the search for dead letters, a review waits
   // until the source has caught up.
   const bool has_past = review != nullptr ? is_search || has_caught_up_ : backfill_.has_value();
+  // Toggle the turn. While `has_past` holds, every second call reads old messages.
   backfill_next_ = has_past && !backfill_next_;
   if (backfill_next_ && review == nullptr) return backfill();
   const bool has_reviewed = backfill_next_;
@@ -240,6 +248,7 @@ Result<Step> Source::read_on() {
     if (fetched != Step::idle) return fetched;
     if (review != nullptr && has_caught_up_ && trouble_.empty()) return Step::worked;
   }
+  // If old messages are waiting for their turn, Step::worked makes the caller come back at once.
   return has_past && !has_reviewed ? Step::worked : wait_for_news();
 }
 
@@ -295,6 +304,13 @@ void Source::acknowledge() {
   unacknowledged_ = std::move(trouble);
 }
 
+// The steps are:
+//
+//   1. Fetch a page. An adapter may skip a part that it cannot read, and name it in `unreadable`.
+//   2. Collect the writes that accompany the messages in `with`: the position, the heartbeat
+//      row and the Memory row.
+//   3. Commit the messages and these writes, and only then update the members.
+//   4. Acknowledge the position, and schedule the next fetch.
 Result<Step> Source::fetch() {
   if (!acknowledged_) acknowledge();
   TRY(pass_on_truncated());

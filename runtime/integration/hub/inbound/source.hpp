@@ -56,32 +56,49 @@ class Source {
 
   // Restores the worker's state from the stored rows, before the first step.
   Result<Step> load();
+  // Starts the reviews that are due. A review is a background task that searches the source's old
+  // messages (review.hpp).
   void start_due_reviews(const record::StateReader& view);
+  // Returns the active review that may read next, or null.
   Review* current_review();
+  // Reads either old or fresh messages, in alternation.
   Result<Step> read_on();
+  // Removes the rows that predate the adapter's first start from a page of a full resync (sweep).
   Result<Step> leave_out_old_rows(CommandRow& sweep, std::vector<RawMessage>& messages);
   // Tells the adapter which messages the external system must keep, because their dead letters hold
   // only a truncated body.
   Result<void> pass_on_truncated();
+  // Confirms the committed position to the external system.
   void acknowledge();
+  // Fetches one page of fresh messages, and commits it together with the position.
   Result<Step> fetch();
+  // Waits briefly for the adapter to signal data, and sets `pause_`.
   Step wait_for_news();
   // Handles the work that does not come from fetching: operator commands, dead letters that are due
   // for a retry, and the cleanup after a region take-over.
   Result<Step> poll_requests();
+  // Reads the next page of old messages for a backfill command.
   Result<Page> read_past(const CommandRow& command, const Range& range);
+  // Imports one page for the command in `backfill_`.
   Result<Step> backfill();
+  // Adds the circumstances of their reading to messages. `command` is null for a regular fetch.
   Result<std::vector<Incoming>> incoming_of(std::vector<RawMessage> messages,
                                             const CommandRow* command);
   // Sets and stores `memory_`.
   Result<Step> remember(const Memory& memory);
+  // Records the files in the archive folder as read, if an earlier release has kept no trace of
+  // them.
   Result<Step> learn_archive();
+  // Moves a full resync on from `type` to the next message type, or finishes it. `failed` is the
+  // error if `type` could not be read.
   Result<Step> go_on_sweeping(const std::string& type, const Error* failed);
   // Stores the final state of the current backfill or full resync.
   Result<Step> finish_backfill(std::string state, std::string detail);
+  // Expires one batch of old inbox rows and related rows.
   Result<Step> trim();
   // Records a failure of the external system (the counterpart), and schedules the next attempt.
   void counterpart_failed(const Error& error);
+  // Stores `trouble_` in the heartbeat row, where every node can see it.
   Result<Step> report_trouble();
 
   const AdapterDefinition& definition_;
@@ -89,6 +106,7 @@ class Source {
   Adapter& adapter_;
   cluster::Port& port_;
   ExchangeFiles* const files_;  // The adapter's file interface, or null.
+  // Turns messages into records and dead letters, and commits them.
   Intake intake_;
   // A collection whose rows expire, with the key at which the scan for expired rows continues.
   struct Trim {
@@ -98,16 +116,19 @@ class Source {
   std::array<Trim, 3> trims_;
   Backoff backoff_;
   bool loaded_ = false;
+  // The committed read position, and whether the external system has been told about it.
   std::string position_;
   bool acknowledged_ = true;
   std::string unacknowledged_;  // The error of the last acknowledgement, or "".
   Millis pause_{};
   std::string trouble_;
   PathRow path_;  // The source's heartbeat row, as last committed.
+  // The times at which the next heartbeat and the next fetch are due.
   MonotonicTime next_heartbeat_{};
   MonotonicTime next_fetch_{};
   // The earliest time for a fetch after a failure, even if the adapter signals data.
   MonotonicTime rested_{};
+  // The times at which poll_requests() and trim() are due.
   MonotonicTime next_poll_{};
   MonotonicTime next_trim_{};
   // The running backfill or full resync, and whether reading old messages has the next turn.

@@ -185,6 +185,13 @@ Result<Step> Source::leave_out_old_rows(CommandRow& sweep, std::vector<RawMessag
   return report_notices(port_, epoch_, notices);
 }
 
+// Imports one page for the command in `backfill_`. The steps are:
+//
+//   1. Wait for regular fetches, if a recovery depends on them.
+//   2. Read the page. After a transient error, a later call retries. After any other error, a
+//      resync skips the message type, and a backfill fails.
+//   3. Commit the messages through `intake_`, together with the command's progress.
+//   4. After the last page, go on to the next type or finish the command.
 Result<Step> Source::backfill() {
   CommandRow& command = *backfill_;
   // For a polled source, ordinary fetches from the restored position already recover the lost
@@ -201,8 +208,10 @@ Result<Step> Source::backfill() {
   if (command.progress.is(Type::null)) command.progress = Value::object();
   const Range range = range_to_read(command, *definition_.source, files_ != nullptr);
   auto page = read_past(command, range);
-  // An outage can cause any error, for example through a lost mount or an expired password. A
-  // recovery is never repeated, so it gives up on old messages only if a regular fetch succeeds.
+  // An outage can also cause an error that looks permanent, for example through a lost mount or an
+  // expired password. A recovery is never repeated, so it must not give up during an outage. A
+  // regular fetch tests for that, and the error counts only if the fetch succeeds and a second read
+  // fails too.
   if (!page && is_recovery(command) && !is_transient_read_error(page.error()) &&
       page.error().code != Errc::unsupported) {
     // A failed fetch sets `rested_`, so clearing it first shows whether this fetch fails.

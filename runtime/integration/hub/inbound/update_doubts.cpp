@@ -1,3 +1,9 @@
+// The checks are independent of each other. Each looks at a RecordUpdate, in which `mapped` is the
+// update that the mapping has produced and `stored` is the current record. If `mapped.lists` is not
+// empty, the update changes only single lines of a document. A record's `origin` names the message
+// that last wrote it. The "sequence" is the sender's counter or timestamp, and moves_on() returns
+// whether the update has a newer sequence than the record. has_left() is true for a shipment that
+// has departed, and is_called_off() for a cancelled document.
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
 
 #include <algorithm>
@@ -42,6 +48,7 @@ std::string foreign_sender(const RecordUpdate& update) {
 // another order. Otherwise returns "".
 std::string moved_shipment(const RecordUpdate& update) {
   const std::string& collection = update.mapped.collection;
+  // Only a shipment or receipt whose goods have already moved is of interest.
   if (moved_field(collection) == nullptr || !update.stored.is(json::Type::object) ||
       due_of(collection, update.stored) != Due::start)
     return "";

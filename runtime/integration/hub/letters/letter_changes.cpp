@@ -136,6 +136,7 @@ Result<record::Command> discard_letter(const record::StateReader& view, const Le
   std::size_t steps_to_discard = gives_up ? discarded_steps_max : 0;
   for (EffectRow& step : later_steps(view, discarded)) {
     step.results = discarded.results;
+    // The counter is 0 at the first step that is not discarded. That step becomes a dead letter.
     if (steps_to_discard-- == 0) {
       hold_step(view, command, step, discarded.key, now);
       break;

@@ -64,10 +64,13 @@ class OpenLetters {
  private:
   // The ordering key, the time of the first failure, and the row key.
   using SortKey = std::tuple<std::string, std::string, std::string>;
+  // Removes the dead letter with this row key from all members below.
   void drop(const std::string& key);
+  // Marks the oldest dead letter of an ordering key as due, if it only waited for an earlier one.
   void mark_first(const std::string& subject);
 
   RowFeed feed_;
+  // The dead letters by ordering key. The other containers are indexes into this map.
   std::map<std::string, OfSubject> subjects_;
   std::map<std::string, SortKey> sort_keys_;  // Keyed by row key.
   std::set<SortKey> due_;

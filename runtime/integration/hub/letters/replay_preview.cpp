@@ -1,6 +1,16 @@
-// A preview has three stages. Intake plans the writes of the message. A dry run of the record store
-// shows whether they would be accepted. Each changed record is then passed to the exporters, which
-// plan the outbound operations (effects).
+// A preview has three stages. Intake, the importer of inbound messages, plans the writes of the
+// message. A dry run of the record store shows whether they would be accepted. Each changed record
+// is then passed to the Exporter of each adapter, which plans the outbound operations (effects).
+//
+// Previewer collects the result. It treats a dead letter according to its direction:
+//
+//   "in"      take_in()       A message failed. All three stages run.
+//   "export"  export_again()  A record could not be mapped. Only the last stage runs.
+//   "out"     send_again()    An operation failed. The preview shows its document.
+//
+// `Definitions` holds the adapter definitions of this node. adapter_health() reports where and with
+// which definition each adapter really runs, and a difference causes a warning. Derived fields are
+// fields that the hub computes from other records, and facts_of() names the collection of those.
 #include "runtime/integration/hub/letters/replay_preview.hpp"
 
 #include <algorithm>
@@ -306,6 +316,8 @@ class Previewer {
                                        "the changes that are already waiting"});
   }
 
+  // Returns whether the write may make the hub recalculate derived fields in the collection
+  // `exported`.
   bool changes_derived(const std::string& exported, const record::Action& action) const {
     if (exported != action.collection) return facts_of(exported) == action.collection;
     const json::Value written = json::parse(action.value.view()).value_or(json::Value{});
@@ -342,7 +354,8 @@ Result<ReplayPreview> preview_replay(const record::StateReader& view,
   TRY(edit ? edit_letter(view, name, *edit) : replay_letter(view, name));
   TRY_ASSIGN(const json::Value stored, letter_named(view, name));
   TRY_ASSIGN(LetterRow letter, letter_row(stored));
-  // Like an edit, a preview needs the complete body.
+  // A preview needs the complete body. For a truncated body, edit_letter() always fails, and is
+  // called only to produce that error.
   if (!letter.has_whole_body()) TRY(edit_letter(view, name, {}));
   const bool is_edited = letter.edited || (edit && edit->body != letter.body);
   if (edit) {

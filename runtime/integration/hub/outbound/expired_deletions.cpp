@@ -76,6 +76,7 @@ bool Exporter::find_orphans(const record::StateReader& view) {
   return examined < effects_per_step;
 }
 
+// Adds the dead letter or notice for one missing record. `newest` is the record's latest operation.
 void Exporter::report_orphan(const record::StateReader& view, const EffectRow& newest,
                              std::vector<record::Action>& actions) {
   // An export that takes instructions builds its cancellation from the record's last content, which

@@ -1,3 +1,12 @@
+// The functions in this file are the building blocks of export_record() and export_instruction().
+// Most of them answer one question about the change or word one report. file(), at the end, stores
+// the report.
+//
+// `plan.version` is the record version that is being exported. `Mapped` is a mapping's output,
+// which is a list of MappedEffect values: operations that are not stored yet. An EffectRow is a
+// stored operation. newest_operation() finds the highest revision under a key, and covers() returns
+// whether an operation was made from a given version or a later one. A record's key begins with the
+// name of the system that it came from, which system_prefix() extracts.
 #include "runtime/integration/hub/outbound/export_change.hpp"
 
 #include <algorithm>
@@ -34,10 +43,11 @@ bool has_good_parts(const Value& job) {
   return Decimal::parse(text_of(job, "good")).value_or(Decimal{}) > Decimal{};
 }
 
-// Returns whether a closed order was delivered, at least in part, without the receiver's knowledge.
-// That is assumed if a line shows more as shipped in the order's own system than the hub has
-// counted. It is also assumed if the receiver has reported no shipment, and either the order's
-// system has shipped by itself or nothing is shipped or under way.
+// Returns whether a closed order was probably delivered, at least in part, without the receiver's
+// knowledge. Any of these signs is enough:
+// - The order's own system shows more as shipped on a line than the hub has counted.
+// - The receiver has reported no shipment, but the order's own system has shipped.
+// - The receiver has reported no shipment, and nothing is shipped or under way at all.
 bool has_shipped_elsewhere(const ExportPlan& plan, const Value& order) {
   // `has_own` refers to a shipment from the receiver, and `has_other` to a shipment from the
   // order's system that is not a copy.
@@ -127,7 +137,8 @@ bool ExportChange::was_reported() const {
   const Value row = report_row();
   if (letter_state_of(row).value_or(LetterState::resolved) != LetterState::resolved)
     return !flag_at(row, "waiting");
-  // A notice without a detail is a withdrawal, which causes a write only if the notice exists.
+  // Test whether a notice exists. notice_changes() treats a notice without a detail as a request to
+  // remove it, and returns a write only if there is a notice to remove.
   return !notice_changes(plan.view, plan.adapter, {{"doubtful_export", notice_name()}}).empty();
 }
 
@@ -360,6 +371,12 @@ void ExportChange::note(const std::string& detail) const {
   plan.note({"doubtful_export", notice_name(), detail});
 }
 
+// The steps are:
+//
+//   1. Skip a version that the other region has already reported.
+//   2. For the kind `unchanged`, only correct the state of the existing dead letter.
+//   3. Skip a reason that the operator already sees, or has discarded.
+//   4. Store the report as either a notice or a dead letter, and withdraw the other form.
 void ExportChange::file(const ExportReport& report) const {
   using Kind = ExportReport::Kind;
   Value row = report_row();

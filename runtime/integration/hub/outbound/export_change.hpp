@@ -39,13 +39,16 @@ class ExportChange {
  public:
   using Send = std::function<void(const ExportPlan&, const Mapped&)>;
 
+  // The record version, the mapping, and the list that collects the planned writes.
   const ExportPlan& plan;
   const AdapterDefinition& definition;
   const ExportDefinition& exported;
   // The version that the export handled last, if known.
   const std::optional<RecordVersion>& before;
+  // Why the version is processed, such as the change feed or a replay.
   ExportCause cause;
   bool may_be_known;  // Whether the other region may already have handled this version.
+  // Plans the outbound operations for a mapping's output.
   Send send;
 
   // Returns whether `before` is an earlier version, and the change is not a replay.
@@ -55,6 +58,7 @@ class ExportChange {
   bool is_remapped() const;
   // Returns whether the version differs from `before` only in derived fields.
   bool is_derived() const;
+  // Returns whether the report is a dead letter that is still open.
   bool has_open_letter() const;
   // Returns whether the record has been reported to an operator, even if the report was dismissed
   // since.
@@ -93,6 +97,7 @@ class ExportChange {
   std::optional<ExportReport> check_output(const Mapped& now,
                                            const std::function<Mapped()>& map_before) const;
 
+  // Returns "<collection>/<key>".
   std::string record_name() const;
   // Returns the report for a sent record that was cancelled, but that the mapping cannot withdraw.
   // It is a dead letter if `is_new` is set or a dead letter is already open, and otherwise a
@@ -114,9 +119,13 @@ class ExportChange {
   void file(const ExportReport& report) const;
 
  private:
+  // Returns the name under which the report is stored as a notice.
   std::string notice_name() const;
+  // These two functions return the key and the row of the report's dead letter. The row is null if
+  // there is none.
   std::string report_key() const;
   json::Value report_row() const;
+  // Returns whether the change has just happened, as opposed to being read again or caught up on.
   bool is_live() const;
   // Stores the report as a notice. An empty `detail` withdraws the notice.
   void note(const std::string& detail) const;

@@ -1,7 +1,20 @@
 // step() chooses the next task. Normally follow() reads the change feed, and catch_up() scans all
-// records if the feed is not sufficient. Both pass each change to take(). In the code, an `effect`
-// is an outbound operation, and a `letter` is a dead letter. `followers` are the records whose
-// derived fields need an update. A `path` is a heartbeat row, which shows that changes get through.
+// records if the feed is not sufficient. Both pass each change down this chain:
+//
+//   take()          also collects the `followers`: records whose derived fields need an update
+//   plan()          loops over the exports of the record's collection
+//   plan_export()   calls export_record() or export_instruction(), which decide what to send
+//   plan_effects()  is called back by these two, and creates the operations' rows
+//
+// write() then commits the planned rows. An ExportPlan bundles the record version, the mapping and
+// the planned writes. An ExportChange adds the previous version, and stores problems for the
+// operator as a dead letter or a notice.
+//
+// In the code, an `effect` is an outbound operation, and a `letter` is a dead letter. A `path` is a
+// heartbeat row, which shows that changes get through. An operation with `revisions` is sent once
+// per state of its object, and number_revision() gives it the key "<key>/1", "<key>/2" and so on.
+// RegionRole describes this region's pairing with another region: `take_over` is the last forced
+// failover, and `moved_at` is nonzero if the other region was once the primary.
 #include "runtime/integration/hub/outbound/exporter.hpp"
 
 #include <algorithm>
@@ -294,8 +307,9 @@ void Exporter::plan_export(const ExportPlan& plan, const ExportDefinition& expor
   const ExportChange one{plan,         definition_,         exported, before,
                          change.cause, change.may_be_known, send};
   const bool is_review = change.cause == ExportCause::review;
-  // Skips a retry unless this export's own dead letter is waiting. A version that the export has
-  // already passed is only checked again, and instruction exports have no such checks.
+  // Two cases need no work. A retry concerns only the export whose own dead letter is waiting. A
+  // version that was exported before (`is_passed`) is only checked again, and an export that takes
+  // instructions has no such checks.
   const bool is_passed = is_review || (change.cause == ExportCause::catch_up && before);
   if (change.cause == ExportCause::retry ? !one.is_waiting()
                                          : is_passed && exported.takes_instruction)
@@ -443,6 +457,8 @@ Result<Step> Exporter::send_heartbeat() {
   return commit_actions(port_, epoch_, {put_path(path_)});
 }
 
+// Plans the changes after `cursor_` until the batch is full, updates the derived fields, and
+// commits the operations together with the advanced position.
 Result<Step> Exporter::follow() {
   std::vector<Action> actions;
   Followers followers;
@@ -515,6 +531,9 @@ Result<Step> Exporter::follow() {
   return write(std::move(actions), true);
 }
 
+// Scans one batch of the collection `read_[catch_up_at_]`. The scan has one of two purposes. If
+// `added_` is not empty, it passes the existing records to the added exports only. Otherwise it
+// replaces a part of the change feed that has expired, and concerns all exports.
 Result<Step> Exporter::catch_up() {
   // After the last collection, a scan that replaces the feed also reports missed deletions.
   if (catch_up_at_ == read_.size() && added_.empty()) return report_expired_deletions();

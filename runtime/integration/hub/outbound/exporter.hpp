@@ -73,20 +73,25 @@ class Exporter {
     ExportCause cause = ExportCause::feed;
   };
 
+  // Reads the stored position and heartbeat row. It runs before the first step, and again after a
+  // commit has shown that the members are outdated.
   Result<void> load();
   // Scans all records instead of the change feed. This is needed if the feed no longer reaches back
   // to the position, or if an export was added.
   Result<Step> catch_up();
   // Processes the dead letters that an operator has replayed, and other periodic checks.
   Result<Step> try_again();
+  // Plans the replay of the dead letter under `key`, and resolves it unless it fails again.
   void plan_replay(const record::StateReader& view, const std::string& key, const LetterRow& letter,
                    std::vector<record::Action>& actions);
   // Updates `asked_` and `waiting_` from the row of one dead letter.
   void see_letter(std::string_view key, const json::Value& value);
+  // Plans a dead letter for a change that cannot be mapped.
   void park(const ExportPlan& plan, const Error& why, bool may_be_known);
   void plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known);
   // Reads the next changes from the feed, and commits their operations.
   Result<Step> follow();
+  // Commits a heartbeat, which follow() later reads from the feed to measure the export's delay.
   Result<Step> send_heartbeat();
   // Reduces the size of a batch of old operation rows.
   Result<Step> shrink();
@@ -100,12 +105,16 @@ class Exporter {
   // Plans the operations for a change, and collects the records whose derived fields depend on it.
   void take(const record::StateReader& view, const Change& change,
             std::vector<record::Action>& actions, Followers& followers);
+  // Sends a record again if a region that has returned after a take-over had sent an outdated
+  // version.
   void check_late_effect(const record::StateReader& view, const record::ChangeView& seen,
                          std::vector<record::Action>& actions);
   // Commits the actions. If `with_position` is set, it also stores `cursor_`.
   Result<Step> write(std::vector<record::Action> actions, bool with_position);
 
-  // These are in export_review.cpp.
+  // These are in export_review.cpp. retry_waiting() retries the dead letters in `waiting_`.
+  // compare_partners() warns if two adapters have sent the same record to different partners.
+  // review() checks the records that an earlier release has exported, once after an upgrade.
   void retry_waiting(const record::StateReader& view, std::vector<record::Action>& actions);
   Result<Step> compare_partners();
   Result<Step> review();
@@ -133,11 +142,13 @@ class Exporter {
   ExportPosition committed_;  // The position that is stored in the row.
   // The exported collections, and those that their derived fields depend on.
   const std::vector<std::string> read_;
+  // Delivers the changes to this adapter's dead letters.
   RowFeed letters_;
   std::set<std::string> asked_;  // The keys of the dead letters that an operator has replayed.
   MonotonicTime next_poll_{};
   MonotonicTime next_heartbeat_{};
   PathRow path_;  // The export's heartbeat row, as last committed.
+  // The state of catch_up(): whether it is running, and the collection and key that it has reached.
   bool catching_up_ = false;
   std::size_t catch_up_at_ = 0;  // An index into `read_`.
   std::string catch_up_key_;
@@ -145,6 +156,7 @@ class Exporter {
   std::vector<const ExportDefinition*> added_;
   // For each record that no longer exists, the order and row key of its newest operation.
   std::map<std::pair<std::string, std::string>, std::pair<SourceOrder, std::string>> orphans_;
+  // Schedules the conflict checks after a lost region has returned.
   ReturnWatch return_watch_;
   MonotonicTime next_shrink_{};
   std::string shrink_cursor_;
@@ -157,6 +169,7 @@ class Exporter {
   // partners.
   std::set<std::pair<const ExportDefinition*, std::string>> just_sent_;
   std::size_t review_at_ = 0;  // An index into `read_`. It equals the size if no review is due.
+  // The key that review() has reached in that collection.
   std::string review_key_;
   MonotonicTime next_review_{};
 };

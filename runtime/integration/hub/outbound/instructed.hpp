@@ -61,6 +61,7 @@ class Instructed final : public Mapping {
   const std::string& obstacle() const { return obstacle_; }
 
  private:
+  // Returns whether the export's filter accepts the instruction `offered`.
   bool wants(const ExportDefinition& exported, const json::Value& offered,
              const std::vector<UnknownField>& unknown);
 
