@@ -1,10 +1,17 @@
 // Each plan function proposes one command to a Planner, and then adds its own rejections, effects
-// and warnings. The state machine's check returns only an error, so the function predicts the
-// reason code from the status and passes it along with the command.
+// and warnings. It relies on these functions:
+//
+//   status_of()             derives the Status of the pair from the records (status.hpp)
+//   check_region_command()  tells whether the state machine would accept the command
+//   check_receiver()        tells whether a region can run the duties that would move to it
+//
+// check_region_command() returns an error without a reason code. Each plan function therefore
+// predicts the code from the status, and passes it along with the command.
 //
 // The link is the replication between the regions, which sends commits in batches called pages. The
 // arbiter is an optional third cluster, whose consent allows an automatic take-over. A region's
-// duties are its adapters and services.
+// duties are its adapters and services. A home `belongs` to one region, but its `holder` can be the
+// other region, for example after a take-over.
 #include "runtime/region/actions.hpp"
 
 #include <algorithm>
@@ -204,7 +211,9 @@ class Planner {
     }
     const bool is_linked = status_.link == LinkState::up && peer_is_receiving(status_);
     const auto fault =
-        // The final `true` marks the move as planned, so a program that cannot start blocks it.
+        // The four fields are the receiving region, whether the duties move, whether the receiver
+        // is up to date, and whether the move is planned. A planned move is rejected if a duty
+        // cannot start in the receiving region.
         check_receiver(view_, pairing(), {pairing().peer, has_default_home, is_linked, true});
     if (fault && fault->cause == Cause::outdated)
       refuse("link_down", Errc::conflict,

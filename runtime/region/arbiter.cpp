@@ -1,7 +1,17 @@
-// The replication progress in record::Pairing has two directions. `position` is the peer's revision
-// up to which this region has merged the peer's commits. `acknowledged` is this region's revision
-// up to which the peer has merged. Commits travel in batches called pages, and `beat_millis` is the
-// time of this region's last heartbeat.
+// The functions get a Moment (replicator.hpp), which holds a view of this region's records, the
+// stored state of the pair (record::Pairing), and the monotonic time. These fields of the pairing
+// matter here:
+//
+//   position      the peer's revision up to which this region has merged the peer's commits
+//   acknowledged  this region's revision up to which the peer has merged
+//   beat_millis   the time of this region's last heartbeat
+//   arbiter       the ID of the arbiter's record that this region uses
+//   peer_arbiter  the ID of the arbiter's record that the peer uses
+//
+// Commits travel in batches called pages. An unresponsive peer passes two thresholds. It is cut off
+// when neither its counter nor its acknowledgement has changed for a lease period. It is gone when
+// its counter has stood still, and none of its commits has been merged, for the silence time. Only
+// a peer that is gone is taken over.
 #include "runtime/region/arbiter.hpp"
 
 #include <algorithm>
@@ -99,8 +109,15 @@ std::optional<ArbiterCall> ArbiterRounds::next_call(const Moment& moment) {
   return ArbiterCall{moment.pairing.id};
 }
 
-// Decides what to write after the record has been read. All decisions use the time of the last
-// heartbeat, which is never later than the cluster time.
+// Decides what to write after the record has been read:
+//
+//   1. Compare the peer's counter with the earlier rounds, to decide whether to take over.
+//   2. End the round without a write if the peer has marked this region as lost, or if this
+//      region has merged less than the record says (a rollback).
+//   3. Otherwise grant the lease, set or clear the "lost" mark, and increment the own counter.
+//
+// The checks of the lease and of the peer's silence use the time of the last heartbeat, which is
+// never later than the cluster time.
 std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
   const record::Pairing& pairing = moment.pairing;
   // If the record does not exist yet, it gets an ID made of this region's number and revision.
@@ -121,9 +138,10 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
     finish(Fault{Cause::marked_lost});
     return std::nullopt;
   }
-  // If this region was rolled back to older data, it may have given away its homes in the lost
-  // commits. While its lease is valid, however, this node may only be lagging, so it skips the
-  // round without reporting a fault.
+  // The peer has recorded how far this region had merged (`own_position`). A lower position means
+  // that this region was rolled back to older data, and the lost commits may have given its homes
+  // away. While the lease is valid, however, this node may only be lagging, so it skips the round
+  // without reporting a fault.
   if (pairing.position < row->own_position && row->lost != pairing.peer &&
       !pending_.ends_override) {
     stage_ = Stage::idle;
@@ -139,9 +157,10 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
     row->peer_position = std::max(row->peer_position, pairing.acknowledged);
   pending_.is_granted = true;
   pending_.must_take_over = is_gone;
-  // The mark prevents the peer from renewing its lease at the arbiter until it has acknowledged the
-  // take-over. After that, the mark is cleared once the peer is no longer silent. A mark against
-  // this region reaches this point only after an operator's take-over, which also clears it.
+  // Mark the peer as lost from the take-over until the peer has acknowledged it (awaits_return()),
+  // so that the peer cannot renew its lease at the arbiter. Afterwards, clear the mark once the
+  // peer is no longer silent. If this region is marked as lost at this point, an operator has
+  // forced a take-over here, so that mark is removed too.
   if (is_gone || pairing.awaits_return())
     row->lost = pairing.peer;
   else if (row->lost == pairing.self || !pairing.is_peer_silent(pairing.beat_millis))

@@ -83,14 +83,22 @@ class ArbiterRounds {
   // the record has arrived and the write has yet to be decided.
   enum class Stage : std::uint8_t { idle, due, reading, read, writing };
 
+  // Evaluates the record that has been read. Returns the write, or nullopt if the round ends
+  // without a write.
   std::optional<ArbiterCall> decide(const Moment& moment);
+  // Returns whether the peer's lease has certainly expired and the peer holds a home. It updates
+  // `watched_` and its times, so it must be called in each round.
   bool is_peer_gone(const Moment& moment, const std::string& arbiter, std::uint64_t peer_counter);
+  // Updates `renewals_` and `renewals_since_`, which is_peer_cut_off() evaluates.
   void watch_renewals(const Moment& moment, std::uint64_t peer_counter);
+  // Updates `in_step_` and `obstacle_`. `seen` holds the peer's current counter.
   void check_fitness(const Moment& moment, const InStep& seen);
   // Ends the round. It yields a verdict if there is no fault, or if this region is marked as lost.
   void finish(std::optional<Fault> fault);
 
   Stage stage_ = Stage::idle;
+  // The number of reads in this round. A write that conflicts with the peer's write causes another
+  // read.
   int attempts_ = 0;
   ArbiterAnswer read_;
   Verdict pending_;  // Becomes the verdict if the write succeeds.

@@ -1,3 +1,6 @@
+// Compiles a schema pattern, and estimates the cost of matching it. size_of() (pattern_size.hpp)
+// measures the pattern's text. translate_for_newer_re2() (pattern_dialect.hpp) rewrites the
+// pattern, so that it has the same meaning in every version of RE2.
 #include "runtime/record/schema/pattern.hpp"
 
 #include <algorithm>

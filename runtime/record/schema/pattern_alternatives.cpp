@@ -1,7 +1,16 @@
 // To find the affected tokens, this file repeats the two steps with which RE2 simplifies a list of
-// alternatives (branches). First, a common prefix of adjacent branches is factored out, so `xa|xb`
-// becomes `x(a|b)`. Then adjacent branches of one character are merged into a class, so `a|b`
-// becomes `[ab]`. The bug occurs in the second step, and note_if_lost() detects it.
+// alternatives (branches). First, a common prefix of adjacent branches is factored out. Then
+// adjacent branches of one character are merged into a class. The bug occurs in the second step.
+// For the pattern `xa|x[aA]`:
+//
+//   run()               parses the branches `xa` and `x[aA]`
+//   factor_prefix()     turns them into `x(a|[aA])`
+//   merge_characters()  adds the token `[aA]` to a class that already contains `a`
+//   note_if_lost()      records that this token loses its "A"
+//
+// A PatternToken (pattern_tokens.hpp) is one literal, class, repetition, parenthesis or `|`. A
+// token that matches one character lists its code points in `ranges`, and its named classes, such
+// as \d, in `classes`.
 #include "runtime/record/schema/pattern_alternatives.hpp"
 
 #include <algorithm>
@@ -73,8 +82,9 @@ class AlternativeMerger {
   struct Group {
     Branches finished;
     Branch current;
-    // The branches of an inner group, while `current` contains only that group. If the branch ends
-    // there, they become branches of this group, so `(a|b)|c` is treated as `a|b|c`.
+    // If `current` consists of one inner group with several branches, this field holds these
+    // branches. If the current branch ends there, they become branches of this group, so `(a|b)|c`
+    // is treated as `a|b|c`.
     Branches nested;
     // The index in `current` of the first element that a following repetition applies to.
     std::size_t last_start = 0;
@@ -117,6 +127,8 @@ class AlternativeMerger {
     group.current.emplace_back();
   }
 
+  // Moves the current branch to `finished`. If the branch is only an inner group with alternatives,
+  // these alternatives are moved instead.
   static void end_branch(Group& group) {
     if (group.nested.empty()) group.finished.push_back(std::move(group.current));
     std::move(group.nested.begin(), group.nested.end(), std::back_inserter(group.finished));
@@ -201,6 +213,8 @@ class AlternativeMerger {
            tokens_[branch.front().tokens.front()].kind == Kind::characters;
   }
 
+  // Returns whether both branches have an equal element at the index `at`. Complex elements, which
+  // have no tokens, are never equal.
   bool have_same_element(const Branch& a, const Branch& b, std::size_t at) const {
     return at < a.size() && at < b.size() && !a[at].tokens.empty() && a[at].count == b[at].count &&
            std::equal(a[at].tokens.begin(), a[at].tokens.end(), b[at].tokens.begin(),

@@ -1,3 +1,12 @@
+// translate_for_newer_re2() works in three steps:
+//
+//   1. tokenize_pattern() (pattern_tokens.hpp) splits the pattern into literals, classes and
+//      operators. old_syntax_error() rejects syntax that RE2 2022-06-01 would reject.
+//   2. lost_capitals() (pattern_alternatives.hpp) finds the tokens that a bug of that RE2 reduces
+//      to a lowercase letter, such as `[aA]` in `a|[aA]`. small_letter_only() replaces them.
+//   3. ClassTranslator rewrites the other tokens that Unicode 15.1 affects, such as \p{Han}.
+//
+// A token lists its literal code points in `ranges`, and its named classes in `classes`.
 #include "runtime/record/schema/pattern_dialect.hpp"
 
 #include <algorithm>
@@ -72,6 +81,7 @@ std::optional<std::string> old_refusal_of(const PatternToken& token) {
   return std::nullopt;
 }
 
+// Returns the message with which the old RE2 would reject the pattern, if it would.
 std::optional<std::string> old_syntax_error(const std::string& pattern,
                                             const std::vector<PatternToken>& tokens) {
   for (const PatternToken& token : tokens) {
@@ -154,6 +164,7 @@ class ClassTranslator {
     return text + ")";
   }
 
+  // Returns whether the token matches the code point `code`.
   bool matches(const PatternToken& token, std::uint32_t code) {
     bool found = token.has_in_ranges(code) || is_in_classes(token, code);
     if (!found && token.ignores_case && !token.ranges.empty())
@@ -167,8 +178,9 @@ class ClassTranslator {
     std::vector<std::string> result;
     const bool has_new = classes_have_new_characters(token);
     if (has_new) result.push_back("[" + new_characters_ + "]");
-    // If the old classes contained the new characters, these were added above. Otherwise, they are
-    // removed from each Unicode class by a double negation. For example, \p{Han} becomes
+    // The old RE2 treats `new_characters` as unassigned. A class such as \P{Han} therefore contains
+    // them, and the line above adds them explicitly. If no class of the token contains them, they
+    // are removed from each Unicode class by a double negation. For example, \p{Han} becomes
     // [^\P{Han}NEW], where NEW lists the new characters.
     for (const std::string_view text : std::set(token.classes.begin(), token.classes.end())) {
       const auto unicode = has_new ? std::nullopt : unicode_class(text);
@@ -233,6 +245,8 @@ class ClassTranslator {
     });
   }
 
+  // Asks the linked RE2 whether the class `[members]` matches `code`. Each compiled class is cached
+  // in `compiled_`.
   bool class_matches(const std::string& members, bool ignores_case, std::uint32_t code) {
     const std::string source = (ignores_case ? "(?i)[" : "[") + members + "]";
     std::string encoded;

@@ -1,6 +1,10 @@
 // Reader parses the pattern and describes each subexpression with a PatternPart. The functions
 // sequence(), either() and repeated() combine the parts for `ab`, `a|b` and `a{n,m}`. A pattern
 // character is a literal, a class or the dot. It is active if a partial match has reached it.
+//
+// For example, `a{1,3}b` expands to 4 pattern characters (`all`), and matches texts of 2
+// (`shortest`) to 4 (`longest`) characters. The `b` can start at 3 text positions (the spread() of
+// `a{1,3}`). At most 2 pattern characters, one `a` and the `b`, are active together (`at_once`).
 #include "runtime/record/schema/pattern_size.hpp"
 
 #include <algorithm>
@@ -70,6 +74,7 @@ PatternPart repeated(const PatternPart& part, std::size_t least, std::size_t mos
   return {all, at_once, product(part.shortest, least), longest, part.from_start && least > 0};
 }
 
+// A group whose closing parenthesis has not been read yet.
 struct OpenGroup {
   std::optional<PatternPart> earlier;  // The alternatives before the current alternative.
   PatternPart current;
@@ -106,7 +111,8 @@ class Reader {
     at_ = std::min(text_.size(), at_ + std::max<std::size_t>(1, code_point_at(text_, at_).bytes));
   }
 
-  // Not recursive, because groups can be nested deeply enough to overflow the stack.
+  // Parses the whole pattern. The open groups are kept on an explicit stack, because they can be
+  // nested deeply enough to overflow the call stack.
   PatternPart alternatives() {
     std::vector<OpenGroup> open(1);
     const auto append = [&open](const PatternPart& part) {
@@ -246,6 +252,7 @@ class Reader {
 
   std::string_view text_;
   std::size_t at_ = 0;
+  // True if the pattern sets the flag m, with which `^` matches at the start of every line.
   bool by_line_ = false;
 };
 

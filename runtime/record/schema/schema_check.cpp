@@ -1,5 +1,10 @@
 // Validates a JSON value against a compiled schema, and measures the cost of that validation. The
-// functions are declared in schema_node.hpp.
+// functions are declared in schema_node.hpp. A compiled schema (SchemaNodes) has one SchemaNode for
+// each subschema, with a field for each keyword. Nodes refer to each other by index, and the root
+// has the index 0.
+//
+// Two budgets limit the work. `steps_max` applies to every check. An Allowance also limits the cost
+// of regular expressions, and applies only in count_steps().
 #include <algorithm>
 
 #include "runtime/base/json_pointer.hpp"
@@ -107,6 +112,7 @@ class Check {
     return false;
   }
 
+  // Charges `steps` to the budget of `steps_max`. Returns false once the check must end.
   bool spend(std::size_t steps) {
     left_ -= std::min(left_, steps);
     if (left_ == 0) exhausted_ = true;
