@@ -189,7 +189,8 @@ void History::forget(Step newest) {
   fine_.erase(fine_.begin(), fine_.lower_bound(newest - steps_per_hour));
   coarse_.erase(coarse_.begin(), coarse_.lower_bound(newest - steps_per_day));
   // Per-adapter rates are reported only for the last minute, so they are removed from samples that
-  // are older than two minutes. The loop starts where the previous call stopped.
+  // are older than two minutes. `newest_` still holds the previous step, so the loop skips the
+  // samples that the previous call has already cleared.
   const Step kept = newest - 2 * steps_per_minute;
   for (auto at = fine_.lower_bound(newest_ - 2 * steps_per_minute);
        at != fine_.end() && at->first < kept; ++at)

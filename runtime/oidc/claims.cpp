@@ -69,7 +69,8 @@ std::string line_at(const json::Value& claims, std::string_view path) {
   return beginning_of(trimmed(line), name_bytes_max);
 }
 
-// Appends the items of `more` that are not in `grants` yet.
+// Appends the items of `more` that are not in `grants` yet. It is used for lists of collections and
+// for lists of group digests.
 void add_grants(std::vector<std::string>& grants, const std::vector<std::string>& more) {
   for (const std::string& grant : more)
     if (std::ranges::count(grants, grant) == 0) grants.push_back(grant);
@@ -151,8 +152,10 @@ Result<Rights> rights_of(const Settings& settings, const std::vector<std::string
                             settings.groups_claim,
                             beginning_of(fmt::format("{}", fmt::join(groups, ", ")),
                                          shown_groups_bytes_max)));
-  // Starts with the rights of the group that has the highest role, and then adds the other groups.
-  // A group without a list of collections covers all collections, which is written as "*".
+  // Starts with the rights of the group that has the highest role, and then adds every group. A
+  // group with that same role adds its collections to `collections`. A group with a lower role adds
+  // them to the read-only list `all.read`. A group without a list of collections covers all
+  // collections, which is written as "*".
   Rights all = *std::ranges::max_element(
       granted, {}, [](const Rights& one) { return std::ranges::find(ascending_roles, one.role); });
   std::vector<std::string> collections;

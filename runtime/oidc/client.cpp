@@ -95,7 +95,9 @@ void Client::finish(const Attempt& attempt, const Callback& callback,
   const auto step = [this, attempt, callback](const Settings& settings) {
     bool is_redeemed = false;
     auto person = redeem_code(settings, attempt, callback, clock_, stop_.get_token(), is_redeemed);
-    // A user can provoke other failures with an invalid code, so these are not counted as problems.
+    // Counts only failures that point to the provider or the settings: the provider is unavailable,
+    // or the step failed after the provider had accepted the code (`is_redeemed`). A user can
+    // provoke any other failure with an invalid code. A success resets the count.
     if (person || is_redeemed || person.error().code == Errc::unavailable)
       note_result(finish_failures_, settings, person ? nullptr : &person.error());
     return person;

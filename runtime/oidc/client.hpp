@@ -1,6 +1,9 @@
-// The OpenID Connect client. A sign-in has two steps, start() and finish(). Each step runs on a
-// separate thread, so that a slow identity provider blocks no other work. Each step reloads the
-// settings file, so a change needs no restart.
+// The OpenID Connect client. A sign-in has two steps. start() yields the URL of the identity
+// provider, to which the browser is sent. When the browser comes back with an authorization code,
+// finish() exchanges that code for the user's identity and rights (Person).
+//
+// Each step runs on a separate thread, so that a slow identity provider blocks no other work. Each
+// step reloads the settings file, so a change needs no restart.
 #pragma once
 
 #include <atomic>

@@ -1,6 +1,9 @@
-// The authorization code flow (OpenID Connect Core 1.0, 3.1) with PKCE (RFC 7636). The functions
-// block on network calls to the identity provider, and abort if `stop` is requested. Errors:
-// unauthorized, unavailable.
+// The authorization code flow (OpenID Connect Core 1.0, 3.1) with PKCE (RFC 7636). An Attempt holds
+// the secret PKCE verifier and the redirect URI of one sign-in. A Callback holds the query
+// parameters with which the provider sends the browser back.
+//
+// The functions block on network calls to the identity provider, and abort if `stop` is requested.
+// Errors: unauthorized, unavailable.
 #pragma once
 
 #include <stop_token>

@@ -86,11 +86,13 @@ std::map<std::string, Health> health_of(const record::StateReader& view, const T
     for (const auto& [name, mistake] : node->mistakes) all[name].mistakes[node->node] = mistake;
     return true;
   });
-  // The row of a removed shard, or of a service or adapter that an operator has removed, is kept
-  // only to preserve its epoch (fencing token). Such rows are not reported. They have no definition
-  // on any node and no assigned node. A shard such as "order.1" is recognized by its name, which
-  // differs from its definition's name. Any other row counts as removed if it was assigned before
-  // (epoch != 0) and is not paused by a restore.
+  // Leaves out leftover placement rows, which are kept only to preserve their epoch (fencing
+  // token). A leftover row has no assigned node, and no node has a valid or invalid definition for
+  // it. It is also one of these two:
+  // - The row of a removed shard (a part of the durable actors of one kind). A shard's name, such
+  //   as "order.1", differs from the name of its definition.
+  // - The row of a service or adapter that an operator has removed. It was assigned before (epoch
+  //   != 0), and is not paused by a restore.
   std::erase_if(all, [](const auto& one) {
     const Placement& placed = one.second.placed;
     return one.second.hosts.empty() && one.second.mistakes.empty() && placed.node == 0 &&

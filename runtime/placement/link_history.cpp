@@ -40,7 +40,8 @@ void LinkHistory::on_closed(const Process& process, MonotonicTime now) {
   link.is_open = false;
   // A link that stayed open for a long time after its probation returns to the shortest probation.
   if (lasted > link.probation + link_remembered_for) link.probation = probation_min_;
-  // The link failed again after its probation, so the probation was too short.
+  // The link closed although it had outlasted its probation, so the probation is doubled. A link
+  // that closes for the first time has a probation of 0, and gets the shortest probation.
   else if (lasted >= link.probation)
     link.probation = std::clamp(2 * link.probation, probation_min_, link_remembered_for);
 }

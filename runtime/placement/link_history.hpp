@@ -29,8 +29,9 @@ class LinkHistory {
   void on_opened(const Process& process, MonotonicTime now);
   void on_closed(const Process& process, MonotonicTime now);
 
-  // Prepares the planner's `input` by marking nodes as declining a shard, provided that another
-  // node can take it. A node whose link is closed declines all shards. A node whose link has never
+  // Prepares the `input` of plan() (plan.hpp), which assigns shards to nodes and avoids a node that
+  // declines a shard. This function marks nodes as declining a shard, provided that another node
+  // can take it. A node whose link is closed declines all shards. A node whose link has never
   // opened, or is still on probation, keeps its shards but declines additional shards. Returns the
   // shards that must therefore leave their node.
   std::set<std::string> steer(PlanInput& input, MonotonicTime now) const;

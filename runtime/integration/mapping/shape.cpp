@@ -60,8 +60,8 @@ class Copy final : public Rule {
   void cover_parts(const Scope& scope, Coverage& coverage) const override {
     const Value* value = path_.find(scope);
     coverage.add(value);
-    // Records whether this path has matched any value so far. A rule with a default is not
-    // recorded.
+    // `coverage.paths` records for each path of the mapping whether it has matched any input value
+    // so far. A rule that has a default value is left out.
     if (coverage.paths != nullptr && !has_default())
       (*coverage.paths)[path_.text()] |= value != nullptr;
   }
@@ -322,7 +322,8 @@ class FromContext final : public Rule {
 // --- Compiling the rules ---
 //
 // Below, `text` is the rule's JSON in the mapping, and `location` is its path there. wrong()
-// returns a configuration error for a location.
+// returns a configuration error for a location. The Compiler compiles nested rules and conditions,
+// and reads a rule's options: flag() reads a boolean, and count() an integer with an upper limit.
 
 Result<RulePtr> build_const(Compiler&, const Value& text, const std::string&) {
   return make_constant(*text.find("$const"));

@@ -158,8 +158,8 @@ class DateOf final : public OfText {
   Outcome of(const Scope& scope, std::string text) const override {
     bool is_guess = false;
     auto date = date_text(text, form_, &is_guess);
-    // A local time is a guess if a daylight saving change has repeated or skipped it. Only the
-    // first guess in a document is reported.
+    // A daylight saving change repeats or skips an hour of local time, so the conversion of a time
+    // in that hour is a guess. Only the first guess in a document is reported.
     if (is_guess && scope.budget.guesses.empty())
       scope.budget.guesses.push_back("the clocks changed around the local time '" +
                                      text.substr(0, 48) +
@@ -224,7 +224,9 @@ class Joined final : public Rule {
 // --- Compiling the rules ---
 //
 // Below, `text` is the rule's JSON in the mapping, and `location` is its path there. wrong()
-// returns a configuration error for a location.
+// returns a configuration error for a location. The Compiler compiles nested rules, and reads a
+// rule's options: flag() reads a boolean, word() a string, and count() an integer with an upper
+// limit.
 
 Result<RulePtr> argument(Compiler& compiler, const Value& text, std::string_view name,
                          const std::string& location) {
