@@ -12,10 +12,11 @@ struct LocalPeriod {
   std::chrono::local_seconds begin, end;
 };
 
-// Returns the period of local time that a poll must read again, if the time `shown` is near a clock
-// change. A poll normally rereads the `overlap` before its last position. That is not enough in two
-// cases. `shown` may lie in an hour that repeats, or the clocks may have skipped an hour less than
-// `overlap` ago, which uses up the overlap.
+// Returns the period of local time that a poll must read again, if the local time `shown` is near a
+// clock change. A poll asks an external system for the changes since its last position, and
+// normally goes back by `overlap` as a margin. That is not enough in two cases. `shown` may lie in
+// the hour that repeats when the clocks go back. Or the clocks may have skipped an hour less than
+// `overlap` ago, so that the margin falls into a time that never existed.
 std::optional<LocalPeriod> clock_change_around(std::chrono::local_seconds shown,
                                                std::chrono::seconds overlap = {});
 

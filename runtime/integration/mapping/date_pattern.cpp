@@ -317,8 +317,8 @@ Result<DateParts> DatePattern::read(std::string_view text) const {
 
 std::string DatePattern::why_not(std::string_view text) const {
   // `digits` is the length of a matching text, if the pattern has only fixed-width numeric fields.
-  // Any other piece sets it to 1000, which no text matches. That suppresses the hint about a lost
-  // leading zero.
+  // It is used for the hint about a lost leading zero below. Any other piece sets it to 1000, which
+  // is too long for a date and so suppresses that hint.
   std::size_t digits = 0;
   for (const Piece& piece : pieces_) {
     const bool fixed =

@@ -137,6 +137,8 @@ Result<std::optional<DateParts>> by_odata(std::string_view text, const ZonePtr& 
   if (!count || !number || (text != ")/" && text != ")\\/") || *count < year_0 ||
       *count >= year_10000 || *number < -1'400 || *number > 1'400)
     return std::optional<DateParts>{};
+  // Both formats are tried on the offset. "+0100" can only be .NET, and "+0060" only OData. "+0300"
+  // is 3 hours in .NET but 300 minutes in OData, so the sender's zone must decide.
   const std::chrono::sys_time<std::chrono::milliseconds> shown{std::chrono::milliseconds{*count}};
   const auto whole = std::chrono::floor<seconds>(shown);
   auto dotnet = has_four_digits ? dotnet_offset(*number) : std::nullopt;

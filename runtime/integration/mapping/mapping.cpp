@@ -1,7 +1,11 @@
-// Reader compiles the mapping's JSON into a Content, which holds trees of rules (rule.hpp).
-// Compiled evaluates those rules for a document. It can also compute the "coverage", which is the
+// Reader compiles the mapping's JSON into a Content, which holds trees of rules (rule.hpp). It uses
+// rules::Compiler for the individual rules, and wrong() builds its errors.
+//
+// Compiled evaluates those rules for a document. A Scope is the current position in the document,
+// and a Budget limits the work per document. Compiled can also compute the "coverage", which is the
 // set of document values that any rule could read. Values outside the coverage are reported as
-// unmapped, unless the mapping lists them in "drop".
+// unmapped, unless the mapping lists them in "drop". The free functions at the end expose such
+// details of a compiled mapping, and return a default for any other kind of Mapping.
 #include "runtime/integration/mapping/mapping.hpp"
 
 #include <algorithm>
@@ -330,6 +334,7 @@ class Compiled final : public Mapping {
     return distinct(content_.effects, &Output::type);
   }
 
+  // Returns whether the mapping's "drop" list covers this field, which is given as pointer steps.
   bool drops(const std::vector<std::string>& field) const {
     return std::ranges::any_of(content_.drop, [&field](const auto& steps) {
       return steps.size() <= field.size() &&
@@ -359,6 +364,7 @@ class Compiled final : public Mapping {
     return named;
   }
 
+  // Adds the document values that any rule could read to `coverage`, and returns it.
   Coverage covered(const Scope& scope, Coverage coverage = {}) const {
     if (content_.when) content_.when->cover(scope, coverage);
     if (content_.trace) content_.trace->cover(scope, coverage);
@@ -400,6 +406,7 @@ class Compiled final : public Mapping {
     });
   }
 
+  // Returns the JSON pointers of the document's values that no rule reads and "drop" does not list.
   Result<std::vector<std::string>> unread(const Scope& scope) const {
     Coverage coverage = covered(scope);
     auto pointers = rules::unread_in(scope.root, content_.drop, coverage);

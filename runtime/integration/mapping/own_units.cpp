@@ -80,7 +80,8 @@ Result<std::string> convert(std::string_view number, std::string_view from, std:
     return convert(number, *known_from, *known_to, form);
   const auto one = factor_of(from, own), other = factor_of(to, own);
   if (one && other)
-    // Builds two temporary Units with the same made-up quantity, "the item", so that they convert.
+    // The convert() for standard units requires that both units measure the same physical quantity.
+    // Both temporary Units therefore get the made-up quantity "the item".
     return convert(number, {from, "", "the item", one->above, one->below},
                    {to, "", "the item", other->above, other->below}, form);
   const bool knows_from = own.empty() ? known_from != nullptr : one.has_value();

@@ -1,3 +1,8 @@
+// Implements Instructed, which wraps an export's mapping. Its constructor calls instruction_for()
+// (canonical/instruction.hpp) to build the instruction and to learn what is `Due`: nothing, a first
+// sending (`start`), a change or a withdrawal. values_read_by() tells which values of a document
+// the mapping can read.
+//
 // An instruction can have unknown fields, such as a quantity that cannot be converted. They hold
 // placeholders (stand-ins). If the mapping needs such a field, that is an "obstacle", and nothing
 // is sent. Otherwise the placeholders are removed. A shipping order is a shipment or receipt that
@@ -53,7 +58,8 @@ class WholeInstruction final : public Mapping {
     }
     Mapped mapped;
     mapped.trace = text_of(sent, "order");
-    // The fields are the type, the key, the ordering key, the document and `revisions`.
+    // The initializer gives the operation's type, key, ordering key and document. The final `true`
+    // lets later changes amend the operation as revisions.
     mapped.effects.push_back({collection_, collection_ + "/" + key, key, std::move(sent), true});
     return mapped;
   }
@@ -201,7 +207,8 @@ bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinitio
     };
     // The receiver can see a withdrawal if the table refers to the action or the whole document.
     if (names(kind == "http" ? "{/action" : "\"/action\"") || names("$document")) return false;
-    // Replacing a document removes its lines.
+    // An ODBC table that replaces a document together with its lines shows the withdrawal, because
+    // the receiver's lines disappear.
     if (kind == "odbc") return !has("replace") || !has("lines");
     if (kind == "postgres") return has("document") && text_of(table, "document").empty();
     if (kind == "file") return has("columns") && !names("\"action\"");
@@ -220,8 +227,8 @@ bool sends_shipping_orders(const ExportDefinition& exported) {
 Instructed::Instructed(const record::StateReader& view, const AdapterDefinition& definition,
                        const ExportDefinition& exported, const RecordVersion& version)
     : mapping_{exported.mapping.get()} {
-  // Builds the instruction for one version. The filter stores its side results, such as
-  // `obstacle_`, in `judge`.
+  // Builds the instruction for one record version. instruction_for() calls `judge.wants()` to apply
+  // the export's filter. That call also sets members of `judge`, such as `obstacle_`.
   const auto instruct = [&](const RecordVersion& one, Instructed& judge) {
     if (one.record.tombstone) return Instruction{};
     Fact record{one.key, one.value()};
@@ -270,8 +277,8 @@ bool Instructed::wants(const ExportDefinition& exported, const Value& offered,
   std::string undecided;
   for (const UnknownField& field : unknown)
     if (drop(where, field.name) + drop(except, field.name) != 0) undecided = field.reason;
-  // A record without a party is rejected in the end. The other conditions are still evaluated, to
-  // learn whether the missing party is the only reason.
+  // If the filter selects by party and the record names none, this function returns false. It still
+  // evaluates the other conditions, to learn whether the missing party is the only reason.
   const bool is_anonymous = offered.find("party") == nullptr && drop(where, "party") != 0;
   if (!takes_part(offered, where, except)) {
     if (flag_at(offered, "own_order") && drop(where, "party") != 0 &&
@@ -293,7 +300,9 @@ Instructed Instructed::with_action(const char* action) const {
 Result<Mapped> Instructed::apply(const Value& document, const MapContext& context) const {
   const bool is_first = context.revision == "1";
   const bool is_active = due() == Due::start || due() == Due::change;
-  // A receiver that never got the record needs no operation, unless the record is active.
+  // An empty result means that nothing is sent. That applies to a record that the filter excludes.
+  // It also applies if the receiver never got the record (revision 1), and neither a start nor a
+  // change is due.
   if (!is_selected() || (action_ == nullptr && is_first && !is_active)) return Mapped{};
   const char* by_revision = is_first || context.revision == "0" ? "new" : "change";
   Value input = instruction_->document;

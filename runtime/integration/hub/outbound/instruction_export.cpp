@@ -1,7 +1,10 @@
 // Decides which outbound operations (effects) to send when a record changes, for an export with
-// input = "instruction". An instruction is the record plus the data that its receiver needs. Both
-// the new and the previous version are mapped with the current mapping, and the results are
-// compared. Replacing the mapping therefore does not resend anything. run() is the entry point.
+// input = "instruction". An instruction is the record plus the data that its receiver needs, and
+// `Instructed` builds and maps it. `ExportPlan` holds the record version and collects the writes.
+// `ExportChange` adds the previous version, finds and plans operations, and words the reports
+// (unsent_…()). Both versions are mapped with the current mapping (`now_`, `previous_`) and
+// compared, so replacing the mapping does not resend anything. run() picks one of four handlers:
+// handle_unselected(), stop() for a withdrawal, check_finished_job(), or deliver().
 //
 //   job, delivery  a production order; a shipment or a receipt
 //   selected       accepted by the export's filter
@@ -10,6 +13,8 @@
 //   posting        the operations (steps) that one version causes under one ordering key (subject)
 //   revisions      an operation with revisions can be amended, and any other is sent only once
 //   report         a dead letter or notice for the operator. `Kind::unchanged` keeps the last one
+//   held back      not sent for the first time, because the receiver could repeat work
+//   derived        a change in which the hub only updated computed fields, such as `shipped`
 #include <algorithm>
 #include <set>
 
@@ -64,6 +69,7 @@ class InstructionExport {
   struct Draft {
     Instructed mapping;
     Mapped mapped;
+    // Why the version cannot be sent, such as a mapping error, or "".
     std::string obstacle;
 
     std::string status() const { return text_of(mapping.document(), "status"); }
@@ -118,7 +124,8 @@ class InstructionExport {
       return !one.revisions || !has_effect_key(gone, one.key);
     });
     if (withdrawal.effects.empty() && has_operations(gone))
-      // The argument chooses a dead letter. Deleting other kinds of record only causes a notice.
+      // The mapping cannot express the withdrawal, so the operator is told. `true` creates a dead
+      // letter. Deleting a record that is neither an order nor a delivery only causes a notice.
       return change_.unsent_withdrawal(!plan_.version.record.tombstone || is_delivery_ ||
                                        plan_.version.collection.ends_with("orders"));
     change_.send(plan_with(withdrawing), withdrawal);
@@ -274,7 +281,8 @@ class InstructionExport {
     const bool was_reported = is_order() && change_.was_reported();
     if (now_.mapping.due() == Due::change)
       return was_reported || !may_be_lost(now_.mapped.effects.front());
-    // A resync can read a shipment before its order, whose operation must still be recovered.
+    // During the verification after a restore, messages are read again, and a shipment can arrive
+    // before its order. The order then looks begun, but is sent unless it was already reported.
     return has_begun() && (was_reported || !verification_of(plan_.view, plan_.adapter));
   }
 
@@ -286,7 +294,8 @@ class InstructionExport {
     }
     if (is_order() && change_.was_reported() &&
         (previous_ ? previous_->mapping.is_selected() : change_.has_open_letter())) {
-      // An operator can request the order by writing it again unchanged.
+      // An operator who wants the withheld order to be sent writes it again unchanged. Such a write
+      // is therefore reported again, like a real change.
       const bool is_news =
           previous_ && (!is_repetition() || change_.before->value() == plan_.version.value());
       return is_news ? change_.unsent_change(true) : ExportReport{Kind::unchanged};
@@ -374,7 +383,8 @@ class InstructionExport {
     if (previous_ && previous_->mapping.due() == Due::withdrawal &&
         previous_->status() == now_.status())
       return {Kind::unchanged};
-    // A cancellation may come without its lines.
+    // A cancellation may come without its lines, and then map to no sent operation. In that case
+    // `own` is empty, and an earlier version is withdrawn instead.
     const auto own = withdraw(left_behind().effects.empty() ? now_ : *previous_);
     if (!own)
       return withdraw_earlier().value_or(was_held_back() ? change_.unsent_change(false)
@@ -464,7 +474,10 @@ class InstructionExport {
   ExportReport handle_repetition() const {
     Mapped again = now_.mapped;
     bool is_completely_sent = true;
-    // Returning false keeps the operation for sending. The state `refused` means discarded.
+    // `again` keeps only the operations to resend, for which the lambda returns false. `refused`
+    // means discarded by an operator. `other_content` means that the receiver has different content
+    // under that revision number. An empty source order means that the operation stands for no
+    // current record version, for example because a restore has undone it.
     std::erase_if(again.effects, [&](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
       is_completely_sent = is_completely_sent && (sent || is_added_step(one));
@@ -484,7 +497,9 @@ class InstructionExport {
                         change_.record_name())};
   }
 
-  // Sends an active record, unless it is unchanged or sending it would be unsafe.
+  // Sends an active record, unless it is unchanged, is held back, has an obstacle, or could post a
+  // delivery twice or out of order. For a delivery, it then withdraws the earlier operations that
+  // the changed lines no longer produce. `is_known` means that an operation already exists.
   ExportReport deliver() const {
     const bool is_known = has_operations(now_.mapped);
     if (is_repetition() && (is_known || now_.status() == "delivered")) return handle_repetition();

@@ -1,7 +1,18 @@
-// This file manages the Lane's queue. Each step() updates the queue from the store, picks a batch
-// with at most one operation per ordering key, and passes it to work(). The individual calls are in
-// lane_calls.cpp. An operator replays a dead letter (`letter`) to request another attempt, and the
-// lane then "releases" it by queuing its operation again.
+// This file manages the Lane's queue. The individual calls are in lane_calls.cpp. Each step()
+// updates the queue from the store, and then does the first of these things that applies:
+//
+//   1. It idles if the adapter is paused.
+//   2. It stores how long a call can last, for the other region.
+//   3. It releases replayed dead letters.
+//   4. It stores a changed state of the circuit breaker, or idles while the breaker is open.
+//   5. It passes a heartbeat, if that is next in the queue.
+//   6. It gives work() a batch with at most one operation per ordering key.
+//
+// An operator replays a dead letter (`letter`) to request another attempt, and the lane then
+// "releases" it by queuing its operation again. `Adapter` calls the external system, and
+// cluster::Port reads and commits rows. An `EffectRow` is a stored operation, and a `PathRow` holds
+// a worker's heartbeat and breaker state. A commit returns Step::ended once the adapter's epoch has
+// ended.
 #include "runtime/integration/hub/outbound/lane.hpp"
 
 #include <algorithm>
@@ -37,11 +48,13 @@ constexpr Millis idle_pause{500};
 // The pause while no call may start, because the region's lease was not renewed recently.
 constexpr Millis renewal_pause{250};
 
-// Finds a recently acknowledged operation of the same type. The adapter looks it up to test that
-// its lookup can find anything at all. The operation must be recent, because the external system
-// may have archived old ones. Similar keys usually have a similar age, so the search starts with
-// the longest common prefix. An old row that was reduced in size (shrunk) is the last resort,
-// because a lookup may need the removed document.
+// Returns another operation of the same type as `effect` that the external system has acknowledged.
+// The adapter looks that operation up to test that its lookup can find anything at all. It should
+// be recent, because the external system may have archived old ones.
+//
+// Similar keys usually have a similar age. The search therefore uses the key of `effect` as a
+// prefix, and shortens it until an operation is found. A shrunk row, which has lost its document,
+// is the last resort, because a lookup may need that document.
 std::optional<Effect> applied_near(const record::StateReader& view, const std::string& adapter,
                                    const Effect& effect) {
   constexpr std::size_t rows_max = 100;  // The limit for each prefix.
@@ -161,7 +174,7 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
     positions_.erase(known);
     return;
   }
-  // For a known operation, the state in memory is the newer one.
+  // If the operation is already queued, the copy in memory is at least as recent as the stored row.
   if (known != positions_.end()) return;
   Waiting waiting;
   waiting.row = *std::move(row);
@@ -209,11 +222,14 @@ Result<void> Lane::load() {
   has_short_wait_ = false;
   // After a take-over, the lane waits until the other region's calls can no longer take effect.
   if (role_.take_over && role_.take_over->at) {
+    // `lasts` is the duration of one call here, and `most` is the longest wait for either region's
+    // calls. `left` is the part of `most` that has not passed since the take-over.
     const Millis lasts = call_lasts_at_most() - call_begins_within;
     const Millis most = call_begins_within + std::max(lasts, calls_of_peer(*view, epoch_.adapter));
     const auto left = std::chrono::ceil<Millis>(*role_.take_over->at + most - port_.wall());
-    // A short wait has no margin for an error in this node's wall clock. It is therefore counted
-    // from the current time, and not from the recorded time of the take-over.
+    // The arbiter's lease may allow a shorter wait than `most`. That wait has no margin for an
+    // error in this node's wall clock. It is therefore counted from the current time, and not from
+    // the recorded time of the take-over.
     const auto wait = short_wait_for_peer(*view, definition_, lasts);
     has_short_wait_ = wait && *wait < most && left > Millis{0};
     quiet_at_ = port_.monotonic() + (has_short_wait_ ? *wait : std::clamp(left, Millis{0}, most));
@@ -263,7 +279,8 @@ void Lane::take_heartbeat(const record::StateReader& view) {
   // A pending heartbeat is never replaced, because under load no heartbeat would ever arrive.
   if (!row || row->sent.empty() || row->sent <= path_.sent || heartbeat_) return;
   SourceOrder source = order_of(role_, *record);
-  // The peer's clock can give earlier changes later timestamps than this heartbeat.
+  // The other region's clock can give earlier changes later timestamps than this heartbeat. The
+  // heartbeat is therefore placed no earlier than the last queued operation.
   if (role_.is_paired() && !effects_.empty())
     source = std::max(source, effects_.rbegin()->first.source);
   heartbeat_ = Heartbeat{row->sent, source, {}, 0};

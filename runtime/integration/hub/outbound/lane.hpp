@@ -107,19 +107,28 @@ class Lane {
     std::uint32_t failures = 0;
   };
 
+  // Reads the region's role, and all unfinished operations and open dead letters of this lane.
   Result<void> load();
   // Applies the rows that have changed since the last call to the queue in memory.
   Result<void> follow();
   // Adds an unfinished operation to the queue, or removes a finished one.
   void take_in(const record::StateReader& view, const std::string& key, const json::Value& value);
+  // Returns the longest time from the commit of `sent` until the call can no longer take effect.
   Millis call_lasts_at_most() const;
+  // Returns how much of that time is left for the operation's last call.
   Millis left_of_call(const record::StateReader& view, const std::string& key,
                       const EffectRow& row) const;
+  // Returns whether an operation in the state `intent` may have been sent in the lost period.
   bool may_have_been_sent(const record::StateReader& view, const EffectRow& row) const;
+  // Commits writes that must precede calls. The commit checks the epoch and the region's term.
   Result<Step> note_calls(std::vector<record::Action> actions);
+  // These two copy a stored dead letter or the exporter's latest heartbeat into the lane's state.
   void take_letter(const std::string& key, const LetterRow& letter);
   void take_heartbeat(const record::StateReader& view);
+  // Returns whether the ordering key is assigned to this lane.
   bool is_ours(const std::string& subject) const;
+  // ready() returns the first operation of each ordering key, if it may be called. keep_next()
+  // reduces that list to one batch.
   std::vector<QueuePosition> ready() const;
   void keep_next(std::vector<QueuePosition>& positions) const;
   bool heartbeat_is_next(const std::vector<QueuePosition>& positions) const;
@@ -127,29 +136,46 @@ class Lane {
   bool take_call(MonotonicTime now);
   // Probes the external system, and records the pending heartbeat as arrived if that succeeds.
   Result<Step> pass_heartbeat();
+  // Returns the writes that queue the operations of replayed dead letters again.
   Result<ActionGroups> release_asked();
+  // Rebuilds a rejected operation, and the later ones of the same change, with the current mapping.
   void map_posting_again(const record::StateReader& view, EffectRow& refused, ActionGroups& groups);
   Result<Step> report_breaker(bool open);
+  // Returns the deadline for starting a batch's calls. `begun` is the start of its commit.
   Result<MonotonicTime> calls_begin_until(MonotonicTime begun);
   // In these functions, `after` collects the writes that are committed after the calls.
   Result<void> call_or_look_up(Waiting& waiting, ActionGroups& after);
+  // Returns true if the call is withheld, because the lost period makes it unsafe.
   bool holds_back(Waiting& waiting, const Effect& effect, std::vector<record::Action>& after);
+  // Sets `waiting.result` if the export has a results collection.
   void note_result(Waiting& waiting) const;
   // Marks a batch of operations as sent, makes the calls or lookups, and commits the results.
   Result<Step> work(const std::vector<QueuePosition>& positions);
+  // Asks the external system for the operation. If it is missing, the operation returns to
+  // `intent`.
   void look_up_first(Waiting& waiting, std::vector<record::Action>& after);
   void call(Waiting& waiting, std::vector<record::Action>& after);
+  // Tells the circuit breaker that the external system has responded, and clears `trouble_`.
   void call_succeeded();
   bool fails_too_often(const Waiting& waiting, std::uint32_t otherwise) const;
+  // Returns whether retries to a silent production line block a job that has moved to another line.
   bool strands_moved_job(const Waiting& waiting) const;
   // Moves the operation to its next state according to the result of a call.
   void settle(Waiting& waiting, const EffectResult& result, std::vector<record::Action>& after);
+  // Handles a conflict that a different document with the same number may have caused. Returns
+  // false if the caller must handle the conflict.
   bool meets_other_document(Waiting& waiting, std::vector<record::Action>& after);
+  // Returns whether the external system already has the object's next revision, from the lost
+  // period.
   bool is_overtaken(const Waiting& waiting);
+  // Returns whether the operation repeats a change from the lost period.
   bool is_repetition(const Waiting& waiting) const;
   void acknowledge(Waiting& waiting, json::Value receipt, std::vector<record::Action>& after);
+  // Finishes a revision whose number the external system has already received, and makes the
+  // exporter send the record under the next number.
   void skip_revision_number(Waiting& waiting, json::Value receipt,
                             std::vector<record::Action>& after);
+  // Turns the operation into a dead letter.
   void park(Waiting& waiting, LetterClass kind, const std::string& reason,
             std::vector<record::Action>& after);
   std::string key_of(const Waiting& waiting) const;
@@ -160,6 +186,7 @@ class Lane {
   Adapter& adapter_;
   cluster::Port& port_;
   LaneCounts counts_;
+  // Reports the changes to this adapter's operations, dead letters and heartbeat rows.
   RowFeed feed_;
   Backoff backoff_;
   Breaker breaker_;
@@ -173,8 +200,9 @@ class Lane {
   placement::RegionRole role_;  // The region's role when the operations were loaded.
   // After a take-over, calls of the other region can take effect until this time.
   MonotonicTime quiet_at_{};
-  // Whether the arbiter's short lease has shortened the wait until `quiet_at_` (call_window.hpp).
-  // An operation that the other region marked as `sent` then needs no additional wait.
+  // After a take-over, the lane normally waits for the longest possible call of the other region.
+  // This flag is set if a shorter wait, based on the arbiter's lease (call_window.hpp), has set
+  // `quiet_at_`. An operation that the other region marked as `sent` then needs no further wait.
   bool has_short_wait_ = false;
   std::map<QueuePosition, Waiting> effects_;  // This lane's unfinished operations.
   std::map<std::string, std::set<QueuePosition>>

@@ -1,11 +1,15 @@
 // The part of Lane that calls the external system for one outbound operation (effect) and records
 // the result. call_or_look_up() is the entry point, and settle() handles the result of a call.
+// Adapter::lookup() returns a receipt if the external system has the operation, an empty value if
+// it does not, or an error. Below, `found && *found` therefore means that the operation exists.
 //
 // A restore or a region take-over can lose the record of operations that were sent. That time is
-// the "lost period", and much of this file checks for such operations. An operation that amends an
-// object is a revision. Its key is "<object>/<number>", and only revisions have a hash in
-// `row.content`. is_news() is true for a revision that cannot date from the lost period. If the
-// external system already has its number, that number was used for other content.
+// the "lost period", and much of this file checks for such operations. novelty_of() tells whether a
+// change repeats one from that period (`repeated`), was first made afterwards (`fresh`), or is of
+// unknown age. An operation that amends an object is a revision. Its key is "<object>/<number>",
+// and only revisions have a hash in `row.content`. is_news() is true for a revision that cannot
+// date from the lost period. If the external system already has its number, that number was used
+// for other content, and the marker `other_content` replaces the hash.
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
@@ -77,9 +81,10 @@ void note_operation(const record::StateReader& view, const EffectRow& row, const
 }
 
 // Returns whether the external system may hold other content under a key that a lookup has found. A
-// lookup does not show the content. Without revisions, the risk exists if the change was first made
-// after the loss, because a recovered message gives the same content again. For a revision, it
-// exists if the change's age is unknown, because polling may skip states that were sent before.
+// lookup does not show the content. An operation without revisions is at risk if its change is
+// `fresh`, because a recovered message would give the same content as before. A revision is at risk
+// if its change is of unknown age. Polling may have skipped states that were sent in the lost
+// period, so the same number may then stand for another state.
 bool may_hide_other_content(const record::StateReader& view, const EffectRow& row) {
   if (!has_lost_operations(view, row.adapter) || repeats_undone(view, row)) return false;
   return novelty_of(view, row) == (row.content.empty() ? Novelty::fresh : Novelty::unknown);
@@ -237,6 +242,12 @@ bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action
   return true;
 }
 
+// Looks up an operation that may already have been applied. There are four outcomes:
+//
+//   undecidable  The operation becomes a dead letter if it may have been sent.
+//   failed       The lookup is repeated after a backoff.
+//   found        The operation is acknowledged, or its revision number is skipped.
+//   not found    The operation returns to `intent`, and a later step calls it.
 void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
   ++counts_.lookups;
   const Effect effect{waiting.row.key, waiting.row.type, waiting.row.subject, waiting.row.document,
@@ -289,7 +300,8 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
           after);
     return acknowledge(waiting, **found, after);
   }
-  // The external system already has a later revision, which the restore has undone here.
+  // The lookup has not found this revision. Its number is still skipped if the external system has
+  // a later revision that the restore has undone in the hub.
   if (const auto view = port_.view(); view && !was_called && precedes_undone(**view, waiting.row))
     return skip_revision_number(waiting, Value::object(), after);
   if (waiting.timed_out)
@@ -366,8 +378,9 @@ void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& aft
   if (!released_.contains(letter)) return;
   after.push_back(patch_action(hub::letters, letter,
                                letter_patch(LetterState::resolved, waiting.row.finished)));
-  // If the replay has sent a corrected record version, a second dead letter was holding that
-  // correction. It is replayed too, so that the exporter checks whether anything is still unsent.
+  // The record may have been corrected while this operation was a dead letter. The exporter reports
+  // such a correction in a second dead letter. If the replay has sent the corrected version, that
+  // dead letter is replayed too, so that the exporter checks whether anything is still unsent.
   const auto view = port_.view();
   if (const std::string correction = view ? used_correction(**view, waiting.row) : "";
       !correction.empty())
@@ -473,7 +486,7 @@ bool Lane::meets_other_document(Waiting& waiting, std::vector<Action>& after) {
   const std::string& source = row.source_collection;
   const bool is_document =
       source.ends_with("orders") || source == "stock_moves" || moved_field(source) != nullptr;
-  // The second condition requires that all earlier calls certainly had no effect.
+  // `attempt` equals `declined + 1` only if all calls before the latest certainly had no effect.
   if (!is_document || row.attempt != waiting.declined + 1 || adapter_.traits().idempotent ||
       !looks_up_only_object(definition_, row))
     return false;

@@ -24,7 +24,8 @@ constexpr std::chrono::sys_days numbers_epoch{std::chrono::year{2025} / 1 / 1};
 
 // Returns the value at which a series continues after a loss. `by_time` is 100,000 plus four for
 // each second since the series began. It is used by itself if it is at least 100,000 above `last`.
-// Otherwise, it is added to `last`.
+// Otherwise, it is added to `last`. After one day, `by_time` is 445,600, so a `last` of 500 gives
+// 445,600, and a `last` of 400,000 gives 845,600.
 std::uint64_t number_after_loss(std::uint64_t last, WallTime since, WallTime now) {
   const std::uint64_t by_time =
       lost_numbers_max + static_cast<std::uint64_t>((now - std::min(since, now)) / time_per_number);

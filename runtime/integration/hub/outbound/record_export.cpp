@@ -5,7 +5,12 @@
 // RecordExport::run() is the entry point. It plans the outbound operations (effects), and returns a
 // report for the operator: a dead letter (`letter`), a notice, or `unchanged`, which keeps the last
 // report. An operation with `revisions` can be amended later, and any other is sent only once.
-// moved_field() names the quantity field of shipments and receipts, and is null for other records.
+//
+// `ExportPlan` maps the record version and collects the writes. `ExportChange` adds the previous
+// version (`before`), finds and plans operations, and words the reports (unsent_…()). due_of()
+// tells whether a value requires a first sending (`start`), a change or a withdrawal. covers() is
+// true if an operation stems from this record version or a later one. moved_field() names the
+// quantity field of shipments and receipts, and is null for other records.
 #include <algorithm>
 #include <map>
 
@@ -68,7 +73,13 @@ bool is_package(std::string_view unit) {
 }
 
 // Compares the lines of a shipment or receipt with their orders. It finds lines that the receiver
-// would misread, for example because the mapping sends a quantity without its unit.
+// would misread. For example, an order asks for 24 pieces, the shipment states 2 boxes, and the
+// mapping sends the quantity without its unit.
+//
+// The constructor runs check() on each line. Each suspicion alters the suspect field in a copy of
+// the record (a Correction). fault() and doubt() then map these copies, and report a suspicion only
+// if the output changes. `RelatedOrder` finds the order line for a line, and `ItemUnits` converts
+// quantities.
 class LineCheck {
  public:
   LineCheck(const ExportPlan& plan, const Mapped& mapped)
@@ -117,7 +128,8 @@ class LineCheck {
     return object.find(name) != nullptr && is_read_(*object.find(name));
   }
 
-  // Returns the copy for the caller to alter. The first call creates it, and its reason is kept.
+  // Returns the correction's copy of the record, for the caller to alter. The first call creates
+  // the copy and stores `reason`. Later calls keep that first reason.
   Value& correct(Correction& correction, std::string reason) const {
     if (correction.reason.empty()) correction = {record_.value, std::move(reason)};
     return correction.value;
@@ -216,8 +228,13 @@ class LineCheck {
   ItemUnits units_;
   std::map<std::string, RelatedOrder> orders_;
   std::map<std::string, std::string> first_units_;
-  // These hold certain faults (`quantities_`, `numbers_`) and mere doubts: a possibly wrong unit,
-  // several orders under one header, and missing custom fields.
+  // One Correction for each kind of suspicion:
+  //
+  //   quantities_  fault: a quantity is in the wrong unit
+  //   numbers_     fault: the order line number belongs to another item
+  //   unproven_    doubt: a quantity may be in the wrong unit
+  //   header_      doubt: lines of several orders are sent under one order number
+  //   extensions_  doubt: a line lacks custom fields of its order line
   Correction quantities_, numbers_, unproven_, header_, extensions_;
   bool uses_only_line_numbers_ = false, posts_to_order_lines_ = false;
 };
@@ -230,6 +247,9 @@ class RecordExport {
         collection_{plan_.version.collection},
         value_{plan_.version.value()} {}
 
+  // Deletions, values that are not objects, skipped deliveries and cancellations each have their
+  // own handler. Any other version is sent, and the lines of a shipment or receipt are checked
+  // first.
   Result<ExportReport> run() const {
     if (plan_.version.record.tombstone || !is_selected(value_)) return handle_unselected();
     TRY_ASSIGN(const Mapped mapped, plan_.map(plan_.version));
@@ -373,6 +393,7 @@ class RecordExport {
            has_effect_like(plan_.map(plan_.version, 2).value_or(Mapped{}), effect);
   }
 
+  // Returns a notice that the record may have been sent wrongly, or no report if `doubt` is empty.
   ExportReport suspect(const std::string& doubt) const {
     if (doubt.empty()) return {};
     return {Kind::notice, fmt::format("{} may have been sent wrongly: {}. Compare it with the "
@@ -401,6 +422,7 @@ class RecordExport {
                     change_.record_name())};
   }
 
+  // Returns whether using the lines of the `earlier` value would change the documents in `mapped`.
   bool has_other_lines(const Mapped& mapped, const Value& earlier) const {
     Value same_lines = value_;
     same_lines.set("lines", Value::array(items_at(earlier, "lines")));
@@ -432,6 +454,8 @@ class RecordExport {
     // `active` is the mapping's output for the record without its cancellation. That is valid only
     // if replacing the status has made the record sendable.
     const bool is_comparable = sendable != value_ && due_of(collection_, sendable) == Due::start;
+    // An operation tells the receiver about the cancellation if it stems from this version, or
+    // differs from the output in `active`.
     const auto informs_counterpart = [&](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
       if (!sent) return false;
@@ -446,7 +470,9 @@ class RecordExport {
   }
 
   // Handles a record that is deleted or no longer matches the filter. The mapping receives both
-  // cases as a deletion.
+  // cases as a deletion. If it produces no operation that withdraws the record, and the receiver
+  // got the record earlier, the operator is told. The argument `true` of unsent_withdrawal() asks
+  // for a dead letter instead of a notice.
   Result<ExportReport> handle_unselected() const {
     const bool is_deleted = plan_.version.record.tombstone;
     // `last` is the latest earlier version that the filter accepted.
@@ -503,7 +529,8 @@ Result<ExportReport> export_record(const ExportChange& change) {
 }
 
 bool may_reach_other_partners(const ExportDefinition& exported) {
-  // The single condition is the one on the status, so the filter names no partner.
+  // An export of shipping orders always filters by status. If that is its only condition, it names
+  // no partner.
   if (sends_shipping_orders(exported)) return exported.where.size() == 1;
   const std::string& name = exported.collection;
   return !exported.takes_instruction && exported.where.empty() &&

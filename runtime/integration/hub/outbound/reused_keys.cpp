@@ -139,7 +139,8 @@ Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
       continue;
     if (!earlier) earlier = map_before();
     const MappedEffect* last = effect_named(*earlier, effect.key);
-    // This change did not alter the operation, so it counts only if it was already reported.
+    // The earlier version produced the same operation, so this change has not caused a difference.
+    // The key is examined further only if the open dead letter already lists it.
     if (last != nullptr && last->type == effect.type && last->document == effect.document &&
         reported.find(effect.key) == nullptr)
       continue;

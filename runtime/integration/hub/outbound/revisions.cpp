@@ -1,7 +1,12 @@
 // number_revision() is the main function. It skips content that is already delivered, and otherwise
-// picks the next number. In this file, "the loss" is the last restore or take-over. An "undone"
-// revision was sent after the restore point, and is known from the archived log (undone.hpp). A
-// revision's `content` field holds the hash of its content.
+// picks the next number. A revision's `content` field holds the hash of its content, or the marker
+// `other_content` if the external system has different content under that number.
+//
+// `ExportPlan` holds the record version that is being exported, and reads both committed and
+// planned rows. "The loss" is the last restore or take-over. novelty_of() tells whether a change
+// repeats a lost one (`repeated`) or was first made afterwards (`fresh`). An "undone" revision was
+// sent after the restore point, and is known from the archived log (undone.hpp). covers() is true
+// if an operation stems from this record version or a later one.
 #include "runtime/integration/hub/outbound/revisions.hpp"
 
 #include <algorithm>
@@ -78,6 +83,8 @@ std::uint64_t newest_revision(const ExportPlan& plan, const std::string& key, st
     return find_action(plan.actions, hub::effects, row) != nullptr ||
            plan.view.find_record(hub::effects, row).has_value();
   };
+  // `present` and `absent` are offsets from `base` at which a revision does and does not exist. The
+  // first loop doubles the offset until it passes the end, and the second loop bisects.
   std::uint64_t present = 0, absent = 1;
   while (is_there(absent)) present = std::exchange(absent, absent * 2);
   while (absent - present > 1) {
@@ -135,8 +142,9 @@ bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const std:
   return (same && !given_up) || covers(plan.view, newest, plan.version.record);
 }
 
-// Makes a jump in the numbers visible to releases before 0.7.0. They search beyond a gap only if
-// revision 1 has no `content`, so this function removes that field.
+// Keeps the newest revision findable for releases before 0.7.0 after the numbering has jumped, such
+// as from 3 to 220,000,000. Those releases stop at the first missing number, unless revision 1 has
+// no `content`. This function therefore removes that field from revision 1.
 void show_gap(const ExportPlan& plan, const std::string& key) {
   const auto first = plan.effect(revision_key(key, 1));
   if (first && !first->content.empty() && !is_open(first->state) &&
@@ -218,11 +226,14 @@ void note_unsent_change(const ExportPlan& plan, const std::string& key, const Ef
       novelty_of(plan.view, plan.version) != Novelty::fresh || is_ahead_of_loss(plan, newest) ||
       undone_operation(plan, key))
     return;
-  // An actor repeats its lost turns, so its write is not a correction.
+  // After a loss, an actor runs its lost turns again and writes the same records. Such a write is
+  // not meant to correct the external system, so it needs no notice.
   if (const auto writer = record::decode_author(version.author.view());
       writer && writer->kind == record::AuthorKind::actor)
     return;
-  // A pending revision of a fresh change will skip the lost numbers when it is sent.
+  // The newest revision is still waiting to be sent, and cannot date from before the loss. Its
+  // delivery worker will skip any numbers that the external system already has, so no notice is
+  // needed.
   if (is_open(newest.state) && is_news(plan.view, newest)) return;
   plan.note({unsent_change_notice, key,
              "the record was written again but not sent, because its last known revision has the "
@@ -265,6 +276,15 @@ std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::str
   return plan.effect(revision_key(key, newest_revision(plan, key, start)));
 }
 
+// The steps are:
+//
+//   1. Find the newest revision `number`, and stop if it already has this content.
+//   2. Take the next number, or continue after an undone revision with other content.
+//   3. If lost revisions may have used that number, jump (blind adapter) or require a lookup.
+//   4. Map the record again with the chosen number.
+//
+// For example, a restored hub knows revisions 1 and 2, and the archived log shows a revision 3 with
+// other content. The change then becomes revision 4, or starts a series if the adapter is blind.
 bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row) {
   row.content = content_of(effect.type, effect.document);
   const std::string series_key = revision_series_key(plan, effect.key);
@@ -283,7 +303,8 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
     note_unsent_change(plan, effect.key, *newest);
     return false;
   }
-  // The series row may have been committed without its first operation.
+  // `start` exceeds `number` if the row of a series was committed without the series' first
+  // operation.
   std::uint64_t next = std::max(number + 1, start);
   bool is_adopted = series && json::flag_at(*series, "adopted");
   // The external system has an undone revision with different content. The numbering continues

@@ -33,7 +33,9 @@ bool has_content_of(const EffectRow& sent, const MappedEffect& effect);
 std::uint64_t revision_number(const EffectRow& row);
 // Whether the same object has an operation with a higher number.
 bool has_later_revision(const record::StateReader& view, const EffectRow& row);
-// Records a revision that a restore has undone as the newest revision under `key`.
+// Makes `undone` the newest revision under `key`, so that the numbering continues after it.
+// `undone` is a revision that the external system received, but that a restore has removed from the
+// hub.
 void adopt_revision(const ExportPlan& plan, const std::string& key, EffectRow undone);
 
 // Returns the newest planned or committed revision under this key.

@@ -1,10 +1,14 @@
 // Two functions compare the listed (undone) operations with the restored cluster's own operations.
 // settle_undone() runs whenever the exporter is about to create an operation. report_undone() runs
-// once for each listed row, after the recovery. A difference becomes a notice (note_undone()) or a
-// dead letter (park_undone()).
+// once for each listed row, after all adapters have read their lost messages again. A difference
+// becomes a notice (note_undone()) or a dead letter (park_undone()).
 //
-// A revision is an operation that amends an object. Its key ends in "/<number>", and only revisions
-// have a hash in `content`. The state `refused` means that an operator discarded the operation.
+// Below, `undone` is the listed operation, and `own` is the restored cluster's newest operation
+// under the same key. A revision is an operation that amends an object. Its key ends in
+// "/<number>", and only revisions have a hash in `content`. The state `refused` means that an
+// operator discarded the operation. `ExportPlan` holds the record version that is being exported,
+// and collects the writes. author_of() tells who wrote that version, such as an API client or the
+// hub's own calculation (`derivation`).
 #include "runtime/integration/hub/outbound/undone.hpp"
 
 #include "runtime/base/json_members.hpp"
@@ -82,9 +86,13 @@ bool is_calculated_change(const ExportPlan& plan) {
          !(writer && writer->is_caller());
 }
 
-// Returns whether a revision may be sent although its content differs from the undone one. It
-// creates a dead letter instead in two cases. An actor may be reusing the number of a lost
-// document, or a calculated release of a lot may lift a quality hold that the restore has undone.
+// Returns whether a revision may be sent although its content differs from the undone one. In two
+// cases, it creates a dead letter instead and returns false:
+//
+// - An actor has created the object, and may have given it the number of a lost document
+//   (`reuses_number`).
+// - The hub has calculated that a lot is released, but the undone revision may have been a quality
+//   hold (`may_lift_hold`).
 bool may_replace_undone(const ExportPlan& plan, const MappedEffect& effect, EffectRow undone) {
   const Author author = author_of(plan.view, plan.version);
   const auto writer = record::decode_author(plan.version.record.author.view());
@@ -177,6 +185,8 @@ void mark_disputed(const std::map<std::string, record::Action>& earlier,
   for (const auto& [key, action] : earlier) {
     const json::Value before = json::parse(action.value.view()).value();
     json::Value row = json::parse(list.at(key).value.view()).value();
+    // If both logs end with the same content, an earlier mark is carried over. Otherwise the first
+    // log's revision number becomes the mark.
     const std::uint64_t number = text_of(before, "content") == text_of(row, "content")
                                      ? json::number_at(before, "disputed")
                                      : revision_number(effect_row(before).value());
@@ -187,7 +197,8 @@ void mark_disputed(const std::map<std::string, record::Action>& earlier,
 }
 
 std::optional<EffectRow> undone_operation(const ExportPlan& plan, const std::string& key) {
-  // Revisions reach this number only after a restore.
+  // A restore raises the store's revision counter to at least `restored_revisions`. A lower counter
+  // means that the cluster was never restored, so nothing is listed.
   if (plan.view.counters().revision < record::restored_revisions) return std::nullopt;
   const auto row = find_value(plan.view, hub::states, undone_key(plan.adapter, key));
   if (!row) return std::nullopt;
@@ -273,7 +284,8 @@ bool settle_undone(const ExportPlan& plan, const MappedEffect& effect) {
     // undone, and a calculated change, such as a passed retest, must not resolve it.
     return true;
   if (!is_open(undone_letter_state(plan, effect.key))) return true;
-  // The dead letter may only be planned so far, and a patch would then find no row.
+  // The dead letter may exist only among this plan's uncommitted writes, where a patch would find
+  // no row. The whole row is therefore written.
   const std::string key = undone_letter_key(plan.adapter, effect.key);
   json::Value letter = plan.row(hub::letters, key).value();
   json::merge(letter, letter_patch(LetterState::resolved, time_text(plan.now)));

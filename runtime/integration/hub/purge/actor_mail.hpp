@@ -53,6 +53,8 @@ class ActorMail {
   const record::StateReader& view_;
   const std::string kind_;
   const bool is_kind_;
+  // `knows_feed_` is true if `unrouted_` lists all actors that may still get a message from the
+  // feed.
   bool has_read_queues_ = false, has_read_feed_ = false, knows_feed_ = false;
   std::set<std::string> unrouted_;  // The actors with changes that are not messages yet.
   // The mail rows, by the key of the actor concerned.

@@ -1,7 +1,16 @@
 // plan_erase() runs an Eraser over one page of all collections. The Eraser lists every match, but
-// rewrites only the system's own rows. Business records are reported and left unchanged. `wanted`
-// is the search text in the form that searchable() returns. A "copy" is the content of a business
-// document that is stored in an operation, a dead letter or a discrepancy.
+// rewrites only the system's own rows. Business records are reported and left unchanged.
+// erase_current() chooses the treatment by collection:
+//
+//   sessions, people  The row is removed if the text is the person's account.
+//   audit log         The person's name and address are replaced with "(erased)".
+//   actor mail        A receipt is cleared, or removed if it has expired.
+//   the hub's rows    The copy is dropped once the hub no longer needs it.
+//
+// A "copy" is the content of a business document that is stored in an operation, a dead letter or a
+// discrepancy. `wanted` is the search text in the form that searchable() returns. An "author" is
+// the writer that is stored with each record version. guarded_put() and guarded_remove() build
+// writes that fail if the row has changed since it was read.
 #include "runtime/integration/hub/purge/erase.hpp"
 
 #include <algorithm>
@@ -250,7 +259,8 @@ class Eraser {
            has_in_values(json::parse(version.value.view()).value_or(Value{}), wanted_,
                          has_free_fields_);
   }
-  // put(), remove() and most functions that call them return whether the text is gone afterwards.
+  // put() and remove() add a write for the record that is being examined. They return whether the
+  // text is gone afterwards, as do erase_copy(), erase_audit_entry() and erase_receipt().
   bool put(const Value& row) {
     record::append(page.command, record::guarded_put(view_, collection_, key_, row));
     return !has(key_) && !has_in_values(row, wanted_);
@@ -322,9 +332,9 @@ class Eraser {
     const bool is_erased = !has(key_) && !has_in_values(*rest, wanted_);
     if ((has(key_) || has_in_values(row, wanted_)) && (is_erased || has_in_copy(row, wanted_)))
       put(*rest);
-    // Rewriting the row replaces its author. An operation is rewritten in its shrunk form, which
-    // has no document or attempt count. Otherwise the write would count as a delivery after a
-    // restore.
+    // If only the row's author contains the text, any rewrite erases it, because a write replaces
+    // the author. An operation is rewritten in its shrunk form, which has no attempt count. After a
+    // restore, a freshly written row with attempts would wrongly count as proof of a delivery.
     else if (is_in_author)
       put(collection_ == hub::effects ? *rest : row);
     return is_erased;
@@ -391,6 +401,8 @@ class Eraser {
     return put(json::parse(to_text(row)).value_or(Value{}));
   }
 
+  // Reports the record if one of its old versions contains the text. With `ends_history_`, it also
+  // writes a row that makes those versions expire.
   void erase_history(const record::Record& current) {
     bool is_found = false;
     view_.scan_history(collection_, key_, current.revision, [&](const record::Record& version) {
@@ -412,6 +424,7 @@ class Eraser {
   const bool ends_history_;
   std::string collection_, key_;  // The record that is being examined.
   bool has_free_fields_ = false;
+  // The IDs of the tokens whose names may be erased. It is read from the audit log on first use.
   std::optional<std::set<std::string>> erasable_;
   std::size_t rows_ = 0, bytes_ = 0;
 };
@@ -492,8 +505,8 @@ bool author_mentions(const Bytes& author, std::string_view text) {
 
 ErasePage plan_erase(const record::StateReader& view, std::string_view text, std::string_view after,
                      bool ends_history) {
-  // The collection must first be declared, in a separate commit. The cursor "/" sorts before all
-  // collections.
+  // The collection that lists the records whose history ends early must be declared in a commit of
+  // its own. This page only does that. The cursor "/" makes the next page start at the beginning.
   if (ends_history && !view.find_collection(record::erasures_collection))
     return {{},
             record::declare_rows(record::erasures_collection,

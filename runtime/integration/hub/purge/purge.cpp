@@ -1,5 +1,7 @@
 // PurgePlanner::consider() decides about each scanned record. The record is purged with its Group,
-// and only if all parts are old, finished and free of open work. Terms:
+// and only if all parts are old, finished and free of open work. `OpenWork` names unfinished work
+// about a record, and `OrderLinks` finds references that no stored index covers. If the record is
+// an actor's state, `ActorMail` removes its timers and messages. Terms:
 //
 //   number          the business number by which facts refer to a record, such as an order number
 //   original, copy  an order from one system, such as a web shop, and the ERP's order made from it
@@ -210,6 +212,7 @@ class PurgePlanner {
                ? number
                : "";
   }
+  // Returns the ERP's copy of this order, if it has one.
   std::optional<RecordVersion> copy_of(const RecordVersion& version) const {
     if (version.collection != "orders") return std::nullopt;
     const Value order = version.value();
@@ -309,8 +312,9 @@ class PurgePlanner {
     return rivals;
   }
 
-  // Adds the record and its facts to the group, assigning facts as the derived fields do. Returns
-  // false if some facts may belong to a rival.
+  // Adds the record, its original and their facts to the group. If no other record has the number,
+  // the number stands for all its facts. Otherwise keep_own_facts() picks this record's facts.
+  // Returns false if some of them may belong to a rival.
   bool add_to(Group& group, const RecordVersion& version) const {
     const auto original = original_with(version);
     const std::string number = number_of(version);
@@ -339,8 +343,9 @@ class PurgePlanner {
     });
   }
 
-  // Builds the record's group. If its facts cannot be told from a rival's, any that stayed would be
-  // attributed to the rival. All rivals are then purged together, when the scan reaches the first.
+  // Builds the record's group. If its facts cannot be told from a rival's, a fact that stayed would
+  // afterwards count for the rival. The group then includes all rivals, or gets an obstacle if a
+  // rival must stay. An empty group means that a dry run has already counted the record.
   Group group_of(const RecordVersion& version) const {
     const std::string number = number_of(version);
     const auto can_go = [&](const RecordVersion& fact) {
@@ -424,8 +429,9 @@ class PurgePlanner {
     });
   }
 
-  // Adds the record to the page if it can be purged. Returns false if it must wait for the next
-  // page.
+  // Adds the record to the page if it can be purged. Otherwise the record is skipped if it is not
+  // selected, counted as unfinished (`wait()`), or listed as refused with its group's obstacle. All
+  // these cases return true. Returns false only if the group does not fit into this page.
   bool consider(const RecordVersion& version, ActorMail::Removal mail) {
     if (!is_selected(version) || purged_.contains({version.collection, version.key})) return true;
     // An original order is finished when the ERP's copy is, and is purged with that copy.
@@ -451,7 +457,8 @@ class PurgePlanner {
           "`mainstay actor show`, or purge it with --key";
     if (!mail.is_complete)
       group.obstacle = "it has too much mail for one commit. Use `mainstay actor delete`";
-    // The order's copy is still open, and the order has at least one fact.
+    // The ERP's copy is still open, and needs this order's facts. The visitor stops at the first
+    // fact, so `!each_fact()` means that there is one.
     if (copy && !has_status(copy->value(), {"closed", "cancelled"}) &&
         !each_fact(group, [](const RecordVersion&) { return false; })) {
       if (selection_.key.empty()) return wait();
@@ -518,6 +525,7 @@ class PurgePlanner {
     record::append(page_.command, std::move(mail.command));
   }
 
+  // Adds the record's archive line, its deletion and its purge mark to the page.
   void take(const RecordVersion& version) {
     if (!purged_.emplace(version.collection, version.key).second) return;
     PurgePage::Part& part = page_.parts[version.collection];

@@ -61,8 +61,9 @@ std::optional<Value> remade_document(const record::StateReader& view,
   return std::nullopt;
 }
 
-// The field "attempt" must be dropped. After a restore, a newly written row with attempts counts as
-// proof that the operation was sent since the restore (revisions.cpp).
+// The result must not have the field "attempt". Shrinking writes the row again, and after a
+// restore, a freshly written row with attempts counts as proof that the operation was sent since
+// the restore (revisions.cpp).
 Value shrunk_row(const record::StateReader& view, const Value& row, bool is_of_ledger) {
   const EffectRow effect = effect_row(row).value_or(EffectRow{});
   const Value* old_source = row.find("source");

@@ -4,8 +4,10 @@
 //   2. Records that the external system did not return are reported, or the balances are compared.
 //   3. find_waiting() and settle() set aside the differences that a change in transit explains.
 //
-// The "cut" is the start of the pass minus the setting `settle`. Later changes may still be on
-// their way. A ledger entry moves a quantity between two balances, its ends `from` and `to`.
+// `what_` is the [[reconcile]] table of the adapter's definition. Adapter::observe() returns the
+// external objects in pages, and differences() compares two values field by field. The "cut" is the
+// start of the pass minus the setting `settle`. Later changes may still be on their way. A ledger
+// entry moves a quantity between two balances, its ends `from` and `to`.
 #include "runtime/integration/hub/reconcile/pass.hpp"
 
 #include <algorithm>
@@ -329,6 +331,7 @@ Result<void> ReconcilePass::take_balance(const MappedRecord& mapped, const std::
 }
 
 Result<void> ReconcilePass::sum_balances(const record::StateReader& view) {
+  // Despite its name, `failed` converts to true while there is no error.
   Result<void> failed;
   view.scan_balances(
       what_.collection, "", "", [&](std::string_view position, const record::Balance& balance) {
@@ -393,13 +396,15 @@ Result<void> ReconcilePass::undo_later_entries(const record::StateReader& view, 
 // later.
 Result<void> ReconcilePass::compare_balances(const record::StateReader& view,
                                              std::optional<WallTime> observed) {
+  // merge_units() changes `sums_`, so `other` keeps an unmerged copy for a possible rollback.
   Sums other = observed ? sums_ : Sums{};
   merge_units(view);
   const auto agrees = [](const Sums::value_type& one) {
     return one.second.here == one.second.there;
   };
   if (observed && !std::ranges::all_of(sums_, agrees)) {
-    // Restores the unmerged sums for the rollback. `other` then holds the current balances.
+    // The swap puts the unmerged copy back into `sums_`, which is then rolled back. `other`
+    // receives the merged current balances.
     sums_.swap(other);
     TRY(undo_later_entries(view, *observed));
     merge_units(view);

@@ -1,3 +1,7 @@
+// A run uses ReconcilePass to find the differences, and stores one DiscrepancyRow for each and a
+// ReconciliationRow as the summary (comparison.hpp). A repair does not call the external system
+// itself. It writes a backfill command for the adapter's source, or reopens an outbound operation
+// (EffectRow) for a delivery worker. Operators request runs and repairs through a CommandRow.
 #include "runtime/integration/hub/reconcile/reconcile.hpp"
 
 #include <algorithm>
@@ -387,9 +391,9 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
     const auto view = port_.view();
     if (!view || !has_lost_operations(**view, epoch_.adapter)) return false;
     if (precedes_loss(**view, record)) return true;
-    // The content `other_content` marks a revision that was already replaced in this way. If the
-    // previous one has that mark, no further one is created. Otherwise an automatic repair would
-    // create revisions forever.
+    // An earlier repair may already have replaced the previous revision, and marked it with
+    // `other_content`. No further revision is created then, because an automatic repair would
+    // otherwise create revisions forever.
     const std::string before = effect.key.substr(0, effect.key.rfind('/') + 1) +
                                std::to_string(revision_number(effect) - 1);
     const auto earlier = find_value(**view, hub::effects, effect_key(epoch_.adapter, before));

@@ -71,7 +71,8 @@ void judge_placement(const std::set<std::uint64_t>& silent, AdapterHealth& healt
   if (const auto reason = quarantine_of(placed)) worsen(health, AdapterState::quarantined, *reason);
 }
 
-// Marks an exporting adapter as misconfigured if its setup check has reported a destination.
+// Marks an exporting adapter as misconfigured if its setup check has found a problem with a
+// destination, such as a table that it writes.
 void judge_setup(const record::StateReader& view, const std::string& adapter,
                  AdapterHealth& health) {
   if (health.exported_until.empty()) return;

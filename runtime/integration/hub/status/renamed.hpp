@@ -15,7 +15,8 @@ namespace mainstay::integration {
 // The value of Placement::paused_by for such an adapter.
 inline constexpr const char* by_rename = "rename";
 
-// Returns the adapter's target: a hash of its kind and of its external system's address.
+// Returns a hash of the adapter's kind and of its external system's address. The hash is called the
+// adapter's target.
 std::string target_of(const AdapterDefinition& definition);
 
 // Returns an adapter whose definition has disappeared, and which has exchanged data with the same

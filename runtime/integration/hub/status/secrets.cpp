@@ -128,7 +128,8 @@ std::string shown_url(std::string_view url) {
     url.remove_prefix(1);
     const std::string_view parameter = take_until(url, "&#");
     // The offset at which the value starts. It is 0, so everything is hidden, if the parameter has
-    // no '=' or ends in one, as Base64 does. OData options such as $filter stay visible.
+    // no '=' (npos + 1 wraps to 0) or ends in one, as Base64 does. OData options such as $filter
+    // stay visible.
     const std::size_t value = parameter.ends_with('=') ? 0 : parameter.find('=') + 1;
     const bool is_odata = parameter.starts_with('$') && !mentions_secret(parameter);
     shown += parameter.substr(0, value);
@@ -239,8 +240,8 @@ Value definition_without_secrets(Value definition) {
   Value* settings = definition.find("settings");
   if (settings == nullptr) return definition;
   const std::string kind = text_of(definition, "kind");
-  // A definition can use a plug-in's kind without naming its library, if another definition loads
-  // it. The kind must therefore be a known built-in one.
+  // Any setting of a plug-in may be secret, so all are hidden. An empty `library` does not rule out
+  // a plug-in, because another definition may load it. The kind is therefore checked too.
   if (text_of(definition, "library").empty() &&
       is_among(kind, {"edi", "file", "http", "mqtt", "odbc", "postgres", "tryton"}))
     hide_in_setting(kind, "settings", *settings);

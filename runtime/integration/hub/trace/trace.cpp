@@ -1,10 +1,14 @@
 // A Relation says that a field (`from`) refers to an identifier in another collection (`to`), such
 // as a shipment's /order to an order's /order. The record with `from` is a part of the other one,
 // unless the relation is marked `uses`, as for a lot that was only consumed or shipped.
+// canonical_relations() lists all relations. A NameField is {collection, JSON pointer, index name},
+// where "" means that the field has no index.
 //
 // The Tracer first climbs from the key up to the containing objects, and collects their identifiers
-// (Names). It then follows each Name down to its parts. "Records" are business records, and "rows"
-// are the hub's entries for received messages, outbound operations and dead letters.
+// (Names). It then follows each Name down to its parts. For a shipment's number, it climbs to the
+// order, and then finds all shipments of that order. `names_` is the work list, and grows while it
+// is processed. "Records" are business records, and "rows" are the hub's entries for received
+// messages, outbound operations and dead letters. Reaching a limit clears `complete_`.
 #include "runtime/integration/hub/trace/trace.hpp"
 
 #include <algorithm>
@@ -121,6 +125,7 @@ class Tracer {
     if (!is_name || named_.contains({lot_field(), key_})) follow_lot();
   }
 
+  // The field that identifies a lot: /lot of the production order that made it.
   static const NameField& lot_field() {
     static const NameField field{"production_orders", "/lot", "lot"};
     return field;
@@ -173,6 +178,8 @@ class Tracer {
     if (has_origin) add_name({lot_field(), key_});
   }
 
+  // Returns the lots that a production report has produced: its own lot, or else those of its
+  // production order. Returns no lots for any other record.
   std::vector<std::string> lots_made_by(const RecordName& record) {
     if (record.first != "production_reports") return {};
     const Value report = value_of(record.first, record.second).value_or(Value{});
@@ -380,6 +387,8 @@ class Tracer {
     events_.push_back(std::move(whole));
   }
 
+  // came_in(), went_out() and parked() add the events of a received message, an outbound operation
+  // and a dead letter. The first two also add the row's records to the trace.
   void came_in(const Value& row) {
     Value event = Value::object({{"id", json::string_value(text_of(row, "id"))},
                                  {"version", json::string_value(text_of(row, "version"))},
@@ -467,9 +476,11 @@ class Tracer {
   std::size_t read_ = 0;
   std::size_t search_cost_ = 0;
   std::deque<Name> names_;  // The identifiers, in the order in which they were found.
+  // The same identifiers as a set, for lookups.
   std::set<Name> named_;
   // The lots that were only used. The trace includes just their production orders.
   std::set<Name> used_;
+  // The business records and the hub's rows that are in the trace. `found_` has the rows' values.
   std::set<RecordName> records_, rows_;
   std::vector<TraceParts::Row> found_;
   json::Array events_;

@@ -2,6 +2,11 @@
 // adds what those links miss: dead letters that only mention the key, and changes that have not
 // been exported yet. It turns each finding into a step. summarize_trace() then computes the
 // verdict, and merges similar steps.
+//
+// `HubSnapshot` provides the store's view, the adapter definitions, each adapter's health and an
+// index of the open dead letters. A dead letter's `direction` is "in" for a received message,
+// "export" for a record change that the exporter could not handle, and "out" for a failed outbound
+// operation. The verdict_of_…() functions come from trace_files.hpp.
 #include "runtime/integration/hub/trace/trace_summary.hpp"
 
 #include <algorithm>
@@ -274,9 +279,10 @@ class TraceReader {
     });
   }
 
-  // `trace_parts` finds outbound operations by trace ID and ordering key, but a mapping may choose
-  // both freely. Only a search by the source record proves that no operation is waiting or was
-  // discarded.
+  // Adds the adapter's open, discarded and dead-lettered operations whose source is one of
+  // `records`. trace_parts() finds operations by trace ID and ordering key, but a mapping may
+  // choose both freely. Only this search by source record proves that no operation is waiting or
+  // was discarded.
   void search_exports(const std::string& adapter, const RecordNames& records) {
     const auto search = [&](const json::Value& value) {
       const json::Value* source = value.find("source");
