@@ -61,15 +61,17 @@ class MemoryTable {
   void put(Table table, std::string_view key, std::string_view value);
   // Returns a moment that includes all rows written so far, and none of the rows written later.
   Moment end_moment() { return moment_++; }
-  // Returns a lower bound for the live keys of `table`, both in memory and in LMDB. Some tables are
-  // queues, from which the first row is taken again and again. Their consumer raises the bound, so
-  // that it skips each erased row only once. put() lowers the bound if it writes a smaller key.
+  // Returns a modifiable lower bound for the keys of `table` that are not erased, both in memory
+  // and in LMDB. The `commits` and `expiry` tables are queues, whose first row is erased again and
+  // again. Their consumer raises the bound after each search, so that the next search starts after
+  // the erased rows. put() lowers the bound if it writes a smaller key.
   std::string& front(Table table) { return list_of(table).front; }
   std::size_t bytes() const { return bytes_; }  // The size of the allocated memory.
   std::size_t keys() const { return keys_; }
 
   // --- For any thread. The searches return null if there is no such key. ---
   const Node* find(Table table, std::string_view key) const;
+  // Returns the node with the smallest key that is not less than `key`.
   const Node* first_from(Table table, std::string_view key) const;
   const Node* last_before(Table table, std::string_view key) const;
   // Counts the erased rows that scans had to step over.
@@ -91,6 +93,7 @@ class MemoryTable {
   // Returns the first node whose key is not less than `key`. Stores its predecessor on each level
   // in `path`.
   const Node* search(Table table, std::string_view key, Path& path) const;
+  // Inserts a node into its skip list and into the hash table.
   void link(Node& node);
   Node* make_node(Table table, std::string_view key, std::uint8_t height);
   std::uint8_t draw_height();

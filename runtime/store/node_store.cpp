@@ -1,7 +1,16 @@
-// The parts of a data directory are the log and the records. identity.json stores a phase, so that
-// a change of the whole directory can be finished after a crash. In `initialising`, the parts are
-// created. In `ready`, they are opened. In `starting_over`, they are moved to evidence/, and the
-// node gets a new incarnation (the random ID of its data) and empty parts.
+// Opens, creates and resets a node's data directory. The directory has two "parts": the Raft log
+// (LogStore) and the records (RecordStore).
+//
+// identity.json, which `IdentityFile` holds in memory, stores a phase. The phase tells open() how
+// to continue after a crash:
+//
+//   initialising    Any leftovers are removed, and empty parts are created. Next: `ready`.
+//   ready           The parts are opened. If they are corrupted, the node may start over.
+//   starting_over   The parts are moved to evidence/, and the node gets a new incarnation
+//                   (the random ID of its data). Next: `initialising`.
+//
+// A process that stops because of corrupted or unreadable data leaves a file, the "damage note",
+// for the next process.
 #include "runtime/store/node_store.hpp"
 
 #include <fmt/format.h>
@@ -29,10 +38,12 @@ struct NodeStore::Impl {
   IdentityFile file;
   std::unique_ptr<LogStore> log;
   std::unique_ptr<RecordStore> records;
+  // Decides whether the free space counts as low, with the two thresholds from the options.
   Watermark watermark;
 
   LogStoreOptions log_options() const { return log_options_of(options, file.identity); }
   RecordStoreOptions record_options() const { return record_options_of(options, file.identity); }
+  // Durably writes the identity file with this phase.
   Result<void> save(Phase phase);
   Result<void> open(Random& random);
   Result<void> read_or_make_identity(Random& random);
@@ -134,6 +145,8 @@ Result<void> NodeStore::Impl::create_parts() {
   return save(Phase::ready);
 }
 
+// Opens the log and the records, and completes any work that a crash interrupted: forming the
+// cluster, or installing a snapshot (settle_records()).
 Result<void> NodeStore::Impl::open_parts() {
   std::error_code error;
   if (!std::filesystem::exists(options.directory / log_name, error))
@@ -239,9 +252,10 @@ RecordStore& NodeStore::records() {
   return *impl_->records;
 }
 
-// While the log still holds an entry that changed the cluster version, its entries and the snapshot
-// may have any version that this release supports. The result is then at least 2, because release
-// 0.5.0 supports only version 1 and cannot even decode that entry.
+// Normally, the rows determine the needed version. The exception is a log that still holds an entry
+// that changed the cluster version. The log's entries and the snapshot may then have any version
+// that this release supports, so the newest of those (`known`) is needed. That result is at least
+// 2, because release 0.5.0 supports only version 1 and cannot even decode such an entry.
 record::ClusterVersion NodeStore::needed_version() const {
   const record::ClusterVersion rows = impl_->records->newest_row_version();
   const record::ClusterVersion known = record::newest_version(impl_->options.apply.forms);

@@ -1,3 +1,6 @@
+// The records are rebuilt in two steps, so that a crash at any point is harmless. prepare_records()
+// builds a complete store in a separate directory (`anew`). take_prepared() then renames that store
+// into the place of the current records.
 #include "runtime/store/recompute.hpp"
 
 #include "runtime/store/data_directory.hpp"

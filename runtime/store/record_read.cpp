@@ -1,9 +1,16 @@
 // The read side of RecordStore: read views, lookups of single records and the scrub, which checks
 // all rows for corruption. This file also measures how long views stay open.
 //
-// Every read uses an LMDB read transaction, and finished transactions are kept in `idle` for reuse.
-// Rows that are not yet flushed to LMDB come from the memory tables. A glance is a lookup that
-// fails instead of waiting. `switching` is true while a snapshot is replacing the records.
+// Every read holds an LMDB read transaction from begin_read() to end_read(), and counts in
+// `open_views` meanwhile. Finished transactions are kept in `idle` for reuse. A `View`
+// (record_store_impl.hpp) wraps such a transaction, and ends it in its destructor.
+//
+// The newest rows are not in LMDB yet. They are in memory tables, which `flusher` writes to LMDB in
+// the background. View::add_memory_rows() makes these rows visible, and keeps (pins) their tables
+// in memory until the view ends.
+//
+// A snapshot installation replaces the LMDB environment. It sets `switching`, which holds back new
+// reads, and waits until `open_views` is 0. A "glance" is a lookup that fails instead of waiting.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -24,12 +31,14 @@ namespace {
 // The largest row that glance() returns. Each page of a larger row may need a separate disk read.
 constexpr std::size_t glance_bytes_max = 16 * limits::kib;
 
+// Gives a running scrub (scrub.hpp) its read transactions on this store.
 class ScrubViews final : public Scrub::Views {
  public:
   explicit ScrubViews(RecordStore::Impl& owner) : owner_{owner} {}
   Result<Txn> begin() override {
-    // This call must not wait for a snapshot installation, because the installation itself waits
-    // for the scrub. So does a flush, before it commits.
+    // The timeout is 0, so the call fails at once during a snapshot installation. The scrub holds
+    // its mutex here. An installation needs that mutex, and so does every commit of a flush, so
+    // waiting would block both.
     TRY_ASSIGN(MDB_txn* const txn, owner_.begin_read(Millis{0}));
     return Txn{owner_.env.env(), txn};
   }
@@ -89,6 +98,7 @@ Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection, s
                                                   LookupMode mode) {
   const bool glances = mode == LookupMode::glance;
   TRY_ASSIGN(MDB_txn* const txn, begin_read(glances ? std::optional{Millis{0}} : std::nullopt));
+  // The last argument excludes this short view from take_longest_view().
   View view{*this, txn, options.fatal, false};
   if (!MUTANT(lookup_ignores_memory)) TRY(view.add_memory_rows());
   record::Lookup found{std::nullopt, view.state().counters().revision};
@@ -175,6 +185,9 @@ Micros RecordStore::take_longest_view() {
   return impl_->take_longest_view();
 }
 
+// The scrub first reads the data file with ordinary file I/O, which finds unreadable sectors
+// without crashing the process. It then verifies the rows. Both steps stop if a snapshot
+// installation begins.
 Result<void> RecordStore::scrub(const GoOn& go_on) const {
   const GoOn unswitched = [this, &go_on] { return !impl_->switching && go_on(); };
   if (auto read = read_file_of(impl_->options.data_directory / records_name, unswitched); !read) {

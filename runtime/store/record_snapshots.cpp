@@ -1,7 +1,21 @@
-// The snapshot side of RecordStore: creating snapshots, receiving them from peers and installing
-// them. A snapshot is a compacted copy of the LMDB file. A received snapshot is first staged: it is
-// downloaded, verified and put into records.next/. Installing it closes the current records and
-// renames the staged directory into their place.
+// The snapshot side of RecordStore. A snapshot is a compacted copy of the LMDB file. `files`
+// (SnapshotFiles) manages the files in snapshots/, and `flusher` writes applied rows from memory to
+// LMDB.
+//
+// To create a snapshot, copy_snapshot() copies the LMDB file, reads the log index from the copy,
+// and gives the copy its final name.
+//
+// A snapshot from a peer goes through three steps, of which the first two are called staging:
+//
+//   1. stage_chunk() appends the received bytes to a partial file.
+//   2. finish_staging() verifies the file and moves it to records.next/. There, adopt() stores
+//      this node's identity in it.
+//   3. install() waits for all reads to end, closes the current records, renames records.next/
+//      into their place, and opens the store again.
+//
+// Three flags protect the store during step 3. `switching` holds back new reads until the step
+// ends. `gone` rejects reads and `failed` rejects writes while no tables are open. These two stay
+// set if the installation fails after the records were closed.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -107,6 +121,7 @@ Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
     }
   } const guard{*this};
   TRY(wait_for_views());
+  // Running scrubs and row copies belong to the old records, so they are made to fail.
   scrub.abandon();
   cancel_copies();
   failed = true;  // The store has no tables until this function succeeds.
@@ -115,6 +130,7 @@ Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
   TRY(switch_records(options.data_directory));
   TRY(open(records_name, 0));
   TRY(load());
+  // The cache of parsed collection declarations belongs to the old records too.
   declarations = {};
   failed = false;
   const std::lock_guard lock{mutex};
@@ -132,6 +148,8 @@ Result<std::filesystem::path> RecordStore::Impl::copy() {
     return fail(Errc::conflict,
                 "cannot create a snapshot because no log entries have been applied yet");
   std::filesystem::path made;
+  // A flush normally takes several commits, between which LMDB is inconsistent. During this call,
+  // each flush uses a single commit, so the copy may begin at any time.
   TRY(flusher.with_whole_commits([&]() -> Result<void> {
     // The view makes a snapshot installation wait until the copy ends. It is not timed, so it does
     // not count for take_longest_view().
@@ -202,9 +220,10 @@ Result<void> RecordStore::stage_chunk(const SnapshotMeta& snapshot, std::uint64_
 Result<void> RecordStore::drop_staged(Index applied) {
   TRY(impl_->files.drop_parts(applied));
   const auto next = impl_->options.data_directory / next_records_name;
-  // `staged` is the index of the snapshot in records.next/, or 0 if there is none. A snapshot that
-  // is being installed has an index above `applied`, so it is kept. open() has already dealt with
-  // any staged directory that an earlier process left.
+  // `staged` is the index of the snapshot in records.next/, or 0 if there is none. A snapshot with
+  // an index above `applied` may still be installed, so it is kept. Otherwise `staged` is reset,
+  // and the directory is removed if it held a snapshot. A directory that an earlier process left
+  // was already handled when the store was opened.
   if (impl_->staged > applied || std::exchange(impl_->staged, 0) == 0) return {};
   return sys::remove_durably(next);
 }

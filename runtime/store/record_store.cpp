@@ -19,9 +19,19 @@
 // encoded scalar (index_key.hpp), which contains no zero byte. In an expiry key, `key` is an
 // operation id or a record key.
 //
-// Entries are applied to memory tables, which are flushed (flusher.hpp) to a checkpointed
-// environment (checkpoint.hpp). The store opens at its last checkpoint, and the later entries are
-// replayed from the log.
+// The effects of a log entry pass through four stages:
+//
+//   1. Applied: record::apply(), the state machine, writes rows to a memory table through a
+//      TableWriter. `applying` holds that writer from begin_applying() until publish().
+//   2. Published: readers see the rows, and `applied` advances.
+//   3. Flushed: `flusher` (flusher.hpp) has written the memory table to LMDB.
+//   4. Durable: `env` (checkpoint.hpp) has taken a checkpoint of LMDB, and `durable` advances.
+//
+// The store opens at its last checkpoint, and the later entries are replayed from the log. After an
+// error in apply() or sync(), `failed` stays set, and all further writes are rejected.
+//
+// The cluster version selects the format of the rows. `version.in_force` is the current version.
+// `version.before` differs from it while the existing rows are being converted.
 #include "runtime/store/record_store.hpp"
 
 #include <algorithm>
@@ -100,7 +110,8 @@ Result<void> RecordStore::Impl::load() {
   applied = durable = counters.applied_index;
   version_in_force = version.in_force;
   version_newest = version.newest();
-  // Only bugs that tests inject (mutants) delay rows.
+  // Tests can inject a bug (a mutant) that delays some rows. Such rows are discarded here. A normal
+  // build has none.
   if (writes_late()) late_rows(tables) = {};
   flusher.reset(counters);
   fit_memory_tables();
@@ -216,11 +227,12 @@ Result<void> RecordStore::Impl::apply_one(TableWriter& writer, const Entry& entr
 Result<void> RecordStore::Impl::change_version(const TableWriter& writer, const Entry& entry) {
   TRY_ASSIGN(const record::VersionChange change, wire::decode_version_change(entry.payload.view()));
   if (change.from != version.in_force) return {};
-  // The request was validated, but the cluster may have been paired with another region since then.
+  // The request was validated before it entered the log, but the cluster may have been paired with
+  // another region since then. A paired cluster must not go back to a version without regions.
   if (change.to < record::regions_version && record::read_pairing(writer).is_paired()) return {};
-  // The retention window may also have changed since the validation. Cluster version 3 did not
-  // check it here, and all releases must apply an entry in the same way. The check therefore
-  // applies only to changes from later versions.
+  // The retention setting may also have changed since the validation, and may rule out the target
+  // version. Releases with cluster version 3 did not check that here, and all releases must apply
+  // an entry in the same way. The check therefore applies only to changes from later versions.
   if (change.from > record::retention_setting_version &&
       !record::check_retention_allows(writer, change.to))
     return {};
@@ -238,6 +250,8 @@ Result<void> RecordStore::Impl::change_version(const TableWriter& writer, const 
   return {};
 }
 
+// Prepares `applying`, whose writer writes to the active memory table (`room`) and reads that
+// table, the older rows in memory and LMDB. Blocks while the flush lags too far behind.
 Result<void> RecordStore::Impl::begin_applying() {
   TRY_ASSIGN(Flusher::Room room, flusher.begin_applying());
   TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::read));
@@ -330,6 +344,7 @@ Result<void> RecordStore::sync() {
 
 Result<void> RecordStore::sync_in_background() {
   if (impl_->failed) return earlier_write_failed();
+  // Without background threads, the checkpoint is taken on this thread, if one is needed.
   if (!impl_->options.background) return impl_->applied == impl_->durable ? flush() : sync();
   // The loader starts here because only a serving node calls this method. A tool that opens the
   // store does not.

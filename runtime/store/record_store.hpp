@@ -37,13 +37,15 @@ class ReadView {
   virtual const record::StateReader& state() const = 0;
 };
 
+// The result of RecordStore::apply().
 struct ApplyResult {
   std::vector<record::BatchOutcome> outcomes;  // The outcomes, in log order.
   struct Check {
     consensus::Index index = 0;
     Hash128 hash{};
   };
-  // The state hashes at the EntryKind::check entries that this call applied.
+  // The state hash, which covers all records, at each EntryKind::check entry that this call
+  // applied. The nodes compare these hashes to detect a diverged replica.
   std::vector<Check> checks;
   consensus::Index applied = 0;
   // True if index maintenance, row conversion or expiry is unfinished. This work advances only when

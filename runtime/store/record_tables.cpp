@@ -1,3 +1,7 @@
+// The read methods of TableRows are built on three searches that combine LMDB with the rows in
+// memory: find() for one key, scan() forwards and last_row() backwards. The functions in
+// table_keys.hpp, such as row_key(), build the keys. The wire::decode_…() functions parse a value
+// and verify its checksum, which also covers the row's key.
 #include "runtime/store/record_tables.hpp"
 
 #include <array>
@@ -172,6 +176,7 @@ void TableRows<I>::scan(Table table, std::string_view from, std::string_view pre
   auto stored = from.empty() ? need(cursor.first()) : first_from(table, cursor, from);
   MemoryCursor memory{memory_, table, from, prefix};
   for (auto recent = memory.next();; recent = memory.next()) {
+    // Visit the LMDB rows that sort before the next row in memory.
     for (; stored && (!recent || stored->key < recent->key); stored = need(cursor.next()))
       if (!begins_with(table, *stored, prefix) || !visit(*stored)) return;
     if (!recent) return;
@@ -181,6 +186,7 @@ void TableRows<I>::scan(Table table, std::string_view from, std::string_view pre
       ++erased_passed_;
     else if (!visit(*recent))
       return;
+    // The row in memory hides the LMDB row with the same key.
     if (stored && stored->key == recent->key) stored = need(cursor.next());
   }
 }
@@ -362,6 +368,8 @@ std::optional<Record> TableRows<I>::version_before(Revision revision, std::strin
                                                    std::string_view key) const {
   if (auto in_order = superseded_by(revision, collection, key)) return in_order;
   if (revision <= history_front(collection, key)) return std::nullopt;
+  // Otherwise, take the record's latest version below `revision` that is kept by key. `own` is the
+  // key prefix that all such versions share.
   const TableKey wanted = history_key(collection, key, revision - 1);
   const std::string_view own = wanted.view().substr(0, wanted.view().size() - sizeof(Revision));
   const auto row = last_row(Table::history, wanted.view(), own);
@@ -383,8 +391,10 @@ void TableRows<I>::scan_history(std::string_view collection, std::string_view ke
   }
 }
 
-// Finds the oldest version that is kept by key, and then follows the versions that are kept in
-// order further back. If `before` is not 0, only versions below that revision count.
+// Returns the location of the record's oldest version. If `before` is not 0, only versions below
+// that revision count. The search starts at the oldest version that is kept by key. If there is
+// none, it starts at `before`, or else at the current version. It then steps back through the
+// versions that are kept in order, until no older one exists.
 template <class I>
 record::OldVersion TableRows<I>::oldest_version(std::string_view collection, std::string_view key,
                                                 Revision before) const {

@@ -1,13 +1,21 @@
 // Reads and writes the state machine's tables through one LMDB transaction, overlaid with the newer
-// rows in memory. The top of record_store.cpp describes the tables. This header is private to
-// runtime/store. Only the transaction's thread may use these classes. They report corruption and
-// failed writes to the fatal handler.
+// rows in memory (MemoryRows). TableReader and TableWriter implement record::StateReader and
+// record::StateWriter, the interfaces through which the state machine accesses its data. The top of
+// record_store.cpp describes the tables. This header is private to runtime/store. Only the
+// transaction's thread may use these classes. They report corruption and failed writes to the fatal
+// handler.
 //
 // The `history` table stores an old version of a record under one of two kinds of key. A version
 // kept "by key" sorts under the record's key and its own revision. A version kept "in order" sorts
-// under the revision of the version that replaced it. It can be found only through that later
-// version, so a record's history is read backwards, from its current version or from one kept by
-// key.
+// under the revision of the version that replaced it. For example, the record K was written at the
+// revisions 5, 8 and 12:
+//
+//   revision 12   the current version, in `records`
+//   revision 8    kept in order, under (12, K)
+//   revision 5    kept by key, under (K, 5)
+//
+// Version 5 can be found directly, but version 8 only with the revision of version 12. A record's
+// history is therefore read backwards, from its current version or from a version kept by key.
 #pragma once
 
 #include <map>
@@ -46,6 +54,7 @@ struct RowChange {
 };
 using RowChanges = std::vector<RowChange>;
 
+// The LMDB handles of the tables.
 struct RecordTables {
   MDB_dbi records = 0;
   MDB_dbi history = 0;
@@ -74,6 +83,7 @@ class TableRows : public Interface {
   // All arguments must outlive this object.
   TableRows(const lmdb::Txn& txn, const RecordTables& tables, const FatalHandler& fatal)
       : txn_{txn}, tables_{tables}, fatal_{fatal} {}
+  // Adds the in-memory rows, which take precedence over LMDB. `memory` must outlive this object.
   void overlay(const MemoryRows& memory) { memory_ = &memory; }
 
   record::Counters counters() const override;
@@ -141,6 +151,8 @@ class TableRows : public Interface {
  private:
   // Returns the last row up to and including `key`, if it starts with `prefix`.
   std::optional<Row> last_row(Table table, std::string_view key, std::string_view prefix) const;
+  // Verifies that a search which missed `key` was not misled by a corrupted key. `after_gap` is the
+  // row that the search found instead. Returns the row before `key`.
   std::optional<Row> before_gap(Table table, lmdb::Cursor& cursor,
                                 const std::optional<Row>& after_gap, std::string_view key) const;
   // Verifies with the row's checksum that its key is not corrupted.
@@ -151,6 +163,7 @@ class TableRows : public Interface {
   // Returns true if the row's key starts with `prefix`. Any other row is verified, so that a
   // corrupted key cannot end a scan early.
   bool begins_with(Table table, const Row& row, std::string_view prefix) const;
+  // Returns the record's entry in `history_fronts_`, or 0 if it has none.
   record::Revision history_front(std::string_view collection, std::string_view key) const;
   // Returns the lowest revision >= `from` among the record's versions that are kept by key, or 0 if
   // there is none.
@@ -166,6 +179,7 @@ class TableRows : public Interface {
   std::optional<record::Record> version_before(record::Revision revision,
                                                std::string_view collection,
                                                std::string_view key) const;
+  // Scans the rows of one collection whose keys start with `prefix` and sort after `after`.
   template <class Take>
   void scan_part(Table table, std::string_view collection, std::string_view prefix,
                  std::string_view after, const Take& take) const;

@@ -75,13 +75,15 @@ Result<RecordVersion> get_version(const Txn& txn, MDB_dbi meta, ClusterVersion k
   return version;
 }
 
-// A conversion has up to two tasks. It rewrites records whose form differs between the versions.
-// When going back to version 1, it also moves the history rows that are stored in the order of
-// their replacement, which that version cannot read, to keys based on the record's key.
+// A conversion has up to two tasks. It rewrites the records whose format differs between the two
+// versions. When going back to version 1, it also re-keys history rows. Later versions can store an
+// old record under the revision that replaced it, but version 1 finds it only under the record's
+// key.
 //
-// After an unfinished conversion, each row may have either format. `before` is therefore the
-// highest possible version when going down, and the lowest otherwise. Rows that already have the
-// target format stay unchanged.
+// If `from` is an unfinished conversion, each row may have the format of either of its two
+// versions. The new conversion then starts from the higher one when going down, and otherwise from
+// the lower one. For example, an unfinished change from 2 to 3 gives `before` = 3 for a change to
+// 2, and `before` = 2 for a change to 4. Rows that already have the target format stay unchanged.
 RecordVersion begin_conversion(const RecordVersion& from, ClusterVersion to,
                                record::RecordForms forms) {
   const ClusterVersion before =

@@ -19,8 +19,8 @@ struct RecordVersion {
   record::ClusterVersion in_force = 1;
   record::ClusterVersion before = 1;  // Equal to `in_force` unless rows are being converted.
   // The table that is being converted, and the key at which the conversion continues. `records` is
-  // converted before `history`. A record that is replaced moves to the history unconverted, where
-  // the second pass still finds it.
+  // converted before `history`. A client may replace a record before the conversion reaches it. The
+  // old version then moves to `history` unconverted, and is converted there later.
   Table table = Table::records;
   std::string next_key;
 

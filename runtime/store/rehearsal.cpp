@@ -1,3 +1,9 @@
+// A rehearsal involves two processes. The running node calls stage_rehearsal(), which copies a
+// snapshot and the later log entries to rehearsal/. The tested release then calls rehearse(), which
+// opens that copy as a NodeStore, applies the log and tests a version change.
+//
+// A store normally stops the process when it finds corrupted data. For the copy, throw_damage()
+// throws an exception instead, which or_damage() turns back into an error.
 #include "runtime/store/rehearsal.hpp"
 
 #include <fmt/format.h>

@@ -1,3 +1,9 @@
+// RowExport opens the log and the records directly, without a NodeStore. The records on disk end at
+// their last checkpoint, so the later log entries are applied in an LMDB write transaction. read()
+// scans that transaction, which is never committed.
+//
+// A store normally stops the process when it finds corrupted data. Here, throw_damage() throws an
+// exception instead, which or_damage() turns back into an error.
 #include "runtime/store/row_export.hpp"
 
 #include <optional>
@@ -84,6 +90,7 @@ Result<void> RowExport::Impl::open(const std::filesystem::path& directory) {
   ClusterId formed;
   TRY_ASSIGN(const auto log, open_log_store(log_options_of(options, identity), &formed));
   const RecordStoreOptions wanted = record_options_of(options, identity);
+  // Finish or discard a snapshot installation that a crash interrupted.
   TRY(settle_records(wanted, log->first_index() - 1));
   TRY(read_file_of(directory / records_name, always));
   TRY(open_record_store(wanted));  // The store is opened only to run its checks.

@@ -1,3 +1,15 @@
+// An import drives the internals of a record store (`records`) directly, in four steps:
+//
+//   1. begin() locks the directory, writes a marker file and creates empty tables.
+//   2. add() passes the backup's rows to a RowAppender, which bulk-loads them into LMDB.
+//      end_rows() compares the sum of their hashes with the backup's state hash.
+//   3. apply() replays the old log as a node would. The rows go to a memory table through the
+//      TableWriter that writer() returns, and `records->flusher` writes them to LMDB.
+//   4. finish() applies a few log entries of its own, and then writes the checkpoint, the new
+//      log and the identity file.
+//
+// A store normally stops the process when it finds corrupted data. Here, throw_damage() throws an
+// exception instead, which or_damage() turns back into an error.
 #include "runtime/store/row_import.hpp"
 
 #include <algorithm>
@@ -32,12 +44,14 @@ using std::filesystem::path;
 
 namespace {
 
+// The files and subdirectories whose presence means that a directory holds node data.
 constexpr const char* identity_names[] = {"identity.json", "identity-copy.json"};
 constexpr const char* other_names[] = {log_name,         records_name,   next_records_name,
                                        old_records_name, snapshots_name, evidence_name,
                                        damage_note_name};
 
 template <std::size_t count>
+// Returns the first of `names` that exists in the directory, or null.
 const char* first_in(const path& directory, const char* const (&names)[count]) {
   const auto is_there = [&directory](const char* name) {
     std::error_code error;
@@ -154,7 +168,8 @@ Result<void> RowImport::Impl::end_rows(const Counters& counters, std::uint32_t f
                 fmt::format("the restored data differs from the backup: the restored rows have the "
                             "state hash {}, but the backup has the state hash {}",
                             hex_of(sum), hex_of(counters.hash)));
-  // Convert the data format to its cluster version.
+  // Formats and cluster versions advance together, and format_of(1) is the format of version 1.
+  // Setting `before` to the same version means that no conversion is in progress.
   records->version.in_force = records->version.before = format - format_of(1) + 1;
   TRY(appender->finish());
   appender.reset();
@@ -167,7 +182,8 @@ Result<void> RowImport::Impl::end_rows(const Counters& counters, std::uint32_t f
   return {};
 }
 
-// Returns the writer for the next entry. It is valid until entries are next applied.
+// Returns the writer for the next entry, through which the current state can also be read. Applying
+// entries destroys the writer, so call this function again afterwards.
 Result<TableWriter*> RowImport::Impl::writer() const {
   ASSERT_MSG(!appender, "end_rows() comes first");
   if (!records->applying) TRY(records->begin_applying());
@@ -202,6 +218,7 @@ Result<Counters> RowImport::Impl::finish(ClusterId cluster, const LastActions& l
   TRY(run(last_actions));
   TRY_ASSIGN(const TableWriter* last, writer());
   counters = last->counters();
+  // Make all rows durable, together with the identity of their new owner.
   records->publish();
   TRY(records->flusher.flush_and_stop());
   TRY_ASSIGN(Txn txn, Txn::begin(records->env.env(), Txn::Kind::write));
@@ -217,8 +234,9 @@ Result<Counters> RowImport::Impl::finish(ClusterId cluster, const LastActions& l
   return counters;
 }
 
-// A restored copy of a paired region either becomes the second region or leaves the pair. It must
-// never act as the region that it was copied from.
+// The backup may come from a cluster that is paired with another region, and the restored copy must
+// never act as that original cluster. This function therefore applies the command from join_as(),
+// which makes the copy the second region, or else a command that ends the pairing.
 Result<void> RowImport::Impl::settle_pairing() const {
   TRY_ASSIGN(const TableWriter* view, writer());
   if (!joining && !record::read_pairing(*view).is_paired()) return {};
@@ -232,8 +250,8 @@ Result<void> RowImport::Impl::settle_pairing() const {
 // Applies the caller's last actions, in as many additional entries as they need.
 Result<void> RowImport::Impl::run(const LastActions& last_actions) const {
   TRY_ASSIGN(const TableWriter* view, writer());
-  // The limit is high enough for an ordinary restore to need only one entry, so that the tools of
-  // all releases write the same state.
+  // The number of actions after which a further entry begins. It is high enough for an ordinary
+  // restore to need only one entry, so that the tools of all releases write the same state.
   constexpr std::size_t entry_actions_max = 16 * limits::transaction_actions_max;
   record::Batch all = batch_of(last_actions(*view), view->counters()), some;
   std::size_t actions = 0;

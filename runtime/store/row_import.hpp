@@ -48,10 +48,11 @@ class RowImport {
   // Returns a view of the records imported so far. It is valid until another method is called.
   Result<const record::StateReader*> view();
 
-  // Makes the restored cluster join a pair of regions as the region `name`, which `region add`
-  // announced. Call it after the last apply(). Without this call, finish() ends any pairing with
-  // another region. When a region joins, the LastActions may write only to collections that are not
-  // replicated. Fails with `conflict` if the records hold no pairing that waits for this region.
+  // Prepares the restored cluster to become the second region of a pair, under the name `name`. The
+  // imported records must contain the announcement of that region, which `region add` writes. Call
+  // this method after the last apply(). Without this call, finish() ends any pairing with another
+  // region. With it, the LastActions may write only to collections that are not replicated. Fails
+  // with `conflict` if the records hold no pairing that waits for this region.
   Result<void> join_as(const std::string& name, ClusterId peer);
 
   // Returns actions that finish() applies to the restored records before any client can read them.

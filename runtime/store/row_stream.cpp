@@ -142,8 +142,9 @@ Result<std::string> RowSender::read(std::size_t bytes) {
 // --- receiving ---
 
 // The received rows are written directly to the directory records.next/, where they are staged
-// until the node installs them. At startup, every release discards that directory unless the log
-// has already switched to the snapshot.
+// until the node installs them. After a crash, the next start discards that directory, unless the
+// log already starts at this snapshot. `records` is the node's current store, whose rows do not
+// change here.
 struct RowReceiver::Impl {
   Impl(RecordStore::Impl& store, consensus::Index oldest) : records{store}, index_min{oldest} {}
 
@@ -159,6 +160,7 @@ struct RowReceiver::Impl {
   std::string pending;  // The bytes of an incomplete item.
   std::size_t dirty_bytes = 0;
   Hash128Stream checksum;
+  // The sum of the hashes of the state rows so far. finish() compares it with the sender's sum.
   Hash128 state_hash{};
 
   std::filesystem::path directory() const {

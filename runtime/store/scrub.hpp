@@ -1,14 +1,9 @@
-// A scrub is an integrity check of the record store. It reads every row of every table, and
-// compares the sum of the row hashes with the stored state hash. It reads in pieces, each in its
-// own transaction, because one long transaction would pin every page that is freed meanwhile. This
-// header is private to runtime/store.
-//
-// The flusher, which is the thread that writes rows to LMDB, continues during a scrub. The scrub's
-// sum covers the rows before the scan position, as the current piece's transaction sees them. When
-// the flusher commits a row, it records how the row's hash has changed. Before the next piece, the
-// scrub adds these changes for the rows that it has already read. It reads the other rows later,
-// with their changed values. A mutex prevents any commit between adding the changes and beginning
-// the next transaction.
+// The flusher, which is the thread that writes rows to LMDB, continues during a scrub, so a row can
+// change after its hash was added to the sum. Each commit therefore reports the difference between
+// the new and the old hash of every changed row. Before the next piece, the scrub adds the
+// differences of the rows that it has already read. It ignores the other differences, because it
+// will read those rows with their new values. A mutex prevents any commit between adding the
+// differences and beginning the next transaction.
 #pragma once
 
 #include <atomic>
@@ -51,7 +46,8 @@ class Scrub {
 
   explicit Scrub(std::size_t piece_bytes) : piece_bytes_{piece_bytes} {}
 
-  // Returns true if a write transaction that begins at this point must record its changes.
+  // Returns true while a scrub runs. A write transaction that begins then must collect its row
+  // changes for commit().
   bool running() const { return running_; }
   // Commits `txn` and passes its changes to the running scrub. `noted` is null if no scrub was
   // running when the transaction began.

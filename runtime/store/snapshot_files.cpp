@@ -117,8 +117,9 @@ Result<void> SnapshotFiles::write_copy(const lmdb::Env& env, std::uint64_t used_
     copying_ = &file;
     interrupted_ = false;
   }
-  // The interrupting thread makes `go_on` return false before it calls interrupt(). So either
-  // interrupt() finds `copying_` set, or this check fails.
+  // A thread that cancels the copy first makes `go_on` return false, and then calls interrupt(). If
+  // that call came before `copying_` was set above, it had no effect, but `go_on` still reveals the
+  // cancellation.
   const bool wanted = go_on();
   const int code = wanted ? mdb_env_copyfd2(env.get(), file.descriptor(), MDB_CP_COMPACT) : 0;
   {
@@ -250,9 +251,9 @@ Result<void> SnapshotFiles::stage_chunk(const SnapshotMeta& meta, std::uint64_t 
 Result<path> SnapshotFiles::finish(const SnapshotMeta& meta) {
   TRY_ASSIGN(const path part, path_of(meta.id, part_ending));
   // After a failed sync, the page cache holds bytes that no later sync writes to the disk. The file
-  // would then pass the checks below without being durable. An earlier process may have had such a
-  // failure too, so the file is trusted only if this process has appended to it since its own last
-  // failed sync.
+  // would then pass the checks below without being durable. A file that an earlier process left may
+  // be in that state. The file is therefore accepted only if `receiving_` names it, which means
+  // that this process has appended to it and has had no failed sync since.
   if (receiving_ != meta.id && !MUTANT(unsynced_snapshot_trusted)) {
     TRY(sys::remove_durably(part));
     return fail(Errc::conflict,

@@ -76,6 +76,7 @@ class SnapshotFiles {
   Result<std::filesystem::path> path_of(const std::string& id, const char* ending) const;
   Result<void> check_space(std::uint64_t wanted) const;
   Result<void> drop_other_parts(const std::filesystem::path& kept) const;
+  // Writes the compacted copy to copying/ and syncs it.
   Result<void> write_copy(const lmdb::Env& env, std::uint64_t used_bytes,
                           const std::function<bool()>& go_on);
 
@@ -85,6 +86,7 @@ class SnapshotFiles {
   // The id of the snapshot for which this process has received bytes. A failed sync clears it.
   std::string receiving_;
   std::mutex copy_mutex_;  // Guards the members below.
+  // The file that write_copy() is writing, or null.
   const sys::File* copying_ = nullptr;
   bool interrupted_ = false;
 };

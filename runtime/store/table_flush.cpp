@@ -1,3 +1,7 @@
+// `store_` is the record store. Its members `trackers`, `copies` and `scrub` are the three
+// receivers of previous values that the header lists. "Table" has two meanings here: the memory
+// table `rows_` holds the rows of all LMDB tables, and table() is the LMDB table that is being
+// written.
 #include "runtime/store/table_flush.hpp"
 
 #include <utility>
@@ -42,6 +46,7 @@ Result<std::size_t> TableFlush::write_piece(std::size_t rows_max, std::size_t by
     copies_.clear();
   }
   const std::size_t commit = mdb_txn_id(txn.get());
+  // The commit goes through the scrub, so that a running scrub receives `changes` together with it.
   TRY(store_.scrub.commit(txn, for_scrub));
   return commit;
 }

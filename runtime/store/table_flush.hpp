@@ -54,8 +54,11 @@ class TableFlush {
   const std::shared_ptr<const MemoryTable> rows_;
   const record::Counters before_, after_;
   const RecordVersion version_;
+  // The running copies of the records that receive previous values from this flush.
   std::vector<std::shared_ptr<EarlierRows>> copies_;
+  // True if a change tracker receives them too.
   bool is_tracked_ = false;
+  // The number of the current `Table`, and its next row to write.
   std::size_t table_ = 0;
   const MemoryTable::Node* next_ = nullptr;
   std::string last_stored_;  // The table's last key before the flush. Later keys are appended.

@@ -129,8 +129,8 @@ void TableWriter::put_history(std::string_view collection, std::string_view key,
   const TableKey table_key = old_version_key({record.revision, superseded_by}, collection, key);
   put_row(Table::history, table_key.view(), wire::encode(record, table_key.view()));
   if (superseded_by != 0) return;
-  // `history_fronts_` caches a lower bound for the revisions that a record has by key. The bound
-  // must cover the added version.
+  // `history_fronts_` caches, for each record, a lower bound for the revisions of its versions that
+  // are kept by key. The bound is lowered if the added version is older.
   const auto front = history_fronts_.find(row_key(collection, key).view());
   if (front != history_fronts_.end()) front->second = std::min(front->second, record.revision);
 }
@@ -141,7 +141,9 @@ void TableWriter::keep_by_key(std::string_view key, const Record& record) {
   if (!name || !name->in_order) return;
   erase_row(Table::history, key);
   Record moved = record;
-  moved.author = {};  // A replica that runs an earlier release drops the author at this point too.
+  // Earlier releases store an old version without its author. The author is dropped here, so that
+  // this node's row equals that of a replica that runs such a release.
+  moved.author = {};
   put_history(name->collection, name->key, moved, 0);
 }
 

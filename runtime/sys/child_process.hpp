@@ -60,6 +60,8 @@ class ChildProcess {
   int socket_ = -1;
   int output_ = -1;
   std::function<void(std::string_view)> on_output_;
+  // The socket's bytes that receive() has not returned yet, the incomplete line of the child's
+  // output, and its last complete line.
   std::string received_, partial_output_, last_output_;
 };
 

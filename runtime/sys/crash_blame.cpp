@@ -140,10 +140,10 @@ bool Suspect::has_code_at(const void* address) const {
 
 RunningAs::RunningAs(SuspectPtr suspect)
     : suspect_{std::move(suspect)}, outer_{std::exchange(thread_suspect, suspect_.get())} {
-  // A thread creates its first RunningAs when it starts, and gets its signal stack then. The
-  // ExitWatch is created only with the second RunningAs. Registering its destructor waits for any
-  // running dlopen(). At the start of a thread that could deadlock, because the constructor of the
-  // library being loaded may be waiting for this thread.
+  // A thread creates its first RunningAs when it starts, and gets its signal stack then. Its
+  // ExitWatch is created only with the second RunningAs, to avoid a deadlock. Registering a
+  // thread-local destructor waits for any running dlopen(), and the library being loaded may have
+  // started this thread and be waiting for it.
   thread_local bool is_started = false;
   if (std::exchange(is_started, true)) {
     thread_local const ExitWatch watch;

@@ -44,11 +44,16 @@ class DirectoryWatch {
     bool is_changed = false;
   };
 
+  // Updates `open_` with one inotify event for the file `name`.
   void follow_writers(std::uint32_t events, const std::string& name) const;
+  // Reads all pending events. Returns true if a wanted file has arrived or the queue has
+  // overflowed.
   bool take(const Wanted& wanted) const;
 
+  // The inotify instance, and its watch of the directory.
   int descriptor_ = -1;
   int watched_ = -1;
+  // The files that were opened and are not closed yet, by name.
   mutable std::map<std::string, OpenFile> open_;
 };
 

@@ -43,6 +43,8 @@ class PageLoader {
   std::uint64_t mapped_size() const;
   // Samples the file's size once per `flushed_after`, to advance `flushed_size_`.
   void note_growth();
+  // These two functions each process one piece of the file. load_next_piece() returns true if more
+  // remains to be loaded.
   bool load_next_piece();
   void split_next_piece();
   void load(std::uint64_t offset, std::uint64_t bytes);
@@ -50,6 +52,7 @@ class PageLoader {
   const File file_;
   const std::span<const char> mapping_;
   const Options options_;
+  // The file's size when the loader started. Only data that is appended later is split.
   const std::uint64_t first_size_;
   // The data before this offset has been loaded.
   std::uint64_t loaded_ = 0;
@@ -58,6 +61,7 @@ class PageLoader {
   // The file's size at the second most recent check. The data up to here should have reached the
   // disk.
   std::uint64_t flushed_size_ = first_size_;
+  // The file's size at the most recent check.
   std::uint64_t seen_size_ = first_size_;
   MonotonicTime next_check_;
 

@@ -1,3 +1,14 @@
+// Decoder::take() appends each piece to `held_`, and then works in three steps:
+//
+//   1. Once, it examines the first bytes. They can reveal a file that is not text, a byte-order
+//      mark, or UTF-16 or UTF-32.
+//   2. Until an encoding is chosen, settle() tests the named encodings with can_be(). Plain ASCII
+//      needs no choice, and passes through as UTF-8.
+//   3. convert() converts `held_` with a Converter, which wraps iconv. UTF-8 is only validated.
+//
+// charset_of() (converter.hpp) looks up an encoding by name. Its `reading` field is the iconv name
+// for decoding. code_point_at() decodes one UTF-8 character, and gives `bytes` = 0 if it is
+// invalid.
 #include "runtime/text/decoder.hpp"
 
 #include <algorithm>
@@ -203,6 +214,7 @@ Result<void> Decoder::settle(bool last) {
   std::optional<Charset> named;
   for (const std::string& name : {hints_.declared, hints_.set}) {
     if (name.empty()) continue;
+    // The result is not needed. The call only fails if the encoding is unknown.
     TRY(encoding_named(name));
     named = charset_of(name);
     if (is_plain(held_) && !is_wide(*named)) continue;
@@ -212,8 +224,8 @@ Result<void> Decoder::settle(bool last) {
   }
   // Plain ASCII is equal in all candidates, so the choice is deferred.
   if (is_plain(held_)) return {};
-  // No named encoding is plausible. If the input is not UTF-8 either, the last named encoding is
-  // used anyway, so that the errors refer to it.
+  // No named encoding is plausible. UTF-8 is chosen if no encoding was named, or if the input looks
+  // like UTF-8. Otherwise, the last named encoding is used anyway, so that the errors refer to it.
   const Charset utf8 = *charset_of("utf-8");
   const bool is_named = named && !can_be(utf8, held_, last) && !surely_utf8(held_, named->pairs);
   choose(is_named ? *named : utf8);

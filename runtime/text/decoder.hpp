@@ -67,6 +67,8 @@ class Decoder {
   void choose(const Charset& charset);
   // Converts `held_`, except for an incomplete character at its end, and handles invalid bytes.
   Result<void> convert(bool last, std::string& out);
+  // Converts from held_[at] up to the end or the next invalid byte, and advances `at`. Returns
+  // false at an invalid byte.
   bool convert_some(std::size_t& at, bool last, std::string& out);
   void count_lines(std::string_view text);
   // Returns the error for the invalid byte held_[at].

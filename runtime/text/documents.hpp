@@ -47,10 +47,13 @@ class Documents {
   };
   Documents(Source source, std::size_t bytes_max)
       : source_{std::move(source)}, bytes_max_{bytes_max} {}
+  // Refills the buffer if it is used up. Returns false at the end of the input.
   Result<bool> fill();
+  // Advances to the first character of the next value. Returns false if there is none.
   Result<bool> to_next();
   // Reads the value that starts at the current position.
   Result<Document> take_value();
+  // Returns true if the current value ends between the characters `before` and `c`.
   bool ends_at(const Depth& depth, char before, char c) const;
   // Consumes the current character `c` and counts line ends.
   void pass(char c);

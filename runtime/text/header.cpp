@@ -1,3 +1,11 @@
+// The layout of a header is inferred from the text of its cells. `form` (TableForm, table.hpp)
+// supplies three hints: the `required` and `expected` column names, which together are the "known"
+// names, and `header_line`, which is 0 unless the user has fixed the header's row. column_of()
+// looks up a name, ignoring case and spacing.
+//
+// header_around() starts from one row. It adds the row below if has_lower_level() finds that this
+// row holds names too. It then adds rows above if they improve the names. A header has at most
+// three rows.
 #include "runtime/text/header.hpp"
 
 #include <algorithm>
@@ -55,6 +63,8 @@ Cells joined_levels(const Cells& upper, Cells lower) {
   Cells groups(lower.size());
   for (std::size_t i = 0; i < lower.size(); ++i) {
     groups[i] = cell_at(upper, i);
+    // A heading with no other name below it becomes the column's name, and is not a group.
+    // Otherwise, an empty upper cell continues the group on its left.
     if (lower[i].empty() || lower[i] == groups[i])
       lower[i] = std::exchange(groups[i], {});
     else if (groups[i].empty() && i > 0)
@@ -88,8 +98,13 @@ bool has_lower_level(const std::vector<Cells>& rows, std::size_t at, const Table
   }
   const bool repeats = !repeated_columns(lower).empty();
   if (groups == 0 && !repeats) return false;
-  // The strongest evidence is that merging the rows finds more, or fewer, of the caller's columns.
-  // Otherwise, the layout and the figures in the following row decide.
+  // The strongest evidence is the number of known names. If merging the rows changes that number,
+  // the variant with more of them wins. Otherwise, the lower row belongs to the header in two
+  // cases:
+  //
+  //   - It repeats names below several groups. If some heading stands above a single cell, another
+  //     heading must also span both rows, and the next row must have figures.
+  //   - Every heading is a group or spans both rows, both kinds occur, and the next row has figures.
   const std::size_t known = count_known(upper, form);
   const std::size_t known_below = count_known(joined_levels(upper, lower), form);
   if (known_below != known) return known_below > known;
@@ -154,6 +169,8 @@ Header header_around(const std::vector<Cells>& rows, std::size_t at, const Table
   return header;
 }
 
+// A column holds a note if its heading is unknown, reads like a note or a sentence, has no named
+// neighbour, and has no data below it. Notes are detected only with `form.ignores_unused`.
 std::vector<std::size_t> note_columns(const std::vector<Cells>& rows, const Header& header,
                                       const TableForm& form) {
   const Cells& names = header.names;

@@ -1,13 +1,18 @@
 // judge() tests each row in three steps:
 //
-// 1. A signature line, such as "Prepared by: ____", is recognized by its labels.
-// 2. A row of totals has a label such as "Subtotal", and its amounts equal the sums of the records
-// since the header or since an earlier total.
-// 3. Any other row is a record, and is added to the running sums.
+//   1. A signature line, such as "Prepared by: ____", is recognized by its labels.
+//   2. A row of totals has a label such as "Subtotal", and its amounts equal the sums of the
+//      records since the header or since an earlier total.
+//   3. Any other row is a record, and is added to the running sums.
 //
-// A row is skipped only if several signs agree. With weaker evidence, it gets a `doubt`. Two signs
-// recur below. A row has a "gap" if it lacks a field that all earlier records have. A label names a
-// "group" if it has text beside its word, such as "A" in "Subtotal A".
+// A row is skipped only if several signs agree. With weaker evidence, it gets a `doubt`. These
+// terms recur below:
+//
+//   amount       A field that parses as a number.
+//   gap          An empty field in a column that all earlier records have filled.
+//   group        The text beside a label's word, such as "A" in "Subtotal A".
+//   clear word   A word such as "subtotal" or "grand total", which is unlikely in a record.
+//   weak word    A word such as "total", which also occurs in the names of products.
 #include "runtime/text/report_rows.hpp"
 
 #include <algorithm>
@@ -168,6 +173,8 @@ std::uint64_t ReportRows::records_summed(const Fields& fields, bool in_any_colum
   for (const Sums& start : starts_)
     // `mark` selects the decimal point (0) or the decimal comma (1).
     for (const std::size_t mark : {0U, 1U}) {
+      // `any` is true if some amount equals its column's sum since `start`. `all` stays true while
+      // no amount contradicts that. It starts as false if no record follows `start`.
       bool any = false, all = start.records != sums_.records;
       for (std::size_t i = 0; all && i < previous_.size(); ++i) {
         const auto amount = amount_in(fields[i]);
@@ -197,9 +204,19 @@ bool ReportRows::resembles_sum(const Fields& fields) const {
   return has_gap(fields) && (records_summed(fields) > 1 || records_summed(fields, true) > 2);
 }
 
-// A row is skipped if its amounts are sums (`summed`), its label marks it as a total
-// (`is_labelled`), and a further sign rules out chance (`is_confirmed`). If only some signs are
-// present, the row gets a doubt.
+// Judges a row that has amounts and one label. A row whose label has no word for a total is a
+// record. Any other row is skipped if all of the following hold:
+//
+//   summed         Its amounts are the sums of this many records above.
+//   is_labelled    Its label marks it as a total.
+//   is_confirmed   A further sign rules out a match by chance.
+//
+// If only some signs are present, the row gets a doubt. For example, two records "A | bolt | 10"
+// and "A | nut | 20" are followed by one of these rows:
+//
+//   Subtotal A |      | 30    skipped
+//   Subtotal A |      | 31    a doubt, because 31 is not a sum
+//   A | Care Total    | 7     a record
 RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) const {
   const std::string text = plain_label(fields[label]);
   auto group = beside_word(text, subtotal_words);
@@ -215,10 +232,15 @@ RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) con
   // The label must name the group of the record above. A label without a group must stand out
   // instead, by a gap in the row or by being in the first column.
   const bool is_named = group->empty() ? stands_out : names_group(*group);
+  // The label also counts in two other cases. It has a clear word, and either a gap or no group. Or
+  // the file has had totals before and the row has a gap, although a label such as "Total Care"
+  // must then match more than one record.
   const bool is_labelled = is_named || (is_clear && (gap || group->empty())) ||
                            (has_subtotals_ && gap && (summed > 1 || !text.starts_with("total ")));
-  // A match with the single record above is weak evidence, because any record can repeat the
-  // previous amount.
+  // Any record can repeat the amount of the single record above, so matching sums need a further
+  // sign. An earlier total in the file or a word for "subtotal" is enough. Otherwise, a label
+  // without a group must match several records, and have a gap or a clear word. A label with a
+  // group needs a gap, or must match several records and be in the first column.
   const bool is_confirmed =
       has_subtotals_ || has_subtotal_word ||
       (group->empty() ? summed > 1 && (gap || is_clear) : gap || (summed > 1 && stands_out));
@@ -246,6 +268,8 @@ RowVerdict ReportRows::judge_signature(const Fields& fields, bool is_set_apart) 
     if (fields[i].empty()) continue;
     const std::string label = plain_label(fields[i]);
     const bool is_signature = is_signature_label(label);
+    // A field is a label if it has a colon or ends in a blank to fill in. The field after a label
+    // that ends in a colon is that label's value.
     const bool is_label = label.ends_with(':') ||
                           label.find(is_signature ? ":" : ": ") != label.npos ||
                           label.ends_with("__");
@@ -262,7 +286,11 @@ RowVerdict ReportRows::judge_signature(const Fields& fields, bool is_set_apart) 
   if (*first != 0 && has_groups_ && signatures < 2 && !is_set_apart) return {};
   const bool lacks_amounts = !has_amount(fields) && has_amount(previous_);
   const bool gap = has_gap(fields);
+  // The row is skipped if it has only labels and their values, at least one signature word, and
+  // either a second such word or a layout that differs from the records.
   if (values == 0 && signatures != 0 && (gap || lacks_amounts || signatures > 1)) return {true};
+  // A doubt requires that the row lacks the records' amounts, or has a gap and follows an empty
+  // line. A row with unlabelled values also needs a signature word.
   if ((!lacks_amounts && !(gap && is_set_apart)) || (values != 0 && signatures == 0)) return {};
   return {false, "looks like a signature line or a note ('" + fields[*first] +
                      "'), but it could also be a record"};
@@ -292,7 +320,10 @@ void ReportRows::add_record(Fields fields) {
   }
 }
 
-// The row may be a record or a total, so a later total may include it, omit it or start after it.
+// Adds a row that may be a record or a total. A later total can treat the row in three ways, and
+// each must match one of `starts_`. If it includes the row, an existing start matches. If it omits
+// all suspected rows, the start `suspected_` subtracts them. If it covers only the records after
+// the row, the start `sums_` matches.
 void ReportRows::add_suspected_sum(const Fields& fields) {
   sums_.add(fields);
   suspected_.add(fields);
@@ -304,6 +335,8 @@ RowVerdict ReportRows::judge(const TableRow& row) {
   if (row.is_note) return {true};
   Fields fields = row.fields;
   fields.resize(std::max(fields.size(), previous_.size()));
+  // An empty line precedes the row if its line number skips one. `line_` then moves to the row's
+  // last line, because a field can contain line breaks.
   const bool is_set_apart = row.line > line_ + 1;
   line_ = row.line;
   for (const std::string& field : fields)
@@ -312,6 +345,8 @@ RowVerdict ReportRows::judge(const TableRow& row) {
   RowVerdict verdict = judge_signature(fields, is_set_apart);
   if (verdict.is_skipped || !verdict.doubt.empty()) return verdict;
   // Apart from its label, a row of totals contains no text that differs from the record above.
+  // `texts` counts the fields with such text, up to 2. If there is exactly one, `label` is its
+  // column.
   std::size_t label = 0, texts = 0;
   for (std::size_t i = 0; i < previous_.size() && texts < 2; ++i) {
     if (trimmed(fields[i], "-/").empty() || fields[i] == previous_[i] || amount_in(fields[i]))

@@ -23,6 +23,8 @@ struct RowVerdict {
   bool is_sum = false;
 };
 
+// Classifies the rows of one table. It keeps running sums of the records, so that it can recognize
+// a row whose amounts are the sums of the records above it.
 class ReportRows {
  public:
   // If `has_groups` is true, a row that starts with empty fields may continue the record above it.
@@ -46,18 +48,33 @@ class ReportRows {
   RowVerdict judge_totals(const Fields& fields, std::size_t label) const;
   // `is_set_apart` is true if an empty line precedes the row.
   RowVerdict judge_signature(const Fields& fields, bool is_set_apart) const;
+  // Returns how many records above add up to the row's amounts, or 0. With `in_any_column`, one
+  // matching amount is enough.
   std::uint64_t records_summed(const Fields& fields, bool in_any_column = false) const;
+  // Returns true if a row that has passed as a record may still be a total (RowVerdict::is_sum).
   bool resembles_sum(const Fields& fields) const;
+  // Returns true if `name`, such as "a" from "Subtotal A", matches a field of the record above.
   bool names_group(std::string_view name) const;
+  // Returns true if the field is clearly the label of a total.
   bool names_subtotal(const std::string& field) const;
+  // Returns true if the row lacks a field that every earlier record has.
   bool has_gap(const Fields& fields) const;
+  // These three functions update the running sums and `starts_` after a row has been judged.
   void add_record(Fields fields);
   void add_suspected_sum(const Fields& fields);
   void add_start(const Sums& start);
 
   bool has_groups_;
-  // `sums_` is a running total. A total in the file is correct if it equals `sums_` minus one of
-  // `starts_`.
+  // `sums_` is a running total, and `starts_` holds earlier values of it. A total in the file is
+  // correct if it equals `sums_` minus one of `starts_`. For example:
+  //
+  //   row           sums_   starts_
+  //   10            10      0
+  //   20            30      0
+  //   Subtotal 30   30      0, 30       matches 30 - 0
+  //   5             35      0, 30
+  //   Subtotal 5    35      0, 30, 35   matches 35 - 30
+  //   Total 35      35                  matches 35 - 0
   Sums sums_;       // The sums of all records so far.
   Sums suspected_;  // The sums of the records that resemble a total.
   // The running sums at each point where a total's range may start, which is the header or a recent

@@ -41,6 +41,7 @@ std::size_t filled(const SampleRow& row) {
          static_cast<std::size_t>(std::count(fields.begin(), fields.end(), std::string{}));
 }
 
+// Parses the first non-empty rows of `text`, which begins at line number `line`.
 std::vector<SampleRow> sample_of(std::string_view text, bool ended, std::uint64_t line,
                                  const RowForm& form) {
   std::vector<SampleRow> rows;

@@ -1,7 +1,20 @@
-// The part of Table (table.hpp) that reads a workbook's sheet. It finds the header row and maps the
-// cells to the table's columns. A SheetRow lists only its non-empty cells, so the number of cells
-// is the row's width. `form` holds the caller's reading options, including the names of the columns
-// that it requires or expects.
+// The part of Table (table.hpp) that reads a workbook's sheet. `form` holds the caller's reading
+// options, including the "known" names, which are the columns that it requires or expects.
+//
+// detect_sheet_layout() finds the header among the first rows in three steps:
+//
+//   1. likely_header() picks a row, unless the caller has set `header_line`.
+//   2. header_around() (header.hpp) combines that row with adjacent header rows, which gives one
+//      name for each column of the sheet.
+//   3. take_header() makes the named columns the table's columns.
+//
+// read_sheet() then maps the cells of each row to these columns. Unnamed columns are omitted, so
+// the two kinds of index differ. If only B, C and E have names, `sheet_columns` is {1, 2, 4}, and a
+// cell in column E becomes field 2.
+//
+// A SheetRow lists only its non-empty cells, and their number is called the row's width. A cell
+// that is merged over several rows appears in each of them, with `is_merged_with_above` in all but
+// the first.
 #include <algorithm>
 #include <numeric>
 #include <tuple>
@@ -39,8 +52,10 @@ bool is_title_row(const SheetSample& rows, std::size_t at) {
   const auto below = rows.begin() + static_cast<std::ptrdiff_t>(at) + 1;
   const auto wider = std::find_if(below, rows.end(), is_wider);
   if (wider == rows.end()) return false;
-  // A real header can look narrower than the next row, if a note starts in that row. Such a note is
-  // one extra cell, set apart on the right, that is merged with the cell below it.
+  // A real header can look narrower than the next row, if a note beside the table starts in that
+  // row. The next row then has exactly one more cell, which is separated from the header's last
+  // column (`edge`) by an empty column. That cell counts as a note if it is merged with the cell
+  // below it.
   const std::uint32_t edge = rows[at].cells.back().column;
   const bool is_widened_by_note =
       width > 1 && wider->cells.size() == width + 1 && wider->cells[width - 1].column == edge &&

@@ -1,3 +1,12 @@
+// This file reads CSV text, and sheet_table.cpp reads sheets. Three helpers do the parsing:
+// `source_` decodes the input to UTF-8, shape_of() (shape.hpp) detects the separator and the
+// header, and scan_row() (row.hpp) splits one row into fields.
+//
+// open() calls detect_layout() once. next() then takes each row from read(), which checks it with
+// fault_of(), and drops empty rows and repeated headers. A "fault" makes only one row unusable,
+// whereas an error ends the reading. A "note" is text beside the table that is not data.
+//
+// The functions at the end of the file classify single fields and write CSV.
 #include "runtime/text/table.hpp"
 
 #include <algorithm>
@@ -63,10 +72,17 @@ bool is_converted_word(std::string_view text) {
          months.find(' ' + word) != std::string_view::npos;
 }
 
-// Returns true if a quoted field seems to have swallowed whole rows, as happens when a stray
-// opening quote is closed by a later inch mark. The test removes the quotes. Each line must then
-// have all columns, and the first and last line must have numbers in the same columns. A real
-// multi-line address or note usually has a space after its commas, or does not end with a digit.
+// Returns true if the quoted field `fields[at]` seems to have swallowed whole rows. That happens
+// when a stray opening quote is closed by a later inch mark, as in these two lines, which parse as
+// one row:
+//
+//   1,"Bolt,10
+//   2,Pipe 5",20
+//
+// The test parses the lines again without the quotes. Each line must then have all columns, and the
+// first and last line must have numbers in the same columns. A real multi-line address or note
+// usually has a space after its commas, or does not end with a digit, so such fields are excluded
+// first.
 bool encloses_rows(const std::vector<std::string>& fields, std::size_t at, char separator) {
   constexpr std::size_t columns_min = 3;
   if (fields.size() < columns_min || fields[at].find_first_of("\r\n") == std::string::npos)
@@ -140,6 +156,7 @@ Result<void> Table::detect_layout() {
   }
   TRY_ASSIGN(Shape shape, shape_of(std::string_view{text_}.substr(at_), ended_, line_, form_));
   if (shape.header_line != 0) {
+    // Invalid bytes in the title or header lines make the whole table unusable.
     const std::string wrong = source_.wrong_between(line_, line_ + shape.lines - 1);
     if (!wrong.empty()) return fail(Errc::invalid_argument, wrong);
   }
@@ -275,7 +292,8 @@ Result<std::optional<TableRow>> Table::next() {
     if (!row || !row->fault.empty()) return std::optional<TableRow>{std::move(row)};
     // Concatenated files repeat the header.
     const bool header = header_line_ != 0 && row->fields.size() > 1 && row->fields == form_.columns;
-    // A row with only a note is returned, because callers number the rows.
+    // An empty row is dropped. A row that is empty only because its note was ignored is still
+    // returned, because callers number the rows.
     if (header || (is_empty(row->fields) && row->ignored_fault.empty())) continue;
     if (header_line_ != 0 && std::ranges::is_permutation(row->fields, form_.columns) &&
         std::ssize(row->fields) - std::ranges::count(row->fields, "") > 1)

@@ -140,14 +140,21 @@ class Table {
   };
 
   Table(Source source, TableForm form) : source_{std::move(source)}, form_{std::move(form)} {}
+  // Detects the separator and the header of a CSV text, and consumes the header.
   Result<void> detect_layout();
+  // Drops the consumed part of `text_`, and appends more text from the source.
   Result<void> read_more();
   void pass_empty_lines();
   // Reads the next row of a CSV text. read_sheet() does the same for a sheet.
   Result<std::optional<TableRow>> read();
+  // Adjusts a CSV row to the table's width if that loses no data. Returns the row's fault, or "".
+  // `text` is the row's original text.
   std::string fault_of(TableRow& row, std::string_view text) const;
+  // These two functions find a sheet's header and set the table's columns from it.
   Result<void> detect_sheet_layout();
   Result<void> take_header(const SheetRow& header, const std::vector<std::string>& by_column);
+  // Returns true if values in an unnamed column are ignored. `is_apart` is true if the column is
+  // not adjacent to the table.
   bool ignores_nameless(bool is_apart) const;
   // Adds the note columns to `row.ignored`, and sets `row.is_note` if no other field has a value.
   void mark_notes(TableRow& row) const;

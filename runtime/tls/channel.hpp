@@ -63,6 +63,7 @@ class Channel {
   const std::shared_ptr<const void> owner_;
   ssl_st* const ssl_;
   std::string failure_text_;
+  // The reason why the peer's certificate was rejected, or "".
   std::string distrust_;
   int failure_reason_ = 0;
 };

@@ -10,8 +10,8 @@
 namespace mainstay::tls {
 
 // Returns the signature of `text` as raw bytes. `key` is a PEM file without a passphrase. Fails
-// with `not_found`, `io_error` or `invalid_argument`. The last error includes a key that does not
-// suit the algorithm.
+// with `not_found` or `io_error` if the file cannot be read. Fails with `invalid_argument` if the
+// file holds no usable key, or if the type of the key does not suit the algorithm.
 // REQUIRES: the algorithm is RS, PS or ES, followed by 256, 384 or 512.
 Result<std::string> sign_jws(const std::filesystem::path& key, std::string_view algorithm,
                              std::string_view text);

@@ -158,11 +158,13 @@ Result<bool> each_item(Run& run, const std::string& target, const std::string& m
                run.ask({http::Method::get, cursor.empty() ? target
                                                           : target + first + "after=" +
                                                                 http::percent_encode(cursor)}));
+    // The previous page's warning is passed in, so that it is not printed again.
     warning = print_page_warning(run, reply, warning);
     TRY_ASSIGN(const json::Value page, object_of(reply));
     const json::Array& items = items_at(page, member);
     cursor = text_of(page, "next");
     for (const json::Value& item : items)
+      // If `take` stops the iteration, items remain unless this is the last item of the last page.
       if (!take(item)) return &item != &items.back() || !cursor.empty();
     if (cursor.empty()) return false;
   }

@@ -20,8 +20,10 @@ namespace mainstay::tool {
 
 // The state of one invocation of the tool.
 struct Run {
+  // The streams, environment variables and clock of the tool.
   const World& world;
   const std::string version;
+  // The connection options from the command line, such as --endpoint.
   ContextFlags flags = {};
   std::string deadline_text = "10s";
   bool json = false;
@@ -29,6 +31,7 @@ struct Run {
   bool plan = false;
   // The action of the chosen subcommand. It returns the exit code.
   std::function<Result<int>()> action = nullptr;
+  // The session, which is null until session() or open() has created it.
   std::unique_ptr<client::Session> opened = nullptr;
   Millis deadline{};          // The parsed `deadline_text`, which is set when the session opens.
   bool has_token = false;     // True if the session sends a token.
@@ -105,7 +108,8 @@ Result<bool> each_item(Run& run, const std::string& target, const std::string& m
 Result<cluster::ClusterView> cluster_view(Run& run);
 // Returns the latest committed revision.
 Result<std::uint64_t> newest_revision(Run& run);
-// Returns the revision after which the change feed still holds all changes.
+// Returns the revision up to which old changes have been deleted from the change feed, or 0 if the
+// feed is complete. The feed holds every change after that revision.
 Result<std::uint64_t> held_from(Run& run);
 
 // Returns a value that was given as an argument, on standard input (the argument "-"), or with
@@ -115,6 +119,7 @@ Result<std::string> value_of(const Run& run, const std::string& value, const std
 // UTF-16.
 Result<std::string> json_text_of(const Run& run, const std::string& value, const std::string& file);
 
+// Returns the value of a response header, or "" if it is missing.
 std::string header_of(const http::Reply& reply, std::string_view name);
 // These two functions return the API path of a collection and of a record.
 std::string collection_target(const std::string& collection);

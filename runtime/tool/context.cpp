@@ -1,3 +1,6 @@
+// find_context() takes each setting from the first source that has it: the flags, the environment,
+// and then one section of the context file. That section is also called a context, and is held as
+// `Values`. If no source names an endpoint, find_local_api() looks for a node on this host.
 #include "runtime/tool/context.hpp"
 
 #include <algorithm>
@@ -108,6 +111,7 @@ Result<void> add_endpoints(const std::string& list, Context& context) {
     const auto tls = take_scheme(part);
     part.erase(part.find_last_not_of("/ ") + 1);
     if (part.empty()) continue;
+    // Set the flag for this address: `open` without a scheme, `secure` for https, `plain` for http.
     (!tls ? open : *tls ? secure : plain) = true;
     TRY(add_endpoint(part, tls, context));
   }
@@ -128,6 +132,8 @@ std::string first_of(std::initializer_list<std::string> texts) {
   return {};
 }
 
+// Returns true if the two comma-separated lists have an endpoint in common, with the same path
+// prefix. Returns false if either list is invalid.
 bool share_an_endpoint(const std::string& list, const std::string& other_list) {
   Context one, other;
   if (!add_endpoints(list, one) || !add_endpoints(other_list, other)) return false;
@@ -204,6 +210,7 @@ Result<Context> find_context(const ContextFlags& flags, const config::Settings& 
     TRY_ASSIGN(file, read_context(path, name, !name.empty()));
   }
   Context context;
+  // The variables can conflict with the context only if --context is given without --endpoint.
   const config::Settings variables =
       flags.context.empty() || !flags.endpoints.empty()
           ? environment

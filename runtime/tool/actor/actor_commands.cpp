@@ -1,3 +1,9 @@
+// The commands are clients of the HTTP API under /v1/actors. `Run` (commands.hpp) holds the session
+// and the global options, and `run.plan` is true for a dry run. text_of(), number_at(), flag_at()
+// and items_at() each read one field of a JSON object.
+//
+// An actor has a state, timers, and "mail", which means its waiting messages and its dead letters.
+// Each kind of actors runs as services, so `actor list` reads /v1/services.
 #include "runtime/tool/actor/actor_commands.hpp"
 
 #include <map>
@@ -91,9 +97,11 @@ Result<int> show_actor(Run& run, const ActorOptions& options) {
   return print(run, actor, table);
 }
 
-// Adds one row for each node that has the files of this kind of actors. The service lists the nodes
-// that can run the kind in `candidates`, and those with a configuration error in `mistakes`.
-// `shards` holds the number of the kind's shards on each node.
+// Adds the rows of `actor list` for one kind of actors, one row for each node that has the kind's
+// files. The JSON object `service` lists the nodes that can run the kind in `candidates`, and the
+// nodes with a configuration error in `mistakes`. If both lists are empty, the kind gets one row
+// without a node, for which the ID 0 stands. `shards` maps each node to its number of the kind's
+// shards.
 void add_kind_rows(const json::Value& service, std::map<std::uint64_t, int>& shards,
                    json::Array& rows) {
   using json::Value;
@@ -124,6 +132,8 @@ Result<int> list_actor_kinds(Run& run) {
   std::map<std::string, json::Value> troubled;  // For each kind, one shard that is not running.
   TRY(each_item(run, "/v1/services", "services", "", [&](const json::Value& service) {
     const std::string name = text_of(service, "service"), kind = text_of(service, "kind");
+    // definition_name() removes the shard number, which leaves the name of the kind. `kinds`
+    // receives only the first shard of each kind.
     ++shards[placement::definition_name(name)][number_at(service, "node")];
     if (!kind.empty() && text_of(service, "state") != "running")
       troubled.emplace(placement::definition_name(name), service);
@@ -178,13 +188,17 @@ Result<int> delete_actors(Run& run, const ActorOptions& options, bool is_one) {
              delete_actor_page(run, target + (is_one ? "&" : "?") + "dry_run=true"));
   if (!run.plan)
     for (const char* name : {"plan", "command", "effects"}) counts.erase(name);
+  // When a whole kind is deleted, a response can carry a cursor, with which the next request
+  // continues.
   std::string after;
   for (bool has_more = !run.plan; has_more;) {
     TRY_ASSIGN(const json::Value page, delete_actor_page(run, target + after));
     if (page.find("after") != nullptr) after = "?after=" + percent_encode(text_of(page, "after"));
     has_more = flag_at(page, "more");
   }
-  // The kind follows a collection, and the change feed still holds a change for this actor.
+  // A kind can follow a collection, so that each change of a record is delivered to an actor. If
+  // the change feed still holds an undelivered change for this actor, that change can create it
+  // again.
   if (flag_at(counts, "awaits_change"))
     print_notice(
         run,

@@ -5,6 +5,11 @@
 // which backups are encrypted. A "rescue" is a backup of the data directory of a stopped node. A
 // repository has one folder for each cluster, and `closed` lists the clusters whose folder this
 // user may not read.
+//
+// backup::Storage gives access to a repository. A rescue reads the node's rows with
+// store::RowExport, and writes them with backup::SetWriter. A backup's Manifest describes it, and
+// includes the state hash, which is the sum of the hashes of all rows. `run.plan` is true for a dry
+// run.
 #include <algorithm>
 #include <filesystem>
 

@@ -1,5 +1,10 @@
 // Implements `mainstay backup kit`, which collects everything that a restore after the loss of a
 // site needs, and prints it as one page.
+//
+// kit_of() gathers the facts in a `Kit`: the cluster's nodes, the files that this node needs, and
+// one KitRepository for each backup service. It finds the services and most of the files in the
+// "definitions", which are the configuration files of the services and adapters. page_of() formats
+// the Kit as text, and document_of() as JSON.
 #include <algorithm>
 #include <filesystem>
 #include <set>
@@ -163,6 +168,7 @@ Result<Kit> kit_of(const Run& run, const std::string& file) {
   const fs::path actors = fs::path{config.services_directory} / placement::actors_subdirectory;
   if (std::error_code absent;
       !config.services_directory.empty() && fs::is_directory(actors, absent))
+    // The definitions of actors and adapters are read only to add their files to `files`.
     TRY(definitions_in(actors.string(), files));
   TRY(definitions_in(config.adapters_directory, files));
   const std::vector<KitKey> known = keys_of_drills(services);

@@ -28,6 +28,8 @@ Result<std::map<ClusterId, Archive>> archives_of(backup::Storage& repository,
   return archives;
 }
 
+// Verifies the archived logs of one or more clusters. It prints each problem and continues, and
+// keeps the exit code of the first problem.
 class LogVerifier {
  public:
   LogVerifier(const Run& run, backup::Storage& repository,
@@ -38,8 +40,8 @@ class LogVerifier {
 
   // Verifies one cluster's archived log. Afterwards, `archive` lists only the readable segments.
   Result<void> verify(ClusterId cluster, Archive& archive) {
-    // The exit code is cleared for this cluster, and an earlier cluster's code is restored at the
-    // end.
+    // `exit_code_` starts at 0 for each cluster, so that it shows below whether this cluster's log
+    // is intact. If an earlier cluster had a problem, its code is restored at the end.
     const int before = std::exchange(exit_code_, 0);
     std::vector<SegmentName> locked;
     const std::vector<backup::LogPoint> points = read_segments(archive, locked);
@@ -58,9 +60,10 @@ class LogVerifier {
     for (const SetName& orphan : listing.orphans)
       problem({Errc::corrupt, orphan.text() + ": the full backup that it is based on is missing"});
     if (exit_code_ == 0 && !archive.segments.empty()) print_intact_log(cluster, archive.segments);
-    // The repository normally has a small record of the log's last segment, which read_archive()
-    // puts into `lost`. Nothing else is in `lost` here, so an empty list means that the record is
-    // missing.
+    // The repository normally has a small marker that names the log's last segment, so that the
+    // loss of the final segments can be detected. read_archive() puts that name into
+    // `archive.lost`, which has no other entries here. An empty list therefore means that the
+    // marker is missing.
     if (archive.lost.empty() && !archive.segments.empty())
       print_notice(run_,
                    fmt::format("the repository does not record where the log of cluster {} "
