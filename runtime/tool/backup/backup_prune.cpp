@@ -1,6 +1,12 @@
 // Implements `mainstay backup prune`, which deletes the backups and log files that no point in time
-// within the retention period needs. The code calls that period the "window". A Pruning lists the
-// files to delete, and counts the backups (`sets`) and log files (`segments`) among them.
+// within the retention period needs. The code calls that period the "window".
+//
+// A repository may hold the backups of several clusters, because a restore creates a cluster with a
+// new ID. The backup library decides for each cluster what may go. plan_expiry() selects the files
+// of a cluster that was replaced or retired, and plan_pruning() the old files of any other cluster.
+// Both return a Pruning, which lists the files to delete and counts the backups (`sets`) and log
+// files (`segments`) among them. prune() then deletes the files, unless --dry-run (`run.plan`) is
+// given.
 #include <algorithm>
 #include <utility>
 

@@ -38,6 +38,7 @@ struct Kit {
   std::vector<std::string> files;
 };
 
+// Returns the whole page as plain text.
 std::string page_of(const Kit& kit);
 
 // Quotes the text, if necessary, so that a shell reads it as one word.

@@ -81,8 +81,9 @@ Result<int> show_plan(Run& run, RequestKind kind, const ClusterOptions& options)
       TRY(fail_if_rejected(run, incarnation.error()));
   }
   const auto plan = plan_cluster_action(query_cluster(*session, run.status_wait()), request);
-  // The plan assumes that the cluster forwards the request to the node. end_drain() contacts the
-  // node directly, so the only rejection that applies to it is an unknown node.
+  // plan_cluster_action() assumes that the cluster must forward the request to the node, and may
+  // reject the request for that reason. `drain --end` contacts the node directly instead. Its dry
+  // run therefore ignores every predicted rejection except "unknown node".
   if (plan.refusal && (kind != RequestKind::end_drain || plan.refusal->code == Errc::not_found))
     return Failure{*plan.refusal};
   if (kind == RequestKind::remove_member &&

@@ -54,7 +54,10 @@ struct ClusterStatus {
   bool refused() const;
 };
 
+// The upper limit for the time that a status query waits for a node.
 inline constexpr Millis status_wait_max{2000};
+// Queries all nodes, and waits at most `wait` for each round of requests. With `metrics`, it also
+// fetches /metrics. It never fails: a node that gives no view is listed with its `problem`.
 ClusterStatus query_cluster(client::Session& session, Millis wait, bool metrics = false);
 
 }  // namespace mainstay::tool

@@ -1,3 +1,12 @@
+// The restart runs on this machine. plan_restart() orders the nodes, and builds each node's shell
+// command from --command. restart_one() then does the following for each node:
+//
+//   1. It waits until the other nodes have a quorum without this node.
+//   2. It runs the shell command, and waits until a new process responds.
+//   3. It waits until the node "takes part" again, that is, until it is a voter that has caught up.
+//
+// The waits of steps 1 and 3 are in safe_stop.hpp. A ClusterStatus (`seen`) holds the responses of
+// all nodes, and a node's `view` is its own description of the cluster.
 #include "runtime/tool/cluster/restart.hpp"
 
 #include <algorithm>
@@ -155,8 +164,9 @@ Result<void> restart_one(Run& run, const RestartStep& step, const RestartOptions
     return fail(Errc::not_ready,
                 fmt::format("node {} stopped responding before its restart. Run `mainstay doctor`",
                             step.node.value));
-  // Elsewhere, --accept-gap also allows a stop while the cluster has no leader. A rolling restart
-  // must not continue then, so the option is passed on only for fewer than three members.
+  // Passing `accept_gap` to wait_until_safe_to_stop() allows a stop in two cases: the cluster has
+  // fewer than three members, or it has had no leader for 30 seconds. A rolling restart must not
+  // continue without a leader, so the flag is passed only if the first case applies.
   const bool small = seen.newest()->members.size() < 3;
   TRY(wait_until_safe_to_stop(run, step.node, wait, options.accept_gap && small));
   print_notice(run, fmt::format("restarting node {}: {}", step.node.value, step.command));

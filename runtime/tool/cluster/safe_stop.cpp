@@ -5,7 +5,16 @@
 // Since release 0.6.0, the leader reports these facts in its view, which is its response to GET
 // /v1/cluster. With an older leader, the tool derives them from the views of all nodes. The field
 // `voters` of a view tells the cases apart, because it is 0 unless a leader of 0.6.0 or later has
-// set it.
+// set it. A ClusterStatus (`seen`) holds the views of all nodes.
+//
+// Each of these checks includes the one before it:
+//
+//   can_stop_safely()       the quorum and the disk space
+//   can_stop_and_rejoin()   no node's peer certificate has expired
+//   can_stop_and_restart()  the node's certificate files are usable
+//
+// `mainstay can-stop N` runs them through ask_cluster(). Without N, it lets the node decide,
+// through ask_endpoint(). decide_stop() repeats either query until the wait is over.
 #include "runtime/tool/cluster/safe_stop.hpp"
 
 #include <algorithm>
@@ -41,7 +50,9 @@ bool voter_takes_part(const ClusterStatus& seen, const cluster::ClusterView& lea
   // A leader of release 0.6.0 or later reports the answer.
   if (leader.voters != 0) return member.takes_part;
   // Before release 0.6.0, the leader does not report whether a voter keeps up, and a node is ready
-  // even if it lags far behind.
+  // even if it lags far behind. The tool therefore compares log indexes. The last entry that the
+  // voter has stored (`match`) and the last one that it has applied must both be close to the
+  // leader's commit index.
   return member.voter && member.connected && member.match > 0 && own != nullptr &&
          std::min(member.match, own->applied) + entries_under_way_max >= leader.commit;
 }
@@ -53,8 +64,9 @@ bool is_space_needed(const ClusterStatus& seen, const cluster::ClusterView& lead
   for (const cluster::MemberView& member : leader.members) {
     const NodeStatus* own = responding_node(seen, member.id);
     const bool is_low = own != nullptr && own->view && own->view->disk_low;
-    // A node that is short of space itself is never needed for its space. Otherwise, a positive
-    // report from the leader settles the question.
+    // If `node` itself is low on disk space, stopping it removes no usable space, so the result is
+    // false. If it has space and the leader reports that this space is needed, the result is true.
+    // In all other cases, the voters are counted.
     if (member.id == node && (is_low || member.space_needed)) return !is_low;
     if (member.voter) ++voters;
     if (member.id != node && !is_low && voter_takes_part(seen, leader, member)) ++others_with_space;

@@ -45,6 +45,7 @@ Result<StopDecision> decide_stop(const Run& run, Millis longest, bool accept_gap
 // Waits until the node is safe to stop. Fails with `not_ready` and the reason, or with
 // `unauthorized`.
 Result<void> wait_until_safe_to_stop(Run& run, NodeId node, Millis longest, bool accept_gap);
+// Waits until takes_part() is true for the node. Fails with `not_ready` after `longest`.
 Result<void> wait_until_taking_part(Run& run, NodeId node, Millis longest);
 
 void add_can_stop_command(CLI::App& app, Run& run);

@@ -123,7 +123,8 @@ Result<int> list_service_letters(Run& run, const ServiceOptions& options) {
                               {"KEY", "key"}, {"VERSION", "version"}, {"ERROR", "error"}};
   if (!found.empty() && found.back().find("method") != nullptr)
     columns.insert(columns.end() - 1, {Column{"METHOD", "method"}, Column{"SENDER", "sender"}});
-  // The table omits the body, in which a report for the key "*" can have a list.
+  // A report whose key is "*" can carry a JSON array in its body. The table has no column for the
+  // body, so the user is pointed to --json.
   const auto has_list = [](const json::Value& one) {
     return text_of(one, "key") == "*" && text_of(one, "body").starts_with('[');
   };
@@ -140,7 +141,8 @@ bool is_retried_with_all(Run& run, const json::Value& letter) {
     print_notice(run, "dead letter " + id + " stays, because it is a report. Read and discard it");
     return false;
   }
-  // Retrying a superseded letter would reorder a sender's messages, or deliver an outdated record.
+  // The node sets `superseded` if a retry would reorder the messages of a sending actor, or would
+  // deliver an outdated record.
   if (flag_at(letter, "superseded")) {
     print_notice(
         run, fmt::format(
@@ -150,7 +152,8 @@ bool is_retried_with_all(Run& run, const json::Value& letter) {
                  id, text_of(letter, "sender"), text_of(letter, "key")));
     return false;
   }
-  // An overtaken letter may run after the actor has handled a later message.
+  // The node sets `overtaken` if the retry may run after the actor has handled a later message.
+  // Such a letter is still retried, with a warning.
   if (flag_at(letter, "overtaken"))
     print_notice(run, fmt::format("dead letter {} may undo later turns of the actor {}. Check "
                                   "that actor's state afterwards",
@@ -206,7 +209,7 @@ Result<int> change_service_letters(Run& run, const ServiceOptions& options, cons
     return change_service(run, options, "letters/" + http::percent_encode(id) + "/" + verb, "",
                           verb + " " + what, what + " " + result);
   };
-  // Exactly one of the two must be given.
+  // The user must give either --all or the ID of a dead letter, but not both.
   if (options.all != options.letter.empty())
     return fail(Errc::invalid_argument, "give either the ID of a dead letter or --all");
   if (!options.all) return change_one(options.letter);

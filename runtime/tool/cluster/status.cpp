@@ -143,8 +143,9 @@ std::string failing_actors_of(const NodeStatus& node) {
 // Describes a failing readiness check for the user.
 std::string cause_of(const cluster::Check& check) {
   if (check.name == "formed")
-    // The detail is used if it says what the node is waiting for. Release 0.5 has another text
-    // there.
+    // The check's detail is shown if it starts with "waiting", because it then says what the node
+    // is waiting for. Nodes of release 0.5 send a different detail, which is replaced by a general
+    // text.
     return check.detail.starts_with("waiting") ? "it is " + check.detail
                                                : "the cluster has not formed yet";
   if (check.name == "member") return "it is not a member of the cluster yet";

@@ -2,14 +2,19 @@
 // one at a time. The cluster carries out the upgrade itself, and these commands only start, control
 // and observe it.
 //
-// GET /v1/upgrade returns the upgrade's stored state, called its "plan", and a Host for each node.
-// The plan's `why` is the reason for a pause or a rollback, so an ended upgrade without one has
-// succeeded. In the state "soaking", all nodes run the new release, but a rollback is still
-// possible.
+// GET /v1/upgrade returns {"upgrade": PLAN, "nodes": [HOST, …]}, which the code calls `answer`. A
+// Host has one node's current and installed releases, and its measurements. The word "plan" has
+// three meanings here:
+//
+//   the upgrade's plan  its stored state, with `from`, `to`, `state`, `paused` and `why`
+//   a dry run's plan    a node's description of what a request would do
+//   `run.plan`          true with --dry-run
+//
+// `why` is the reason for a pause or a rollback, so an ended upgrade without one has succeeded. In
+// the state "soaking", all nodes run the new release, but a rollback is still possible.
 //
 // The "cluster version" selects the format of the stored data. Finalizing an upgrade raises it, and
-// a downgrade may first have to lower it (the state "lowering"). The result of a dry run is called
-// a plan too, and `run.plan` is true with --dry-run.
+// a downgrade may first have to lower it (the state "lowering").
 #include <ostream>
 
 #include <fmt/format.h>
@@ -83,7 +88,9 @@ std::string preview_downgrade(Run& run, const std::string& from, const std::stri
 }
 
 // Implements `upgrade check` and the dry runs of `upgrade run` and `downgrade`. Prints the steps,
-// or fails with the reason why the change cannot start.
+// or fails with the reason why the change cannot start. The tool calls upgrade::make_plan() itself
+// to check the request against the state of the nodes (`facts`). For a downgrade, it prints a
+// node's description of the steps if it can get one.
 Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
   if (const json::Value* last = answer.find("upgrade")) TRY(upgrade::check_ended(*last));
@@ -288,6 +295,7 @@ Result<int> run_upgrade(Run& run, const UpgradeOptions& options) {
   if (options.skip_shadow_reads) body.set("skip_shadow_reads", json::Value::boolean(true));
   TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
   if (const json::Array& nodes = items_at(state, "nodes"); !nodes.empty())
+    // The call is made only for the warnings that it prints if the target release is older.
     preview_downgrade(run, text_of(nodes.front(), "release"), options.to);
   TRY_ASSIGN(const json::Value answer, ask_upgrade(run, options, "", body));
   if (options.wait) return wait_for_upgrade(run, wait_max);
@@ -312,8 +320,9 @@ Result<int> run_downgrade(Run& run, const UpgradeOptions& options) {
 // without `upgrade run`.
 Result<int> raise_cluster_version(Run& run, record::ClusterVersion version) {
   if (run.plan) {
-    // The query is made only for its error. It fails with `conflict` if this cluster is paired with
-    // another region that does not support the version.
+    // lowering_to() only previews a change of the cluster version, and is called here for its
+    // error. The preview fails with `conflict` if this cluster is paired with another region that
+    // does not support the version.
     if (const auto change = lowering_to(run, version);
         !change && change.error().code == Errc::conflict)
       return Failure{change.error()};
@@ -369,6 +378,9 @@ struct Steering {
   const char* action = name;
 };
 
+// Adds `upgrade pause`, `resume`, `rollback` or `finalize`. Each sends POST /v1/upgrade/ACTION. As
+// an exception, `finalize` raises the cluster version directly if no upgrade is running and all
+// nodes support a higher version.
 void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
   const auto options = std::make_shared<UpgradeOptions>();
   CLI::App* command = group->add_subcommand(steering.name, steering.what);

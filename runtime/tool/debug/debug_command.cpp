@@ -1,5 +1,13 @@
 // Implements `mainstay debug bundle`, which collects diagnostic data in one archive for later
-// analysis. The archive contains no secrets and no records.
+// analysis. The archive contains no secrets and no records. Its parts are:
+//
+//   nodes/      each node's status, metrics and readiness checks
+//   host/       this machine's configuration, limits and journal
+//   data/       a description of the local data directory, and the diagnostic dumps in it
+//   doctor.txt  the findings of `mainstay doctor`
+//
+// The doctor's functions inspect the host and the data directory. Their results and the nodes'
+// status are gathered in `evidence_`, which doctor::examine() turns into findings at the end.
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
@@ -83,7 +91,8 @@ class Bundle {
     }
     evidence_.has_token = run_.has_token;
     const ClusterStatus seen = query_cluster(**session, run_.status_wait(), true);
-    // The doctor compares two samples of the status. The same sample serves as both here.
+    // nodes_seen() expects an earlier and a later sample of the status, so that the doctor can
+    // detect changes. The bundle takes only one sample, and passes it as both.
     evidence_.nodes = doctor::nodes_seen(seen, seen);
     for (const NodeStatus& node : seen.nodes) {
       const std::string prefix =

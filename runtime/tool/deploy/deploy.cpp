@@ -6,8 +6,16 @@
 // is its "peer". "Definitions" are the files that configure services and adapters. A "share" is a
 // backup repository in a directory that all hosts and this machine have mounted.
 //
+// The code works with these types:
+//
+//   DeployedSite  what earlier deployments recorded about the site, in deployment.json
+//   Deployment    asks each host which steps it needs (inspect_hosts), and applies them (carry_out)
+//   HostSurvey    whether one host has data, of which cluster, and the state of its clock and ports
+//   SiteClient    a connection to the API of a site's cluster
+//
 // deploy_site() selects the kind of deployment: a rebuild from backups (--restore or --join), an
-// Ansible playbook (--output), or a direct installation or update with update_site().
+// Ansible playbook (--output), or a direct installation or update with update_site(). `run.plan` is
+// true for a dry run.
 #include "runtime/tool/deploy/deploy.hpp"
 
 #include <algorithm>
@@ -68,8 +76,15 @@ void warn_of_other_cluster(const Run& run, const HostSurveys& hosts, const Deplo
                         site.cluster);
 }
 
-// Rejects a deployment to hosts that have all lost their data. Their nodes would form a new, empty
-// cluster, whose adapters would import everything again.
+// Checks the state of the hosts before an ordinary deployment changes them. It rejects these cases:
+//
+//   1. An interrupted --restore or --join has left hosts without data.
+//   2. A node would be started (a "repair"), and this region could become a second primary.
+//   3. The site has had a cluster, but no host has data any more. The nodes would form a new,
+//      empty cluster, whose adapters would import everything again.
+//   4. The site is new, and its hosts have wrong clocks, or occupied or blocked ports.
+//
+// A new site without backups is not checked at all.
 Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
                                    const DeployedSite& site) {
   // `site.cluster` is the recorded cluster ID, and `site.unfinished` holds the options of an
@@ -130,9 +145,15 @@ Result<void> confirm_protection(const Run& run, DeployedSite& site,
   return {};
 }
 
-// Installs or updates the hosts of this site (`own`) and then those of its peer. It then waits for
-// the nodes, and confirms a backup in the repository of --backup and in each share that has not
-// been checked yet.
+// Installs or updates the hosts of this site (`own`) and of its peer, in this order:
+//
+//   1. It collects the steps of all hosts in both regions, without changing any host.
+//   2. It applies the steps, first in this region, and prints the report.
+//   3. It waits until this region's nodes are ready.
+//   4. It confirms a backup in `storage`, the repository of --backup, and in each share that no
+//      deployment has checked yet.
+//
+// A dry run only collects and prints the steps.
 Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
                         const backup::StorageOptions& storage) {
   const bool has_backup = !storage.url.empty();
@@ -145,10 +166,11 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
   // A problem in the other region must not block the start of this region's stopped nodes (a
   // repair). In that case, the error is returned at the end.
   if (!other && !own.is_repair()) return Failure{other.error()};
+  // `peer` is null if the site has no other region, or if that region could not be inspected.
   Deployment* peer = other && *other ? &**other : nullptr;
   if (!run.plan) {
-    // A failure is not fatal, so that the directory may be read-only. Only a later --join needs the
-    // saved logins.
+    // If deployment.json cannot be saved, the deployment continues, so that it also works from a
+    // read-only directory. Only a later --join needs the hosts' logins from that file.
     if (const auto saved = site.save(); !saved) print_notice(run, saved.error().message);
     TRY(own.carry_out());
     if (peer) TRY(peer->carry_out());

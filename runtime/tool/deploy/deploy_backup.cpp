@@ -1,3 +1,10 @@
+// The backup service is defined by a TOML file in the services/ subdirectory of the deployment
+// directory. backups_in() reads such files, define_backup() writes one, and confirm_backup() tests
+// the result on the running cluster.
+//
+// A "recipient" is a public key with which backups are encrypted. A "set" is one backup.
+// DeployedSite is the state that earlier deployments have recorded, and SiteClient runs commands of
+// the tool against the site's cluster.
 #include "runtime/tool/deploy/deploy_backup.hpp"
 
 #include <algorithm>
@@ -134,10 +141,13 @@ Result<void> take_new_backup(const Run& run, const SiteClient& client, const std
   return Failure{healthy ? taken.error() : healthy.error()};
 }
 
-// Returns true if `site.cluster`, the cluster that --restore selects, must not be changed to the ID
-// `running`. Otherwise a cluster that started empty would hide the backups of the previous one. The
-// ID may change if `running` was restored from a backup, or if the previous cluster has no backup
-// or has been retired.
+// `site.cluster` records the cluster whose backups a later --restore will use. confirm_backup()
+// normally sets it to `running`, the ID of the cluster that runs on the hosts. Returns true if the
+// previous ID must stay instead, because a cluster that started empty would otherwise hide the
+// backups of the previous one.
+//
+// The ID may change if `running` was itself restored from a backup (it has an `ancestry`), or if
+// the previous cluster has no backup or has been retired.
 bool keeps_previous_cluster(const DeployedSite& site, backup::Storage& repository,
                             ClusterId running) {
   if (site.cluster.empty() || site.cluster == to_string(running) || !site.unfinished.empty())
@@ -265,6 +275,7 @@ Result<std::vector<SiteBackup>> new_shares_of(const DeployedSite& site, const fs
 // forever.
 std::string share_mark_of(const SiteBackup& backup) {
   if (!backup.storage.url.starts_with('/')) return {};
+  // The script prints the first file that matches SHARE/repository-*.json. $0 is the share's path.
   const auto ran = sys::run_program(
       {"/bin/sh", "-c", R"(set -- "$0"/repository-*.json; [ -e "$1" ] && printf %s "$1")",
        backup.storage.url},

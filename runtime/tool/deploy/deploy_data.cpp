@@ -67,7 +67,9 @@ bool holds_cluster(const HostSurveys& hosts, const std::string& cluster) {
 
 Result<void> check_clocks_and_ports(const HostSurveys& hosts) {
   std::string problems;
-  // The gap uses the most favorable bounds, so that the delay of SSH cannot cause a false alarm.
+  // The clocks of the hosts are known only within bounds, because SSH takes time. `gap` is the
+  // smallest difference between the fastest and the slowest clock that these bounds allow, so a
+  // slow connection cannot cause a false alarm.
   const HostSurvey& slowest = *std::ranges::min_element(hosts, {}, &HostSurvey::ahead_max);
   const HostSurvey& fastest = *std::ranges::max_element(hosts, {}, &HostSurvey::ahead_min);
   if (const Millis gap = fastest.ahead_min - slowest.ahead_max; gap > host_clock_difference_max)

@@ -231,6 +231,10 @@ Result<std::vector<DeployHost>> hosts_of(const std::vector<std::string>& logins)
   return hosts;
 }
 
+// The function first reads the existing node-N.toml files. They must list the same hosts, and their
+// cluster name overrides `cluster`. It then creates the missing files in this order: the CA, the
+// node certificates, the API certificate, the token and the configurations. A configuration is
+// written under a temporary name, and renamed when it is complete.
 Result<std::vector<std::string>> complete_folder(const Run& run, const fs::path& folder,
                                                  const std::string& cluster,
                                                  const std::vector<DeployHost>& hosts) {
@@ -342,7 +346,8 @@ void adopt_node_ids(const fs::path& folder, std::vector<DeployHost>& hosts) {
 Result<void> pack(const fs::path& folder, const DeployHost& host,
                   const std::vector<fs::path>& packages, bool named_only, const fs::path& parcel) {
   const fs::path settings = parcel / "etc";
-  // A playbook's parcel may hold files of an earlier run.
+  // With --output, the parcels stay in the deployment directory for Ansible, so `parcel` may still
+  // hold the files of an earlier run.
   for (const fs::path& earlier : {settings, parcel / "packages"}) {
     std::error_code error;
     fs::remove_all(earlier, error);

@@ -32,8 +32,9 @@ constexpr const char* command_here =
     R"sh(tar -C "$1" --owner=0 --group=0 --sparse -c . | )sh"
     R"sh(ssh -o BatchMode=yes -o ConnectTimeout=10 "$2" "$3" >"$4" 2>"$5")sh";
 
-// Returns the remote command. The parcel contains keys, so a trap removes it at the end, even if
-// the connection breaks.
+// Returns the shell command that runs on the host. It unpacks the parcel from standard input into a
+// temporary directory, and runs host.sh there, with sudo unless the user is root. The parcel
+// contains keys, so a trap removes the directory at the end, even if the connection breaks.
 std::string command_there(const std::string& arguments) {
   const std::string script = "sh \"$d/host.sh\" " + arguments;
   return R"sh(d=$(mktemp -d) && trap 'rm -rf "$d"' EXIT && tar -C "$d" -x || exit 6; )sh"

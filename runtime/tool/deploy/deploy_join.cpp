@@ -11,9 +11,18 @@
 //   hold     how long a region keeps the writes that the other one has not acknowledged
 //   arbiter  an optional node at a third site that makes take-overs automatic
 //
-// `pair_` is the status that the peer reports, so its fields have the peer's point of view:
-// `pair_.name` is the peer, and `pair_.peer` and `pair_.peer_cluster` are the region that it is
-// paired with. That region is this site, or a lost site that this site replaces.
+// The collaborators are:
+//
+//   SiteRebuild   holds the list of steps and runs it, and supplies the steps shared with --restore
+//   DeployedSite  a site's deployment directory, with the state that is recorded there
+//   Deployment    installs a directory's packages and files on that site's hosts
+//   SiteClient    runs commands of the tool against a site's cluster
+//
+// As an example, let "south" join the running cluster "north". `site_` and `name_` are then south,
+// and `peer_`, `peer_name_` and `client_` are north. `pair_` is the status that north reports, so
+// it has north's point of view. `pair_.name` is north, and `pair_.peer` and `pair_.peer_cluster`
+// are the region that north is paired with. That region is south, or a lost site that south
+// replaces.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -86,7 +95,18 @@ bool has_default_times(const json::Value& status) {
 }
 
 // run() first inspects all hosts without changing them, then adds the needed steps to `rebuild_`,
-// and finally runs them.
+// and finally runs them. A first join has these steps:
+//
+//   1. Install the arbiter, if --arbiter is given.
+//   2. Save the writes of a replaced region that never reached the peer.
+//   3. Install the files on this site's hosts, stop its nodes, and move their data aside.
+//   4. End the peer's old pairing, if there is one, and pair the peer with this site.
+//   5. Back up the peer, and restore that backup to this site's first host.
+//   6. Start the nodes, and wait for a backup and for the link.
+//   7. Compare the data of the two regions.
+//
+// If the hosts have already joined, an update of the link's files replaces steps 2 to 5. Step 7
+// then runs only if an earlier run was interrupted.
 class SiteJoin {
  public:
   SiteJoin(SiteRebuild& rebuild, DeployedSite peer, SiteClient client)
@@ -152,9 +172,13 @@ class SiteJoin {
   // directory.
   Result<void> inspect() {
     TRY_ASSIGN(backup_, backup_in(peer_.directory));
+    // Without --backup, this site must already define a backup service. Only the error is used.
     if (rebuild_.settings.backup.url.empty()) TRY(backup_in(site_.directory));
     TRY_ASSIGN(status_, get_region(client_.run()));
     pair_ = region_status_of(status_);
+    // `addresses` collects the API addresses of the arbiter and the peer, which this site's hosts
+    // must reach. `targets` are the addresses of this site and the arbiter, which the peer's hosts
+    // must reach.
     std::vector<std::string> addresses;
     if (arbiter_) {
       TRY_ASSIGN(Deployment arbiter,
@@ -178,8 +202,9 @@ class SiteJoin {
     return rebuild_.inspect(addresses);
   }
 
-  // Returns true if the hosts already hold the joined region. Even with --replace, a region that is
-  // replicating keeps its data, so that the command can be repeated safely.
+  // Returns true if this site's hosts already hold the data of the region that the peer is paired
+  // with. The copy of the data is then skipped. --replace forces a new copy only if that region is
+  // not replicating, so that the same command can be repeated safely.
   bool has_joined() const {
     if (!pair_.paired) return false;
     const bool replaces = rebuild_.options.replace;
@@ -195,7 +220,8 @@ class SiteJoin {
   // That is safe only if the formerly paired region is down and holds no home, because otherwise
   // both regions could write to the same collections.
   Result<void> check_old_pairing() const {
-    // A pairing with this site's name that no cluster has joined yet is always safe to end.
+    // The peer is paired under this site's name, but no cluster has joined under that name yet.
+    // Such a pairing is always safe to end.
     if (pair_.peer_cluster.empty() && pair_.peer == name_) return {};
     if (!rebuild_.options.replace)
       return fail(Errc::conflict,
@@ -245,6 +271,7 @@ class SiteJoin {
     TRY_ASSIGN(const cluster::ClusterView view, cluster_view(client_.run()));
     TRY_ASSIGN(source_, rebuild_.source_of(backup_, to_string(view.cluster)));
     source_.as_region = name_;
+    // The backups are opened only to check, before any change, that they can be read.
     TRY(open_source(run_, source_));
     return print_default_conflict_rules(client_);
   }
@@ -271,8 +298,9 @@ class SiteJoin {
   Result<void> set_up_arbiter() { return install_arbiter(run_, *arbiter_, arbiter_settings()); }
   Result<void> save_unsent() { return save_unsent_writes(rebuild_, client_, pair_); }
 
-  // Ends the peer's old pairing. Its times are saved first, as options for the `region add` command
-  // in pair().
+  // Ends the peer's old pairing. The hold, lease and silence times of that pairing are first saved
+  // in `site_.times`, as options such as "--lease=7000ms". pair() passes them to `region add`, so
+  // that the new pairing keeps them.
   Result<void> unpair() {
     if (!pair_.peer_cluster.empty()) {
       site_.times.clear();

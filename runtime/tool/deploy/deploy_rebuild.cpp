@@ -1,3 +1,10 @@
+// restore_site() and join_site() use a SiteRebuild in three phases. inspect() and the checks look
+// at the hosts, the add_ functions append to `steps`, and carry_out() runs the steps.
+//
+// A Deployment installs packages and files on the hosts. Its `NodeStart` argument says which nodes
+// it may start. A RestoreSource names a repository, a recovery key and a restore point, and
+// open_source() finds the files for that restore without running it. `run.plan` is true for a dry
+// run.
 #include "runtime/tool/deploy/deploy_rebuild.hpp"
 
 #include <algorithm>
@@ -67,7 +74,8 @@ json::Array last_recipients(const RestoreSource& source, const std::string& serv
   return recipients;
 }
 
-// Describes how far one repository can restore the cluster.
+// Describes how far one repository can restore the cluster. `plan.end` is the last point that its
+// files reach, and `plan.hole` is a gap in its archived log.
 struct RepositoryReach {
   RestoreSource source;
   backup::Plan plan;
@@ -76,6 +84,7 @@ struct RepositoryReach {
   // A warning if the repository has later data of another cluster, and otherwise "".
   std::string successor;
 
+  // Log entry numbers are comparable only within one cluster, so times are compared otherwise.
   bool ends_before(const RepositoryReach& other) const {
     return plan.set.cluster == other.plan.set.cluster ? plan.end.entry < other.plan.end.entry
                                                       : plan.end.at < other.plan.end.at;
@@ -86,6 +95,8 @@ Result<RepositoryReach> repository_reach(const SiteRebuild& rebuild, const SiteB
                                          const std::string& cluster) {
   TRY_ASSIGN(const RestoreSource source, rebuild.source_of(backup, cluster));
   TRY_ASSIGN(const OpenedSource opened, open_source(rebuild.run, source));
+  // moment_text() is empty if the user gave no restore point. end_text() is empty unless the
+  // requested time is after the last archived write.
   return RepositoryReach{source, opened.rebuild.plan(),
                          !moment_text(opened.moment).empty() && end_text(opened).empty(),
                          opened.successor};
@@ -103,7 +114,8 @@ Result<void> SiteRebuild::inspect(const std::vector<std::string>& others) {
   TRY_ASSIGN(draft, Deployment::prepare(run, site, settings, true));
   draft->print_warnings();
   TRY_ASSIGN(hosts, draft->survey(&others));
-  // The command can stop only the nodes on its own hosts.
+  // The rebuild can stop only the nodes on the hosts of --hosts. A node of the old cluster that
+  // responds elsewhere would keep running, so the user must stop it first.
   for (const NodeStatus& old : query_site(run, site.directory).nodes)
     if (old.answer != Answer::none && std::ranges::none_of(hosts, [&old](const HostSurvey& each) {
           return each.node.api_address() == old.address;
@@ -131,8 +143,9 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
   RestoreSource source = options.source;
   source.selection.repository = backup.storage;
   if (source.selection.cluster.empty()) source.selection.cluster = cluster;
-  // `last` has the public keys that the latest backups really use. They may differ from the keys in
-  // the service's definition, so the private key is searched for `last` first.
+  // The recipients (public keys) of the latest backups may differ from those in the service's
+  // definition. `last` has the former, and `backup` the latter. The function looks for a private
+  // key that matches `last`, and then for one that matches `backup`.
   const SiteBackup last{backup.service, backup.storage, last_recipients(source, backup.service)};
   if (options.restore && !last.recipients.empty() &&
       !std::ranges::is_permutation(last.recipients, backup.recipients))

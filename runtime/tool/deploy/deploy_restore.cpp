@@ -2,6 +2,11 @@
 // restored on this machine and sent to the first host, and then all nodes are started.
 // restore_site() skips the restore if an interrupted run has already sent the data, or if the
 // latest state is requested and the cluster still works.
+//
+// The functions here check the preconditions and append steps to a SiteRebuild, whose carry_out()
+// runs the steps at the end. `rebuild.site` is the state that earlier deployments have recorded,
+// and `rebuild.hosts` says for each host whether its node is running and which cluster's data it
+// has.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -30,9 +35,9 @@ std::string restore_request_of(const RestoreSource& source) {
   return request;
 }
 
-// Fails if the running cluster needs a restore. That is the case if no node is ready and a majority
-// confirms it, or if the doctor reports diverged data. Nodes that do not respond are no evidence,
-// because a healthy cluster may merely be unreachable from this machine.
+// Fails if the running cluster needs a restore. That is the case if no node is ready although a
+// majority of the nodes respond, or if the doctor reports diverged data. Nodes that do not respond
+// are no evidence, because a healthy cluster may merely be unreachable from this machine.
 Result<void> check_needs_no_restore(const SiteClient& client) {
   const auto session = client.run().session();
   const ClusterStatus seen = session ? query_cluster(**session, status_wait_max) : ClusterStatus{};
@@ -117,7 +122,9 @@ Result<void> add_site_restore(SiteRebuild& rebuild, const std::string& request) 
         "if a bad file or row caused the restore, remove it before the adapters resume, or "
         "they import it again");
   rebuild.add_installation(request);
-  // The old nodes keep running until the backup has proved to be intact.
+  // restore_to_host() calls the inner callback after it has restored the backup on this machine,
+  // and before it sends the data. The old nodes are stopped only in that callback, so they keep
+  // running if the backup turns out to be damaged.
   rebuild.steps.emplace_back(
       fmt::format("restore the backup on this machine, {}, and send the data to node {}",
                   rebuild.stop_text(), site.hosts.front().node.value),

@@ -1,3 +1,12 @@
+// All changes on a host are made by the script config/deploy/host.sh. run_on() builds the host's
+// parcel, and set_up() sends it over SSH and runs the script. With DeployMode::plan, the script
+// only prints the steps that it would take. With DeployMode::apply, it takes them.
+//
+// The code recognizes steps by their text. repairs_node() matches the start of a node that is
+// stopped or not ready, and restarts_ready_node() the restart of a node that serves clients.
+//
+// "Definitions" are the files that configure services and adapters. A "share" is a backup
+// repository in a directory that all hosts have mounted.
 #include "runtime/tool/deploy/deployment.hpp"
 
 #include <algorithm>
@@ -244,6 +253,12 @@ std::string Deployment::cluster_of_majority(const std::vector<HostSteps>& truste
   return {};
 }
 
+// Asks every host for its steps, and then decides on the hosts that returned an error:
+//
+//   1. If a host has another CA, the function may start over once, as described below.
+//   2. The failed hosts are dropped if `may_leave_out` is set, all of them are merely unavailable,
+//      a majority has responded, and no node must start or restart.
+//   3. Otherwise the function fails with the errors of all hosts.
 Result<void> Deployment::inspect_hosts(NodeStart start, bool may_leave_out) {
   start_ = start;
   std::string problems;
@@ -298,6 +313,8 @@ Result<void> Deployment::carry_out() {
   std::ranges::stable_sort(order, {}, [](const HostSteps* each) {
     return std::pair{restarts_ready_node(each->steps), repairs_node(each->steps)};
   });
+  // Step 1. A node that is stopped ("start the node") is skipped. `renewed` keeps the reported
+  // steps, which are added to each host's report below.
   std::map<NodeId, std::vector<std::string>> renewed;
   for (const HostSteps* each : order) {
     if (!starts_or_restarts(each->steps) ||
@@ -306,6 +323,7 @@ Result<void> Deployment::carry_out() {
       continue;
     TRY_ASSIGN(renewed[each->host.node], run_on(*each, DeployMode::apply, NodeStart::certificates));
   }
+  // Steps 2 to 4, in the sorted order.
   for (HostSteps* each : order) {
     print_notice(*run_, "setting up " + each->host.login);
     if (restarts_ready_node(each->steps)) TRY(wait_until_old_leader_allows_stop(each->host.node));
@@ -337,7 +355,9 @@ Result<void> Deployment::roll_out(NodeStart start) {
 
 // Writes an Ansible playbook, for administrators who do not let the tool use SSH directly.
 Result<int> Deployment::write_playbook() {
-  asked_share_.clear();  // The playbook must also work in later runs, when the share may be down.
+  // The host script examines the share in `asked_share_` on every run, and fails if it is missing.
+  // The playbook must also work in later runs, when the share may be down, so no share is named.
+  asked_share_.clear();
   std::string inventory = "[mainstay]\n";
   for (const HostSteps& each : hosts_) {
     const std::string node = to_string(each.host.node);

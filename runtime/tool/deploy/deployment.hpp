@@ -64,7 +64,10 @@ class Deployment {
   Result<void> roll_out(NodeStart start);
   // Returns true if the steps start a node that is stopped or not ready.
   bool is_repair() const;
+  // Waits about a minute at most until all nodes are ready. Fails with `not_ready` otherwise.
   Result<void> wait_until_ready() const;
+  // Writes an Ansible playbook and each host's parcel into the deployment directory, instead of
+  // changing the hosts. Returns the exit code.
   Result<int> write_playbook();
 
   // document() and report() describe the written files and the steps of each host, as JSON and as
@@ -80,20 +83,25 @@ class Deployment {
   };
 
   Deployment(const Run& run, DeployedSite site, const std::filesystem::path& scratch);
+  // Creates or updates the certificates, configurations and backup service in `folder_`.
   Result<void> write_files(const DeploySettings& settings);
   // Adds `files` to `made_`, or passes on their error.
   Result<void> note_written(const Result<std::vector<std::string>>& files);
   // Writes the host's parcel. With `named_only`, the packages are empty files with the right names.
   Result<void> make_parcel(const HostSteps& each, bool named_only,
                            const std::filesystem::path& parcel);
+  // If the leader runs release 0.5, waits until `node` is safe to stop. With a later leader, the
+  // host script does that itself.
   Result<void> wait_until_old_leader_allows_stop(NodeId node) const;
   // Runs the host script on one host, and returns the steps that it reports.
   Result<std::vector<std::string>> run_on(const HostSteps& each, DeployMode mode, NodeStart start);
+  // Returns the cluster ID that a majority of all hosts hold, or "". Only `trusted` hosts count.
   std::string cluster_of_majority(const std::vector<HostSteps>& trusted) const;
 
   const Run* run_;
   DeployedSite site_;
   std::unique_ptr<Scratch> scratch_;
+  // The directory that is worked on: the deployment directory, or its temporary copy.
   std::filesystem::path folder_;
   std::string name_;
   // The backup repositories that are directories (shares), and the marker files that identify them.

@@ -5,6 +5,10 @@
 // to the other region. The "link" replicates writes between the regions. A "probe" is a test
 // record. A "duty" is an adapter or service that runs only in the primary region, and so moves with
 // the homes.
+//
+// A Side is the connection to one region. RegionPair holds both sides, and waits until a region's
+// status meets a condition. Drilled collects the measurements (`figures`) and the problems for the
+// report.
 #include <algorithm>
 #include <map>
 
@@ -93,6 +97,17 @@ bool shows_life(const json::Value& duty, Millis age_max) {
          });
 }
 
+// Runs one drill in these steps:
+//
+//   1. Check that both regions can run the same duties.
+//   2. Hand the homes over to the standby, and wait until the duties work there.
+//   3. Pause the link, and write the same test record in both regions.
+//   4. Resume the link, and check that both regions keep the same version and list the conflict.
+//   5. Hand the homes back, and delete the test records.
+//
+// rehearse() does steps 1 to 4, and stops at the first failure. `is_handed_over_` and `is_paused_`
+// record what it has changed, so that run() can undo that in any case. The caller then calls
+// compare() if the drill has passed so far.
 class RegionDrill {
  public:
   RegionDrill(RegionPair& pair, bool is_primary_here, std::string key)
@@ -139,6 +154,7 @@ class RegionDrill {
     if (!step) drilled_.problem += (drilled_.problem.empty() ? "" : "; ") + step.error().message;
   }
 
+  // Runs the step, and records its duration under the name `figure` if it succeeds.
   Result<void> timed(const char* figure, Result<void> (RegionDrill::*step)()) {
     const sys::Clock& clock = primary_.run->world.clock;
     const MonotonicTime began = clock.monotonic();
@@ -358,6 +374,8 @@ Result<int> drill_region(Run& run, RegionDrillOptions options) {
   RegionDrill drill{pair, here.is_primary,
                     hex_of({run.world.random.next(), run.world.random.next()})};
   {
+    // Ctrl-C is deferred until the end of this block, so that the drill can undo its changes. The
+    // process then ends without a report, so the problem is printed here.
     const HeldSignals signals;
     const std::string problem = drill.run().problem;
     if (is_ended()) print_notice(run, problem);

@@ -106,6 +106,8 @@ class Site {
 
   const json::Value& figures() const { return figures_; }
 
+  // Runs the drill in four steps. It configures the nodes, restores the backup into node 1, starts
+  // that node and writes to it, and then starts the other nodes.
   Result<void> practise(OpenedSource& source) {
     TRY(make_hosts());
     TRY(restore(source));
@@ -292,6 +294,7 @@ Result<int> drill_site(const Run& run, SiteDrillOptions options) {
   TRY_ASSIGN(options.daemon, find_daemon(run.world.environment, options.daemon));
   const WallTime at = run.world.clock.wall();
   const MonotonicTime began = run.world.clock.monotonic();
+  // open_source() finds the backup and log files to restore. A failure counts as a failed drill.
   auto source = open_source(run, options.common.source, stop_if_ended);
   if (!source) return end_drill(run, options.common, "site", at, source.error());
   const fs::path above = parent_directory_of(options);
@@ -305,6 +308,8 @@ Result<int> drill_site(const Run& run, SiteDrillOptions options) {
                     work_text(*source), above.string(), options.nodes,
                     options.keep.empty() ? "remove everything" : "stop them",
                     size_text(room.disk_bytes), size_text(room.memory_bytes)));
+  // Ctrl-C is deferred, and stop_if_ended() turns it into the exception Ended. The destructors thus
+  // stop the nodes and remove the temporary directory before the process ends.
   const HeldSignals signals;
   try {
     if (!options.keep.empty()) {

@@ -1,5 +1,12 @@
 // The command `mainstay drill zone` isolates one zone of the running cluster. It writes test
 // records during the isolation, and afterwards verifies every acknowledged write.
+//
+// The tool asks the cluster to isolate the zone for --seconds, and the isolation ends by itself
+// after that time. The drill passes if no write failed or was lost, the isolation was observed, and
+// the zone became ready again.
+//
+// While HeldSignals exists, Ctrl-C only makes is_ended() return true. The drill can then end the
+// isolation early and delete its test records.
 #include <algorithm>
 #include <map>
 #include <optional>

@@ -1,3 +1,14 @@
+// check_adapter() creates the adapter in this process, and runs these checks in order:
+//
+//   1. The message types have mappings and destinations.
+//   2. The external system can be reached.
+//   3. If it can, its tables are usable, and the mappings accept some of its messages.
+//   4. The mappings accept the sample file, if one is given.
+//   5. The exports are previewed on the cluster's records.
+//
+// A mapping converts incoming messages to records. An export converts records to outbound
+// operations. daemon::OneAdapter is the parsed definition, and a TriedMessage is one message with
+// its decoded documents or its decoding error.
 #include "runtime/tool/flow/adapter_check.hpp"
 
 #include <algorithm>
@@ -56,8 +67,10 @@ class AdapterCheck {
   int finish() const;
 
  private:
+  // Adds one result to the report. `shown` holds examples to print below it.
   void add(CheckResult result, const std::string& subject, const std::string& detail,
            const std::vector<std::string>& shown = {});
+  // Adds a result for each checked table. A table with a problem gets the result `if_wrong`.
   void add_tables(const Result<std::vector<integration::SetupCheck>>& checks, CheckResult if_wrong);
   void add_messages(const std::string& subject, const std::vector<daemon::TriedMessage>& messages);
 
@@ -192,8 +205,9 @@ void AdapterCheck::check_waiting_messages() {
     for (const integration::RawMessage& message : page->messages)
       messages.push_back({message.id, message.version, message.type, adapter_.decode(message)});
     add_messages("source of " + type, messages);
-    // A version that starts with "=" is a content hash. If it equals the ID, the item has no ID of
-    // its own.
+    // A message's version starts with "=" if it is a hash of the content. If the message's ID is
+    // that same hash, the item has no ID of its own. An item that changes from A to B and back to A
+    // would then look like a duplicate of its first message.
     if (std::ranges::any_of(messages, [](const auto& one) { return one.version == "=" + one.id; }))
       add(CheckResult::warning, "source of " + type,
           "an item has no ID, so its return to an earlier state would be dropped. Set 'id'");

@@ -1,3 +1,13 @@
+// An export converts the records of one collection to outbound operations. preview_exports()
+// handles each export that is not running yet as follows:
+//
+//   1. ClusterCopy loads the export's collection, and the collections that its records refer to.
+//   2. keys_since() selects the records that the export's setting `since` includes.
+//   3. integration::Exporter::preview() returns the writes that it would make for each record.
+//   4. tally_row() counts the outbound operations and dead letters among those writes.
+//
+// The exporter accesses a cluster only through the interface cluster::Port, so it can run on the
+// copy.
 #include "runtime/tool/flow/export_preview.hpp"
 
 #include <algorithm>
@@ -35,6 +45,8 @@ class ClusterCopy final : public cluster::Port {
   WallTime wall() const override { return run_.world.clock.wall(); }
   MonotonicTime monotonic() const override { return run_.world.clock.monotonic(); }
 
+  // Copies the collection from the cluster, unless it is already loaded. A collection that does not
+  // exist counts as empty.
   Result<void> load(const std::string& collection);
   // Returns the keys of the loaded records that were written at or after `since`.
   Result<std::vector<std::string>> keys_since(const std::string& collection, WallTime since);
@@ -54,8 +66,9 @@ class ClusterCopy final : public cluster::Port {
 Result<void> ClusterCopy::load(const std::string& collection) {
   if (loaded_.contains(collection)) return {};
   auto& keys = loaded_[collection];
-  // The copy declares only the indexes of a standard collection. Without its other settings, even a
-  // ledger accepts the plain writes below.
+  // The copy needs a declaration before it accepts writes. That declaration has only indexes, and
+  // only if this is one of the hub's standard collections. All other settings are left out, so that
+  // even the copy of a ledger accepts the plain writes below.
   json::Array indexes;
   for (const integration::DeclaredCollection& standard : integration::canonical_collections())
     if (standard.name == collection)
@@ -79,9 +92,9 @@ Result<void> ClusterCopy::load(const std::string& collection) {
   return {};
 }
 
-// A list of records has no write times, but the times increase with the revisions. This function
-// therefore does a binary search over the revisions, and reads each probed time from the record's
-// history.
+// The API lists records with their revisions but without their write times, and reading a time
+// takes one request for the record's history. Write times increase with the revisions. A binary
+// search over the revisions therefore finds the first record at or after `since` with few requests.
 Result<std::vector<std::string>> ClusterCopy::keys_since(const std::string& collection,
                                                          WallTime since) {
   const auto& all = loaded_.at(collection);
@@ -129,8 +142,9 @@ void note_columns(const json::Value& table, const json::Value& document, FoundPa
   if (rows == nullptr) return;
   json::Array sources =
       items_at(table, table.find("columns") != nullptr ? "columns" : "parameters");
-  // A database destination maps column names to sources, and its pointers start at the document. In
-  // a plain list of sources, they start at the row.
+  // `columns` has two forms. In a database destination, it is an object that maps column names to
+  // sources, and its pointers are relative to the whole document. Otherwise it is an array of
+  // sources, whose pointers are relative to the row.
   const json::Value* named = json::find(table, "columns", json::Type::object);
   if (named != nullptr)
     for (const auto& [column, source] : named->members()) sources.push_back(source);

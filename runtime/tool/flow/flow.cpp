@@ -4,7 +4,10 @@
 //
 // In this file, a `letter` is a dead letter, and "parked" means that it waits in the dead-letter
 // queue. `subject` is the ordering key, `operation` is the idempotency key, and a `target` is the
-// path and query of an API request.
+// path and query of an API request. `run.plan` is true for a dry run.
+//
+// Each subcommand is one function. A command that changes something uses change() if its request
+// takes effect at once, and ask() if the adapter does the work later.
 #include <algorithm>
 #include <ostream>
 

@@ -71,8 +71,10 @@ Result<int> change_letter_group(Run& run, const std::string& adapter, const std:
                   http::percent_encode(group), verb);
   TRY_ASSIGN(const json::Value plan, post_json(run, target + "?dry_run=true", ""));
   if (run.plan) return print_planned_action(run, plan);
-  // The dry run reports the cluster's revision. Passing it back limits the change to the dead
-  // letters that have not changed since, so the loop ends even if replayed letters fail again.
+  // One request may change only part of the group, so it is repeated until none remains. Each
+  // request passes the revision that the dry run reported, and affects only dead letters that have
+  // not changed since that revision. A replayed letter that fails again is thus not selected a
+  // second time, and the loop ends.
   const std::string body = fmt::format(R"({{"revision":{}}})", number_at(plan, "revision"));
   std::uint64_t changed = 0;
   for (bool has_more = true; has_more;) {

@@ -88,8 +88,8 @@ struct Trial {
 Trial try_document(const Mapping& mapping, const json::Value& document,
                    integration::MapContext context, bool strict, FoundPaths& paths) {
   Trial trial{daemon::try_mapping(mapping, document, std::move(context))};
-  // `paths` is updated only if the mapping rejects the document or produces something. A document
-  // that the mapping skips may have any shape.
+  // A mapping skips the documents that it is not meant for, and those may have any fields. `paths`
+  // is therefore updated only if the mapping rejects the document or produces something.
   if (trial.outcome.find("refused") != nullptr || !items_at(trial.outcome, "records").empty() ||
       !items_at(trial.outcome, "effects").empty())
     integration::note_paths(mapping, document, paths);
@@ -188,6 +188,9 @@ Result<int> test_file(const Run& run, MapOptions options, const Mapping& mapping
   return any_tried ? code : refused_code;
 }
 
+// Runs `map test`. With --definition, an inbound mapping is tested on a file by test_file(). In all
+// other cases, the sample is one JSON document. `exported` is the definition's export that uses the
+// mapping, and stays empty if there is none.
 Result<int> test_mapping(const Run& run, MapOptions options) {
   TRY_ASSIGN(const json::Value rules, read_json(run, options.mapping));
   std::optional<daemon::OneAdapter> adapter;

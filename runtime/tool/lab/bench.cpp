@@ -67,6 +67,7 @@ class Tally {
   std::uint64_t failed_ = 0;  // Guarded by `mutex_`.
 };
 
+// Sends the requests of one benchmark. Request n is due n / rate seconds after the start.
 class Load {
  public:
   Load(Run& run, client::Session& session, const BenchOptions& options, Millis wait)

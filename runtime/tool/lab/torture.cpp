@@ -1,5 +1,10 @@
 // The command `mainstay torture` runs a temporary cluster under load and injected faults, and
 // checks that Mainstay's guarantees hold.
+//
+// The test itself is torture::run_torture(), and its result is the "verdict". This file converts
+// the command line (TortureOptions) to that function's settings (torture::TortureOptions, usually
+// named `wanted`). A short test runs in this process. A long test is split over several clusters,
+// each of which runs in a child process.
 #include "runtime/tool/lab/torture.hpp"
 
 #include <atomic>
@@ -95,7 +100,8 @@ std::vector<torture::TortureOptions> clusters_of(const torture::TortureOptions& 
 }
 
 // Runs one cluster of a split run in a child process, because a run changes the state of its
-// process. Returns the verdict. The child's output goes to a .txt file next to the cluster's
+// process. The child is another `mainstay torture` with this cluster's options. Returns the verdict
+// from the child's torture.json. The child's output goes to a .txt file next to the cluster's
 // directory.
 Result<json::Value> run_apart(const torture::TortureOptions& one) {
   const fs::path output_file = one.directory.string() + ".txt";

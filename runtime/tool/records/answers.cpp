@@ -1,3 +1,12 @@
+// Each command is a QuestionCommand. `mainstay stock --lot L1`, for example, becomes GET
+// /v1/stock?level=linearizable&lot=L1. The response, called `answer`, has these fields:
+//
+//   rows      the results
+//   names     the display names of the codes in the rows
+//   complete  false if the results may be incomplete
+//   gaps      the reasons why they are incomplete
+//
+// A "recall" finds the shipments that contain a lot, or products that were made from it.
 #include "runtime/tool/records/answers.hpp"
 
 #include <algorithm>
@@ -114,6 +123,7 @@ void print_answer_table(const Run& run, const json::Value& answer, const Questio
       c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   }
   print_rows(run, rows, columns);
+  // Only the response to a query for past stock has `until`.
   if (answer.find("until") != nullptr)
     print_notice(run, "This is the stock before " + text_of(answer, "until") +
                           ". Entries posted late: " + cell_of(answer.find("late")) +
@@ -172,7 +182,8 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
   if (asked.csv) {
     TRY_ASSIGN(const int code, print_csv(run, target));
     if (code == 0 || asked.command->get_name() != "recall") return code;
-    // The CSV file lacks the codes of the gaps, so the JSON response is needed for the exit code.
+    // An incomplete recall may still have the exit code 0, depending on the codes of its gaps (see
+    // exit_code_of_answer()). The CSV response lacks these codes, so the query is repeated as JSON.
     const auto again = ask_whole(run, target);
     return again && !flag_at(*again, "complete") ? exit_code_of_answer(*again) : code;
   }
@@ -181,6 +192,7 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
       !asked.query.contains("count"))
     whole = ask_order_pages(run, target);
   TRY_ASSIGN(const json::Value answer, std::move(whole));
+  // A recall sets `known` to false if no record names the lot.
   if (!flag_at(answer, "known", true) && flag_at(answer, "complete"))
     return fail(Errc::not_found, "no move, production record or shipment names the lot '" +
                                      asked.query.at("lot") + "'. Check its spelling");

@@ -1,6 +1,14 @@
 // The command `mainstay export` writes a collection as NDJSON or CSV, one page at a time. With
 // --resume, it continues after the last complete line of an existing file. The code calls the
 // existing content of that file "held".
+//
+// export_file() checks the options and opens the file, read_held() finds the last key of a file
+// that is resumed, and Export writes the records after that key. A CSV export may read the
+// collection twice, because it must know its columns before it writes the header.
+//
+// A ledger is exported like any collection, but the API names the key of an entry `id` and its
+// value `entry`. With --spreadsheet, a text cell that a spreadsheet would convert, such as 007, is
+// protected with a leading apostrophe. An answers::SheetColumn decides that for each column.
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
@@ -43,6 +51,7 @@ struct ExportOptions {
   bool csv = false, ledger = false;
   std::string time_column;  // For a ledger, the CSV column that holds the posting time.
 
+  // id_member() and content_of() locate the key and the value in a listed record or ledger entry.
   std::string id_member() const { return ledger ? "id" : "key"; }
   const json::Value* content_of(const json::Value& record) const {
     return record.find(ledger ? "entry" : "value");
@@ -155,9 +164,10 @@ Result<Held> read_held(ExportOptions& options) {
   return held;
 }
 
-// Returns the NDJSON line of a record. The author is nested inside the `revision` field. Earlier
-// releases recognize an exported line by its four top-level fields. With a fifth field, their
-// import would store the whole line as the record's value.
+// Returns the NDJSON line of a record. With --authors, the author is moved into the `revision`
+// field, as in "revision":{"number":7,"author":…}. The import of earlier releases recognizes an
+// exported line by its four top-level fields. If `author` were a fifth field, that import would
+// store the whole line as the record's value.
 std::string ndjson_line(const json::Value& record) {
   const json::Value* author = record.find("author");
   const json::Value* revision = record.find("revision");
@@ -181,6 +191,8 @@ class Export {
   // Writes all records after those in `held`. Returns the total number of records in the output.
   Result<std::uint64_t> all(const Held& held) {
     count_ = held.records;
+    // The CSV columns come from the header of a resumed file, or else from --columns (`chosen_`),
+    // or else from a survey of all records.
     chosen_ = options_.csv && held.bytes == 0 && !options_.columns.empty();
     if (options_.csv) {
       TRY(survey(held.bytes == 0 && !chosen_));
@@ -204,8 +216,8 @@ class Export {
     if (has_decimals_) print_decimal_point_notice(run_);
     if (!options_.csv && !options_.columns.empty())
       print_notice(run_, "--columns has no effect, because the format is not CSV");
-    // The file does not record when or from which collection it was written. The tool therefore
-    // cannot check the resumed part, and warns about it.
+    // A resumed file does not record when or from which collection its first part was written. The
+    // tool cannot check whether that part is still current, so it warns the user.
     if (held.records != 0)
       print_notice(
           run_,
@@ -328,9 +340,12 @@ class Export {
   std::uint64_t count_ = 0;
   bool has_decimals_ = false;
   bool chosen_ = false;  // True if the user chose the columns with --columns.
+  // The names in `options_.columns`, for fast lookup.
   std::set<std::string> columns_;
   std::set<std::string> found_;  // The chosen columns that some record has.
   std::set<std::string> typed_;  // The columns that contain values other than text.
+  // With --spreadsheet, `keys_` formats the cells of the key column, and `kinds_` those of the
+  // other columns, by column name.
   answers::SheetColumn keys_{"key"};
   std::map<std::string, answers::SheetColumn> kinds_;
   // The fields that have no column, each with the key of its first record.

@@ -1,9 +1,18 @@
 // The command `mainstay import` writes the records or ledger entries of a file into a collection,
-// in batches.
+// in batches. An "item" is one such record or entry. The collaborators are:
+//
+//   ImportSource  reads the file and yields its items; an invalid item has a `fault`
+//   ImportWriter  sends a batch, and counts the written, unchanged and rejected items
+//   ImportReview  looks up the stored record of an item, and reports what the file changes in it
+//   PositionFile  stores how much of the file has been imported (an ImportPosition)
+//   Changes       reads the change feed, to find the records that were changed after a revision
 //
 // The command saves the position up to which all lines are written, so that an interrupted import
 // can resume. Each line has an idempotency key that is derived from the file's name, the line's
 // number and its content. A line that is sent again is therefore not applied twice.
+//
+// import_file() first skips to the saved position. It then calls plan_import() for a dry run
+// (`run.plan`), check_repeated_import() if the whole file was imported before, or Import::all().
 #include <algorithm>
 #include <ostream>
 #include <set>
@@ -43,7 +52,8 @@ int print_tally(const Run& run, const ImportCommand& options, const ImportWriter
   return tally.refused == 0 ? 0 : exit_code_of(Errc::conflict);
 }
 
-// For a record write, looks up the stored record and adapts the item to it.
+// Looks up the stored record with the item's key, and uses it to restore what a table cannot carry,
+// such as the types of fields. Does nothing for a ledger entry or an invalid item.
 Result<void> adapt_to_stored(ImportItem& item, ImportSource& source, ImportReview& review) {
   if (item.write.find("put") == nullptr) return {};
   TRY(review.look_up(item));
@@ -52,6 +62,10 @@ Result<void> adapt_to_stored(ImportItem& item, ImportSource& source, ImportRevie
 }
 
 // Reads the items of the file and writes them in batches. After each batch, it saves the position.
+//
+// Most items go straight into the current batch, `items_`. Ledger entries whose order matters (see
+// depends_on_order()) wait in `held_` until the end of the file, and are then sorted and sent.
+// go_to() advances `reached_` in memory, and send() saves it after the batch has been written.
 class Import {
  public:
   // `newest` is the cluster's current revision.
@@ -135,7 +149,9 @@ class Import {
         items_.size() >= (continues_transaction ? limits::batch_operations_max : options_.batch) ||
         bytes_ + bytes > batch_bytes_max;
     if (full || keys_.contains(item.key)) TRY(send());
-    // An invalid line will stop the import, so its batch is sent before any later line is added.
+    // Without --keep-going, the node's rejection of an item stops the import. If the item already
+    // fails the local check against the declaration, its batch is sent at once, so that no later
+    // line is written with it.
     const bool stops =
         !options_.keep_going && !check_import_item(item, options_.source.declaration);
     bytes_ += bytes;
@@ -202,6 +218,8 @@ Result<void> reject_changed(Run& run, const ImportCommand& options, const Import
   Changes changes{run, options.source.collection};
   std::uint64_t changed = 0, line = UINT64_MAX;
   for (const auto& [key, at] : review.differing()) {
+    // any() is called to load the change feed after `ended`, which only the first call does.
+    // unknown() is then true if that part of the feed has expired.
     TRY(changes.any(ended));
     if (!changes.unknown() && !changes.is_newer(key, ended)) continue;
     ++changed;
@@ -318,6 +336,7 @@ Result<int> import_file(Run& run, ImportCommand options) {
   ImportReview review{run, options.source, collection};
   // To resume, the lines of the earlier run are read again and compared with the stored records.
   if (from.items != 0) {
+    // `pass` tells the review about each skipped item, so that it can note the differing ones.
     const auto pass = [&](ImportItem& item) -> Result<void> {
       TRY(review.look_up(item));
       source.fit_to_stored(item);

@@ -1,8 +1,19 @@
 // The part of ImportSource that converts the cells of a table to JSON values, starting at
-// read_cells(). The check_ functions change nothing. They add "notes", which are warnings about
-// cells that a spreadsheet may have damaged.
+// read_cells(). A table is a CSV file or a sheet of an Excel workbook. Only a workbook says which
+// cells are numbers (is_number_cell()) and how it displays them (display_of()).
 //
-// A "code" is an identifier such as an item or lot number, which must stay text.
+// The file has three kinds of functions:
+//
+//   read_…           convert a cell according to the kind of its column
+//   check_…, note…   change no value, but add a "note", which is a warning for the user about a
+//                    cell that a spreadsheet may have damaged
+//   fit_to_stored()  restores the types of fields from the stored record, using keep_type()
+//
+// A note can be conditional, because later rows may confirm or refute a suspicion. notices()
+// decides at the end which notes are shown.
+//
+// A "code" is an identifier such as an item or lot number, which must stay text. A schema's check()
+// returns a violation, so a true result means that the value is invalid.
 //
 // The saved position of an import contains a hash of its lines. The conversion runs after a line is
 // hashed, so that positions saved by earlier releases stay valid.
@@ -98,7 +109,8 @@ const text::NumberDisplay& ImportSource::display_of(const std::string& column) c
 // applies only to numbers that are written as text.
 Result<json::Value> ImportSource::value_of_cell(const std::string& column,
                                                 const std::string& field) const {
-  // If the cell's format shows a number like a code, such as 012-345, `unmasked` has the number.
+  // A cell's format can display a number as a code, such as 012-345. `field` is then the displayed
+  // text, and `unmasked` has the stored digits, which are parsed instead.
   if (const std::string& stored = display_of(column).unmasked; !stored.empty())
     return json::parse(stored);
   return is_number_cell(column) ? json::parse(field) : typed(column, field);
@@ -108,7 +120,8 @@ ImportSource::Note& ImportSource::note(const std::string& topic, std::string not
                                        std::uint64_t line) {
   const auto [at, is_new] = notes_.try_emplace(topic, Note{std::move(notice)});
   Note& one = at->second;
-  // Each later line is counted once as a repetition, and the first few are listed.
+  // The note's text already names its first line. Each further line with the same topic counts as
+  // one repetition, however many of its cells match, and the first few of these lines are listed.
   if (std::exchange(one.last_line, line) != line && !is_new && line != 0 &&
       ++one.repeats <= repeated_lines_named_max)
     one.lines.append(one.repeats == 1 ? "" : ", ").append(std::to_string(line));
@@ -207,8 +220,11 @@ void ImportSource::check_dates(const text::TableRow& row) {
 void ImportSource::check_separators(const text::TableRow& row) {
   if (!row.fault.empty() || row.is_note) return;
   if (!row.doubt.empty()) note("quote", row.doubt + repair_advice(options_), row.line);
-  // `surplus` is the row's number of extra fields, and `wide` is the line to report. If this row
-  // has fewer extra fields than all earlier rows, the earlier minimum is reported instead.
+  // `surplus` is a row's number of extra fields, and `wide` is the line to report, or 0. A row is
+  // reported if its surplus exceeds the smallest surplus so far. A row with a new minimum shows
+  // that the earlier rows were too wide, so the first line with the previous minimum is reported.
+  // For example, if lines 2, 3 and 4 have the surpluses 1, 0 and 1, line 3 reports line 2, and line
+  // 4 reports itself.
   std::uint64_t wide = row.surplus > least_surplus_ ? row.line : 0;
   if (least_surplus_line_ == 0 || row.surplus < least_surplus_) {
     wide = std::exchange(least_surplus_line_, row.line);
@@ -238,6 +254,8 @@ void ImportSource::check_thousands(const std::string& column, const std::string&
   note_cell(column, field, what).needs_decimal_comma = table.separator() == ',';
 }
 
+// Checks a cell that is imported as text for known kinds of damage and for a leftover apostrophe.
+// In a workbook, it also checks for a code that was stored as a number.
 void ImportSource::check_text(const std::string& column, const std::string& field) {
   std::string what;
   if (const std::string_view damage = text::damage_of(field); !damage.empty())
@@ -303,8 +321,16 @@ void ImportSource::check_layout(const json::Value& row, bool is_sum) {
               "it is one, delete the record, and check the rows below it");
 }
 
-// Converts each cell of a row according to the kind of its column. The columns of --as-json were
-// parsed earlier.
+// Converts each cell of a row. kind_of_column() selects the conversion:
+//
+//   quantity  a decimal number that is stored as text
+//   typed     parsed as JSON, because the declaration does not allow text
+//   moment    a timestamp, which is converted to UTC
+//   choice    a value of an `enum` in the schema that lists both text and other values
+//   text      left unchanged and checked for damage
+//
+// The `data` column of a ledger is parsed as JSON if it starts with a brace. The columns of
+// --as-json were parsed earlier, and are converted here only if they are quantities.
 Result<void> ImportSource::read_cells(json::Value& row) {
   const bool has_scaled = std::ranges::any_of(displays_, &text::NumberDisplay::is_scaled);
   for (auto& [column, cell] : row.members()) {
@@ -320,6 +346,8 @@ Result<void> ImportSource::read_cells(json::Value& row) {
                 "not as shown");
     if (is_amount) check_thousands(column, cell.text());
     if (kind == ColumnKind::quantity && !(is_json_column && cell.is(json::Type::string))) {
+      // If the conversion fails but the cell is a valid decimal as written, the cell is kept and
+      // the error becomes a warning.
       if (auto read = read_quantity(column, cell); !read) {
         if (!Decimal::parse(cell.text())) return read;
         note("quantity " + column,
@@ -332,7 +360,8 @@ Result<void> ImportSource::read_cells(json::Value& row) {
     if (kind == ColumnKind::typed && column != options_.key) {
       TRY_ASSIGN(cell, value_of_cell(column, cell.text()));
     } else if (kind == ColumnKind::typed && is_whole_number(cell.text())) {
-      // A numeric key loses its leading zeros in the value, which JSON does not allow.
+      // The key column must be a number in the record's value. JSON does not allow leading zeros,
+      // so the key "007" becomes the number 7 there.
       const std::string& digits = cell.text();
       cell = json::Value::number(
           digits.substr(std::min(digits.find_first_not_of('0'), digits.size() - 1)));
@@ -402,12 +431,15 @@ void ImportSource::fit_to_stored(ImportItem& item) {
   const json::Value given = value;
   if (!value.is(json::Type::object)) {
     keep_type("value", value, stored);
-    // A table with only the columns "key" and "value" holds whole values, which are left alone.
+    // In a table with only the columns "key" and "value", each cell holds a record's whole value,
+    // so an object is left unchanged. In any other table, each field of the object is adjusted.
   } else if (options_.key != "key" || std::get<text::Table>(reader_).columns().size() != 2 ||
              !std::get<text::Table>(reader_).column("value")) {
     for (auto& [column, cell] : std::exchange(value.members(), {}))
       if (keep_type(column, cell, stored->find(column)))
         value.members().emplace_back(std::move(column), std::move(cell));
+    // If the stored value has a field for the key, and it equals the item's key, that field is kept
+    // with its stored type.
     if (const json::Value* key = stored->find(options_.key);
         key != nullptr && (*key == text(item.key) || json::to_text(*key) == item.key))
       value.set(options_.key, *key);

@@ -54,7 +54,9 @@ Result<void> Changes::read(std::uint64_t after, std::uint64_t until) {
         last = {revision, {}};
     }
     const std::uint64_t next = number_at(*page, "next");
-    if (next <= after) return {};  // An empty page is not the end, so only `next` decides.
+    // A page without changes does not mean that the feed has ended. The feed has ended only when
+    // the cursor `next` stops advancing.
+    if (next <= after) return {};
     after = next;
   }
   return {};

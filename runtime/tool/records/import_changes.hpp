@@ -32,6 +32,7 @@ class Changes {
   void add(const std::string& key, std::uint64_t revision, const json::Value& value);
 
  private:
+  // Reads the feed into `last_`, from the revision `after` until it reaches `until` or its end.
   Result<void> read(std::uint64_t after, std::uint64_t until);
 
   Run& run_;

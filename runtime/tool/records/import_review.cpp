@@ -1,3 +1,11 @@
+// Stored records are fetched in two ways. At first, look_up() sends one request for each key. When
+// those requests have cost as much as listing the collection, read_all() copies all records into a
+// temporary file, which serves the later lookups. With 50,000 records, that happens after 500
+// lookups.
+//
+// Most sets and maps hold a 64-bit hash of a key, written xxh3_128(key)[0], instead of the key.
+// `item.stored` is the record as the API lists it, with its content under "value", or under "entry"
+// for a ledger.
 #include "runtime/tool/records/import_review.hpp"
 
 #include <algorithm>

@@ -1,7 +1,9 @@
 // Compares the lines of an import with the stored records, and reports the differences to the user.
-// A file does not show which of its values are intended edits and which are outdated. Neither the
-// stored outcome of a write nor a saved position shows how a record has changed since. The review
+// A file does not show which of its values are intended edits and which are outdated. The review
 // therefore reports every difference, whatever its cause.
+//
+// The import calls look_up() for a line before it writes the line. It then reports what happened to
+// the line with written(), passed() or present(), and calls print_notices() at the end.
 #pragma once
 
 #include <cstdint>
@@ -53,19 +55,25 @@ class ImportReview {
     std::multimap<std::uint64_t, std::string, std::greater<>> newest;
   };
 
+  // Lists the stored records that match `query`, and calls `take` for each until it returns false.
   Result<bool> each_stored(const std::string& query,
                            const std::function<bool(const json::Value&)>& take);
+  // Adds `key` to `deleted_` if its record was deleted. An empty key adds all deleted records.
   Result<void> read_deleted(const std::string& key);
+  // Copies all stored records into `spool_`.
   Result<void> read_all();
   bool matches_stored(const ImportItem& item) const;
   // Records the difference in one field, if there is any. A null pointer means an absent field.
   void compare(const ImportItem& item, const std::string& field, const json::Value* before,
                const json::Value* after);
+  // Warns about lines whose ledger entries already existed and have been reversed since.
   Result<void> print_reversed();
 
   Run& run_;
   const ImportOptions& options_;
+  // The collection's numbers of records and of deleted records when this object was created.
   const std::uint64_t records_, tombstones_;
+  // The numbers of lookups and of calls to passed().
   std::uint64_t reads_ = 0, passed_ = 0;
   // `has_all_` is true if all stored records have been copied to `spool_`, a temporary file.
   // `is_incomplete_` is true if some of them could not be read.
