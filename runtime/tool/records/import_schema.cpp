@@ -1,3 +1,10 @@
+// A row is a JSON object with one field for each column of the file. `options.key` names the column
+// that holds the record's key, and `options.json_columns` lists the columns whose cells contain
+// JSON.
+//
+// Schema::check() returns the first violation of the schema, so its result is true for an INVALID
+// value. json::step_to("qty") returns the JSON pointer "/qty". An empty json::Value, written {}, is
+// null.
 #include "runtime/tool/records/import_schema.hpp"
 
 #include <algorithm>
@@ -37,7 +44,9 @@ void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportO
   const auto may_yield = [&](const json::Member& field) {
     return field.first == key ? !is_required(key) : is_table && is_empty_cell(field.second);
   };
-  // Fixes one violation per pass, and stops at the first one that no such field has caused.
+  // Each pass asks the schema for its first violation, and removes or nulls the field that caused
+  // it. The loop stops if the row is valid, or if may_yield() does not allow a change to that
+  // field.
   while (std::ranges::any_of(row.members(), may_yield)) {
     const auto violation = schema.check(row);
     const auto cause = std::ranges::find_if(row.members(), [&](const json::Member& field) {
@@ -83,6 +92,8 @@ const json::Value* schema_of_column(const ImportOptions& options, const std::str
   return field;
 }
 
+// Fails with `invalid_argument` if `value` violates the collection's schema. `under` is the value's
+// JSON pointer for the error message, such as "/data" in a ledger entry.
 Result<void> check_imported(const record::Declaration& declaration, const json::Value& value,
                             std::string_view under) {
   if (declaration.schema)

@@ -1,5 +1,6 @@
-// Adapts the rows of an imported file to the collection's declaration, and validates them. These
-// functions do no I/O.
+// Adapts the rows of a file that `mainstay import` reads to the collection's declaration, and
+// validates them. ImportOptions holds the command's options and that declaration. An ImportItem is
+// one record or ledger entry from the file. These functions do no I/O.
 #pragma once
 
 #include "runtime/tool/records/import_source.hpp"
@@ -26,8 +27,9 @@ bool is_indexed_column(const ImportOptions& options, const std::string& column);
 // Returns the record value or ledger entry for a row. The key field stays in the value only if the
 // schema or an index names that field.
 //
-// A table cannot omit a field. Empty cells that the declaration rejects are therefore left out, or
-// become null if the field is required.
+// `is_table` is true if the row comes from a table, such as a CSV file. A table has a cell for
+// every column, so it cannot omit a field. Empty cells that the declaration rejects are therefore
+// left out, or become null if the field is required.
 json::Value content_of_row(json::Value row, const ImportOptions& options, bool is_table);
 
 // Gives an entry an empty `data` object if the ledger's schema needs one.

@@ -1,3 +1,16 @@
+// write() handles one batch in these steps:
+//
+//   1. It skips the items whose stored record already has the same value.
+//   2. It sends the rest in up to three rounds (see Round). send() splits a request that is
+//      rejected as a whole, and deliver() retries temporary failures.
+//   3. judge() counts each outcome, or queues the item in `again_` for the next round, or adds
+//      it to `refused_`.
+//   4. The items in `refused_` are reported in line order.
+//
+// The review is told whether a line was written (written()), was skipped as imported before
+// (passed()), or is an entry that the ledger already has (present()). `item.stored` is the record
+// as it was before the import. `item.revision` is 0 unless the item is an entry of an exported
+// ledger.
 #include "runtime/tool/records/import_writer.hpp"
 
 #include <algorithm>
@@ -74,7 +87,8 @@ bool ImportWriter::is_unchanged(const ImportItem& item) {
   const json::Value* stored = item.stored.find("value");
   if (stored == nullptr) return false;
   const std::uint64_t key = xxh3_128(item.key)[0];
-  // The write is not skipped if this import has already changed the record. JSON equality ignores
+  // The write is not skipped if this import has already changed the record, either in this run
+  // (`replaced_`) or in an interrupted run (a revision after `began_.first`). JSON equality ignores
   // the order of the fields, but also treats 2.4 and 2.40 as equal. The text lengths tell those
   // apart.
   if (!replaced_.contains(key) && number_at(item.stored, "revision") <= began_.first &&
@@ -99,6 +113,7 @@ Result<void> ImportWriter::write(const std::vector<ImportItem>& items) {
   TRY(send(std::exchange(again_, {}), Round::anew));
   TRY(retry_exported());
   if (refused_.empty()) return {};
+  // The pointers point into `items`, so this sorts the rejected items by line.
   std::ranges::sort(refused_, {}, [](const auto& one) { return one.first; });
   const std::string others = fate_of_others(items);
   for (const auto& [item, why] : std::exchange(refused_, {}))
@@ -154,6 +169,13 @@ Result<void> ImportWriter::send(const Items& items, Round round) {
   return {};
 }
 
+// Sends one POST /v1/batch. Every retry has the same idempotency keys, so no write is applied
+// twice. There are three kinds of retry:
+//
+//   - A request with an unknown outcome is repeated once, without a pause.
+//   - If some writes are undecided (see is_decided()), the request is sent up to
+//     `attempts_max` times, with growing pauses.
+//   - While the cluster reports `busy`, the request is repeated for up to `overload_wait_max`.
 Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
   json::Array writes;
   for (const ImportItem* item : items) {
@@ -195,6 +217,16 @@ Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
   }
 }
 
+// Classifies the outcome of one write. For example, let the import begin at revision 100, and let
+// this run resume it at revision 150. A successful outcome then means:
+//
+//   revision 90   An earlier import wrote the line. If the record no longer has that value,
+//                 the line is queued for the next round.
+//   revision 120  The interrupted run wrote the line. It is queued only if the record has
+//                 changed to another value after revision 150.
+//   revision 160  This run wrote the line.
+//
+// Successful ledger entries are never queued, and neither is any item in the round `anew`.
 Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outcome, Round round) {
   if (number_at(outcome, "status") >= 400) {
     Error why = error_of(outcome);
@@ -205,7 +237,8 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
       return fail(why.code, "line " + std::to_string(item.line) + " (" + item.key + "): " +
                                 why.message + ". Run the command again to resume at this line");
     // The rejection may be the stored outcome of an earlier attempt, whose cause has been fixed
-    // since. It is final only in the last round.
+    // since. It is final only in the last round. If the import was not resumed, the rounds `again`
+    // and `anew` would use the same key, so `again` is the last round.
     const bool last =
         round == Round::anew || (round == Round::again && began_.first == began_.again);
     if (last)
@@ -219,7 +252,9 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
   const std::uint64_t revision = number_at(outcome, "revision");
   const bool is_of_earlier_import = revision <= began_.first;
   const bool is_changed = flag_at(outcome, "changed", true);
-  // The stored outcome of an earlier run does not show whether the record has changed since.
+  // This may be the stored outcome of an earlier run, which does not show whether the record has
+  // changed since. undid() reads the change feed, and returns true if the record no longer has the
+  // item's value.
   if (!options_.ledger && round != Round::anew && revision <= began_.again) {
     TRY_ASSIGN(const bool undone, changes_.undid(revision, item.key, item.value()));
     // The line is written again if an earlier import wrote it, or if the record has changed during
@@ -233,6 +268,7 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
     review_.present(item);
   } else {
     review_.written(item);
+    // Once `changes_` has read the feed, it must be told about the writes of this run.
     if (changes_.is_read()) changes_.add(item.key, revision, item.value());
   }
   ++(!is_of_earlier_import && is_changed ? tally_.written : tally_.unchanged);

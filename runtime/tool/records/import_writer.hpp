@@ -1,5 +1,10 @@
-// Writes the items of an import in batches. It distinguishes errors that a line causes from errors
-// of the cluster, which would affect every line.
+// Writes the items of `mainstay import` in batches. An ImportItem is one record or ledger entry
+// from a line of the file. The writer distinguishes errors that a line causes from errors of the
+// cluster, which would affect every line.
+//
+// An "import" is the loading of one file. If it is interrupted and resumed, it consists of several
+// "runs" of the command. The writer reports the result of each line to an ImportReview, which later
+// tells the user how the file differs from the stored records.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +21,8 @@ namespace mainstay::tool {
 
 class ImportWriter {
  public:
+  // The numbers of lines that this import wrote, that were already stored, and that were rejected
+  // and skipped.
   struct Tally {
     std::uint64_t written = 0, unchanged = 0, refused = 0;
   };
@@ -46,9 +53,11 @@ class ImportWriter {
   const Tally& tally() const { return tally_; }
 
  private:
-  // A node responds to a known idempotency key with the stored outcome, which may be outdated. For
-  // example, the line was rejected for a cause that has been fixed, or its record has changed
-  // since. Such a line is sent again with a different key, in up to three rounds.
+  // Each line has its own idempotency key, which is the same whenever the same file is imported. A
+  // node responds to a known key with the stored outcome, and does not run the write again. That
+  // outcome may be outdated. For example, the line was rejected for a cause that has been fixed, or
+  // its record has changed since. Such a line is sent again with a different key, in up to three
+  // rounds.
   enum class Round : std::uint8_t {
     first,  // Uses the line's own key, so that the writes of an interrupted run are not repeated.
     // Resends lines that were rejected, or that an earlier import wrote and that have changed
@@ -59,8 +68,12 @@ class ImportWriter {
     anew,
   };
   using Items = std::vector<const ImportItem*>;
+  // Returns true if the write can be skipped, because the stored record already has the item's
+  // value. Otherwise, if the record exists, it adds the key to `replaced_`.
   bool is_unchanged(const ImportItem& item);
+  // Sends the items with the idempotency keys of `round`, and passes each outcome to judge().
   Result<void> send(const Items& items, Round round);
+  // Sends the rejected entries of an exported ledger again, because they may depend on later lines.
   Result<void> retry_exported();
   // Describes which other lines of the batch were imported, for the error about a rejected line.
   std::string fate_of_others(const std::vector<ImportItem>& items) const;
@@ -68,6 +81,7 @@ class ImportWriter {
   Result<json::Array> deliver(const Items& items, Round round);
   // Counts an item's outcome, or queues the item for the next round, or marks it as rejected.
   Result<void> judge(const ImportItem& item, const json::Value& outcome, Round round);
+  // Returns the item's idempotency key for this round.
   std::string operation_of(const ImportItem& item, Round round) const;
 
   Run& run_;
@@ -75,6 +89,7 @@ class ImportWriter {
   ImportReview& review_;
   const Begin began_;
   const bool keep_going_;
+  // Reads the collection's change feed, to find out whether a record has changed since a write.
   Changes changes_;
   // The items for the next round.
   Items again_;
@@ -82,6 +97,8 @@ class ImportWriter {
   std::unordered_set<std::uint64_t> replaced_;
   // The rejected items of the current batch.
   std::vector<std::pair<const ImportItem*, Error>> refused_;
+  // The number of passes that retry_exported() has made. It is mixed into the idempotency keys, so
+  // that each pass has fresh keys.
   std::uint64_t retries_ = 0;
   Tally tally_;
 };

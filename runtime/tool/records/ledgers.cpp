@@ -1,5 +1,5 @@
 // The commands `mainstay ledger post`, `entries` and `balances`, which post entries to a ledger and
-// list its entries and balances.
+// list its entries and balances. `run.plan` is true in a dry run.
 #include <algorithm>
 #include <ostream>
 #include <set>

@@ -1,3 +1,12 @@
+// The nodes select and delete the records, and these commands request that work page by page:
+//
+//   purge        archives records in local files, and then deletes them
+//   erase        finds a text in all records, and erases the hub's copies that contain it
+//   flow shrink  sets how long an adapter keeps the documents that it has sent
+//
+// A page of a purge has one "part" for each collection from which it removes records. `run.plan` is
+// true in a dry run. If the cluster is paired with another region, a write there could bring a
+// purged record back. The purge therefore checks the replication link before and after its work.
 #include "runtime/tool/records/purge.hpp"
 
 #include <map>
@@ -110,6 +119,9 @@ bool turn_page(const json::Value& page, json::Value& request) {
   return next != nullptr;
 }
 
+// The sums over all pages of a purge. `unfinished` counts the records that were kept because they
+// are unfinished or have recent related records. `refused` counts the records that the node kept
+// for a stated reason, and `timers` counts the pending timers that the purge deletes.
 struct PurgeTotals {
   std::map<std::string, std::uint64_t> collections;
   std::uint64_t records = 0, scanned = 0, unfinished = 0, refused = 0, timers = 0;

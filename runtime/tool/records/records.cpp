@@ -1,4 +1,5 @@
 // The commands `mainstay get`, `put`, `patch` and `delete`, which read or write a single record.
+// `run.plan` is true in a dry run.
 #include <ostream>
 
 #include "runtime/tool/commands.hpp"

@@ -44,8 +44,9 @@ Result<json::Value> next_page(Run& run, WatchOptions& options) {
   for (const std::string& collection : options.collections)
     target += (&collection == &options.collections.front() ? "&collection=" : ",") +
               http::percent_encode(collection);
-  // A request for "now" does not wait, so that the start is fixed to a revision at once. Otherwise,
-  // a retry after a lost response would skip changes.
+  // A request with `after=now` does not wait, so that its response converts "now" to a revision at
+  // once. If it waited and its response was lost, the retry would start at a later "now" and miss
+  // the changes in between.
   const bool at_once = options.end || options.after == "now";
   target += "&wait=" + std::to_string((at_once ? Millis{0} : poll_wait).count());
   auto reply = run.ask({http::Method::get, target, {{"Accept", "application/json"}}},
@@ -93,7 +94,8 @@ void warn_of_cut_commit(const Run& run, const json::Value& last) {
 Result<int> watch(Run& run, WatchOptions options) {
   std::uint64_t end = 0;
   if (options.end) {
-    // The end must be known, because an empty page does not mark it.
+    // With --end, the command stops at the revision that is the newest at this point. An empty page
+    // cannot serve as the signal to stop, because more changes may follow it.
     TRY_ASSIGN(end, newest_revision(run));
   }
   for (std::uint64_t shown = 0;;) {

@@ -1,5 +1,6 @@
 // The `mainstay region` commands, which pair two clusters, monitor their link and fail over between
-// them. The tool only sends requests. The nodes plan and validate every action.
+// them. The tool only sends requests. The nodes plan and validate every action. `run.plan` is true
+// in a dry run.
 //
 // The "peer" is the other region. A "home" is a region's exclusive right to write to certain
 // collections, and a region needs a valid "lease" to use it.

@@ -9,6 +9,9 @@
 // A candidate that agrees in some round is dropped. A candidate that stays different and unchanged
 // is reported as a difference. A candidate that is left after the last round is reported as
 // "changing".
+//
+// A Side is the connection to one region, and a RegionPair holds both sides. RegionPair::catch_up()
+// waits until each region has merged the other's earlier writes.
 #include "runtime/tool/region/region_compare.hpp"
 
 #include <algorithm>
@@ -134,9 +137,10 @@ Result<std::optional<ItemState>> look_up_again(const Side& side, const Candidate
   return std::optional<ItemState>{};
 }
 
-// Returns true if the region `side` was only lagging. That is the case if, after the observation in
-// `item.seen`, its record took the value that was observed in the other region. `own` is the index
-// of `side` in `item.seen`.
+// Returns true if a record differed only because the region `side` was lagging. For example,
+// `item.seen` has the value A for this region and B for the other. The result is true if this
+// region's history shows a version with the value B after that observation. `own` is the index of
+// `side` in `item.seen`.
 Result<bool> has_followed(const Side& side, const Candidate& item, std::size_t own) {
   const std::optional<ItemState>& wanted = item.seen.at(1 - own);
   const std::uint64_t since = item.seen.at(own).value_or(ItemState{}).revision;
@@ -162,8 +166,9 @@ Result<bool> matches_its_entries(const Side& side, const Candidate& item) {
   TRY_ASSIGN(const std::uint64_t first, newest_revision(*side.run));
   TRY_ASSIGN(const auto seen, look_up_again(side, item));
   TRY_ASSIGN(const std::uint64_t last, newest_revision(*side.run));
-  // The total change of the balance in each revision. All entries up to revision `first` are added
-  // to the element `first`.
+  // `changes` maps each revision to the amount by which its entries changed the balance. The
+  // entries of all earlier revisions are counted under the revision `first`. A running sum over the
+  // map then gives the balance at each revision from `first` on.
   std::map<std::uint64_t, Decimal> changes{{first, {}}};
   const auto add = [&changes, first](const json::Value& entry) -> Result<void> {
     Decimal& total = changes[std::max(first, number_at(entry, "revision"))];
@@ -247,6 +252,7 @@ class RegionComparer {
   }
 
  private:
+  // Runs phase 1. It compares the declarations, and then the contents of each collection.
   Result<void> list_all(const std::vector<std::string>& wanted) {
     std::array<DeclaredCollections, 2> declared;
     std::map<std::string, ItemStates> declarations;
@@ -270,6 +276,8 @@ class RegionComparer {
     return {};
   }
 
+  // Compares the records of a collection, or the entries and balances of a ledger. `declared` holds
+  // the collection's declaration in both regions.
   Result<void> list_contents(const std::string& collection, const ItemStates& declared) {
     if (!have_comparable_contents(declared)) return {};
     if (!declared[0].value_or(ItemState{}).is_ledger) return list_both(listed_records, collection);

@@ -20,7 +20,7 @@ struct RegionStatus {
 
   // True if the cluster is one of two regions that replicate to each other.
   bool paired = false;
-  // The primary is the region that holds the default home.
+  // True if this region is the primary, which is the region that holds the default home.
   bool is_primary = false;
   // A region may use its homes only while it has a valid lease, which it must renew regularly.
   bool has_lease = false;

@@ -87,8 +87,10 @@ void RestoreEffects::add_created(const std::vector<std::string>& keys) {
 }
 
 void RestoreEffects::warn_of_followers() const {
-  // Each row holds the change feed position of one actor kind, whose name is the row's key. Its
-  // field `loaded` lists the kind's follow rules, each of which starts with a collection's name.
+  // A durable actor kind can "follow" a collection, which means that it receives the collection's
+  // changes. The two collections that are read below have one row for each such kind, with the
+  // kind's name as the key. The row's field `loaded` lists the kind's follow rules. Each rule
+  // starts with the name of the followed collection and a space.
   std::set<std::string> kinds;
   const auto take = [&](const json::Value& row) {
     if (const json::Value* position = row.find("value"))

@@ -1,5 +1,7 @@
-// Warns about the side effects of restoring records. A restore changes only the records themselves,
-// and not the related state of the integration hub or of durable actors.
+// Warns about the side effects of restoring records to earlier values in a running cluster. Such a
+// restore changes only the records themselves, and not the related state of the integration hub or
+// of durable actors. In this file, `revision` is always the cluster's revision at the restore
+// point.
 #pragma once
 
 #include <map>
@@ -20,9 +22,11 @@ class RestoreEffects {
   // `revision`. It then adds a warning that the record is not restored.
   Result<bool> was_purged(const std::string& key, std::uint64_t revision);
   // Adds the warnings for replacing the current value `now` with the old value `then`. For a
-  // deleted record, `now` is its last value. One warning says that the hub will not apply the
-  // inbound message again that wrote `now`. Another says that a replaced unit conversion factor
-  // still applies to the inventory moves of its time.
+  // deleted record, `now` is its last value. There are two cases:
+  //
+  //   - An inbound message wrote `now`. The hub will not apply that message a second time.
+  //   - The restore replaces a unit conversion factor of an item. The inventory moves that were
+  //     made with that factor keep using it.
   void add(const std::string& key, const json::Value& now, const json::Value& then);
   // Adds a warning about a record that was both created and deleted after `revision`.
   Result<void> add_vanished(const std::string& key, std::uint64_t revision);

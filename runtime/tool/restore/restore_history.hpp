@@ -35,8 +35,12 @@ Result<std::optional<json::Value>> record_written_by(Run& run, const std::string
                                                      std::uint64_t revision);
 
 // Finds writes of the other region that lost a conflict when they arrived here. Such a write is
-// missing from this region's history, and is stored only in the conflict. If it was made before the
-// restore point, and the winning write after it, the losing write may be the value to restore.
+// missing from this region's history, and is stored only in the conflict. It may still be the value
+// to restore.
+//
+// For example, the other region writes B at 10:00, and this region writes C at 10:05. B arrives
+// afterwards and loses against C. A restore to 10:02 should give B, but the local history has only
+// the older value A for that time.
 class OverwrittenWrites {
  public:
   // Finds such writes from before the restore point. Warns if more writes may still arrive.
