@@ -107,8 +107,8 @@ void AccountBook::acknowledge(const Transfer& transfer, std::int64_t number, Mil
   if (!numbers_.at(transfer.from).insert(number).second || number <= transfer.after)
     evidence_.wrong(check::turns, fmt::format("account {} gave the number {} twice or out of order",
                                               transfer.from, number));
-  // Checks for a hung shard here. A later fault may restart it, so the final state would not show
-  // the hang.
+  // A shard of actors that hangs is detected here, by the duration of the call. A later fault may
+  // restart the shard, so the comparison at the end of the run would not show the hang.
   if (took > accounts_rest_within)
     evidence_.wrong(check::turns,
                     fmt::format("account {} did not reply for {} ms", transfer.from, took.count()));
@@ -159,8 +159,8 @@ void AccountBook::compare(Courier& courier, const std::atomic<bool>& interrupted
   }
 }
 
-// The time limit of a turn is raised, so that a frozen node or a busy machine does not make a turn
-// fail.
+// The definition raises the time limit of a turn (`turn_within`), so that a frozen node or a busy
+// machine does not make a turn fail.
 Result<void> define_accounts(const std::filesystem::path& services,
                              const std::filesystem::path& tool) {
   std::error_code error;

@@ -1,6 +1,9 @@
 // The torture test's workload for durable actors. Each actor is an account that numbers its calls,
 // sends money to other accounts, books a dock and sets timers. The `mainstay` tool itself serves as
 // their worker program.
+//
+// A "turn" is an actor's handling of one call, message or timer. A Courier sends the requests, and
+// the Evidence collects the violations that the checks find.
 #pragma once
 
 #include <array>

@@ -24,7 +24,7 @@ struct Answer {
   std::string body;
   std::uint64_t version = 0;   // The record's version from the ETag header, or 0.
   std::uint64_t revision = 0;  // The revision of the commit, or 0.
-  // The start time in nanoseconds, on the monotonic clock that all clients share.
+  // The start and end times in nanoseconds, on the monotonic clock that all clients share.
   std::uint64_t began = 0;
   std::uint64_t ended = 0;
   std::uint32_t node = 0;  // The node that responded.

@@ -2,6 +2,10 @@
 // in the work directory, in a file named after its ID. Unsynced writes wait in `File::pending`, and
 // unsynced directory operations wait in `namings_`, until a recorded sync makes them durable.
 // build() copies the durable state, and then applies a part of the unsynced changes to the copy.
+//
+// The recording is a sequence of operations. Each is a RecordHeader, followed by a body of
+// `header.bytes` bytes that holds the written data or a path. Writes and syncs refer to a file by
+// its ID (`header.file`), which an earlier operation of the kind `name` has assigned.
 #include "runtime/torture/crash_image.hpp"
 
 #include <algorithm>
@@ -198,6 +202,7 @@ Result<void> CrashImages::carry_out(const RecordHeader& header, const std::strin
 // from the base copy, or newly created.
 Result<void> CrashImages::see_file(const RecordHeader& header, const std::string& body) {
   const std::string name = relative(body);
+  // Creates the file's entry if it has none.
   files_[header.file];
   std::error_code error;
   if (const auto at = live_names_.find(name); at != live_names_.end()) {
@@ -211,8 +216,8 @@ Result<void> CrashImages::see_file(const RecordHeader& header, const std::string
   }
   TRY(sys::File::open(content(header.file), sys::File::Mode::create));
   live_names_[name] = header.file;
-  // The path may depend on renames that are not durable yet. The file is stored under this path
-  // whether or not they survive.
+  // A new file's name is made durable at once. Its path may lead through a directory whose rename
+  // is not durable yet. The image has the file under this path even if it loses that rename.
   names_[name] = header.file;
   // For this operation, `header.offset` holds the size of the file.
   return resize(content(header.file), header.offset);
@@ -270,7 +275,9 @@ struct BlockFate {
   bool torn = false;
 };
 
-// Decides at random which unsynced writes to one file survive.
+// Decides at random which unsynced writes to one file survive. For example, a block gets four
+// writes, and its fate is `kept` = 2 and `torn`. The first two writes then survive, each sector of
+// the third survives with a chance of one half, and the fourth is lost.
 class Fates {
  public:
   Fates(Kept kept, Random& random) : kept_{kept}, random_{random} {}

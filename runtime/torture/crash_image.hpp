@@ -78,22 +78,27 @@ class CrashImages {
   CrashImages() = default;
   // Replays one recorded operation on the simulated disk.
   Result<void> carry_out(const RecordHeader& header, const std::string& body);
+  // Handles a recorded operation that assigns a file ID to a path.
   Result<void> see_file(const RecordHeader& header, const std::string& body);
   // Makes the file's changes durable that were recorded before the sync with this number began.
   Result<void> finish_sync(std::uint32_t file, std::uint64_t number);
+  // Makes the pending directory operations durable, up to the last one that affects `directory`.
   void finish_directory_sync(const std::string& directory);
   // Returns the path in `work_` that holds the durable contents of the file with this ID.
   std::filesystem::path content(std::uint32_t file) const;
+  // Converts a recorded absolute path to a path relative to `root_`.
   std::string relative(const std::string& path) const;
 
   std::filesystem::path recording_, root_, work_;
   // `position_` counts the replayed operations. `offset_` is the byte offset of the next one, and
   // `size_` is the size of the recording.
   std::uint64_t position_ = 0, offset_ = 0, size_ = 0;
+  // The unsynced state of each file, by the file's ID.
   std::map<std::uint32_t, File> files_;
   std::map<std::string, std::uint32_t> names_;  // The file ID of each path, as stored durably.
   // The file ID of each path, as the process sees it.
   std::map<std::string, std::uint32_t> live_names_;
+  // The paths of the directories that exist durably.
   std::vector<std::string> directories_;
   std::vector<DirectoryChange> namings_;  // The directory operations that are not synced yet.
   // The next provisional ID for a file of the base copy. The recording replaces it when it names

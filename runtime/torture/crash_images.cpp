@@ -3,6 +3,11 @@
 // directories ("images") as power failures would have left them, and opens each with the real
 // store. No acknowledged data may be missing.
 //
+// `lab_` starts and kills the nodes, and CrashImages builds the images from the recording. A
+// "position" is a number of recorded disk operations. Opened holds the last log index, the term and
+// the vote that the store found in an image. view() returns a node's cluster status, and
+// supervise() restarts nodes that have exited.
+//
 // `struck` is the record of the injected fault. Setting its field `left_out` marks the fault as
 // skipped, and gives the reason.
 #include <algorithm>

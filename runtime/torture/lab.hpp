@@ -90,7 +90,7 @@ class Lab {
   PacketSwitch* network() { return switch_.get(); }
   // Returns the node whose disk can be filled, or 0 if there is none.
   std::uint32_t small_disk() const { return small_disk_; }
-  // Fill the small disk almost completely, and restore its free space.
+  // fill_disk() leaves almost no free space on the small disk, and free_disk() restores its space.
   Result<void> fill_disk();
   Result<void> free_disk();
   // Copies the small disk's contents to `data.kept` for later inspection, because that disk
@@ -103,9 +103,11 @@ class Lab {
   Result<void> make_hosts();
   Result<void> choose_ports();
   Result<void> make_certificates();
+  // Creates each node's shared memory page, through which the test controls the node's hook.
   Result<void> make_hook_pages();
   void make_small_disk();
   Result<void> write_configuration(std::uint32_t node) const;
+  // Returns the node's zone or region settings as TOML text.
   std::string site_settings(std::uint32_t node) const;
   std::string address(std::uint32_t node) const;
 
@@ -114,6 +116,7 @@ class Lab {
   std::vector<Host> hosts_;
   std::vector<std::uint16_t> api_ports_, peer_ports_;
   std::unique_ptr<PacketSwitch> switch_;
+  // The hook's shared page of each node, in node order. It is empty if there is no hook.
   std::vector<Control*> controls_;
   std::uint32_t small_disk_ = 0;
   std::map<std::uint32_t, Process> processes_;

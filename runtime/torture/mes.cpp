@@ -17,8 +17,10 @@ constexpr Millis jobs_settle_max{90'000};
 constexpr int jobs_poll_ms = 100;
 
 // This definition follows the sample plant (config/examples/plant/http). The reports have
-// increasing numbers, and each poll reads the last hundred again (`overlap`). In these definitions,
-// an "effect" is an outbound operation and a "subject" is its ordering key.
+// increasing numbers, and each poll asks for the reports after the last number that it has seen.
+// `overlap` is written as a duration, but here it makes each poll read the last hundred reports
+// again. In these definitions, an "effect" is an outbound operation and a "subject" is its ordering
+// key.
 constexpr const char* mes_definition = R"(kind = "http"
 [settings]
 url = "http://{}:{}"

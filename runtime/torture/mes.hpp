@@ -40,7 +40,7 @@ class Mes {
 
   mutable std::mutex mutex_;
   std::map<std::string, std::set<std::string>> jobs_;  // The job keys of each order.
-  // For each finished job, oldest first, the ID of its manufacturing order.
+  // For each finished job, oldest first, the ID of its order.
   std::vector<std::string> done_;
   std::unique_ptr<http::Server> server_;  // Declared last, so that it stops first.
 };

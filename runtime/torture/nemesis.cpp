@@ -1,6 +1,15 @@
+// strike() runs one fault in these steps:
+//
+//   1. obstacle() decides whether the fault must be skipped.
+//   2. choose_programs() selects the release for each node that the fault will stop.
+//   3. act() injects the fault, and waits for its duration.
+//   4. make_well() undoes all faults, and waits until the cluster is "well". That means that
+//      all nodes are ready voters that have caught up.
+//
 // In this file, `struck` is the record of the fault that is being injected. Setting
-// `struck.left_out` marks the fault as skipped. The cluster is "well" when all nodes are ready
-// voters that have caught up. evidence_.wrong() reports a violation of a check.
+// `struck.left_out` marks the fault as skipped. evidence_.wrong() reports a violation of a check. A
+// Control is the shared memory through which the test tells a node's hook which disk and clock
+// faults to inject.
 //
 // A run may use two releases. The "other" release is the earlier one. It may be unable to read data
 // of a cluster version above 1, so the nodes in `later_data_` never start with it.
@@ -154,7 +163,8 @@ bool Nemesis::make_well(Millis patience) {
     else if (!start_again_.contains(node))
       start(node);
   }
-  // One Recovery tracks each cluster, which is identified by its nodes. Two regions are two
+  // A Recovery decides from the nodes' status reports whether all of them have caught up. There is
+  // one for each cluster, and the key is the list of the cluster's nodes. Two regions are two
   // clusters.
   std::map<std::vector<std::uint32_t>, Recovery> clusters;
   for (const std::uint32_t node : all_nodes(lab_))
@@ -329,8 +339,8 @@ void Nemesis::kill_all(InjectedFault& struck) {
 void Nemesis::drain(std::uint32_t node, InjectedFault& struck) {
   Process* process = lab_.process(node);
   if (process == nullptr) return;
-  // If the node has no data of a later cluster version left, it may use the other release after a
-  // clean exit.
+  // The node's stored cluster version is read before the node stops. If it is 1 and the node exits
+  // cleanly, the node leaves `later_data_`, and may restart with the other release.
   const auto seen = later_data_.contains(node) ? view(node) : std::nullopt;
   const auto began = sys::monotonic_now();
   process->signal(SIGTERM);
@@ -367,7 +377,8 @@ bool Nemesis::drain_in_turn(const std::vector<std::uint32_t>& nodes, InjectedFau
 
 void Nemesis::membership(InjectedFault& struck) {
   const std::uint32_t leading = leader(Millis{5000});
-  // This fault needs a follower, so the node after the leader replaces the leader as its target.
+  // This fault needs a follower. If the target is the leader, the node with the next number becomes
+  // the target instead.
   if (struck.node == leading || struck.fault.node == 0) struck.node = leading % lab_.nodes() + 1;
   const auto seen = view(struck.node);
   const json::Value* members = seen ? seen->find("members") : nullptr;
@@ -469,7 +480,8 @@ void Nemesis::finalize(InjectedFault& struck) {
 
 bool Nemesis::allow_first_release() {
   InjectedFault unseen;
-  // The leader may still be about to raise the version, so wait until it has.
+  // The leader of a new cluster raises the cluster version by itself, and may not have done so yet.
+  // The version is lowered only after that has happened.
   wait_until(well_within, [this] { return all_have(newest_version()) || interrupted_; });
   for (const std::uint32_t node : all_nodes(lab_)) later_data_.insert(node);
   return go_to_version(1) && drain_in_turn(all_nodes(lab_), unseen);

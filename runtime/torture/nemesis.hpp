@@ -1,6 +1,11 @@
-// The Nemesis injects the faults of a plan (plan.hpp) into a Lab. It starts each fault at its
-// scheduled time, undoes it, waits until all nodes are healthy again, and records the result. Like
-// a service manager, it also restarts any node that exits.
+// The Nemesis injects the faults of a plan (plan.hpp) into a Lab, which runs the nodes under test.
+// It starts each fault at its scheduled time, undoes it, waits until all nodes are healthy again,
+// and records the result. Like a service manager, it also restarts any node that exits.
+//
+// It sends its own requests through a Courier, takes the time of the run from the Timeline, and
+// reports violations to the Evidence. The "hook" is a library that is preloaded into each node to
+// inject disk and clock faults. A run may use two releases, of which the "other" release is the
+// earlier one.
 #pragma once
 
 #include <atomic>
@@ -97,8 +102,8 @@ class Nemesis {
   // Undoes all faults. Returns true if, within `patience`, all nodes are ready voters that have
   // caught up.
   bool make_well(Millis patience);
-  // Lowers a new cluster to cluster version 1, so that any release can start on its nodes. Returns
-  // false on failure.
+  // Lowers a new cluster to cluster version 1, and restarts its nodes one by one. Any release can
+  // then start on their data. Returns false on failure.
   bool allow_first_release();
   // Returns true if, within `patience`, all nodes report that they are voters and that their state
   // hashes match at the same log index.
@@ -120,11 +125,11 @@ class Nemesis {
   using Act = std::function<void(InjectedFault&)>;
   // Returns the reason why the fault must be skipped, or "" if it can be injected.
   std::string obstacle(const Fault& fault) const;
-  // Chooses the release with which each node restarts that this fault stops.
+  // For each node that this fault stops, chooses the release with which the node will restart.
   void choose_programs(const InjectedFault& struck);
   // act() injects the fault by calling the function for its kind. Each of these functions returns
-  // when the fault has lasted its time. It notes the outcome in `struck`, and make_well() then
-  // undoes the fault.
+  // when the fault has lasted its time. It notes the outcome in `struck`, which is the fault's
+  // record. make_well() then undoes the fault.
   void act(InjectedFault& struck);
   void act_on_process(InjectedFault& struck);
   void act_on_network(InjectedFault& struck);
@@ -139,12 +144,15 @@ class Nemesis {
   void membership(InjectedFault& struck);
   // Repeatedly cuts a node off from the others, and reconnects it.
   void flap(InjectedFault& struck);
+  // Makes one disk sync of the node fail, and checks that the node exits.
   void sync_error(InjectedFault& struck);
 
   // Faults that change the cluster version. finalize() moves all nodes to the later release and
   // raises the version. downgrade() lowers it to 1, and moves some nodes to the other release.
   void finalize(InjectedFault& struck);
   void downgrade(InjectedFault& struck);
+  // Requests this cluster version, and waits until all nodes have it. Reports a violation and
+  // returns false if they do not. It also returns false if the run is interrupted.
   bool go_to_version(std::uint64_t to);
   // Returns the highest cluster version that all members support, or 0 if a member is disconnected.
   std::uint64_t newest_version();
@@ -183,6 +191,7 @@ class Nemesis {
   // Waits until all nodes except `absent` have every committed entry. Returns the index of such an
   // entry, or 0 if they do not catch up.
   std::uint64_t replicate_without(std::uint32_t absent);
+  // Returns the index of the last log entry that the node has applied, or 0 if it does not respond.
   std::uint64_t applied_by(std::uint32_t node);
 
   void overload(InjectedFault& struck);  // Defined in overload.cpp.
@@ -204,6 +213,8 @@ class Nemesis {
   // Waits until this region is the primary and accepts writes to the collections that it owns (its
   // homes). Reports a violation otherwise.
   void await_primary(InjectedFault& struck, std::uint32_t region);
+  // Checks after a fault that both regions catch up, and that the primary accepts writes to its
+  // homes.
   void await_regions(const InjectedFault& struck);
   // Returns the nodes of the only cluster, or of the primary region.
   std::vector<std::uint32_t> leading_cluster() const;
@@ -252,6 +263,7 @@ class Nemesis {
   std::uint32_t rolled_back_ = 0;
   std::uint32_t primary_ = north;  // The region that should currently be the primary.
   Millis skipped_{0};  // How far the simulated time of all nodes is ahead of this machine's clock.
+  // Checks the timestamps and the retries of writes during clock faults.
   const std::unique_ptr<TimeProbe> probe_;
   // The time at which each exited node is to be restarted.
   std::map<std::uint32_t, MonotonicTime> start_again_;

@@ -92,7 +92,8 @@ Need need_of(FaultKind kind);
 // fault while one node is down or removed.
 bool leaves_majority(FaultKind kind);
 
-// Returns true if the fault is a step of an upgrade, which no client may notice.
+// Returns true for the kinds that change a node's release or the cluster version. These are steps
+// of an upgrade, which no client may notice.
 bool is_step(FaultKind kind);
 
 // Which nodes' processes a fault ends. Only these nodes can restart with the other release.

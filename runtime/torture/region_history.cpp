@@ -209,7 +209,8 @@ void RegionHistory::judge_rows(std::uint32_t region, std::uint32_t origin,
       ++found;
     else
       wrong(", which was never acknowledged");
-    // A record that was written once has version 1, plus some multiple of `version_range_step`.
+    // A record's version can jump by multiples of `version_range_step`, so only the remainder
+    // counts its writes. The remainder is 1 for a row that was written once.
     if (row.version % record::version_range_step != 1) wrong(" more than once");
     if (row.revision <= std::exchange(revision, row.revision)) wrong(" out of order");
   }

@@ -1,9 +1,16 @@
 // Records the writes that two regions acknowledged to their clients, and checks this history
-// against the regions' final records. It does no I/O, and is thread-safe.
+// against the regions' final records. It does no I/O, and is thread-safe. The clients make three
+// kinds of write:
 //
-// A record with a "home" may be written by only one region at a time. In a "take-over", the
-// surviving region assumes that right after its peer has failed. An "era" is the period between two
-// take-overs.
+//   - Both regions replace and delete shared records. If two writes are concurrent, one of
+//     them is the "loser", and is kept as a conflict.
+//   - Both regions try to increment a counter that has a "home", which means that only one
+//     region at a time may write it.
+//   - Each region runs numbered transactions. A transaction creates a row, stores its number
+//     in a pair of records, and posts a ledger entry.
+//
+// In a "take-over", the surviving region assumes the home after its peer has failed. An "era" is
+// the period between two take-overs.
 #pragma once
 
 #include <array>
@@ -72,17 +79,24 @@ class RegionHistory {
   // Records that the region has stopped and that its peer is going to take over. This starts a new
   // era.
   void lose(std::uint32_t region);
+  // Returns the number of take-overs so far.
   std::uint64_t era() const;
 
   // Runs all checks on the final contents of both regions, and reports violations to the Evidence.
   void judge(const std::array<RegionContents, 2>& regions) const;
 
  private:
+  // Checks that both regions have the same current versions and the same losers.
   void judge_equality(const RegionContents& one, const RegionContents& other) const;
+  // Checks that each acknowledged version is current, was replaced by a client, or is a loser.
   void judge_traces(const RegionContents& contents) const;
+  // Checks that no replaced version has become current again.
   void judge_returns(const RegionContents& contents) const;
+  // Checks that only concurrent writes have lost a conflict.
   void judge_conflicts(const RegionContents& contents) const;
+  // Checks that only one region at a time has incremented the counter.
   void judge_homes(const RegionContents& contents) const;
+  // Checks that `region` has applied each transaction of the region `origin` once and in order.
   void judge_rows(std::uint32_t region, std::uint32_t origin,
                   const std::vector<RegionContents::Row>& rows) const;
   void judge_balances(std::uint32_t region, const RegionContents& contents) const;
@@ -95,6 +109,7 @@ class RegionHistory {
   // For each region, the number of its acknowledged transactions, and the number of the peer's
   // transaction that it has shown last.
   std::array<std::uint64_t, 2> transactions_{}, pair_seen_{};
+  // The expected balance of each ledger account.
   std::map<std::string, std::int64_t> balances_;
   std::vector<std::uint32_t> lost_;  // For each past era, the region whose loss ended it.
 };

@@ -1,3 +1,7 @@
+// Each writer in this file is a Worker, which is one simulated client of one region. The load calls
+// its step() repeatedly, and its finish() once at the end. RegionPair sends the requests, and its
+// RegionHistory records the acknowledged writes for the final checks. An Ask is a request. An
+// Answer is its response, whose status is 0 if the outcome is unknown.
 #include "runtime/torture/region_load.hpp"
 
 #include <optional>

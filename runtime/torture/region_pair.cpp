@@ -77,9 +77,13 @@ bool RegionPair::writes_to_home(std::uint32_t region) {
 
 Result<void> RegionPair::catch_up(const std::atomic<bool>& interrupted) {
   // A marker is a record with a unique value. Writes are replicated in order, so a region that has
-  // received a marker also has all earlier writes of its peer. Applying those writes may create
-  // conflicts, which must be replicated too. The second and third marker follow these conflicts,
-  // because each is written only after the previous marker has arrived.
+  // received a marker also has all earlier writes of its peer. Merging those writes may create
+  // conflict records, which must be replicated too. Three markers are therefore sent, each after
+  // the previous one has arrived:
+  //
+  //   1. north to south, after north's writes
+  //   2. south to north, after south's writes and the conflicts that south found in step 1
+  //   3. north to south, after the conflicts that north found in step 2
   for (const std::uint32_t from : {north, south, north}) {
     const std::string marker = std::to_string(sys::monotonic_now().time_since_epoch().count());
     const Answer answer = courier(from).ask_quietly(

@@ -1,3 +1,7 @@
+// `outcome.struck` has one InjectedFault for each fault, and `outcome.effects` has the fault's
+// effect on the clients at the same index. A fault that was "left out" was skipped. Its times
+// `from`, `healed` and `well` say when it began, when it was undone, and when all nodes had
+// recovered. A Check is the result of one named check, with its violations (`findings`).
 #include "runtime/torture/report.hpp"
 
 #include <algorithm>
@@ -350,7 +354,8 @@ std::string summary_text(const json::Array& verdicts) {
     rows += cluster_row(verdict);
     load_ms += number_at(verdict, "load_ms");
   }
-  // The general facts come from the first cluster that reached a verdict. The others lack them.
+  // The general facts come from the first cluster that reached a verdict. A run that ended with an
+  // error has no such facts.
   const auto described =
       std::find_if(verdicts.begin(), verdicts.end(),
                    [](const json::Value& verdict) { return verdict.find("machine") != nullptr; });

@@ -66,7 +66,7 @@ double percent_in_time(std::uint64_t requests, std::uint64_t late);
 // Returns a sentence that explains what the named check verifies, or "" for an unknown name.
 std::string_view check_meaning(std::string_view name);
 
-// Return the result as text for the terminal, and as JSON.
+// These two functions return the result as text for the terminal, and as JSON.
 std::string verdict_text(const Outcome& outcome);
 json::Value verdict_document(const Outcome& outcome);
 // The parts of the text and of the JSON that compare two releases (report_releases.cpp).

@@ -1,5 +1,9 @@
 // The fault "rollback" restores an earlier image of a node's disk, as the restore of a VM snapshot
 // would. The other nodes still have every acknowledged write, so the node must recover from them.
+//
+// These functions belong to Nemesis, which injects the faults. `lab_` starts and kills the nodes,
+// `courier_` sends requests, and evidence_.wrong() reports a violation. make_well() waits until all
+// nodes have recovered.
 #include <algorithm>
 #include <csignal>
 #include <system_error>

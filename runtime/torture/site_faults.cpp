@@ -4,6 +4,10 @@
 // A "home" is a region's right to write to certain collections, and the "primary" is the region
 // that holds the homes. They move to the other region in a planned "hand-over", or in a "take-over"
 // after the primary has failed.
+//
+// `lab_` runs the nodes and their simulated network, and `options_.regions` is the clients' access
+// to both regions. insist() repeats a `mainstay` command until it succeeds or times out.
+// evidence_.wrong() reports a violation.
 #include <algorithm>
 
 #include <fmt/format.h>

@@ -1,10 +1,15 @@
-// Torture::run() is the main sequence. A Lab runs the nodes, a Load sends requests, the Nemesis
-// injects the faults, and the Evidence collects the results of all checks. `struck` lists the
-// injected faults.
+// Torture::run() is the main sequence:
+//
+//   1. prepare() creates the Lab, which runs the nodes, and start_cluster() starts them.
+//   2. The Load starts to send requests. The Timeline records their latencies and errors.
+//   3. The Nemesis injects the faults. `struck` lists them, including the skipped ones.
+//   4. The load stops, and the checks run. The Evidence collects the results of all checks.
+//   5. finish() writes the reports from the Outcome.
 //
 // A run may use two releases. The "other" release is `options.other_daemon`. An "exercise" is a run
 // that first switches all nodes between the two. A "step" is an action outside the random plan,
-// such as restarting one node with another release.
+// such as restarting one node with another release. The "plant" is a simulated ERP and warehouse
+// that exchange files with the cluster, and Mes is a simulated manufacturing execution system.
 #include "runtime/torture/torture.hpp"
 
 #include <algorithm>
@@ -337,6 +342,7 @@ class Torture {
            change_releases(nemesis, timeline, true) && change_releases(nemesis, timeline, false);
   }
 
+  // Restarts each node that still runs the other release with this release, under load.
   void end_on_one_release(Nemesis& nemesis, const Timeline& timeline) {
     for (std::uint32_t node = 1; node <= options_.nodes; ++node) {
       lab_->choose_other(node, false);
@@ -406,8 +412,8 @@ class Torture {
     lab.seed = options_.seed;
     lab.loopback = options_.loopback;
     lab.adapters = adapters;
-    // A short log causes snapshot transfers. It is not used with two releases, because release 0.5
-    // would then copy its store all the time.
+    // Keeping only a short log forces snapshot transfers to nodes that fall behind. The log is not
+    // shortened with two releases, because release 0.5 would then copy its store all the time.
     if (!two_programs()) lab.log_entries = 200;
     TRY_ASSIGN(lab_, Lab::make(lab));
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)

@@ -78,6 +78,7 @@ class Numbered {
     std::uint64_t seen() const { return seen_; }
 
    private:
+    // Advances `next_` to `number`, and adds the rows in between that must exist to `missing_`.
     void skip_to(std::uint64_t number);
     const Numbered& made_;
     std::uint64_t next_ = 1, seen_ = 0;
@@ -92,6 +93,7 @@ class Numbered {
   std::string name(std::uint64_t number) const;
   const std::string prefix_;
   std::uint64_t tried_ = 0;
+  // The numbers of the writes that were not applied, and of those with an unknown outcome.
   std::set<std::uint64_t> dropped_, doubted_;
 };
 

@@ -1,5 +1,10 @@
 // The torture test's workers that write: the set, counter, ledger and transaction clients.
-// worker.hpp declares them.
+// worker.hpp declares them. The load calls each worker's step() repeatedly, and its finish() once
+// at the end.
+//
+// A Courier sends a request (Ask) and returns the response (Answer), whose status is 0 if the
+// outcome is unknown. Sums holds the counter values and balances that the acknowledged writes must
+// produce. evidence.wrong() reports a violation of a check.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -207,6 +212,11 @@ class PairWriter final : public NumberedWriter {
     const std::string id = made_.next();
     const Transfer transfer = Transfer::draw(random_);
     const std::uint64_t pair = random_.between(1, pairs);
+    // The request is one transaction. For pair 3 and the ID "t1-000000007", its operations are:
+    //
+    //   {"put":{"collection":"torture-pairs","key":"3-a","value":"t1-000000007"}}
+    //   {"put":{"collection":"torture-pairs","key":"3-b","value":"t1-000000007"}}
+    //   {"post":{"collection":"torture-ledger","id":"t1-000000007","entry":{...}}}
     const std::string record =
         R"({{"put":{{"collection":"torture-pairs","key":"{}-{}","value":"{}"}}}})";
     const Ask ask{

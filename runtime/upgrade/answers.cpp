@@ -45,9 +45,10 @@ const Parts& parts_in(const Answers& answers, const std::string& read) {
 
 }  // namespace
 
-// Draws among the `newest` most recent revisions, starting with all that are retained (those above
-// `floor`). A restore makes revisions jump, so the drawn revision may not exist. The range is then
-// halved towards the latest commit.
+// The draw starts with all retained revisions, which are those above `floor`. When a cluster is
+// restored from a backup, its revision numbers skip a large range, so the drawn revision may have
+// no commit. The draw is then repeated in the newer half of the range. `newest` is the size of the
+// range.
 record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance) {
   const record::Counters counters = view.counters();
   for (std::uint64_t newest = counters.revision - counters.floor; newest > 0; newest /= 2)

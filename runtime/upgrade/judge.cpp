@@ -82,6 +82,13 @@ std::vector<double> shifted_values(std::vector<double> values, double by) {
   return values;
 }
 
+// Compares the node's reads and its writes before and after the switch. Each kind gets two tests:
+//
+//   slower   The median has grown by at least 20%, and the growth is significant.
+//   as good  The new latencies are significantly lower than the old latencies plus 25%.
+//
+// The verdict is `slower` if either kind is slower, `as_good` if both are as good, and otherwise
+// `unclear`.
 Judgement compare_speeds(const std::vector<Window>& node,
                          const std::vector<std::vector<Window>>& others,
                          const std::string& release) {

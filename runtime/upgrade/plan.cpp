@@ -2,8 +2,9 @@
 // nullopt if the plan must wait. Times are Unix times in milliseconds.
 //
 // A node "moves" when it switches to the new release. The first `plan.moved` nodes of `plan.order`
-// have been told to move. The node at index `moved - 1` is therefore being monitored, and the node
-// at index `moved` is next. A Host is the status that a node reports about itself.
+// have been told to move. With the order 2, 3, 1 and `moved` = 2, node 2 is done, node 3 is being
+// monitored, and node 1 is next. A rollback counts `moved` down again. A Host is the status that a
+// node reports about itself.
 #include "runtime/upgrade/plan.hpp"
 
 #include <algorithm>
@@ -134,6 +135,7 @@ std::optional<Plan> await_node(const Plan& plan, const Host& host, std::uint64_t
   return waiting == plan ? std::nullopt : std::optional{std::move(waiting)};
 }
 
+// Clears the plan's note about waiting for a snapshot. Returns nullopt if it has none.
 std::optional<Plan> end_snapshot_wait(const Plan& plan) {
   if (!waits_for_snapshot(plan)) return std::nullopt;
   return in_state(plan, plan.state, plan.since, "");
@@ -229,8 +231,14 @@ std::optional<Plan> paused_for_operator(const Plan& plan, std::uint64_t node,
   return waits;
 }
 
-// The state `moving` monitors the node that switched last. If that node is healthy for the period
-// `watch`, the next node switches. Otherwise, the rollback begins.
+// The state `moving` monitors the node that switched last, in these steps:
+//
+//   1. A fault or a lost node starts the rollback.
+//   2. The node must run the new release within `step_max`, and must not stay unready.
+//   3. The node is monitored for the period `watch`.
+//   4. If nodes are compared, a slower or leaking node starts the rollback. An inconclusive
+//      result extends the monitoring, and finally pauses the upgrade.
+//   5. The next node switches. After the last node, the state becomes `soaking`.
 std::optional<Plan> move(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (std::string why = fault(plan, facts); !why.empty())
     return in_state(plan, State::returning, now, std::move(why));
@@ -281,7 +289,8 @@ std::optional<Plan> finalize(const Plan& plan, const Facts& facts, std::uint64_t
 // back does not block the others. It follows the plan later, when it can.
 std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (plan.moved < plan.order.size()) {
-    // This node was told last to roll back. Wait until it has done so.
+    // `order[moved]` is the node that was most recently told to roll back. Wait until it has done
+    // so.
     const std::uint64_t node = plan.order[plan.moved];
     const Host* host = find_host(facts, node);
     const bool back = host == nullptr || host->release == plan.from || has(facts.lost, node);
@@ -345,9 +354,9 @@ Facts facts_of(const cluster::ClusterView& view, std::vector<Host> hosts) {
 std::optional<record::ClusterVersion> version_needed_by(const std::string& release,
                                                         const Facts& facts) {
   const record::ClusterVersion known = version_known_by(release);
-  // A tool that is older than the cluster does not know the versions of newer releases, so `known`
-  // may be too low. In that case, it only checks whether `release` is older than the release of
-  // some node. If not, no lowering is needed.
+  // This program may be a tool that is older than the cluster. It then does not know the cluster
+  // versions of newer releases, so `known` may be too low. In that case, no lowering is needed
+  // unless `release` is older than the release that some node runs.
   if (facts.version > record::newest_version() &&
       std::none_of(facts.hosts.begin(), facts.hosts.end(),
                    [&release](const Host& host) { return is_older(release, host.release); }))

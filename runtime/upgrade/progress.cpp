@@ -1,3 +1,7 @@
+// An upgrade goes from release `plan.from` to release `plan.to`. plan.is_open() is true until it
+// has ended, and `plan.why` says why it is waiting, is rolling back or has failed. question_of()
+// returns the text of a problem that needs an operator, or "". steer() returns the plan as it would
+// be after an operator's command.
 #include "runtime/upgrade/progress.hpp"
 
 #include <algorithm>

@@ -1,5 +1,9 @@
-// Describes an upgrade for operators. This covers each node's step, the measurements of both
+// Describes a rolling upgrade for operators. This covers each node's step, the measurements of both
 // releases, any pending decision, and what each action would do. These functions do no I/O.
+//
+// The inputs come from plan.hpp. A Plan is the record of the upgrade, a Host is one node's status,
+// and an Ask is an operator's command. A cluster::CodedText is a message with a machine-readable
+// code and parameters.
 #pragma once
 
 #include <cstdint>

@@ -63,8 +63,9 @@ void end_trial(Choice& choice);
 void take_back(Choice& choice, const std::string& why);
 
 // Returns the release to start, and updates `choice`, which the caller must save. `boot` is the
-// host's current boot ID. Each start of a trial is counted. A run that ended with a reboot of the
-// host is not, because that is not the release's fault. `installed` must not be empty.
+// host's current boot ID. Each start of a trial is counted, so that a trial that keeps failing is
+// abandoned. If the previous run ended with a reboot of the host, its start is not counted, because
+// a reboot is not the release's fault. `installed` must not be empty.
 std::string next_start(Choice& choice, const std::vector<std::string>& installed,
                        const std::string& boot);
 

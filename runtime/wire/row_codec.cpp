@@ -124,7 +124,9 @@ Result<record::Operation> read_operation(schema::NotedOperation::Reader in, cons
   row.recorded_millis = in.getRecordedMillis();
   TRY_ASSIGN(row.outcome, read_outcome(in));
   // From cluster version 4 on, the text of a rejection is stored in the field `note`, which the
-  // state hash leaves out. In memory, it is kept in `detail` and marked as a note.
+  // state hash leaves out. Older rows store it in the field `detail`. In memory, both go into
+  // `outcome.detail`, and make_detail_a_note() marks the row so that it is encoded with `note`
+  // again.
   if (in.hasNote()) {
     TRY_ASSIGN(row.outcome.detail, read_text(in.getNote(), limits::refusal_bytes_max, "note"));
     record::make_detail_a_note(row);

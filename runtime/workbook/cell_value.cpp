@@ -130,9 +130,10 @@ std::string plain_decimal(double value) {
 }
 
 // Returns true if an integer of more than 15 digits is stored exactly. A spreadsheet keeps only 15
-// digits and pads the rest with zeros, so more significant digits show that another program wrote
-// the number. From 2^53 on, a spreadsheet may also write up to 17 digits that end in rounding
-// noise, so more than 17 are needed there.
+// digits and pads the rest with zeros, so 1234567890123456 becomes 1234567890123450. A number with
+// more than 15 significant digits was therefore written by another program, and is trusted. From
+// 2^53 on, a spreadsheet may also write up to 17 digits that end in rounding noise. Such a number
+// is trusted only if it has more than 17 significant digits.
 bool is_stored_in_full(std::string_view stored, double value) {
   constexpr double exact_integers_end = 9'007'199'254'740'992.0;
   if (stored.starts_with('-')) stored.remove_prefix(1);
@@ -183,6 +184,8 @@ SheetCell serial_cell(double serial, const NumberFormat& format, bool is_1904,
                                    " is not a valid date. Correct the value or the cell's format");
   };
   if (std::abs(serial) >= serial_end) return invalid();
+  // The serial number is rounded to whole seconds, or to milliseconds if the format shows them.
+  // `ms` is the result in milliseconds since the epoch.
   const std::int64_t step = format.has_milliseconds ? 1 : 1'000;
   const std::int64_t steps_per_day = day_ms / step;
   const std::int64_t ms = std::llround(serial * static_cast<double>(steps_per_day)) * step;
@@ -194,7 +197,9 @@ SheetCell serial_cell(double serial, const NumberFormat& format, bool is_1904,
       (format.kind == FormatKind::date_or_time && days == 0))
     return {.text = (ms < 0 ? "-" : "") + clock_text(std::abs(ms)), .is_date = true};
   if (ms < 0 || (!is_1904 && (days == 0 || days == missing_leap_day))) return invalid();
-  // The epoch below assumes that 29 February 1900 existed, so the days before it need a correction.
+  // Excel's serial number 1 is 1 January 1900, and it counts a 29 February 1900 that did not exist.
+  // The epoch 30 December 1899 gives the right dates after that day. Earlier dates need one more
+  // day.
   if (!is_1904 && days < missing_leap_day) ++days;
   const chrono::sys_days epoch =
       is_1904 ? chrono::year{1904} / 1 / 1 : chrono::year{1899} / 12 / 30;

@@ -1,5 +1,7 @@
 // Rows pass through three stages. StoredRows parses the sheet's XML into raw values, SheetReader
-// converts them to text, and Unmerger fills in merged cells.
+// converts them to text, and Unmerger fills in merged cells. XmlStream is a streaming parser that
+// calls on_start(), on_text() and on_end() for each element. SharedParts holds the workbook's
+// number formats and shared strings.
 //
 // In the XML, a cell is a `c` element. Its attributes are `r` (reference, such as "C5"), `s` (style
 // index) and `t` (type). It may contain `v` (value), `f` (formula) and `is` (inline string). The
@@ -87,8 +89,9 @@ Result<bool> may_have_merged_ranges(Package& package, const std::string& part) {
   }
 }
 
-// Copies the value of each merged range into the range's later rows. The rows must be passed from
-// top to bottom.
+// Copies the value of each merged range into the range's later rows. For example, if A2:B4 is
+// merged, the value of A2 is repeated in A3 and A4, and B2 to B4 stay empty. The rows must be
+// passed from top to bottom.
 class Unmerger {
  public:
   explicit Unmerger(MergedRanges ranges) : ranges_{std::move(ranges)} {}
@@ -134,6 +137,7 @@ class Unmerger {
   }
 
   MergedRanges ranges_;
+  // The index in `ranges_` of the first range that has not begun yet.
   std::size_t next_ = 0;
   // The ranges that cover the current row, by their left column.
   std::map<std::uint32_t, Open> open_;
@@ -151,7 +155,9 @@ struct StoredRow {
   bool is_hidden = false;
 };
 
-// Parses the rows of a sheet into their raw stored values.
+// Parses the rows of a sheet into their raw stored values. The current cell is built in `cell_`. At
+// the cell's end tag, it moves to `cells_`. At the row's end tag, `cells_` becomes a row in
+// `complete_`. Cells without a value or formula are dropped, and so are rows without cells.
 class StoredRows final : public XmlStream {
  public:
   Result<std::optional<StoredRow>> next() {
@@ -230,6 +236,7 @@ class StoredRows final : public XmlStream {
   std::vector<StoredCell> cells_;
   StoredCell cell_;
   std::string inline_text_;
+  // Tracks whether the parser is in the text of an inline string.
   RichText rich_;
   std::uint64_t row_ = 0;
   std::uint32_t next_column_ = 0;

@@ -1,3 +1,6 @@
+// A text::TableForm describes the table that the caller wants. A sheet must have its `required`
+// columns, and its `expected` columns are used to rank the sheets. rows_of() streams a sheet's
+// rows, and text::Table::open_sheet() finds the header among them.
 #include "runtime/workbook/workbook.hpp"
 
 #include <algorithm>
@@ -80,8 +83,11 @@ Result<void> Workbook::select_named() {
                                                   form_.sheet, sheet_names(sheets)));
 }
 
-// Chooses the visible sheet that matches best. A sheet that has the required columns but cannot be
-// read is not skipped. Otherwise, an error in that sheet would silently select another one.
+// Chooses the visible sheet that matches best. It opens each sheet as a table and ranks it with
+// fit_of(). `best` collects the sheets that share the highest rank.
+//
+// A sheet that is empty or lacks the required columns is skipped. Any other error ends the search,
+// because skipping an unreadable sheet would silently select another one.
 Result<void> Workbook::select_best() {
   std::vector<SheetEntry> best;
   MergedRanges best_merged;
@@ -91,6 +97,7 @@ Result<void> Workbook::select_best() {
     if (sheet.is_hidden) continue;
     TRY(select(sheet));
     auto rows = rows_of(parts_, sheet_, merged_, form_.cells);
+    // Here, `has_rows` means only that the sheet's row reader could be opened.
     const bool has_rows = rows.has_value();
     auto opened =
         has_rows ? text::Table::open_sheet(*std::move(rows), table_) : Failure{rows.error()};

@@ -72,7 +72,7 @@ Failure XmlStream::malformed(const std::string& cause) const {
   return damaged(part_ + ": " + cause);
 }
 
-// Is called after every parser event. It stores the first error and stops the parser.
+// This function is called after every parser event. It stores the first error and stops the parser.
 void XmlStream::stop_at_error(const Result<void>& outcome) {
   bytes_without_event_ = 0;
   if (outcome || error_) return;

@@ -52,6 +52,8 @@ class XmlStream {
   virtual Result<void> on_text(std::string_view) { return {}; }
 
  private:
+  // Stores the first error, and stops the parser. It must be called after every parser event,
+  // because it also resets `bytes_without_event_`.
   void stop_at_error(const Result<void>& outcome);
   Failure malformed(const std::string& cause) const;
 
@@ -60,6 +62,8 @@ class XmlStream {
   PartReader read_;
   std::optional<Error> error_;
   std::size_t depth_ = 0;
+  // The bytes that were passed to the parser since its last event. A limit on this count stops an
+  // overlong tag.
   std::size_t bytes_without_event_ = 0;
   bool has_ended_ = false;
 };

@@ -1,8 +1,17 @@
 // A restore point is a time, or the moment before the write with a given idempotency key. The code
-// calls such a write an `operation`. There are two ways to find a record's value at a restore
-// point. The change feed (/v1/changes) converts the restore point to a revision, at which the
-// record is then read. The record's own history (.../history) lists its versions with their write
-// times.
+// calls such a write an `operation`. In a backup::Moment, `at` is the time and `before` is the
+// idempotency key.
+//
+// There are three ways to find a record's value at a restore point:
+//
+//   version_at()      searches the record's own history, which lists its versions with their
+//                     write times
+//   record_by_node()  lets the node find the value for a time
+//   revision_at()     converts the restore point to a revision, at which the record is then read
+//
+// A time is usable only if the clocks were right. check_time_is_certain() fails if the cluster's
+// timestamps do not reliably show which writes came before that time. The error `compacted` means
+// that the needed history has expired.
 #include "runtime/tool/restore/restore_history.hpp"
 
 #include <algorithm>
@@ -54,13 +63,16 @@ Result<std::uint64_t> revision_by(Run& run, WallTime at) {
   TRY_ASSIGN(const std::uint64_t held, held_from(run));
   TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
   std::uint64_t to = newest;
+  // `first_later` becomes the time of the first commit after `at`, if there is such a commit.
   WallTime first_later = at;
   for (std::uint64_t from = held; from < to;) {
     // The search ends at the lowest revision whose next commit is after `at`, or does not exist.
     const std::uint64_t middle = from + (to - from) / 2;
     auto next = next_commit(run, middle);
-    // After a restore, revisions jump to the next multiple of `restored_revisions`. If `middle`
-    // lies in that gap, the next commit is the first one after the gap.
+    // When a cluster is restored from a backup, its revisions jump to the next multiple of
+    // `restored_revisions`. `middle` may therefore be a number that was skipped, and the feed
+    // rejects it as `compacted`. The search then reads the first commit after the skipped range,
+    // which ends at `after_gap`.
     const std::uint64_t after_gap = record::last_restore(middle) + record::restored_revisions;
     if (!next && next.error().code == Errc::compacted && after_gap <= newest)
       next = next_commit(run, after_gap);
@@ -147,9 +159,9 @@ Result<VersionByTime> version_at(Run& run, const std::string& collection, const 
   return found;
 }
 
-// Asks the node for the record's value at time `at`. Fails with `unsupported` if the node runs
-// release 0.5. It also does so if the node's clock is so far ahead of this machine's that the node
-// cannot detect writes dated in the future.
+// Asks the node for the record's value at time `at`. Fails with `unsupported` in two cases. The
+// node may run release 0.5, which cannot read by time. Or its clock may be far ahead of this
+// machine's, so that it cannot recognize writes that are wrongly dated in the future.
 Result<std::optional<json::Value>> record_by_node(Run& run, const std::string& collection,
                                                   const std::string& key, WallTime at) {
   TRY_ASSIGN(const ClusterTime time, read_cluster_time(run));
@@ -275,10 +287,14 @@ Result<std::optional<json::Value>> record_at(Run& run, const std::string& collec
                                              const std::string& key, const backup::Moment& moment) {
   if (moment.at) {
     TRY(check_time_is_certain(run, *moment.at));
-    // The value comes from the first source that has it: the record's history, the node's response
-    // for that time, or a read by revision. The node is asked first, so that its errors are
-    // reported. If it cannot be used (`unsupported`), this machine checks for timestamps in the
-    // future itself.
+    // The value comes from the first of these sources that has it:
+    //
+    //   1. the version at that time in the record's history (`version`)
+    //   2. the node's response for that time (`found`)
+    //   3. a read at the revision of that time
+    //
+    // The node is nevertheless asked first, so that its errors are reported. If it cannot be used
+    // (`unsupported`), check_is_later() checks here for timestamps in the future.
     auto found = record_by_node(run, collection, key, *moment.at);
     if (!found && found.error().code != Errc::unsupported) return found;
     TRY_ASSIGN(const VersionByTime version, version_at(run, collection, key, *moment.at));

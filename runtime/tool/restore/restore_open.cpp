@@ -1,6 +1,10 @@
 // The command `mainstay restore open` serves a backup through a read-only API on this machine,
 // until the user presses Ctrl-C. Users can then inspect an earlier state of the cluster with their
 // usual tools.
+//
+// open_backup() restores the backup into a temporary directory, and opens it as a store::NodeStore.
+// answer_reads() then serves the ordinary API routes from that store, with a PastNode in place of a
+// running node. is_ended() becomes true when a signal arrives. `run.plan` is true in a dry run.
 #include <map>
 #include <mutex>
 #include <ostream>

@@ -1,6 +1,10 @@
 // Two kinds of plan occur here. A RestorePlan is the plan file that all nodes share. A
 // backup::Plan, from `rebuild.plan()`, lists the backup (`set`) and the log files that one restore
-// reads.
+// reads. Its `end` is the last archived log entry that the restore reads, and its `hole` is a gap
+// in the archived log.
+//
+// A RestoreSource holds the options that select the repository and the restore point. open_source()
+// turns it into an OpenedSource, which is a backup that is ready to be restored.
 #include "runtime/tool/restore/restore_plan.hpp"
 
 #include <algorithm>
@@ -26,8 +30,9 @@ std::set<std::uint64_t> peer_ids_of(const config::Config& config) {
   return ids;
 }
 
-// Returns true if the archived log ends at or before the requested time, so that later writes may
-// still belong to the restore point.
+// Returns true if the user asked for a time that the archived log does not pass. Writes that are
+// archived afterwards may then still have been made before that time, and so belong to the restore
+// point.
 bool ends_before_time(const OpenedSource& source) {
   return source.moment.at && source.rebuild.plan().end.at <= *source.moment.at;
 }

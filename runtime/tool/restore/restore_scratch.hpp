@@ -24,7 +24,7 @@ Result<void> open_backup(const Run& run, const RestoreSource& source, const std:
 
 }  // namespace mainstay::tool
 
-// Released names that remain for compatibility.
+// An earlier name of inspect_backup(), which remains for compatibility.
 namespace mainstay::tool {
 inline constexpr auto& look_at_backup = inspect_backup;
 }  // namespace mainstay::tool

@@ -1,9 +1,15 @@
-// One repository can hold the backups of several clusters, because every restore creates a cluster
-// with a new ID. A "successor" of a cluster was restored from it and has continued its work. A
-// "retired" cluster is one that an operator has marked with `mainstay backup retire`. A "clone" or
-// "rival" is a second cluster with the same ID, for example from a copied disk. This file chooses
-// the cluster to restore, and warns if a successor or a clone may have the data that the user
-// wants.
+// This file chooses the cluster to restore, and warns if another cluster may have the data that the
+// user wants. One repository can hold the backups of several clusters, because every restore
+// creates a cluster with a new ID. The terms are:
+//
+//   successor     a cluster that was restored from this one and has continued its work
+//   retired       a cluster that an operator has marked with `mainstay backup retire`
+//   clone, rival  a second cluster with the same ID, for example from a copied disk
+//   related       the clusters to which the caller limits the choice (RestoreSource::related)
+//
+// find_sets() lists the backups, and a SetName identifies one of them. backup::survey_clusters()
+// returns a ClusterSeen for each cluster in the repository, with its ancestors and the times of its
+// backups. backup::find_default() picks the only cluster that is neither retired nor replaced.
 #include "runtime/tool/restore/restore_source.hpp"
 
 #include <algorithm>
@@ -260,6 +266,14 @@ Result<std::vector<SetName>> sets_of(backup::Storage& repository, const RestoreS
   return std::move(chosen.sets);
 }
 
+// Opens a backup in these steps:
+//
+//   1. Read the private keys, open the repository, and choose the cluster.
+//   2. Warn if a clone has tried to use the repository, and check the age of the latest data.
+//   3. Complete the restore point. `asked` is the user's request, and `moment` adds the log to
+//      use and, for a named backup without a restore point, that backup's own last entry.
+//   4. Let Rebuild::prepare() find the files.
+//   5. Return the warnings about a successor or a clone that apply to this restore point.
 Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
                                  const std::function<void()>& on_progress) {
   TRY_ASSIGN(const backup::Moment asked, moment_of(run, source));
@@ -280,8 +294,8 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   }
   backup::Moment moment = asked;
   if (source.history != 0) moment.history = source.history;
-  // True if the user gave no restore point. A named backup is then restored without later log
-  // entries.
+  // True if the user gave no restore point. If the user has named a backup, that backup is then
+  // restored alone, without later log entries.
   const bool is_set_alone = moment_text(asked).empty();
   // True if the user asks for the latest data, or for a time after a successor took over. This
   // cluster's backups lack the successor's writes.

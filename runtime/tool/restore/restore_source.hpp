@@ -1,6 +1,10 @@
 // Selects and opens the backup that a restore command reads, and shows the progress. In this file,
 // a "moment" is a restore point, a "set" is one backup, and a backup::Storage is the storage of a
-// repository.
+// repository. A backup::Rebuild reads one backup and replays the archived log up to the restore
+// point.
+//
+// A command fills a RestoreSource from its options, and calls open_source(). It then passes
+// loss_text() to check_loss(), and runs `rebuild`.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,5 @@
 // The command `mainstay restore resume` (alias `take-over`) resumes the adapters and services that
-// a restore has paused.
+// a restore has paused. `run.plan` is true in a dry run.
 #include "runtime/tool/restore/restore_take_over.hpp"
 
 #include <algorithm>

@@ -1,5 +1,6 @@
-// Declares the command `mainstay restore resume`, and finds the adapters and services that are
-// defined on this host, which a restore must pause.
+// Declares the command `mainstay restore resume` (alias `take-over`), which resumes the adapters
+// and services that a restore has paused. It also finds the adapters and services that are defined
+// on this host, so that a restore can pause them.
 #pragma once
 
 #include "runtime/backup/restore/last_actions.hpp"
