@@ -1,3 +1,12 @@
+// A drill is a trial restore. It runs in these steps, and `part_` says which restore is running:
+//
+//   1. on_tick() finds that a drill is due, and begin() restores the newest state.
+//   2. on_drilled() checks the result, and begin() then restores a random point in time.
+//   3. on_drilled() checks that result too, and end() records the outcome of the drill.
+//
+// backup::Rehearsal performs each restore on the background thread. `report_` is the service's
+// status row in the cluster, and `due_` tracks the schedule.
+//
 // A drill fails if a restore fails or finds corruption, if the repository lacks writes that a
 // backup service reported as archived, or if its newest state is too old. A "saver" is a backup
 // service that writes this cluster to the drill's repository. MUTANT(x) is false in production, and

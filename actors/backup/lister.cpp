@@ -61,8 +61,9 @@ Result<Listing::Set> inspect_set(backup::Storage& storage, const backup::SetName
 // files are lost.
 void add_windows(const std::vector<backup::LogPoint>& reached,
                  const std::vector<backup::Hole>& gaps, Listing& listing) {
-  // The last log entry that the current window covers. The loop runs from the oldest backup to the
-  // newest.
+  // `end` is the last log entry that the current window covers. has_gap_before() tests whether log
+  // files are lost between `end` and `entry`. `listing.sets` is sorted newest first, so the loop
+  // runs backwards to visit the oldest backup first.
   consensus::Index end = 0;
   const auto has_gap_before = [&gaps, &end](consensus::Index entry) {
     return std::any_of(gaps.begin(), gaps.end(), [&end, entry](const backup::Hole& gap) {

@@ -51,10 +51,11 @@ void Report::set(const char* name, Value value) {
 
 void Report::reached(WallTime until, consensus::Index entry, record::Revision revision,
                      consensus::Index archived) {
-  // A write is forced for the first restorable revision, and once archiving has passed a change of
-  // the cluster version. The other nodes keep their logs from the row's "entry" on. A downgrade
-  // completes only when they have discarded the entry of that change, so an outdated row would
-  // delay it.
+  // Progress alone does not mark the row as changed, except in two cases. The first is the first
+  // restorable revision. The second is that archiving has just passed a log entry that changed the
+  // cluster version. The other nodes keep their logs from this row's "entry" on, and a downgrade
+  // completes only when they have discarded the entry of the version change. An outdated row would
+  // therefore delay the downgrade.
   const consensus::Index version_changed = self_.store().log().version_changed();
   const bool passes_version = number("entry") < version_changed && version_changed <= entry;
   if (revision_ == 0 || passes_version) changed_ = true;

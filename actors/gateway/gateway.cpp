@@ -1,3 +1,14 @@
+// Most handlers pass their event to `writes_` or `reads_`, which do no I/O, and then call pump() to
+// send the requests that have become ready.
+//
+//   write   take() queues it, and propose() sends its batch to the leader. on_batch_answered()
+//           learns whether the leader has accepted the batch. on_own_outcomes() responds to the
+//           client once this node has applied it.
+//   read    take() queues it, pump() asks for a read point, and on_read_points() receives that
+//           log index. The read completes once this node has applied the index.
+//
+// `storage_` holds the log index and the revision that this node has applied. writes_->release()
+// moves writes from their queues to writes_->operations(), which forms and tracks the batches.
 #include "actors/gateway/gateway.hpp"
 
 #include <algorithm>
@@ -233,8 +244,8 @@ void Gateway::pump() {
   // The applied index is taken from the shared state, because no event reports the index that is
   // loaded at startup.
   reads_->applied(storage_->applied, now);
-  // If fewer kinds of requests may stay in the inbox than before, those that are there are
-  // collected now.
+  // The gateway may have told the inbox to hold requests back without a wake-up (see may_gather()).
+  // If the reason for that has ended, those requests are collected here.
   if (may_gather() < gathering_) take_inbox();
   writes_->release(now);
   for (const auto queue : {requests::WriteClass::small, requests::WriteClass::bulk})
@@ -244,6 +255,7 @@ void Gateway::pump() {
       propose(std::move(*batch));
   while (const auto context = reads_->next_round(now))
     ports_->ask_read_point(replica::AskReadPoint{*context});
+  // Tells the inbox which requests to hold back, if that has changed.
   if (const Gathering what = may_gather(); what != std::exchange(gathering_, what))
     inbox_->gather(what);
   keep_ticking();

@@ -2,9 +2,13 @@
 // that runs Raft. It runs on the network thread. There are three kinds of requests:
 //   - Writes are queued and sent to the leader in batches (WriteQueues).
 //   - Linearizable reads wait for a read point, which is the leader's commit index, and then
-//     until this node has applied it (ReadBatcher). One request for it, a round, serves many reads.
+//     until this node has applied it (ReadBatcher). One request for it, a round, serves many
+//     reads.
 //   - Session reads and change feeds wait until this node has applied a given revision
 //     (RevisionWaiters).
+//
+// Other threads leave their requests in the Inbox. Admission counts each request from its arrival
+// until its response, so that an overloaded node can reject further requests.
 //
 // If the gateway fails, it is restarted without affecting other actors. Its pending writes then
 // fail with outcome_unknown, and its other pending requests fail with not_ready. Requests that are
@@ -72,17 +76,26 @@ class Gateway final : public kit::NetworkActor {
   void on_gateway_tick();
   void on_wait_tick();
 
+  // These two update `leader_` from the view that the replica publishes.
   void refresh_leader();
   void correct_leader_incarnation();
+  // Moves all requests from the inbox to `writes_`, `reads_`, `revisions_` or `feeds_`.
   void take_inbox();
   void take(WriteRequest request);
   void take(ReadRequest request);
   void take(RevisionRequest request);
+  // Completes the session reads and change feeds whose revision has been applied.
   void wake_waiters();
+  // Sends all write batches and read point requests that are ready.
   void pump();
   void propose(requests::OutgoingBatch batch);
+  // Returns the kinds of requests that may stay in the inbox without waking the gateway.
   Inbox::Gathering may_gather() const;
+  // Tells the replica that a reader is waiting here, so that replication to this node is not
+  // delayed.
   void announce_reader(bool is_feed);
+  // These start the timers if requests are pending. await_wait_tick() starts only the timer for
+  // `revisions_` and `feeds_`.
   void keep_ticking();
   void await_wait_tick();
   // Updates the metrics.

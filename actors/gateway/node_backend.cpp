@@ -1,3 +1,6 @@
+// `parts_.view` is the Raft replica's last published state, whereas view() opens a read view of the
+// records. `parts_.storage` holds the applier's progress. The functions report through `done`,
+// which the gateway calls later if the request goes into its inbox.
 #include "actors/gateway/node_backend.hpp"
 
 #include <algorithm>

@@ -115,8 +115,8 @@ class NodeBackend final : public api::Backend {
  private:
   // Fails with not_ready if the node has no cluster yet, or if its data cannot be trusted.
   Result<void> may_serve() const;
-  // Fails if the retention window, the region pairing or the stored mail of durable actors prevents
-  // a change to this cluster version.
+  // Fails if stored data prevents a change to the cluster version `to`. The check covers the
+  // retention window, the pairing with another region, and the stored messages of durable actors.
   Result<void> check_stored_settings(record::ClusterVersion to);
   // Refreshes the gauges that are computed at each scrape.
   void measure();
@@ -129,9 +129,11 @@ class NodeBackend final : public api::Backend {
   // Returns how long the applier has made no progress although committed entries are waiting. The
   // time counts from the first call that observed the stall.
   Millis apply_stall(const replica::View& view);
+  // Works like may_serve(), but lets a node that holds lost writes still read access tokens.
   Result<void> may_look_up(const std::string& collection) const;
-  // Checks a command and estimates its cost. enqueue() then chooses its queue and applies the
-  // overload limits.
+  // submit_as() checks a command and estimates its cost in schema validation `steps`. enqueue()
+  // then chooses its queue and applies the overload limits. `sender` is the queue that the caller
+  // asks for.
   void submit_as(requests::WriteClass sender, record::Command command, MonotonicTime deadline,
                  std::function<void(Result<record::Outcome>)> done);
   void enqueue(requests::WriteClass sender, record::Command command, std::size_t steps,

@@ -182,7 +182,8 @@ class Self : public caf::event_based_actor {
 
  protected:
   virtual void on_spawned(const caf::actor& /*child*/) {}
-  // Called before a timer is delivered. A result above zero postpones the timer by that time.
+  // Called before a timer is delivered. Returns the time by which to postpone the timer, or zero to
+  // deliver it at once.
   virtual Millis on_timer_due(const std::string& /*name*/) { return Millis{0}; }
 
  private:

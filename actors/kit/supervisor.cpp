@@ -1,3 +1,14 @@
+// Handlers mostly do not stop or start a child directly. They add its index to `to_stop_` or
+// `to_start_` and call proceed(), which performs all stops before any start. A restart runs like
+// this:
+//
+//   1. CAF reports a child's exit to on_down(), which calls child_ended().
+//   2. RestartPolicy decides which children to stop and start, and carry_out() queues them.
+//   3. proceed() asks one child to stop and returns. That child's exit calls proceed() again.
+//   4. When no child is left to stop, proceed() starts the queued children in order.
+//
+// A timer may fire after its child has restarted. A ShutdownTick therefore carries the child's
+// `round` (its count of stop requests), and a LifeTick its `life` (its count of starts).
 #include "actors/kit/supervisor.hpp"
 
 #include <algorithm>

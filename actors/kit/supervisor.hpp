@@ -126,13 +126,19 @@ class Supervisor final : public caf::event_based_actor {
   ChildList on_list() const;
   ChildFound on_find(const FindChild& wanted) const;
 
+  // Records a child's exit. Unless the supervisor asked for that exit, restart_after_end() then
+  // decides which children to restart.
   void child_ended(std::size_t index, const caf::error& reason);
   void restart_after_end(std::size_t index, bool normal);
   // Queues the stops and starts of a restart plan. proceed() then performs them.
   void carry_out(const RestartPlan& plan, std::size_t failed);
+  // Makes the supervisor itself fail because of the child at index `failed`.
   void escalate(Escalation why, std::size_t failed);
+  // Queues all running children for stopping. The supervisor then exits with `reason`.
   void begin_stop(caf::error reason);
+  // Works through `to_stop_`, one child at a time, and then through `to_start_`.
   void proceed();
+  // Asks the next child to stop. Returns true while the supervisor must wait for a child's exit.
   bool stop_next();
   void start_child(std::size_t index);
   Result<caf::actor> call_start(std::size_t index);

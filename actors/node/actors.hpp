@@ -1,9 +1,13 @@
 // The implementation of Node, which is private to actors/node. It consists of a table with one Row
-// per actor, and the state that the actors share.
+// per actor (row.hpp), and the state that the actors share.
 //
-// The table determines each actor's supervisor, its thread and the frames that it receives from
-// other nodes. To add an actor, add a row. Each row also has a Slot that holds the actor's current
-// handle. Actors send to each other through callbacks (ports) that refer to these slots.
+// The table determines each actor's supervisor, its thread and the frames (messages from other
+// nodes) that it receives. To add an actor, add a row. Each `const Slot` member below adds its row
+// to `rows` when it is initialized. The Slot holds the actor's current handle. Actors send to each
+// other through callbacks (ports) that refer to these slots.
+//
+// In a row, `critical` means that the actor's failure stops the process, and `optional` that the
+// node can serve without it. `own_thread` gives the actor a thread and states the reason.
 //
 //   children.cpp   the two supervisors and the actors' start options
 //   wiring.cpp     the ports, the backend and administrative requests
@@ -36,6 +40,7 @@ namespace mainstay::node {
 
 struct Node::Impl {
   Impl(caf::actor_system& actor_system, NodeParts node_parts);
+  // Sets the ports.
   void wire_up();
   void make_backend();
 
@@ -65,6 +70,7 @@ struct Node::Impl {
   kit::SupervisorSpec children_of(Supervisor supervisor);
   Result<caf::actor> start_child(const Row& row, kit::StartContext& context);
   void start_replication(ClusterId cluster);
+  // Ends the process if the supervisor `actor` exits before the node is stopped.
   void watch(const caf::actor& actor);
 
   // --- administration from the API ---
@@ -84,6 +90,7 @@ struct Node::Impl {
       std::make_shared<replica::ClusterClock>(*parts.clock);
   SeededRandom core_random;
   BootId boot;
+  // Holds the function that Node::report_alerts() has registered.
   using AlertSource = replica::Published<std::function<std::string()>>;
   const std::shared_ptr<AlertSource> alert_status = std::make_shared<AlertSource>();
 

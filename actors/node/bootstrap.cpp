@@ -1,3 +1,14 @@
+// store_.identity().cluster is unset while this node is empty. The node gets its cluster in one of
+// four ways, each of which ends in become_formed():
+//
+//   begin()        It is the only configured node.
+//   on_peer_up()   All configured nodes are empty, and this node has the lowest ID.
+//   on_frame()     It accepts the offer of the node that has formed the cluster.
+//   join_if_due()  A peer already has a cluster, and no offer has arrived in time.
+//
+// `formation_` makes these decisions without any I/O. Afterwards, each tick maintains the
+// membership, the links and the addresses. `view_` is the state that the Raft replica publishes. A
+// Hello is the greeting in which a peer states its addresses and the members that it knows.
 #include "actors/node/bootstrap.hpp"
 
 #include <algorithm>

@@ -82,19 +82,27 @@ class Bootstrap final : public caf::event_based_actor {
   void begin();
   // Stores the cluster ID and the membership, and lets the replica start. `how` is for the log.
   void become_formed(ClusterId cluster, const consensus::Membership& initial, const char* how);
+  // Reads the initial membership from the log into `offer_`.
   void remember_offer();
+  // Sends `offer_` to a peer that is one of the initial members.
   void offer_to(const peer_link::PeerUp& peer);
   // Joins a peer's existing cluster if no offer has arrived within `offer_wait`.
   void join_if_due();
+  // Asks the peers to add this node while it is not a member.
   void request_membership();
   // Returns whether `membership` lists this node's ID with another incarnation. An incarnation is
   // the random ID of a node's data directory.
   bool is_replaced_in(const consensus::Membership& membership) const;
+  // Tells the peer link actor which nodes to connect to.
   void keep_links();
+  // Returns the member with its current addresses if they differ from the stored addresses. `alone`
+  // is true in a cluster of one node.
   std::optional<consensus::Member> moved(const consensus::Member& stored, bool alone) const;
   void store_new_addresses();
   void log_lost_writes(const std::string& evidence) const;
-  // Defined in bootstrap_restored.cpp.
+  // These form the cluster after a restore of all nodes (bootstrap_restored.cpp). Each node
+  // announces a fingerprint of its restored data and waits. Once all fingerprints match, the node
+  // with the lowest ID writes the first membership (`founders`), and all nodes start.
   bool begin_restored();
   void announce_restored(const peer_link::PeerUp& peer);
   void report_missing_restored();

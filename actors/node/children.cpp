@@ -1,5 +1,19 @@
 // Builds the node's two supervisors and the start options of its actors. The table of actors is in
 // actors.hpp.
+//
+// The supervisor `node` runs from the start. start_replication() adds the supervisor `replication`,
+// with the Raft replica and the storage actors, once the node belongs to a cluster.
+//
+// The functions use these members of Node::Impl:
+//
+//   parts     The configuration, the data directory (`store`) and callbacks from the daemon.
+//   rows      The table of actors. `links`, `gateway`, `log_writer` and `copier` are slots,
+//             each of which holds one actor's current handle.
+//   view      The state that the Raft replica publishes.
+//   storage   The state that the storage actors share with other threads.
+//   state     The flags that the API reads for its health checks.
+//
+// The two hosts are the actors that run the node's services and its adapters.
 #include <algorithm>
 #include <utility>
 
@@ -126,8 +140,9 @@ service_host::HostParts Node::Impl::adapter_host_parts() {
   host.crashes = parts.adapter_crashes;
   host.on_announced = [state = state] { state->announcing_adapters = false; };
   host.collections = adapter_host::collections();
-  // Periodically saves replaced unit conversion factors before the items' history expires. `cursor`
-  // holds the position between calls.
+  // The host calls `upkeep` periodically. When an item's unit conversion factors change, the old
+  // factors remain only in the item's history, which expires. save_factors() stores them before
+  // that. `cursor` holds its position between calls.
   host.upkeep = [cluster = host.cluster,
                  cursor = std::string{}](const record::StateReader& view) mutable {
     return adapter_host::save_factors(*cluster, view, cursor);
@@ -177,8 +192,9 @@ storage::ApplierOptions Node::Impl::applier_options() const {
   options.node = id();
   options.boot = boot;
   options.wall_millis = [clock = parts.clock] { return sys::millis_of(clock->wall()); };
-  // Services may need old log entries. The applier keeps the entire log for this long after
-  // startup, so that they have time to register their holds on the log.
+  // A service can place a hold on the log, which keeps old entries from being discarded. After
+  // startup, the applier keeps the entire log for this long, so that the services have time to
+  // place their holds again.
   if (!parts.config->services_directory.empty()) options.holds_return = Millis{60'000};
   options.membership = log.membership_at(initial.applied).value();
   options.snapshot = log.snapshot();

@@ -48,6 +48,9 @@ void Node::Impl::wire_up() {
   };
   inbox = std::make_shared<gateway::Inbox>([to = gateway] { to.send(gateway::InboxFilled{}); });
 
+  // A Slot can be called like a function, so each assignment names the actor that receives the
+  // messages of that port. For example, the first line sends the storage event `persisted` to the
+  // replica.
   storage_listeners->persisted = replica;
   storage_listeners->applied = replica;
   storage_listeners->outcomes = gateway;

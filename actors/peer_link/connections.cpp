@@ -2,11 +2,20 @@
 // authenticated connections to BASP (CAF's network protocol), and cleans up after a connection has
 // closed.
 //
-// A link is `waiting` without a connection, `connecting` while this node dials, `joining` until
-// both nodes have identified themselves with a Hello, and then `up`. Each connection has a unique
-// `token`, so that late events of an earlier connection are ignored. `cutting` is set from the
-// socket's shutdown until CAF has released the connection. A link's `gateway` is the handle of the
-// peer's Links actor.
+// A Link (link.hpp) holds the state for one peer, and passes through these states:
+//
+//   waiting      There is no connection. dials() says whether this node dials the peer.
+//   connecting   dial() has asked the Connector for a TCP connection and a TLS handshake.
+//   joining      open() has handed the connection to BASP. The nodes exchange a Hello, the
+//                frame in which a node identifies itself.
+//   up           Both Hellos have been accepted (frames.cpp).
+//
+// Closing takes two steps. end_connection() shuts the socket down and sets `cutting`. Once CAF has
+// released the connection, on_connection_closed() returns the link to `waiting`.
+//
+// Each connection has a unique `token`, so that late events of an earlier connection are ignored. A
+// link's `gateway` is the handle of the peer's Links actor. `broker_` is CAF's actor that runs
+// BASP, and a scribe is its object for the I/O on one connection.
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -46,7 +55,8 @@ void Links::dial(NodeId node, std::uint64_t round) {
   Link* link = find(node);
   if (link == nullptr || link->dial_round != round || link->is_open()) return;
   if (link->report.state != LinkState::waiting) return;
-  // While a zone drill cuts this node off from the peer, only check again later.
+  // A zone drill is a test that cuts one zone off from the others. While it separates this node
+  // from the peer, the dial is postponed.
   if (is_isolated_from(link->hello)) return schedule_dial(*link, options_.backoff_ms_max);
   link->report.state = LinkState::connecting;
   link->report.address = link->addresses[link->dials++ % link->addresses.size()];

@@ -118,6 +118,7 @@ class Links final : public kit::NetworkActor {
   void add_peer(const Peer& peer);
   void drop_peer(Link& link);
   void schedule_dial(Link& link, Millis wait);
+  // Redials all other disconnected peers at once after the link `lost` has gone down.
   void dial_the_others(const Link& lost);
   // Runs `action` after `time`. The Connector's alarm drives these timers.
   void after(Millis time, std::function<void()> action);
@@ -132,8 +133,11 @@ class Links final : public kit::NetworkActor {
   // Closes the connection if its Hello exchange has not finished in time.
   void end_of_patience(NodeId node, std::uint64_t token);
   void on_down(const caf::down_msg& down);
+  // Hands an authenticated connection to BASP.
   void open(Link& link, Connection& connection);
   void join_as_dialler(Link& link, caf::io::scribe_ptr scribe);
+  // end_connection() shuts the socket down. set_down() only logs the reason and notifies the
+  // subscribers.
   void end_connection(Link& link, const std::string& why);
   void set_down(Link& link, const std::string& why);
   // Counts and logs a rejected connection.
@@ -152,6 +156,7 @@ class Links final : public kit::NetworkActor {
   void send_clock(Link& link);
   std::uint64_t monotonic_micros();
   bool send_body(Link& link, GroupId group, Incarnation to, wire::Body body);
+  // Acknowledges received bytes, which allows the peer to send more (see Flow in link.hpp).
   void return_credit(Link& link);
   void report_congestion(Link& link);
   PeerUp up_event(const Link& link) const;
@@ -163,6 +168,8 @@ class Links final : public kit::NetworkActor {
   void on_hello(Link& link, const wire::Frame& frame, const wire::Hello& hello);
   void on_frame(Link& link, wire::Frame frame);
   void on_clock_report(Link& link, const wire::ClockReport& report);
+  // These pass a peer's clock to the actor that subscribes to clock reports. repeat_clock() sends
+  // the current estimate without waiting for the next report.
   void repeat_clock(const Link& link);
   void pass_clock_on(const Link& link, const wire::ClockReport& report);
 

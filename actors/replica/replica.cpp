@@ -1,3 +1,14 @@
+// Each input is handled in two steps. Its handler passes it to the driver, which is the Raft logic
+// without any I/O. on_run_effects() then runs the driver once for all inputs so far, and the driver
+// calls the Effects functions at the end of this file.
+//
+// An idle replica does not wake up for every tick. For example, if the driver needs no tick for 50
+// ms, await_tick() sets the alarm five ticks ahead and `sleeps_` to 4. If a message arrives after
+// 30 ms, ticked_driver() first delivers the three ticks that have passed.
+//
+// A standing is the leader, this node's role and drain state, and the members' availability.
+// `majority_` derives the cluster time from the nodes' clocks. `storage_` holds atomic values that
+// this actor exchanges with the storage actors.
 #include "actors/replica/replica.hpp"
 
 #include <algorithm>
@@ -205,6 +216,7 @@ void Replica::compare_clocks() {
   const bool was_held_back = majority_.held_back() != Millis{0};
   majority_.update(voters, stored, own, clock_.monotonic());
   if (!was_held_back && majority_.held_back() != Millis{0})
+    // held_back() is how far the timestamps of new log entries lag behind the cluster time.
     log_warn("replica",
              "new writes are dated {} s before the cluster time, and catch up gradually. This is "
              "normal after a long stop or a restore before cluster version 3. Otherwise, the "

@@ -73,12 +73,17 @@ class Replica final : public kit::NetworkActor, private Effects {
   const char* name() const override { return "replica"; }
 
  private:
+  // Returns the driver after passing it the ticks that were skipped while the replica was idle.
   Driver& ticked_driver();
   // Passes the ticks that have become due to the driver.
   void take_ticks();
+  // Sets the alarm for the next tick that the driver needs.
   void await_tick();
+  // Handles `periods` ticks, of which `slept` were skipped on purpose.
   void on_tick(std::uint32_t periods, std::uint32_t slept, Micros lateness);
+  // Schedules a run of the driver that also publishes the View.
   void publish_soon();
+  // Runs the driver. run_effects_soon() schedules this after the messages that are already waiting.
   void on_run_effects();
   void on_frame(wire::Frame frame);
   // Recomputes the cluster time, on which a majority of the voters' clocks agree.
@@ -91,6 +96,7 @@ class Replica final : public kit::NetworkActor, private Effects {
   void measure(const View& view);
   void measure_members(const consensus::Status& status);
 
+  // The Effects interface. The driver calls these, and each passes its request on through `ports_`.
   void persist(consensus::Persist persist) override;
   void apply(std::vector<consensus::Entry> entries) override;
   void install(const consensus::SnapshotMeta& snapshot) override;

@@ -1,3 +1,8 @@
+// The service is a loop around step(). step() asks `link_` for the next Work, and starts each HTTP
+// call and commit in it without waiting. Each result arrives as a message. Its handler reports the
+// result to `link_` and calls step() again. `peer_` and `arbiter_` are the HTTP clients. The
+// Pairing is the stored state of the two regions' relationship, and a Fault is a problem to show to
+// an operator.
 #include "actors/replicator/region_link.hpp"
 
 #include <algorithm>
@@ -99,6 +104,7 @@ void RegionLink::step() {
 Result<region::Work> RegionLink::decide() {
   TRY_ASSIGN(const auto view, self_.view());
   const cluster::Standing standing = self_.cluster().standing();
+  // `clock_difference_ms` is this node's system clock minus the cluster time.
   const record::RegionFacts here{
       cluster_id_, standing.cluster_version, record::newest_version(),
       sys::millis_of(self_.wall() - Millis{standing.clock_difference_ms})};

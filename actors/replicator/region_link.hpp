@@ -43,6 +43,7 @@ class RegionLink {
  private:
   // Asks `link_` what to do next, starts that work, and sets the timer for the next step.
   void step();
+  // Reads the records and returns the work that `link_` asks for.
   Result<region::Work> decide();
   void log_changes(const record::StateReader& view);
   void fetch(const region::Fetch& wanted);
@@ -59,6 +60,7 @@ class RegionLink {
   Remote peer_;
   std::optional<Remote> arbiter_;
   std::size_t arbiter_endpoint_ = 0;
+  // The decision logic. It does no I/O, and receives each result through its on_...() functions.
   region::Link link_;
   std::size_t records_in_merge_ = 0;
   // The last state that was logged, so that only changes are logged.

@@ -77,6 +77,15 @@ void CallTable::on_runner_started(MonotonicTime now) {
   tick(now);
 }
 
+// Takes the next step for one call:
+//
+//   1. Fail the call if its deadline has passed.
+//   2. Wait if a copy was sent to the current owner recently.
+//   3. Hold the call back if too much is in flight to that node or shard. on_reply() or a later
+//      tick tries again.
+//   4. Send a copy, and count it against those limits.
+//
+// A call that `is_patient` waits for an owner until its deadline.
 void CallTable::advance(Calls::iterator call, MonotonicTime now) {
   Waiting& waiting = call->second;
   wire::ActorCall& frame = waiting.request.call;
@@ -116,7 +125,8 @@ void CallTable::advance(Calls::iterator call, MonotonicTime now) {
 bool CallTable::transmit(Waiting& waiting, NodeId owner) {
   wire::ActorCall& frame = waiting.request.call;
   const bool may_relay = waiting.may_relay && owner != self_;
-  // The first copy goes directly. If the chosen route is unavailable, the other route is tried.
+  // The first copy goes directly, and each later copy takes the route that the previous copy did
+  // not. If the chosen route is unavailable, the other route is tried.
   frame.is_relayed = may_relay && waiting.unanswered != 0 && !frame.is_relayed;
   if (send_(owner, frame)) return true;
   frame.is_relayed = may_relay && !frame.is_relayed;
@@ -155,8 +165,9 @@ void CallTable::finish(Calls::iterator call, wire::ActorReply reply) {
   Waiting waiting = std::move(calls_.extract(call).mapped());
   recall(waiting);
   bytes_ -= weight_of(waiting.request.call);
-  // An error with the revision 0 was not stored as the call's receipt, so it is not final. Another
-  // copy of the call may still succeed, and the outcome is therefore unknown.
+  // A shard stores the final result of a call as a receipt, and the reply then has that write's
+  // revision. An error with the revision 0 is therefore not final. If another copy of the call is
+  // still unanswered, that copy may succeed, so the outcome is unknown.
   if (reply.error && reply.revision == 0 && waiting.unanswered != 0)
     reply.error = Errc::outcome_unknown;
   waiting.request.done(std::move(reply));

@@ -64,10 +64,13 @@ class CallTable {
   };
   using Calls = std::map<std::uint64_t, Waiting>;
 
+  // Returns the owner of each shard of an actor kind, indexed by shard number.
   const std::vector<Owner>& owners_of(const std::string& kind, MonotonicTime now);
   // Takes the next step for one call, which is to expire, send, resend or hold it back.
   void advance(Calls::iterator call, MonotonicTime now);
+  // Sends one copy of a call, directly or through a third node. Returns false if there is no route.
   bool transmit(Waiting& waiting, NodeId owner);
+  // Marks a call as not in flight, and releases its share of the limits.
   void recall(Waiting& waiting);
   // Removes a call from the table and passes `reply` to its caller.
   void finish(Calls::iterator call, wire::ActorReply reply);

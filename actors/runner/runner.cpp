@@ -3,8 +3,15 @@
 // program, to the cluster. A turn is one run of an actor's handler. The runner commits turns in
 // batches, and returns to its mailbox after each batch.
 //
-// Calls arrive from the router. Stored messages and the actors' timers are records, which the
-// runner finds with a scan. Four timers of its own drive the runner:
+// Calls arrive from the router, the actor that sends each call to its shard's node. Stored messages
+// and the actors' timers are records, which the runner finds with a scan. Work then proceeds in
+// these steps:
+//
+//   1. on_run_call() or scan() gives the work to the shard, and proceed() sends RunBatch.
+//   2. on_run_batch() lets the shard run the turns, and submits their writes.
+//   3. on_batch_finished() passes the outcome to the shard, and proceed() sends the replies.
+//
+// Four timers of its own drive the runner:
 //
 //   tend    Keeps the worker process running and reports metrics.
 //   scan    Starts the next scan.
@@ -64,6 +71,8 @@ constexpr Millis idle_scan_every{1'000};
 constexpr Millis tend_every{250}, tend_start_every{5};
 constexpr std::size_t custom_counters_max = 100;
 
+// The runner also serves as the shard's access to the records and as its clock, which is why the
+// constructor passes `*this` to the shard twice.
 class Runner final : actor::Records, sys::Clock {
  public:
   static Result<void> check(const json::Value& settings) {
@@ -107,6 +116,7 @@ class Runner final : actor::Records, sys::Clock {
   }
   Result<std::shared_ptr<const record::StateReader>> view() override { return self_.view(); }
   record::ClusterVersion version() override { return cluster_.standing().cluster_version; }
+  // Blocks until this node has applied every write that was acknowledged before the call.
   Result<void> catch_up() override {
     const auto promise = std::make_shared<std::promise<Result<void>>>();
     auto reached = promise->get_future();
@@ -270,6 +280,7 @@ class Runner final : actor::Records, sys::Clock {
   // This interface adds conditions to each write, which fail once the shard has been assigned to
   // another node or the other region has taken over.
   cluster::Cluster& cluster_;
+  // The service host's interface for the definition, write notifications and status.
   service_host::Supervision& host_;
   const std::string kind_;
   const actor::Settings settings_;
@@ -277,6 +288,7 @@ class Runner final : actor::Records, sys::Clock {
   actor::Shard shard_;
 
   caf::actor_addr router_;
+  // The replies that proceed() has yet to send to the router.
   router::CallsAnswered answered_;
   // The replica has applied everything that was committed before this wall time.
   std::uint64_t current_millis_ = 0;
@@ -285,6 +297,7 @@ class Runner final : actor::Records, sys::Clock {
   // The time between the last scan and the scheduled next scan.
   Millis scan_after_{0};
   record::Revision scanned_revision_ = 0;
+  // Sends InputChanged after a write to one of the shard's input collections.
   std::shared_ptr<cluster::Watches::Watch> watch_;
   bool is_batch_requested_ = false, is_busy_ = false;
   // True while a read barrier is pending.

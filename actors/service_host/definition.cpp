@@ -52,6 +52,8 @@ DefinitionsProvider with_shards(DefinitionsProvider provider) {
     const auto sharded = std::make_shared<Definitions>(Definitions{{}, given->mistakes});
     Known before = std::exchange(*known, Known{given, sharded, {}});
     for (const DefinitionPtr& definition : given->usable) {
+      // Takes over the definition's shards from the previous call. The loop below creates them only
+      // if there were none.
       auto& shards = known->shards[definition] = std::move(before.shards[definition]);
       while (shards.size() < definition->shards) {
         Definition one = *definition;

@@ -1,3 +1,12 @@
+// Suppose that a batch has the changes A, B and C, and the service always fails on B:
+//
+//   1. The batch fails. on_failed() sets `isolate_until_` to the position after C.
+//   2. next() delivers A alone, which succeeds.
+//   3. next() delivers B alone, three times. `failing_` is B's ID, and `attempts_` reaches 3.
+//   4. deliver() returns commands that store B as a dead letter and move the position past it.
+//   5. next() delivers C alone, and then whole batches again.
+//
+// A FeedPosition {r, n} lies after revision r and after the first n changes of the next revision.
 #include "actors/service_host/follower.hpp"
 
 #include <algorithm>

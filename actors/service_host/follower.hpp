@@ -1,7 +1,8 @@
 // Feeds record changes to a service, and decides what happens when the service fails to process
-// them. The host repeatedly asks for the next Step, performs it, and reports the result. The
-// service's position in the change feed is stored in a record, in the same commit as the service's
-// own writes.
+// them. The host (hosted.hpp) repeatedly calls next(), performs the returned Step, and reports the
+// result with on_finished() or on_failed(). The service's position in the change feed is stored in
+// a record, in the same commit as the service's own writes. Progress and failures are also reported
+// to Health, from which the service's status is built.
 //
 // After a failure, the changes of the batch are delivered one at a time. A change that fails three
 // times becomes a dead letter (Letter), which is stored for an operator, and the service continues

@@ -1,3 +1,15 @@
+// A batch of changes passes through these steps:
+//
+//   1. A FollowTick makes follow_feed() ask the Follower for the next step. It creates `batch_`
+//      and sends the changes to this actor's own mailbox.
+//   2. The service's handler processes them. commit(), submit() and view() note any rejection or
+//      outage in `batch_`.
+//   3. finish() commits the service's writes together with its position in the feed, and
+//      schedules the next FollowTick.
+//
+// If the service throws instead, the actor exits and on_failure() tells the Follower. The Follower
+// survives the restart and delivers the changes again. An Obstacle classifies a failure, for
+// example as the fault of a change, of the setup, or of a temporary outage.
 #include "actors/service_host/hosted.hpp"
 
 #include <algorithm>
@@ -129,6 +141,8 @@ Hosted::Hosted(caf::actor_config& config, std::shared_ptr<const Definition> defi
       instances_{instances_of(epoch_)},
       instance_{std::make_shared<Instance>(
           Instance::Parts{parts_.cluster, fence_of(*definition_, epoch_), instances_,
+                          // A service from a user's library may hang, so its Instance gets extra
+                          // safeguards.
                           !definition_->library.empty(), author_of_service(*definition_)},
           address())} {
   instances_->begin(instance_);
@@ -237,6 +251,8 @@ void Hosted::on_failure() {
   if (!instance_->check_open()) return;
   const std::string error = kit::text_of(fail_state_);
   bool is_exempt_from_budget = false;
+  // An open batch has not been reported to the Follower yet. For a closed batch, finish() has
+  // already reported the failure and stored the Follower's decision in `will_return`.
   if (batch_ && batch_->is_received)
     is_exempt_from_budget =
         !batch_->met_outage &&
@@ -249,6 +265,7 @@ void Hosted::on_failure() {
 // --- the cluster ---
 
 cluster::Cluster& Hosted::cluster() {
+  // lend() returns a reference that stays valid until the process ends.
   return instance_->lend();
 }
 
@@ -260,6 +277,8 @@ void Hosted::prepare(record::Command& command) const {
 Result<record::Outcome> Hosted::run(const record::Command& command) {
   if (auto rejection = rejection_of_malformed(command, *definition_)) return *std::move(rejection);
   TRY(instance_->check_open());
+  // is_over() and is_term_over() test whether the fence's condition on the epoch or on the region's
+  // term has rejected the command.
   const auto is_fenced = [this, &command](const Result<record::Outcome>& answer) {
     return answer && (placement::is_over(placement::services, *answer, command) ||
                       (epoch_.term != 0 && placement::is_term_over(*answer, command)));
@@ -378,8 +397,9 @@ void Hosted::follow(std::vector<std::string> collections) {
 void Hosted::schedule_follow() {
   if (follower_->pause() != Millis{0}) return delayed_send(this, follower_->pause(), FollowTick{});
   if (follower_->seen() == 0) return send(this, FollowTick{});
-  // The revision seen() already exists, so this wait normally ends at once. On a busy node that is
-  // rate-limiting its change feeds, it delays the next check.
+  // The wait is for a revision above seen() - 1. The revision seen() already exists, so the wait
+  // normally ends at once. On a busy node that is rate-limiting its change feeds, it delays the
+  // next check.
   parts_.cluster->wait_revision(
       follower_->seen() - 1, parts_.clock->monotonic() + again_after,
       [self = caf::actor_cast<caf::actor_addr>(this)](const Result<record::Revision>&) {

@@ -1,10 +1,18 @@
 // The actor that runs one service. It gives the service's object a thread, access to the cluster
-// and the changes that it follows. All of the service's code runs on that thread.
+// and the changes that it follows. All of the service's code runs on that thread. The service sees
+// this actor as service::Self, and the built-in runner of durable actors also as Supervision.
 //
-// Changes are delivered in batches, one batch at a time, and a Follower chooses each batch. Each
-// write of the service carries a fence. A fence is a set of conditions that fail once the service
-// has been assigned to another node (its epoch has changed) or the other region has taken over (the
-// region's term has changed).
+// The actor works with these objects:
+//
+//   Follower    Chooses each batch of changes. One batch is delivered at a time.
+//   Health      Collects the service's lag and failures for its status.
+//   Instance    This run's access to the cluster. The host closes it to cut off a hung service.
+//   Instances   The host's handle to the service's successive runs on this node.
+//   NodePort    Makes blocking calls to the cluster.
+//
+// Each write of the service carries a fence. A fence is a set of conditions that fail once the
+// service has been assigned to another node (its epoch has changed) or the other region has taken
+// over (the region's term has changed).
 #pragma once
 
 #include <map>
@@ -109,7 +117,9 @@ class Hosted final : public service::Self, public Supervision {
   void show_progress(Millis lag, std::string stuck) override;
 
  private:
-  // The state of the batch of changes that was last delivered to the service.
+  // The state of the batch of changes that was last delivered to the service. follow_feed() creates
+  // it and sends the changes. consume() sets `is_received`, and finish() clears `is_open`. If the
+  // service fails, on_failure() uses the other fields to decide whether a change is at fault.
   struct Batch {
     cluster::FeedPosition up_to;
     bool is_received = false;  // The service has received the batch from its mailbox.
@@ -131,8 +141,11 @@ class Hosted final : public service::Self, public Supervision {
   Result<void> follow_feed();
   // Commits a step that needs no work from the service, such as storing a dead letter.
   Result<void> commit_step(Follower::Step step);
+  // Schedules a FollowTick for when this node has applied a revision after `seen`.
   void wait_for_changes(record::Revision seen);
   void catch_temporary_errors();
+  // Reports a failure to the Follower or to Health, and decides whether it counts against the
+  // restart budget.
   void on_failure();
   void on_submitted(const service::Submitted& answer);
   // Adds the fence, the author and, if it is missing, an idempotency key.
@@ -145,6 +158,7 @@ class Hosted final : public service::Self, public Supervision {
   // Classifies the cause of a failed write. `written` lists the collections that it writes to.
   Obstacle obstacle_of(const std::vector<std::string>& written,
                        const Result<record::Outcome>& outcome);
+  // Returns the full metric name, mainstay_service_<kind>_<name>.
   std::string metric(const std::string& name) const;
 
   const std::shared_ptr<const Definition> definition_;

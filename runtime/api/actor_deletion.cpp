@@ -1,5 +1,15 @@
 // The routes that delete one durable actor or all actors of a kind. Each request makes one commit,
 // so the client repeats the request until the response's field `more` is false.
+//
+// A kind has data in three places:
+//
+// - Each actor's state is a record in the collection that has the kind's name.
+// - The "mail" collection holds the kind's messages, timers and dead letters, each in its own
+//   "lane". integration::ActorMail builds the commands that delete them.
+// - The placement rows assign the kind's shards to nodes.
+//
+// record::guarded_remove() and guarded_put() build writes that fail if the record has changed since
+// the view was opened.
 #include <fmt/format.h>
 
 #include "runtime/api/body.hpp"
@@ -51,6 +61,9 @@ Result<ActorDeletion> actor_deletion_of(const http::Request& request) {
   return deletion;
 }
 
+// Checks that the deletion is allowed. Only the primary region can delete a single actor. A whole
+// kind can be deleted only if no member has its definition, whether valid (`hosts`) or invalid
+// (`mistakes`).
 Result<void> check_actor_deletion(const Call& call, const record::StateReader& view,
                                   const ActorDeletion& deletion) {
   if (!view.find_collection(mail::collection_of(deletion.kind)))
@@ -134,6 +147,8 @@ record::Command delete_one_actor(const record::StateReader& view, ActorDeletion&
   return std::move(removal.command);
 }
 
+// Returns the command that deletes the next states of the kind, and advances `deletion.after`. The
+// command is empty if no states remain.
 record::Command delete_actor_states(const record::StateReader& view, ActorDeletion& deletion) {
   record::Command command;
   if (count_actor_states(view, deletion) == 0) return command;
@@ -165,6 +180,8 @@ record::Command forget_actor_shards(const record::StateReader& view,
     row.name = placement::shard_name(deletion.kind, shard);
     if (!deletion.is_standby) remove(placement::shared_pauses, "service/" + row.name);
     const placement::Placement before = placement::find_placement(view, tables, row.name);
+    // A shard needs no write if it has no node, unless the primary region must still clear its
+    // pause.
     if (before.node == 0 && (!before.paused || deletion.is_standby)) continue;
     row.epoch = before.epoch + 1;
     row.releases = before.releases;

@@ -3,7 +3,13 @@
 //
 // The actors of one kind are divided into shards, and each shard is executed by a "runner" on one
 // node. `call` is the HTTP request, whereas `frame` is the actor call that is sent to the runner.
-// "Mail" means an actor's stored messages, timers, call results and dead letters.
+// "Mail" means an actor's stored messages, timers, call results ("receipts") and dead letters. A
+// mail::Row is one of these, and its "lane" tells which.
+//
+// A call goes from call_actor() to route_actor_call(), and actor_response() converts the runner's
+// reply. If no runner takes the call, it is stored for later (only an asynchronous call to a
+// stopped kind), rejected with the reason, or sent once more with a wait for a runner. when_shown()
+// and read_asked() wait until this node's data meets a consistency level.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -143,6 +149,7 @@ Result<void> check_actor_runs(const Call& call, const wire::ActorCall& frame, bo
                                    ". Check `mainstay service list`");
 }
 
+// Returns true if the request has the header `Prefer: respond-async`.
 bool prefers_async(const http::Headers& headers) {
   for (std::size_t at = 0; at < headers.size(); ++at)
     if (const auto [name, value] = headers.at(at);
@@ -297,6 +304,13 @@ json::Value mail_value(const std::string& kind, const mail::Row& row) {
   return value;
 }
 
+// Shows an actor's state and three lists: its timers, its waiting messages and its dead letters.
+// Three scans fill `items` in turn through `visit`, and take_items() returns each list and resets
+// the limits. The last two scans also meet the rows of other actors, which `visit` skips. The
+// response has the form:
+//
+//   {"kind":…,"key":…,"shard":…,"node":…,"state":…,"version":…,
+//    "timers":[…],"messages":[…],"dead_letters":[…],"truncated":false}
 Result<http::Response> show_actor(const record::StateReader& view, const ActorRequest& actor) {
   const std::string collection = mail::collection_of(actor.kind);
   if (!view.find_collection(collection)) return unknown_actor_kind(actor.kind);
@@ -342,6 +356,9 @@ Result<http::Response> show_actor(const record::StateReader& view, const ActorRe
                        is_truncated));
 }
 
+// Shows the status of one call, such as {"id":"c1","state":"done","reply":…}. The state is
+// "waiting", "done", "parked", "failed" or "refused". The last three come with the field "error".
+// `state_fields` holds the state's value and all fields after it.
 Result<http::Response> show_actor_call(const record::StateReader& view, const ActorRequest& actor,
                                        const Principal& principal) {
   const auto row = mail::find(view, actor.kind, mail::call_name(actor.key, actor.operation));

@@ -1,5 +1,10 @@
 // The routes for the integration hub's adapters. They show an adapter's status, and run the
 // operator commands such as pause, resume, move, backfill and reconcile.
+//
+// The routes do not contact the adapter. They read and write the hub's replicated collections.
+// integration::AdapterHealth summarizes an adapter's state from these. change_rows() computes a
+// write from current data, commits it and records it in the audit log. need_flows() checks the
+// token's access to the hub's collections, and a PlannedChange is the response to a dry run.
 #include "runtime/api/body.hpp"
 #include "runtime/api/flows.hpp"
 #include "runtime/api/purge.hpp"
@@ -177,7 +182,8 @@ void show_adapter(const CallPtr& call) {
 // --- Commands ---
 
 // A parsed command for an adapter. `command` is its stored name, and `what` is its description in
-// the audit log.
+// the audit log. The parsers below first leave `adapter` empty, as in {"", "sweep", "sweep"}, and
+// then fill it from the request's path.
 struct Asked {
   std::string adapter, command, what;
   Value arguments = Value::object();
@@ -237,6 +243,8 @@ Result<Asked> reconcile_of(const Call& call, std::string& wrong_at) {
   return asked;
 }
 
+// Describes, for a dry run, the repair of the adapter's open discrepancies. The arguments "name"
+// and "key" can narrow it to one reconciliation and one key.
 PlannedChange plan_repair(const record::StateReader& view, const Asked& asked) {
   const std::string name = text_of(asked.arguments, "name");
   integration::RepairPlan repairs{asked.adapter, text_of(asked.arguments, "key")};

@@ -1,6 +1,13 @@
-// Turns an HTTP request into a Call before any handler sees it. This includes reading the deadline,
-// authenticating the token, and checking the role and the access to the collection. The file also
-// registers all routes.
+// Turns an HTTP request into a Call before any handler sees it. The file also registers all routes.
+// A request passes these steps:
+//
+//   1. admit() reads the deadline and authenticates the token, which gives a Principal.
+//   2. If this node does not know the token, recheck_token() catches up and looks again.
+//   3. hand_over() checks the principal against the route's Access (its required role and
+//      collection), and calls the handler.
+//
+// deny() rejects a request that fails these checks. The context's `strangers` limits the load that
+// clients without a valid token can cause, and its `rejections` limits the log lines about them.
 #include "runtime/api/admission.hpp"
 
 #include <algorithm>
@@ -95,8 +102,9 @@ void deny(const Admission& admission, const Request& request, const Responder& r
     audit_denial(admission.context, request, responder, std::move(principal), error);
 }
 
-// Applications declare their collections at each start, so a writer may use this route. The handler
-// rejects a writer's declaration if it differs from the stored one.
+// Returns true if a client with the role writer is declaring a collection, which normally requires
+// the role operator. Applications declare their collections at each start, so the request is let
+// through. The handler rejects a writer's declaration if it differs from the stored one.
 bool may_repeat_declaration(const Principal& principal, const Access& access) {
   return principal.role == Role::writer && access.pattern == "/v1/collections/{collection}" &&
          access.method != http::Method::remove;
@@ -131,6 +139,7 @@ void hand_over(const Admission& admission, Request request, const Responder& res
   if (allowed) allowed = principal.need_scope(admission.access);
   if (allowed && admission.access.collection)
     allowed = principal.need_collection(request.captures.at(0));
+  // A token's permission to call actor methods overrides the checks above.
   if (!allowed && !request.captures.empty() &&
       principal.enters_by_calls(admission.access, request.captures.front()))
     allowed = {};

@@ -24,6 +24,7 @@ constexpr Millis trim_deadline{5000};
 // Without a quorum, the call continues after this time without its audit entry.
 constexpr Millis entry_deadline{2000};
 
+// Returns an entry's key. The time has a fixed width, so that keys sort by time.
 std::string key_of(std::uint64_t millis, const std::string& operation) {
   return fmt::format("{:013}-{}", millis, operation);
 }

@@ -1,5 +1,10 @@
 // The routes for backups. They show the status of the backup services and the results of restore
 // drills, and request a backup.
+//
+// The routes do not contact a service. Each service reports its status as a row in backups::states
+// or backups::drills, and backups::SavedState is the parsed status of a backup service. A backup is
+// requested by writing a row to backups::requests. services_in() returns each service's kind, its
+// node, and its state (in the field `cause`).
 #include "runtime/cluster/backups.hpp"
 
 #include <set>
@@ -32,8 +37,8 @@ Value reported_row(const record::StateReader& view, const ClusterView& cluster,
   return saved && *saved != cluster.cluster.words ? Value::object() : row;
 }
 
-// Adds the fields that tell how much data a disaster would lose. `now` is empty if `saved` may be
-// stale.
+// Adds the fields that tell how much data a disaster would lose. `saved` is the backup service's
+// status. `now` is the current time, or nullopt if that status may be out of date.
 void add_exposure(Value& item, const backups::SavedState& saved, std::optional<WallTime> now) {
   item.set("behind", Value::boolean(saved.revision == 0 || saved.unsaved_commits != 0));
   if (saved.definitions_differ) item.set("definitions_differ", Value::boolean(true));

@@ -34,8 +34,8 @@ Result<Write> item_of(const json::Value& item, const BodyLocation& location,
   TRY_ASSIGN(auto given, members.optional_text("operation"));
   TRY(add_operation(write, members, principal));
   TRY(members.finish());
-  // add_operation() stored the item's JSON pointer within the batch. It is replaced by the root
-  // pointer "", because each write reports its errors separately.
+  // add_operation() has stored the item's JSON pointer within the batch, such as "/operations/3".
+  // It is replaced by the root pointer "", because each write reports its errors separately.
   write.actions = {""};
   // The request hash, which recognizes a retry, covers the item without its idempotency key.
   json::Value rest = item;
@@ -106,8 +106,9 @@ class Batch : public std::enable_shared_from_this<Batch> {
         outcomes_(writes_.size()),
         left_{writes_.size()} {}
 
-  // Submits the writes from index `next` on. Writes that cannot be submitted within the time `left`
-  // fail with busy.
+  // Submits the writes from index `next` on. After `turn_max`, it posts the rest as a further call,
+  // so that the thread can serve other requests. `left` is the remaining time for submitting, and
+  // writes that do not fit into it fail with busy.
   void submit_from(std::size_t next, Millis left) {
     const sys::Clock& clock = call_->context->clock;
     const WriteSize size = write_size_of(*call_);

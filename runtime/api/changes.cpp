@@ -1,10 +1,14 @@
 // The route for the change feed, which lists the changes of records in the order of their revisions
-// (commit numbers). It delivers the changes as pages with long polling, as a stream of JSON lines,
-// or as server-sent events.
+// (commit numbers). It delivers the changes as pages with long polling, or as a stream. A stream
+// consists of JSON lines or of server-sent events.
 //
-// Both forms repeat the same cycle. They read the changes after their last revision, send those
-// that pass the request's filter, and otherwise wait for a newer revision. read_page() stops after
-// one response, whereas ChangeStream continues.
+// Feed (feed.hpp) holds a reader's filter and last revision, and formats the changes. Pages and
+// streams repeat the same cycle. They read the changes after that revision, send those that pass
+// the filter, and otherwise wait for a newer revision. read_page() stops after one response,
+// whereas ChangeStream continues.
+//
+// A request goes from watch_changes() through begin_in_turn() to begin(), which validates the
+// starting revision and chooses between the two.
 #include <algorithm>
 #include <utility>
 
@@ -63,6 +67,7 @@ class ChangeStream final : public http::BodySource,
         given_at_{now()},
         data_at_{now()} {}
 
+  // Called by the HTTP server for each chunk. `give` receives the chunk, possibly after a wait.
   void next(std::function<void(Bytes)> give) override {
     if (ended_) return give({});
     // After catching up, the stream waits before it reads again, even if there are further changes.
@@ -220,10 +225,11 @@ Result<record::Revision> start_of(const record::StateReader& view, const FeedReq
                                      "recreated after that revision");
   if (request.collections)
     for (const std::string& name : *request.collections) TRY(collection_in(view, name));
-  // A restore, which is also how a region joins, continues the revisions in a higher range, and
-  // last_restore() returns the start of a revision's range. Here, `after` is in a higher range than
-  // this cluster has reached. If this cluster was ever restored or paired with a region, such a
-  // revision is taken to come from another history.
+  // Rejects a revision from another region or from before a restore. Revisions are divided into
+  // ranges, and each restore moves the cluster to a higher range. A region also joins by a restore.
+  // last_restore() returns the start of a revision's range, so the first test finds an `after` in a
+  // range that this cluster has not reached. The error applies only if this cluster was ever
+  // restored or paired with a region.
   if (request.after && record::last_restore(*request.after) > newest &&
       (record::last_restore(newest) != 0 || record::read_pairing(view).self != 0))
     return fail(Errc::compacted, "revision " + std::to_string(*request.after) +
@@ -265,6 +271,7 @@ void begin_in_turn(const CallPtr& call, const FeedRequest& request) {
   const record::Revision newest = call->backend().revision();
   const record::Revision after = request.after.value_or(0);
   const bool is_long_poll = request.form == FeedForm::page && request.wait > Millis{0};
+  // Only a long poll that is a few revisions behind is throttled. Any other request begins at once.
   if (!is_long_poll || after == 0 || after > newest ||
       newest - after >= std::min<record::Revision>(request.limit, feed_poll_revisions))
     return go(newest);

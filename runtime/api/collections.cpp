@@ -64,9 +64,9 @@ Result<Write> write_of(const Call& call) {
 }
 
 // Adapts the command to a cluster whose version is too old to merge declarations, and can only
-// replace them. The function merges the request with the stored declaration here, and puts the
-// complete result into the command. It also adds a condition, so that the write fails if the stored
-// parts that it has used change in the meantime.
+// replace them. The function merges the request with the stored declaration on this node, and puts
+// the complete result into the command. It also adds a condition, so that the write fails if the
+// stored settings that went into the result change before the commit.
 Result<void> resolve_declaration(Backend& backend, record::Command& command) {
   if (backend.cluster().cluster_version >= record::declaration_change_version) return {};
   record::Action& action = command.actions.front();
@@ -143,6 +143,7 @@ void append_collection(std::string& out, std::string_view name, const record::Co
     out += "{\"name\":" + json_string(index.name) +
            ",\"ready\":" + (index.ready ? "true" : "false") + "}";
   }
+  // A collection is "managed" if clients may not write to it directly.
   out += fmt::format("],\"managed\":{}}}", !check_writable(std::string{name}));
 }
 

@@ -83,8 +83,9 @@ Result<record::Conflict> visible_conflict(const record::StateReader& view, const
   return *std::move(conflict);
 }
 
-// Resolving a conflict in an internal collection requires the role operator. Clients cannot write
-// declarations or the hub's records, so they must not discard versions of them either.
+// Returns the conflict if the caller may resolve it. For an internal collection, that requires the
+// role operator. Ordinary clients cannot write declarations or the hub's records, so they must not
+// discard versions of them either.
 Result<record::Conflict> conflict_to_settle(const record::StateReader& view, const std::string& id,
                                             const Principal& principal) {
   TRY_ASSIGN(record::Conflict conflict, visible_conflict(view, id, principal));

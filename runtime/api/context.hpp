@@ -30,6 +30,7 @@ struct Context {
   // The rate limit for log lines about rejected requests. It is separate from `strangers`, so that
   // these lines do not use up the allowance for audit entries.
   std::shared_ptr<StrangerLimits> rejections = std::make_shared<StrangerLimits>();
+  // A cache of the links between orders, which all pages of a purge share.
   std::shared_ptr<integration::OrderLinks> order_links =
       std::make_shared<integration::OrderLinks>();
 };

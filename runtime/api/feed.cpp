@@ -93,9 +93,9 @@ Result<FeedRequest> feed_request_of(const Call& call) {
 }
 
 // The "floor" is the revision up to which the feed's changes have expired. A request for specific
-// collections can start before the floor, if none of these collections has lost a change since
-// `after`. Revision 0 is always compared with the floor, because clients request it to learn the
-// floor from the error.
+// collections can start before the floor, if no change of these collections after the revision
+// `after` has expired. Revision 0 is always compared with the floor, because clients request it to
+// learn the floor from the error.
 bool has_expired(const record::StateReader& view, const FeedRequest& request,
                  record::Revision after) {
   if (!request.collections || after == 0) return after < view.counters().floor;
@@ -155,7 +155,15 @@ void Feed::append(std::string& out, const record::StateReader& view,
 
 // Scans the changes in commit order until full() ends the page or chunk. A chunk of a stream can
 // end within a commit. `after_` advances only past complete commits, and `skip_` marks the place
-// within the next one.
+// within the next one. For example, if a chunk ends after 3 of the 5 changes of revision 8, then
+// `after_` is 7 and `skip_` is 3.
+//
+// The callback `take` handles each change in four steps:
+//
+//   1. If the change begins another commit, mark the previous commit as completely read.
+//   2. Stop if the page or chunk is full.
+//   3. For another commit, count its changes that pass the filter.
+//   4. Append the change if it passes the filter.
 Result<std::string> Feed::read(const record::StateReader& view) {
   // If the expired commits had no changes for this reader, the reader skips them.
   if (const record::Revision floor = view.counters().floor;

@@ -61,9 +61,13 @@ class Feed {
                          const std::string& instance) const;
 
  private:
+  // Returns true if the reader's filter and permissions include the collection.
   bool wants(const std::string& collection) const;
+  // Returns the revision and the record URLs from which a client can start again.
   std::string snapshot_json(const record::StateReader& view) const;
+  // Returns true if the page or chunk `text` must end before the next change.
   bool full(const std::string& text, bool whole, std::size_t items, std::size_t scanned) const;
+  // Appends a change, which has the index `position` among the `of` included changes of its commit.
   void append(std::string& out, const record::StateReader& view, const record::ChangeView& change,
               std::size_t position, std::size_t of, std::uint64_t millis) const;
 

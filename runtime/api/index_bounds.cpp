@@ -97,6 +97,7 @@ bool has_undated_text(const SeekIndex& seek) {
   // This starts at the first string that is not empty.
   std::string key = seek({text_key_tag, '\x01'});
   for (int i = 0; i < years_sampled_max && !key.empty(); ++i) {
+    // After the tag byte, an ISO date has four digits and a '-'.
     if (key.size() < 6 || key[5] != '-' || !all_digits(key.substr(1, 4))) return true;
     // Three more samples look for a month without the leading zero, as in 2026-9-5. Such a date
     // sorts directly after the year followed by one of these prefixes.
@@ -120,8 +121,9 @@ IndexBound::IndexBound(json::Value scalar)
 std::string IndexBound::first_key() const {
   if (!time_ || !has_iso_clock(*time_)) return key_;
   // A stored time is comparable if it is in UTC or has the bound's offset, so the range starts at
-  // the earlier of these two spellings. At midnight, it starts at the plain date, which sorts
-  // first.
+  // the earlier of these two spellings. For the bound 09:00+01:00, these are 08:00Z and
+  // 09:00+01:00, and the range starts at 08:00. At midnight, it starts at the plain date, which
+  // sorts first.
   const std::string key = key_of_clock(std::min(time_->unix_time(), clock_as_written(*time_)));
   return key.substr(0, key.ends_with("T00:00") ? day_key_bytes : key.size());
 }
@@ -154,9 +156,10 @@ std::string IndexBound::warning(const SeekIndex& seek, bool is_equality, bool is
   if (value_.is(json::Type::null)) return {};
   if (std::string found = type_warning(seek, is_equality); !found.empty()) return found;
   if (std::string found = time_warning(seek, is_upper); !found.empty()) return found;
-  // If the bound is an ISO date or a month such as 2026-11, the stored values must be ISO dates
-  // too. Otherwise, the warning is for a range whose bound is a date in a local format, such as
-  // 30/11/2026.
+  // The conditional expression chooses between two tests:
+  //
+  // - If the bound is an ISO date, or a month such as 2026-11, warn if the index has other text.
+  // - Otherwise, warn if the bound of a range is a date in a local format, such as 30/11/2026.
   if (time_ || time_in_key(key_ + "-01")
           ? has_undated_text(seek)
           : !is_equality && key_.starts_with(text_key_tag) && text::is_local_date(value_.text()))

@@ -54,12 +54,16 @@ class IndexBound {
   std::string blank_warning(const SeekIndex& seek) const;
 
  private:
+  // The three checks of warning(): for stored values of another JSON type, for numbers that are
+  // stored as text, and for times in another format or zone. Each returns a warning or "".
   std::string type_warning(const SeekIndex& seek, bool is_equality) const;
   std::string digits_warning(const SeekIndex& seek) const;
   std::string time_warning(const SeekIndex& seek, bool is_upper) const;
 
   json::Value value_;
+  // The bound's value as an index key.
   std::string key_;
+  // The parsed value, if the bound is an ISO 8601 date or time.
   std::optional<TimeParts> time_;
 };
 

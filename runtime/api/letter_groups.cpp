@@ -49,7 +49,8 @@ Result<GroupListRequest> group_list_request_of(const Call& call) {
   return GroupListRequest{adapter, page, page.need};
 }
 
-// Returns a cursor that sorts larger groups first.
+// Returns the group's sort key, which is also the page cursor. It begins with the inverted count,
+// so that larger groups come first.
 std::string cursor_of(const LetterGroup& group) {
   return fmt::format("{:08x}-{}-{}", UINT32_MAX - group.count, group.adapter, group.id);
 }
@@ -91,6 +92,7 @@ Result<http::Response> letter_groups_page(const Context& context, const record::
       json::append_text(page.begin_item(), letter_group_value(group, *sample));
   }
   http::Response response = std::move(page).finish(json_string(last));
+  // This inserts the field "total" after the opening brace of the page.
   response.body = Bytes{fmt::format("{{\"total\":{},{}", total, response.body.view().substr(1))};
   return response;
 }
@@ -193,9 +195,11 @@ Result<http::Response> plan_group_change(const Context& context, const record::S
   return plan.response();
 }
 
-// Replays or discards the dead letters of a group, in batches of one commit each. It stops when all
-// are done or the time is up, and the response tells how many remain. A retry of the request is
-// safe, because each changed dead letter is newer than the request's revision and is skipped.
+// Replays or discards the dead letters of a group, in batches of one commit each. The cycle is
+// run(), submit_batch(), on_outcome(), and run() again. `names_` lists the selected dead letters,
+// and `next_` is the index of the first that is not done. finish() responds when all are done or
+// the time is up, and tells how many remain. A retry of the request is safe, because each changed
+// dead letter is newer than the request's revision and is skipped.
 //
 // The work is not delegated to the adapter as a command, because an adapter of release 0.5 would
 // ignore the group and replay every dead letter.

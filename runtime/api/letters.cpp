@@ -293,6 +293,7 @@ Result<std::optional<integration::LetterEdit>> previewed_edit_of(const Call& cal
                                                                  std::string& wrong_at) {
   TRY(check_query(call.request, {}));
   TRY(need_flows(call.principal, {hub::effects}));
+  // check_no_members() succeeds if the body is absent or an empty object.
   if (std::string ignored; check_no_members(call.request, ignored))
     return std::optional<integration::LetterEdit>{};
   TRY_ASSIGN(EditRequest asked, edit_of(call, wrong_at));

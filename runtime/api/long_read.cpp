@@ -119,8 +119,8 @@ class LongRead : public std::enable_shared_from_this<LongRead> {
     }
     TRY_ASSIGN(const bool is_ready, question_->advance(*view));
     if (is_ready) return true;
-    // A read counts towards the limit only once it needs a second slice. The destructor releases
-    // it.
+    // A read counts towards `long_reads_max` only once it needs a second slice. The destructor
+    // decrements the count again.
     if (!std::exchange(is_counted_, true) && ++long_reads > long_reads_max)
       return fail(Errc::busy, "this node is already computing four long answers. Retry shortly");
     if (call_->context->clock.monotonic() >= deadline_)

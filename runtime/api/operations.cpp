@@ -36,6 +36,7 @@ using http::Response;
 bool may_see_whole(const Principal& principal, const record::StateReader& view,
                    const record::Outcome& outcome) {
   if (principal.covers_reading("*")) return true;
+  // The revision is 0 if the write committed nothing. Otherwise, the scan visits only its commit.
   if (outcome.revision == 0) return false;
   bool may = false;
   view.scan_commits(outcome.revision - 1, [&](const record::Commit& commit) {
@@ -129,9 +130,13 @@ std::optional<record::Operation> operation_for_caller(const Principal& principal
   auto row = view.find_operation(id);
   const record::FenceScope own = fence_scope_of(principal);
   const bool is_foreign = row && is_outside_scope(own, view, *row);
+  // Case 1.
   if (row && !row->outcome.refused && !is_foreign) return row;
+  // Case 2.
   if (auto called = find_call_of(principal, view, id)) return called;
+  // Case 3, or there is no row.
   if (!row || !(is_foreign || record::is_limited_fence(*row))) return row;
+  // Cases 4 and 5. A limited fence that does not cover the caller's scope gives nullopt.
   const record::FenceScope fenced = record::fenced_scope(view, id);
   const auto is_fenced = [&fenced](const std::string& pattern) {
     return record::fits_any(fenced, pattern);

@@ -4,10 +4,13 @@
 //   Erase:  removes a text, such as a person's name, from the stored data.
 //   Shrink: drops the documents of an adapter's outbound operations once they reach an age.
 //
-// Purging and erasing work page by page. A client requests each page of a purge twice. The first
-// response contains the records, which the client archives. The second request carries the SHA-256
-// digest of the archived data in the field "archived", and the node deletes the page only if the
-// digest still matches.
+// Purging and erasing work page by page. integration::plan_purge() and plan_erase() each compute
+// one page, with a report and the command that carries it out. This file checks that the removal is
+// allowed, and commits that command through commit_page().
+//
+// A client requests each page of a purge twice. The first response contains the records, which the
+// client archives. The second request carries the SHA-256 digest of the archived data in the field
+// "archived", and the node deletes the page only if the digest still matches.
 #include "runtime/api/purge.hpp"
 
 #include <algorithm>
@@ -181,6 +184,8 @@ Result<integration::PurgePage> purge_page_in(const Call& call, const record::Sta
   return integration::plan_purge(view, work, selection, call.context->order_links.get());
 }
 
+// Returns the response for one page of a purge. A "part" holds the page's records of one
+// collection. `with_lines` includes the records themselves, for the client to archive.
 Value purge_page_value(const integration::PurgePage& page, bool with_lines) {
   json::Array parts, refused;
   for (const auto& [collection, part] : page.parts) {
@@ -242,8 +247,8 @@ Result<void> check_one_holder(const record::StateReader& view, const std::string
                                           fmt::join(names, "', '")));
 }
 
-// A person's former names must be erased first. Only the sign-in records link the names, and this
-// erasure removes that link.
+// Rejects erasing an account while the same person has former names, which must be erased first.
+// Only the sign-in records link a person's names, and this erasure would remove that link.
 Result<void> check_no_former_names(const record::StateReader& view, const std::string& account) {
   const auto names = integration::former_names(view, account);
   if (names.empty()) return {};
@@ -253,8 +258,8 @@ Result<void> check_no_former_names(const record::StateReader& view, const std::s
                           fmt::join(names, "', '")));
 }
 
-// The person's tokens must be revoked explicitly first. An erasure does not revoke them, because
-// programs may depend on them.
+// Rejects erasing an account while tokens exist that the person has created. They must be revoked
+// explicitly first. An erasure does not revoke them, because programs may depend on them.
 Result<void> check_no_tokens(const record::StateReader& view, const std::string& account) {
   const auto made = integration::tokens_made_by(view, account);
   if (made.empty()) return {};
@@ -266,6 +271,14 @@ Result<void> check_no_tokens(const record::StateReader& view, const std::string&
           fmt::join(made, ", ")));
 }
 
+// Erases a text from one page of records. The first page is the request without the cursor "after".
+//
+//   1. Validate the text. On the first page, check that an account of that name may be erased.
+//   2. Compute the page, and check that this cluster and region may change its records.
+//   3. List the matching records, commit the page, and write the audit entry.
+//
+// A dry run only lists the matches. The field "history" also lets the old versions of matching
+// records expire.
 Result<void> serve_erase(const CallPtr& call, Members& members) {
   TRY_ASSIGN(const std::string wanted, short_text_in(members, "text", limits::kib));
   TRY_ASSIGN(const std::string after, short_text_in(members, "after", limits::kib));
@@ -299,7 +312,9 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
   }
   integration::ErasePage page =
       integration::plan_erase(*view, wanted, after, ends_history && !is_dry_run);
-  // Each region has its own audit log, so a standby region may erase text from it.
+  // A standby region may not normally remove data. However, each region has its own audit log, so a
+  // standby may commit a page that changes only that log (`is_local`). If the whole search is a
+  // single page without changes, the usual check applies.
   const auto is_audit = [](const record::Action& action) {
     return action.collection == record::system_collection::audit;
   };

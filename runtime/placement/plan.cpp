@@ -141,7 +141,8 @@ const Node* spread_to(const PlanInput& input, const Placement& row, Load& load) 
   return best;
 }
 
-// Returns the initial row for `name`. A shard that is added while its definition is paused starts
+// Returns the initial row for `name`. For a shard such as "order.1", definition_name() returns the
+// name of its definition, "order". A shard that is added while that definition is paused starts
 // paused too.
 Placement first_placement(const PlanInput& input, const std::string& name) {
   Placement row;
@@ -190,10 +191,10 @@ std::vector<Placement> plan(const PlanInput& input) {
     row.epoch += MUTANT(epoch_not_raised) ? 0 : 1;
     load.add(result.emplace_back(row));
   };
-  // If no node can take over, the placement stays on its dead node with the same epoch, which is
-  // harmless. The exception is a removed shard, which no node offers although its definition still
-  // exists. It is assigned to node 0 (no node), because the routing of actor messages counts the
-  // shards that have a node.
+  // Second pass. If no node can run a job, its placement stays on the dead node with the same
+  // epoch, which is harmless. The exception is a shard that was removed from its definition: no
+  // node offers the shard, although some node still offers the definition. Such a shard is assigned
+  // to node 0 (no node), because the routing of actor messages counts the shards that have a node.
   for (Placement& row : moving) {
     const auto has_definition = [&input, &row](const Node& node) {
       return offer_of(input, node, definition_name(row.name)) != nullptr;

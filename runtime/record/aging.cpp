@@ -1,3 +1,18 @@
+// Each log entry calls expire(), which works in two phases:
+//
+// 1. age_timeline() removes the commits that are older than the retention window. For each commit,
+// age_commit() removes its idempotency key, the versions that it replaced and its tombstones. A row
+// that cannot be removed yet goes to the expiry queue.
+// 2. age_queue() takes the due entries from the expiry queue. It removes each entry's row, or
+// queues it again for a later time.
+//
+// For example, a write replaces a version at hour 0, and the window is 48 hours. Phase 1 removes
+// the commit and the old version at hour 48. If the collection keeps history for 100 hours, phase 1
+// queues the version instead, and phase 2 removes it at hour 100.
+//
+// The ApplyContext holds the tables (`state`), the global counters and the cluster version
+// (`options.version`). The tables' take_ functions remove a row and return it.
+//
 // Terms used in this file:
 // - `counters.floor` is the revision of the newest commit that has expired.
 // - An `operation` is an idempotency key, or its row in the deduplication table.
@@ -47,7 +62,8 @@ std::uint64_t aging_time(const ApplyContext& context, std::uint64_t window_ms) {
   return now - time_state_of(context).retention_delay(now, window_ms);
 }
 
-// Returns the number of rows that a log entry may remove even if it adds few rows or none.
+// Returns the number of rows that a log entry may remove even if it adds few rows or none. In newer
+// cluster versions, an entry that has added rows has its own limit, `expire_rows_with_writes`.
 std::size_t step_rows(const ApplyContext& context) {
   const ApplyOptions& options = context.options;
   if (options.version < retention_setting_version) return options.expire_rows_min;
@@ -95,9 +111,11 @@ OldVersion next_version(const ApplyContext& context, std::string_view collection
   return newest;
 }
 
-// Removes the superseded version `until` and all older versions, which can remain from a longer
-// history period. The oldest is removed first, because a read at a revision in a gap would wrongly
-// return the version before the gap. Returns false if the budget ran out first.
+// Removes the superseded version `until` and all older versions of the record, which can remain
+// from a longer history period. An OldVersion is {its revision, the revision that replaced it or
+// 0}. The oldest version is removed first, so that the history never has a gap. A read at a
+// revision inside a gap would wrongly return the version before the gap. Returns false if the
+// budget ran out first.
 bool forget_history(ApplyContext& context, ExpiryBudget& budget, std::string_view collection,
                     std::string_view key, OldVersion until) {
   while (true) {
@@ -140,7 +158,8 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
   context.subtract_hash(hash_of(collection, key, *record));
   context.counters.tombstones -= 1;
   OpenCollection& open = context.collections.find(collection);
-  // The collection's count excludes tombstones from before it was deleted and declared again.
+  // If the collection was deleted and declared again (at the revision `in_force.created`), its
+  // count does not include the tombstones from before that revision.
   if (!open.has_row || revision <= open.in_force.created) return;
   open.row.tombstones -= 1;
   open.changed = true;
@@ -156,8 +175,8 @@ void age_change(ApplyContext& context, ExpiryBudget& budget, const Commit& commi
   const OpenCollection& collection = context.collections.find(change.collection);
   std::uint64_t history_ms =
       collection.declaration() == nullptr ? 0 : collection.declaration()->history_ms;
-  // A fence mark is a tombstone that stores a fence's scope. It gets the long window, as the fence
-  // does.
+  // A fence can be limited to some collections. It stores that list in special tombstones, called
+  // fence marks. These are kept for the long window, like the fence itself.
   if (context.options.version >= fence_marks_version &&
       is_fence_mark(change.collection, change.key))
     history_ms = context.long_window_ms();
@@ -187,6 +206,7 @@ void forget_erased_history(ApplyContext& context, const Commit& commit, const Ch
   if (!check_collection_name(collection) || !check_record_key(key)) return;
   const auto kept = record_at(context.state, collection, key, commit.revision);
   ExpiryBudget budget{10'000};  // Only a new cluster version may change this number.
+  // `kept` is the version that was current at `commit`, so only older versions are removed.
   if (kept && *kept) forget_history(context, budget, collection, key, {(*kept)->revision - 1});
 }
 
@@ -203,9 +223,12 @@ void age_commit(ApplyContext& context, ExpiryBudget& budget, const Commit& commi
   context.counters.floor = commit.revision;
 }
 
-// Removes and returns the oldest commit if its time is at or before `until_millis`. If the cluster
-// time was set back, an earlier commit can have a timestamp in the future. The second part
-// therefore checks the commit's corrected time, which time_of() returns.
+// Removes and returns the oldest commit if its time is at or before `until_millis`.
+//
+// The commit's stored timestamp normally decides. If the cluster time was set back after the
+// commit, however, that timestamp can lie in the future. The time state lists such periods as
+// `uncertain` spans. If a span may cover the oldest commit, the commit's corrected time from
+// time_of() is checked too.
 std::optional<Commit> take_due_commit(ApplyContext& context, std::uint64_t until_millis) {
   if (auto commit = context.state.take_commit(until_millis)) return commit;
   const TimeState& state = time_state_of(context);
@@ -287,17 +310,19 @@ void expire_operation(ApplyContext& context, const std::string& operation) {
     queue_operation(context, operation, *row);
 }
 
-// Expires a queued version or tombstone by the current history period, which may have changed since
-// it was queued. The queue entries of one record can then be out of order, so removing a tombstone
-// also removes the older versions.
+// Expires a queued version or tombstone by the collection's current history period, which may have
+// changed since the row was queued. kept_until() returns the row's expiry time under that period.
+// After such a change, a record's tombstone can come due before its older versions, so removing a
+// tombstone also removes those versions.
 void expire_by_current_period(ApplyContext& context, ExpiryBudget& budget, Expiry expiry) {
   // This kind of entry continues a scan that queues a collection's old versions again after its
   // history period was shortened.
   if (expiry.kind == history_review) return budget.take(continue_history_review(context, expiry));
   const KeptUntil kept = kept_until(context, expiry);
   const bool is_tombstone = expiry.kind == Expiry::Kind::tombstone;
-  // A row that is not due yet is queued again. `kept.millis` is 0 if the row no longer exists. Such
-  // a tombstone is skipped, because the record was written again or has already been removed.
+  // A row that is not due yet is queued again. A due row is removed, or is queued again if the
+  // budget runs out. A tombstone with a `kept.millis` of 0 is skipped, because it no longer exists:
+  // the record was written again or has already been removed.
   if (kept.millis > aging_time(context, context.long_window_ms())) {
     expiry.due_millis = kept.millis;
     context.state.put_expiry(expiry);

@@ -1,10 +1,21 @@
-// Implements apply() of state_machine.hpp, which runs the commands of one committed log entry. Each
-// command is deduplicated by its idempotency key (`operation`), staged in memory in a Draft, and
-// then either committed or rejected. All of this must be deterministic, so each rule applies only
-// from the cluster version that introduced it.
+// Implements apply() of state_machine.hpp, which runs the commands of one committed log entry. All
+// of this must be deterministic, so each rule applies only from the cluster version that introduced
+// it.
+//
+// CommandRunner takes an entry through these stages:
+//
+// 1. start() and advance_time() set the applied index and the replicated time.
+// 2. apply() answers each retry from the deduplication table, and passes other commands to run().
+// 3. run() checks the conditions and stages the actions. It then commits or rejects the command.
+// 4. expire_rows() removes old rows, and finish() stores the counters.
+//
+// The ApplyContext holds the tables (`state`), the counters and the cluster version for the whole
+// entry. The Draft holds one command's changes in memory until commit() writes them. The functions
+// that evaluate a single condition or action are declared in actions.hpp.
 //
 // Terms used in this file:
-// - The deduplication table stores the outcome of each command as an Operation row.
+// - The deduplication table stores the outcome of each command as an Operation row, under the
+//   command's idempotency key (`operation`).
 // - A fence is a command that cancels a pending write by blocking its idempotency key. A limited
 //   fence blocks only writes to certain collections, which are its scope.
 // - A command can have several steps. Each step is a group of actions with its own commit.
@@ -168,8 +179,8 @@ class CommandRunner {
                      "regions need cluster version 3. Run `mainstay upgrade finalize` first");
     const auto known = context_.state.find_operation(command.operation);
     // A fence also commits marks, which are records that store its scope and are replicated to the
-    // other region. This is skipped only if the write has already succeeded. If this region has
-    // rejected the write, the other region must not apply it either.
+    // other region. No marks are committed if the fenced write has already succeeded. A write that
+    // this region has rejected still gets marks, because the other region must not apply it either.
     if (command.kind == CommandKind::fence && (!known || known->outcome.refused))
       commit_fence_marks(draft_, command);
     if (known && !MUTANT(dedup_ignored) && !runs_again(command, *known))
@@ -201,7 +212,8 @@ class CommandRunner {
  private:
   // Stores the list of outages and clock jumps (the time state) as an ordinary commit, so that the
   // state hash, snapshots and backups cover it. time_state_after() needs the counters from before
-  // this entry, and the tables still hold those at this point.
+  // this log entry. It can read them from the tables, because finish() has not stored the updated
+  // counters yet.
   void write_time_state(const LogBatch& batch) {
     const TimeState after =
         time_state_after(batch, context_.state, context_.declarations.time(context_.state),
@@ -251,11 +263,14 @@ class CommandRunner {
     if (!is_same)
       return refusal(Errc::operation_reused,
                      "operation '" + command.operation + "' was another request before");
+    // answered_form() undoes the changes that were made to the outcome for storage.
     Outcome outcome = answered_form(known.outcome);
     outcome.replayed = true;
     return outcome;
   }
 
+  // Runs a command that is neither a retry nor a fence, and commits it unless it is rejected or
+  // changes nothing. `is_injected_partial_commit` is always false outside tests.
   Outcome run(const Command& command) {
     draft_.clear();
     if (context_.options.version >= authors_version)
@@ -333,6 +348,9 @@ class CommandRunner {
     return stage(actions_of_step(command, 0));
   }
 
+  // Stages the actions in the draft. It then checks that no ledger balance falls below its lower
+  // bound (check_guards()), and that the commit is small enough to send to the other region
+  // (check_fits_page()). Returns the actions' results or the first rejection.
   Outcome stage(std::span<const Action> actions) {
     Outcome outcome;
     outcome.results.reserve(actions.size());

@@ -228,12 +228,14 @@ Change Draft::write_record(StagedRecord& staged) {
   after.created_revision = continues ? staged.before->created_revision : after.revision;
   stamp(staged);
   // Converts the record to the format of the active cluster version. `forms` has one conversion for
-  // each version from 2 on.
+  // each cluster version from 2 on, so version 4 applies the first three. take() changes `after` in
+  // place.
   for (const RecordForm& form : context_.options.forms.first(context_.options.version - 1))
     form.take(after, context_.origin);
   after.author = context_.author;
-  // Release 0.6.0 drops the author when it moves a version to the history. This does the same, so
-  // that all replicas stay equal.
+  // Release 0.6.0 drops a version's author when it moves the version to the history. Until the
+  // cluster version stores authors, some replicas may run that release. The author is therefore
+  // dropped here too, so that all replicas stay equal.
   if (staged.before && context_.options.version < authors_version) staged.before->author = {};
   if (staged.before) keep_history(staged);
   context_.state.put_record(action.collection, action.key, after);
@@ -285,6 +287,8 @@ void Draft::keep_history(const StagedRecord& staged) {
   if (!(staged.after.tombstone && MUTANT(state_hash_forgets_delete)))
     context_.subtract_hash(hashes.record);
   if (MUTANT(history_not_kept)) return;
+  // The last argument is the revision under which the version is stored, or 0 to store it under its
+  // record key.
   context_.state.put_history(action.collection, action.key, before,
                              is_kept_in_order(staged) ? staged.after.revision : 0);
   context_.add_hash(hashes.history);
@@ -303,7 +307,8 @@ void Draft::count(const StagedRecord& staged) {
     row.bytes -= staged.before->value.size();
   } else if (staged.before) {
     counters.tombstones -= 1;
-    // The row does not count tombstones from before the collection was deleted and declared again.
+    // The replaced version is a tombstone. If the collection was deleted and declared again (at the
+    // revision `in_force.created`), its row does not count tombstones from before that revision.
     if (staged.before->revision > collection.in_force.created) row.tombstones -= 1;
   }
   if (staged.after.tombstone) {
@@ -337,6 +342,7 @@ void Draft::write_balance(const StagedBalance& staged) {
   counters.balances += 1;
 }
 
+// Puts a staged declaration into effect, or deletes the collection if no declaration is staged.
 void Draft::write_collection() {
   StagedCollection& change = *collection_;
   OpenCollection& collection = *change.collection;
@@ -355,6 +361,8 @@ void Draft::write_collection() {
   // times.
   if (!change.is_new && change.declaration->history_ms < collection.declaration()->history_ms)
     begin_history_review(context_, collection.name);
+  // The fields are the revision of this declaration, the revision at which the collection was
+  // created, and the declaration.
   collection.in_force = {revision, change.is_new ? revision : collection.in_force.created,
                          std::move(change.declaration)};
   if (change.is_new) {

@@ -17,8 +17,9 @@
 
 namespace mainstay::record {
 
-// The state that the commands of one log entry share: the tables, counters, declarations and
-// options.
+// The state that the commands of one log entry share. `state` is the write transaction on the
+// tables, and `declarations` is a cache that lasts across log entries. `counters` and `collections`
+// are working copies, which are written back at the end of the entry.
 struct ApplyContext {
   ApplyContext(StateWriter& tables, Declarations& parsed, const ApplyOptions& how)
       : state{tables},
@@ -46,14 +47,17 @@ struct ApplyContext {
   // twice as many expired rows.
   std::size_t rows_added = 0;
 
-  // Returns the retention window, but at least the default window (48 hours). This longer window
-  // applies to the protection against wrong clocks and to the idempotency keys of rejected writes,
-  // which a short setting must not affect. These keys thus expire no sooner than in cluster
-  // versions with a fixed window, so the queued expiry times stay valid after a downgrade.
+  // Returns the retention window, but at least the default window (48 hours). An operator can
+  // shorten the retention window, but two things still use this longer window: the protection
+  // against wrong clocks, and the idempotency keys of rejected writes. These keys thus expire no
+  // sooner than in older cluster versions, whose window is fixed. Their queued expiry times
+  // therefore stay valid after a downgrade.
   std::uint64_t long_window_ms() const { return std::max(window_ms, options.window_ms); }
 
+  // Returns whether the cluster is currently paired with another region.
   bool is_paired() const;
 
+  // These add a row's hash to the state hash, which replicas compare, or subtract it.
   void add_hash(const Hash128& hash) { counters.hash = add(counters.hash, hash); }
   void subtract_hash(const Hash128& hash) { counters.hash = subtract(counters.hash, hash); }
 };
@@ -62,6 +66,14 @@ inline bool is_live(const std::optional<Record>& record) {
   return record && !record->tombstone;
 }
 
+// One Draft is reused for all commands of a log entry. For each command:
+//
+// 1. clear() discards the previous command's changes.
+// 2. The conditions and actions read records with found(), and the actions call the stage
+// functions. The tables stay unchanged.
+// 3. If the command has succeeded, commit() writes the staged changes to the tables.
+//
+// The draft keeps pointers to the staged actions, which must stay valid until commit().
 class Draft {
  public:
   explicit Draft(ApplyContext& context) : context_{context} {}
@@ -170,6 +182,9 @@ class Draft {
   // Appends a staged record with the next version number. The caller fills in the value.
   StagedRecord& staged(OpenCollection& collection, const Action& action,
                        const std::optional<Record>& before);
+  // These are the parts of commit(). write_record() stores one staged record, and uses the next
+  // five functions. They set the record's timestamp, update its index rows, choose how the replaced
+  // version is stored, move that version to the history, and update the record counts.
   Change write_record(StagedRecord& staged);
   void stamp(StagedRecord& staged) const;
   void write_index_rows(const StagedRecord& staged);

@@ -39,8 +39,8 @@ void replace_expired_row(StateWriter& state, std::string_view name, const std::s
 }
 
 // Returns the number at `index` of a row, or 0 if it is missing. Numbers are stored bit-inverted,
-// so that greater numbers sort first. A scan thus finds the current row before the erased rows that
-// it has replaced.
+// so that greater numbers sort first. A row's first number grows with each update, so a scan
+// reaches the current row without stepping over the erased rows that it has replaced.
 std::uint64_t expired_number(std::string_view row, std::size_t index) {
   constexpr std::size_t digits = 16;
   std::uint64_t inverted = UINT64_MAX;

@@ -160,9 +160,10 @@ void merge_fence_mark(ApplyContext& context, std::string_view collection, std::s
   if (context.options.version < fence_marks_version || !is_fence_mark(collection, key)) return;
   const Command fence = fence_command(std::string{operation_in_key(key, fence_mark_start)});
   if (const auto known = context.state.find_operation(fence.operation)) {
-    // A limited fence and the rejection `wrong_region` are replaced below. Any other outcome is
-    // kept. If the write was applied here, the other region records a conflict when it receives the
-    // write.
+    // The key already has a deduplication row in this region. A limited fence and the rejection
+    // `wrong_region` (retry in the other region) are replaced below. Any other outcome is kept. If
+    // that outcome is a success, the fence came too late, and the other region records a conflict
+    // when it receives the write.
     if (!is_limited_fence(*known) && answered_form(known->outcome).refused != Errc::wrong_region)
       return;
     context.subtract_hash(hash_of(fence.operation, *known));

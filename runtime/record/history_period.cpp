@@ -33,9 +33,13 @@ std::optional<Record> old_version_at(const StateReader& state, const Expiry& exp
   return found;
 }
 
-// Queues some old versions of one record again. Returns the revision at which the next step
-// continues, or 0 if the record is finished. Changes whose commits have not expired yet are
-// skipped, because they are queued when their commits expire.
+// Queues some old versions of one record again, with due times from the current history period. It
+// walks back from `review.revision`, and adds the cost to `rows`. Returns the revision at which the
+// next step continues, or 0 if the record is finished.
+//
+// For example, a step reads the versions with the revisions 90, 70 and 40. It queues 70 by the time
+// of 90, and 40 by the time of 70. If the step is then full, it returns 40. The next step reads 40
+// again, as the successor of the next older version.
 Revision review_versions(ApplyContext& context, const Expiry& review, std::size_t& rows) {
   std::vector<Record> versions;  // newest first
   // Collects versions until the step is full. It takes at least two, because a version's expiry
@@ -46,7 +50,8 @@ Revision review_versions(ApplyContext& context, const Expiry& review, std::size_
     return rows < review_step_rows || versions.size() < 2;
   };
   const auto queue = [&](Expiry::Kind kind, Revision revision, const Record& successor) {
-    // `floor` is the revision of the newest expired commit.
+    // Skips a version if the commit that replaced it has not expired yet, because the expiry of
+    // that commit handles the version. `floor` is the revision of the newest expired commit.
     if (successor.revision > context.counters.floor) return;
     context.state.put_expiry({period_end(context, review.collection, successor), kind,
                               review.collection, review.key, revision});
@@ -97,16 +102,19 @@ KeptUntil kept_until(ApplyContext& context, const Expiry& expiry) {
   const auto until = [&bytes](std::uint64_t millis) {
     return KeptUntil{millis, bytes / limits::expire_row_bytes};
   };
-  // A tombstone that is no longer the record's current version has been replaced, which gives 0.
+  // A tombstone's period begins with the deletion itself. If the record has been written again
+  // since, the tombstone is no longer its current version, and the result is 0.
   if (expiry.kind == Expiry::Kind::tombstone)
     return until(later->revision == expiry.revision ? period_end(context, expiry.collection, *later)
                                                     : 0);
   const auto queued_version = old_version_at(context.state, expiry, expiry.revision);
   if (!queued_version) return until(0);
   bytes += queued_version->value.size();
-  // The period of the queued version (`queued_version`) begins when its successor was written. The
-  // history can only be read backwards and may be long, so the successor is found by binary search.
-  // `later` is always a newer version than `queued_version`, and moves closer to it.
+  // The period of `queued_version` begins when its successor was written. The history can only be
+  // read backwards and may be long, so the successor is found by a binary search over revisions.
+  // The successor's revision is always greater than `low` and at most `later->revision`. The search
+  // ends when `later` has the next version number, or when no revision is left between the two
+  // bounds.
   for (Revision low = queued_version->revision;
        later->version != queued_version->version + 1 && low + 1 < later->revision;) {
     const Revision middle = low + (later->revision - low) / 2;

@@ -1,4 +1,6 @@
-// The rules for the collections that only Mainstay writes. Pure.
+// Looks up the rules for the internal collections, which only Mainstay writes. The rules say which
+// subsystem owns a collection, whether it is replicated between regions, and whether it accepts
+// writes when the disk is nearly full. The functions have no side effects.
 #pragma once
 
 #include <cstdint>

@@ -40,8 +40,9 @@ std::optional<Record> version_written_by(const StateReader& state, const Change&
 
 // Returns whether the revision `after` was discarded by a restore from a backup. Revisions are
 // consecutive, except that each restore jumps to the next multiple of `restored_revisions` (10^12).
-// For example, if revision 500 is followed by 10^12, a reader at revision 700 has seen changes that
-// no longer exist. `after` lies in such a gap if neither its commit nor the next commit exists.
+// For example, a cluster is restored to revision 500 and continues at 10^12. A reader at revision
+// 700 has then seen changes that no longer exist. `after` lies in such a gap if neither the commit
+// `after` nor the commit `after` + 1 exists.
 bool is_lost(const StateReader& state, Revision after) {
   const Counters counters = state.counters();
   if (counters.revision < restored_revisions) return false;
@@ -65,8 +66,9 @@ Result<std::optional<Record>> record_at(const StateReader& state, std::string_vi
                                             std::to_string(counters.revision));
   auto current = state.find_record(collection, key);
   if (current && current->revision <= revision) return current;
-  // A record's stored history has no gaps, so the newest version at or before the revision is
-  // correct.
+  // Old versions expire oldest first, so a record's stored history has no gaps. If it has any
+  // version at or before `revision`, the newest such version was therefore the current version
+  // then.
   if (auto held = old_version_at_revision(state, collection, key, revision); held) return held;
   // Before `counters.floor`, the record may have had a version that has expired since.
   if (revision >= counters.floor) return std::optional<Record>{};

@@ -37,6 +37,8 @@ bool is_behind(const LogBatch& batch, std::uint64_t stored_millis) {
   return stored_millis > time_tolerance_ms && batch.wall_millis < stored_millis - time_tolerance_ms;
 }
 
+// Returns whether more than `time_gap_ms_min` lies between the stored time and the start of the
+// time that the leader has observed.
 bool follows_gap(const LogBatch& batch, std::uint64_t stored_millis) {
   return batch.proof.steady_since > stored_millis + time_gap_ms_min && !MUTANT(time_gap_ignored);
 }
@@ -86,13 +88,13 @@ void begin_uncertain(std::vector<Uncertain>& spans, std::uint64_t from) {
   spans.erase(spans.begin());
 }
 
-// Returns the start of an uncertain span that begins with this entry. Normally, that is the stored
-// time.
-//
-// If the entry's time is earlier than the stored time, the commits that seem to be in the future
-// were misdated. The span then starts at the last commit before the entry's time, so that it
-// includes them. This does not apply if the difference exceeds `window`. In that case, either the
-// clocks are wrong, or a later reset of the time will mark those commits.
+// Returns the start of an uncertain span that begins with this log entry. There are three cases:
+// - Normally, the span starts at the stored time.
+// - If the entry's time is earlier than the stored time, the newest commits seem to be in the
+//   future, so they were misdated. To include them, the span starts at the last commit before the
+//   entry's time. With commits at 9:50 and 10:20 and an entry at 10:00, it starts at 9:50.
+// - If the entry's time is earlier by more than `window`, the span starts at the stored time.
+//   Either the clocks are wrong, or a later reset of the time will mark those commits.
 std::uint64_t uncertain_from(const LogBatch& batch, const StateReader& view, const TimeState& state,
                              std::uint64_t window) {
   const std::uint64_t stored = view.counters().stamp.millis;
@@ -103,11 +105,15 @@ std::uint64_t uncertain_from(const LogBatch& batch, const StateReader& view, con
 // Updates the state when the cluster time is set back to `now`. Gaps are cut off at `now`. The
 // uncertain spans that are open or end after `now` are replaced by one closed span, which covers
 // all commits with wrong timestamps.
+//
+// For example, the clocks jump from 10:00 to 15:00, which adds a gap. Ten minutes later, the time
+// is set back from 15:10 to 10:10. The gap then ends at 10:10, and the span runs from 10:00 or
+// earlier to 10:10. time_of() returns 10:10 for the commits that were stamped 15:00 to 15:10.
 void set_back(TimeState& state, const StateReader& view, std::uint64_t now) {
   const Counters counters = view.counters();
   std::uint64_t from = last_commit_by(view, state, now);
-  // If a gap is long enough to explain how far the stored time is ahead, the time has been wrong
-  // since that gap began.
+  // A forward jump of the clocks leaves a gap. If a gap is at least as long as the step back to
+  // `now`, it counts as the cause. The timestamps have then been wrong since that gap began.
   const auto cause = std::find_if(state.gaps.rbegin(), state.gaps.rend(), [&](const Gap& gap) {
     return gap.length() + time_tolerance_ms >= counters.stamp.millis - now;
   });
@@ -175,7 +181,8 @@ std::string to_json(const TimeState& state) {
 }
 
 WallTime expiry_time(const StateReader& view, WallTime now) {
-  // The time since the last write is not counted, because no leader has confirmed it.
+  // The result is based on the stored cluster time if that is earlier than `now`, because no leader
+  // has confirmed the time since the last write.
   const auto now_ms = std::chrono::duration_cast<Millis>(now.time_since_epoch()).count();
   const std::uint64_t stored =
       std::min(static_cast<std::uint64_t>(now_ms), view.counters().stamp.millis);

@@ -1,9 +1,14 @@
 // The cluster time is the time that the leader writes into each log entry. The time state is the
-// state machine's record of irregularities in that time. It lists the time spans that do not count
-// towards the retention of old data, and the spans in which writes may have wrong timestamps.
+// state machine's record of irregularities in that time. It has two lists:
 //
-// Below, `batch` is a log entry, and `stored_millis` is the cluster time before that entry. All
-// functions are pure and deterministic. The design is in docs/decisions/0016-cluster-time.md.
+// - A gap is time that no leader observed. It delays the expiry of old data. For example, a cluster
+//   that is stopped from 02:00 to 12:00 gets a gap of 10 hours.
+// - An uncertain span is time in which writes may have wrong timestamps. For example, a span opens
+//   when most clocks stop confirming the leader's time, and closes when they confirm it again.
+//
+// Below, `batch` is a log entry, and `stored_millis` is the cluster time before that entry. Times
+// are in milliseconds since 1970. All functions are pure and deterministic. The design is in
+// docs/decisions/0016-cluster-time.md.
 #pragma once
 
 #include <cstdint>

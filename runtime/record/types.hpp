@@ -21,7 +21,8 @@
 namespace mainstay::record {
 
 using Revision = std::uint64_t;  // The cluster-wide sequence number of a commit, starting at 1.
-// The number of writes to one record, including deletions. 0 means that it was never written.
+// The version number of one record, which grows with each write, including deletions. 0 means that
+// the record was never written.
 using Version = std::uint64_t;
 
 // Mainstay's own collections, which clients cannot write to. Their names start with '_', which is

@@ -11,13 +11,13 @@ namespace mainstay::record {
 
 namespace {
 
-// After a restore, revisions continue at the next multiple of `restored_revisions` (10^12), which
-// last_restore() returns. The version range starts at that revision plus an offset. The record with
-// this key stores the offset.
+// After a restore, revisions continue at the next multiple of `restored_revisions` (10^12).
+// last_restore() returns that revision, or 0 if the cluster was never restored. The cluster's
+// version range starts at that revision plus an offset, which the record with this key stores.
 constexpr const char* version_range_key = "versions";
-// The offset is less than half of the distance to the next restore's first revision, so the range
-// of the next restore is always higher. A first region that was never restored also uses this
-// number as the start of its range, if it needs one.
+// This number has two uses. It is the limit of the offset, and is half of the distance between two
+// restores, so that the range of the next restore is always higher. It is also the start of the
+// range of a region that was never restored (see peer_may_have_next_version()).
 constexpr Version version_range_offset_max = restored_revisions / 2;
 
 // Only users' collections and declarations need ranges, because clients make conditional writes
@@ -26,10 +26,14 @@ bool has_version_ranges(std::string_view collection) {
   return collection == system_collection::collections || !is_internal(collection);
 }
 
-// Returns whether the other region may already have used the record's next version number. The
-// first region of a pair normally keeps counting from 1. A peer without version ranges counts in
-// the same way, so after a conflict it may be ahead. This affects all records while the peer has no
-// ranges (`distinct_since` is 0), and afterwards the records that last changed in that period.
+// Returns whether the other region (the peer) may already have used the record's next version
+// number.
+//
+// The first region of a pair was never restored, so it normally keeps counting 1, 2, 3. A peer
+// whose cluster version has no ranges counts in the same way. After a conflict, the record may then
+// have version 7 here and version 8 there. All records are at risk while the peer has no ranges
+// (`distinct_since` is 0). Afterwards, the risk remains for the records that last changed between
+// the pairing and `distinct_since`.
 bool peer_may_have_next_version(const ApplyContext& context, const std::optional<Record>& before) {
   if (!context.is_paired()) return false;
   const RegionState& regions = *context.regions;
@@ -63,7 +67,9 @@ Version version_after(const ApplyContext& context, std::string_view collection,
   if (context.options.version < distinct_histories_version || !has_version_ranges(collection))
     return last + 1;
   const Version count = last % version_range_step + 1;
-  // A version below the last restore's first revision is not in this cluster's range yet.
+  // In a restored cluster, a version below the restore's first revision comes from the backup, or
+  // is 0. The record then enters this cluster's range. For example, version 7 is followed by 10^12
+  // + offset + 8.
   if (const Revision restored = last_restore(context.counters.revision); last < restored) {
     const auto row = find_value(context.state, system_collection::regions, version_range_key);
     return restored + (row ? json::number_at(*row, "offset") : 0) + count;

@@ -1,7 +1,14 @@
 // Every heartbeat names the arbiter on which the lease depends, and that name is stored as
-// Pairing::arbiter. A heartbeat that names no arbiter extends a valid lease by itself. With an
-// arbiter, each heartbeat starts a round, which reads and updates the arbiter's record. The round's
-// result (the verdict) lets the next heartbeat renew the lease.
+// Pairing::arbiter. The name is the ID of the pair's record at the arbiter. The name determines how
+// the lease is renewed:
+//
+//   empty       The heartbeat itself extends a lease that is still valid.
+//   an ID       Each committed heartbeat starts a round (ArbiterRounds), which reads and updates
+//               the arbiter's record. Its result, the verdict, lets the next heartbeat renew.
+//   "changing"  Only the peer's acknowledgements renew the lease.
+//
+// next_command() returns the first of these commands that is due: an automatic take-over, the
+// removal of an override, a switch to the default times, and a heartbeat.
 //
 // An override is a row that an operator's `region resume` or `region take-over` writes. While it
 // exists, the heartbeats name no arbiter.
@@ -20,8 +27,10 @@ bool had_lease_at_heartbeat(const record::Pairing& pairing) {
   return pairing.has_lease(pairing.beat_millis);
 }
 
-// The peer marks this region as lost in a take-over only if it uses the same arbiter. If it does
-// not, the arbiter's consent proves nothing, and cannot revive an expired lease.
+// Returns whether the verdict allows this region to renew its lease. A peer that takes over marks
+// this region as lost only at the arbiter that the peer itself uses. Unless both regions use the
+// same arbiter, a granted verdict therefore does not rule out a take-over. It may then extend a
+// valid lease, but not revive an expired lease.
 bool renews_lease(const Verdict& verdict, const record::Pairing& pairing) {
   const bool is_shared =
       pairing.arbiter == verdict.arbiter && pairing.peer_arbiter == verdict.arbiter;

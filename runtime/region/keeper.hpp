@@ -36,9 +36,15 @@ class Keeper {
   void fill(Report& report, const record::Pairing& pairing) const;
 
  private:
+  // Returns the command that deletes the row with which an operator has overridden the arbiter,
+  // once that row is no longer needed.
   std::optional<record::Command> end_override(const Moment& moment) const;
+  // Returns the command that switches the pair to the default lease and silence times, which depend
+  // on whether it has an arbiter. Times that an operator has set are kept.
   std::optional<record::Command> follow_defaults(const Moment& moment) const;
   record::Command heartbeat(const Moment& moment, const std::optional<Verdict>& verdict);
+  // Returns the heartbeat of a region that is ending its use of an arbiter (see
+  // `changing_arbiter`).
   record::Command leave_arbiter(const Moment& moment);
 
   const bool has_arbiter_;

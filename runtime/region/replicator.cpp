@@ -1,3 +1,11 @@
+// A page passes through these steps:
+//
+//   1. next_fetch() requests it. During a merge, it asks for the commits after that merge's page.
+//   2. on_page() decodes it into `fetched_`, where it waits for the running merge.
+//   3. next_merge() checks it with accept(), and returns the command that merges it.
+//   4. on_merged() records the outcome, and settle_merge() verifies the new position.
+//
+// The peer's nodes are the endpoints. After a failure, the next request goes to the next endpoint.
 #include "runtime/region/replicator.hpp"
 
 #include <algorithm>
@@ -113,8 +121,9 @@ std::optional<Fetch> Replicator::next_fetch(const Moment& moment) {
   fetch.request.bytes = requested_page_bytes;
   if (fetch.request.after == merge_end_) fetch.after_millis = merge_end_millis_;
   asked_after_ = fetch.request.after;
-  // A commit of the link proves that this node has caught up. Two are required, because the first
-  // may have started before the peer rejected the position.
+  // The peer has reported a rollback of this region at the position `disputed_`, but this node may
+  // only have been lagging. Once the link commits a command, this node has caught up with its
+  // cluster. Two commits are required, because the first may have started before the peer's report.
   is_position_confirmed_ = disputed_ == asked_after_ && commits_ >= 2;
   return fetch;
 }
@@ -160,8 +169,8 @@ void Replicator::note_failure(Fault fault) {
   if (++failures_ < endpoints_) return;
   failures_ = 0;
   fetch_fault_ = std::exchange(worst_failure_, std::nullopt);
-  // No page arrives that could clear a temporary merge fault, and that fault would hide the fetch
-  // fault.
+  // All endpoints have failed, so no page will arrive whose merge could clear a temporary merge
+  // fault. That fault is dropped here, because fault() would report it instead of the fetch fault.
   if (merge_fault_ && !needs_operator(merge_fault_->cause)) merge_fault_.reset();
   has_result_ = must_back_off_ = true;
 }

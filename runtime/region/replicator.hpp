@@ -69,7 +69,10 @@ class Replicator {
  private:
   enum class Stage : std::uint8_t { idle, running, finished };
 
+  // Completes a merge whose outcome has been reported. Discards the prefetched page if the merge
+  // did not reach the end of its own page.
   void settle_merge(const Moment& moment);
+  // Checks a fetched page, and returns whether it should be merged.
   bool accept(const Moment& moment, record::Page& page);
   void note_failure(Fault fault);
   void note_success();
@@ -79,10 +82,13 @@ class Replicator {
   std::uint64_t ticket_ = 0;
   bool is_fetching_ = false;
   MonotonicTime fetch_at_{};  // The earliest time for the next request.
+  // True if next_fetch() must first pause for half a heartbeat interval.
   bool must_back_off_ = false;
 
   std::optional<record::Page> fetched_;  // A page that is waiting for the previous merge to finish.
   bool must_sample_clock_ = false;       // True if `fetched_` has just arrived and is small.
+  // next_merge() sets `running`, on_merged() sets `finished`, and the following next_merge()
+  // returns to `idle`.
   Stage merge_ = Stage::idle;
   // The peer's last revision in the page of the latest merge, and the time of that revision.
   record::Revision merge_end_ = 0;

@@ -31,6 +31,7 @@ class PageSource {
   record::Revision scanned() const { return scanned_; }
 
  private:
+  // Fails if the request reveals that either region was rolled back to older data.
   Result<void> check_history(const record::StateReader& view, const record::Pairing& pairing) const;
   bool is_worth_sending(const record::Page& page) const;
 

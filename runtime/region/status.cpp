@@ -1,3 +1,11 @@
+// status_of() combines two stored inputs. record::Pairing is the state machine's record of the
+// pair, with the lease and the progress of the replication. The Report (rows.hpp) holds the faults
+// that only the region service, which runs the link, can observe. ProblemFinder then turns the
+// status into problems, each with a remedy.
+//
+// In the pairing, `beat_millis` is the time of this region's last heartbeat, and `heard_millis` is
+// the time of the last merge of the peer's commits. awaits_return() is true from a take-over until
+// the peer has acknowledged it.
 #include "runtime/region/status.hpp"
 
 #include <algorithm>

@@ -1,8 +1,15 @@
-// Besides passing inputs and outputs, this file compares the replicas. The leader regularly
-// proposes a check entry, at which every node computes its state hash and sends it to the others. A
-// node whose hash differs from the majority's is quarantined: it neither votes nor campaigns, and
-// must replace its data. The applier is the component that applies committed entries to the
-// records.
+// A write passes through the Driver in these steps:
+//
+//   1. propose() queues its batch, and propose_waiting() packs queued batches into a log entry.
+//   2. take_ready() starts the log write, which stays in `in_flight_` until stored().
+//   3. take_committed() puts the committed entry into `held_`.
+//   4. apply_held() passes it to the applier, which updates the records and calls applied().
+//
+// This file also compares the replicas. The leader regularly proposes a check entry, at which every
+// node computes its state hash and sends it to the others. A node whose hash differs from the
+// majority's is quarantined: it neither votes nor campaigns, and must replace its data. A damaged
+// node is a node in which a scrub has found corruption. A suspect node is a node whose previous
+// process stopped because of corruption.
 #include "runtime/replica/driver.hpp"
 
 #include <algorithm>
@@ -79,6 +86,7 @@ void Driver::tick(std::uint32_t periods, Micros lateness) {
     log_warn("replica",
              "too few other nodes were available to check this node's data for corruption, so the "
              "node continues with unverified data");
+  // The rest of the function proposes a check entry if one is due.
   if (ticks_to_check_ > periods) {
     ticks_to_check_ -= periods;
     return;
@@ -354,6 +362,7 @@ void Driver::take_ready() {
     for (const Entry& entry : ready.persist.entries) in_flight_.back().bytes += entry.bytes();
     effects_.persist(std::move(ready.persist));
   } else if (in_flight_.empty()) {
+    // No log write is needed or running, so the messages can go at once.
     queue(std::move(ready.send_after_stored));
   } else {
     auto& waiting = in_flight_.back().messages;

@@ -183,29 +183,42 @@ class Driver {
 
   // Returns the index of the proposed entry, or 0 if no change is needed.
   Result<consensus::Index> change_membership(const wire::AdminRequest& request);
+  // Takes one Ready from the core, and starts its sends, its log write and its other effects.
   void take_ready();
+  // Adds committed entries to `held_`. apply_held() passes them to the applier unless they must
+  // wait.
   void take_committed(std::vector<consensus::Entry> entries);
   void apply_held();
   void pull(const consensus::SnapshotMeta& snapshot, NodeId source);
+  // A Raft message is sent in three steps. queue() collects it, flush_messages() selects the
+  // messages that are due, and send_frames() packs the messages for one peer into network frames.
   void queue(std::vector<consensus::Message> messages);
   void flush_messages();
   void send_frames(NodeId to, std::vector<consensus::Message> messages);
   bool may_propose() const;
   void propose_waiting(std::uint64_t wall_millis, const record::TimeProof& proof);
   void answer(NodeId to, const wire::ProposeReply& reply);
+  // Rejects all queued proposals.
   void refuse_all(Errc why);
+  // Treats this node as draining while it makes no progress in applying committed entries.
   void watch_applier(std::uint32_t periods);
   // Tells the core how many voters this node has recently heard from.
   void watch_reach(std::uint32_t periods);
+  // Calls Effects::leader_changed() if the leader or the term has changed.
   void watch_leader();
   // Sends this node's state hash to all members, and enters it into the comparison.
   void report(consensus::Index index, Hash128 hash);
+  // Acts on a comparison of the state hashes. It quarantines this node (takes it out of elections
+  // until its data is replaced) if the node has diverged.
   void judge(const std::optional<record::Verdict>& verdict);
+  // Returns whether an upgrade is running, and all nodes of the majority run another release than
+  // this node.
   bool differs_by_release(const record::Verdict& verdict) const;
   // Declares this node's data intact, so that it is neither damaged nor suspect.
   void trust();
   std::vector<NodeId> responsive_nodes(const consensus::Status& status) const;
-  // Defined in driver_version.cpp.
+  // Defined in driver_version.cpp. request_version() checks an operator's request, and
+  // change_version() proposes the entry. give_first_version() does so for a new cluster.
   Result<consensus::Index> request_version(record::ClusterVersion to);
   Result<consensus::Index> change_version(record::ClusterVersion to);
   void give_first_version();
@@ -216,14 +229,20 @@ class Driver {
                                                const consensus::Status& status) const;
   void answer_admin(const AdminWait& wait, Result<void> result);
   void finish_admin();
-  // Defined in driver_space.cpp.
+  // Defined in driver_space.cpp. admit() returns false for a message that must be dropped because
+  // the log has no room. postpones_check() lets client writes go before a due comparison of the
+  // state hashes. advance_idle_time() proposes an empty entry after a long time without writes, so
+  // that rows still expire.
   bool log_has_room() const;
   bool admit(const consensus::Message& message);
   bool postpones_check();
   void advance_idle_time(std::uint64_t wall_millis, const record::TimeProof& proof);
-  // Defined in driver_timer.cpp.
+  // Defined in driver_timer.cpp. Starts an election at once if the sender of the pre-vote has a
+  // shorter log than this node, and this node also misses the leader.
   void campaign_instead_of(const consensus::Message& pre_vote);
-  // Defined in driver_rollback.cpp.
+  // Defined in driver_rollback.cpp. watch_conflict() handles a log that contradicts the leader's
+  // log because some node was rolled back to older data. keep_lost_writes() takes this node out of
+  // service but keeps its data, if the cluster has lost writes that this node has.
   void keep_lost_writes(const std::string& evidence);
   void watch_conflict();
 
@@ -233,6 +252,9 @@ class Driver {
   ProposalQueue proposals_;
   // Queued proposals wait until this entry is committed. 0 means that they need not wait.
   consensus::Index batching_until_ = 0;
+  // These three members regulate the load. `pace_` decides when to propose only one entry per tick.
+  // `learner_pace_` throttles the entries for learners. `deferral_` delays work for which no client
+  // waits until the next tick.
   EntryPace pace_;
   LearnerPace learner_pace_;
   Deferral deferral_{options_.deferral};
@@ -243,14 +265,19 @@ class Driver {
   consensus::Index installing_ = 0;     // The index of the snapshot that is being installed, or 0.
   std::map<NodeId, std::vector<consensus::Message>> outgoing_;
   std::vector<AdminWait> admin_;
+  // Collects the nodes' state hashes, and determines the majority.
   record::Agreement agreement_;
   // The newest cluster version of each connected peer.
   std::map<NodeId, record::ClusterVersion> connected_;
   std::map<NodeId, std::string> releases_;  // The release of each peer that has ever connected.
   record::ClusterVersion version_ = 1;
-  // No later entry of this leader changes the cluster version.
+  // The log index up to which this leader must have applied its entries before `version_` is
+  // certain to be current. No later entry changes the cluster version.
   consensus::Index version_known_at_ = 0;
   LeaderChanged known_leader_;
+  // The leader proposes a comparison of the state hashes (a check) when `ticks_to_check_` runs out,
+  // if anything has changed. `idle_checks_` counts the checks that were skipped because nothing had
+  // changed.
   std::uint32_t ticks_to_check_ = 0;
   bool changed_since_check_ = true;
   std::uint32_t idle_checks_ = 0;
@@ -269,8 +296,10 @@ class Driver {
   std::string lost_writes_;
   consensus::Term logged_conflict_ = 0;  // The term of the last conflict that was logged.
   bool draining_ = false;
+  // Detects that the applier, which applies committed entries to the records, has stalled.
   ApplyWatch apply_watch_;
   bool applier_stalled_ = false;
+  // Tracks which nodes this node has recently heard from.
   Reach reach_;
   std::uint8_t voters_reached_ = 0;  // The value that was last passed to the core.
 };

@@ -1,3 +1,9 @@
+// forget() discards the log up to the lowest of three indexes: the end of the entries that the
+// policy does not retain, the durable state of the records, and the entry before the first hold.
+//
+// For example, assume that the records are durable up to entry 900, and that the policy retains the
+// entries after 700. The log is then discarded up to 700. If a member still needs entry 500, it is
+// discarded only up to 499.
 #include "runtime/replica/log_keeper.hpp"
 
 #include <algorithm>

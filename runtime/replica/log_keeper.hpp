@@ -99,8 +99,11 @@ class LogKeeper {
     std::uint64_t bytes = 0;
   };
 
+  // Adds an applied entry's size to `applied_bytes_`, and takes a mark if one is due.
   void count(consensus::Index index, std::uint64_t bytes);
+  // Returns the last entry that the policy does not retain, regardless of holds.
   consensus::Index beyond_retention(const LogNeeds& needs);
+  // Returns the first entry that a hold keeps, or 0 if no hold applies.
   consensus::Index first_held(const LogNeeds& needs) const;
 
   RetentionPolicy policy_;

@@ -2,6 +2,14 @@
 // stays constant while its clock runs normally, so readings from different moments can be compared,
 // and a jump appears as a change. Each update() finds the range of offsets that a quorum supports,
 // and follow() moves the cluster time (`offset_`) into that range.
+//
+// For example, if the clocks of three voters show 10:00, 10:01 and 15:00, the range is only the
+// median, 10:01. If the clock at 10:01 is unknown, the range is 10:00 to 15:00, and a confirmed
+// cluster time within that range stays as it is.
+//
+// Two similar fields matter only before cluster version 3. `held_` is a large jump of the clocks
+// that the cluster time does not follow. `held_back_` is how far the time in the leader's entries
+// lags behind the cluster time.
 #include "runtime/replica/majority_clock.hpp"
 
 #include <algorithm>
@@ -189,6 +197,9 @@ EntryTime MajorityClock::entry_time(std::uint64_t term, MonotonicTime now) {
     const std::uint64_t limited = millis_at(*offset_ - held_back_, now);
     return {limited, {.steady_since = limited}};
   }
+  // The proof tells the state machine since when the time has advanced steadily, and the time after
+  // the last forward jump. `undoes_jump` is true if the clocks have returned into a span that the
+  // cluster time had skipped.
   const std::uint64_t millis = millis_at(*offset_, now);
   return {millis,
           {.steady_since = millis_at(*offset_, steady_since_),

@@ -77,11 +77,17 @@ class MajorityClock {
     MonotonicTime earlier_since{};
   };
 
+  // Finds the range of times that a quorum of the voters' clocks supports, and moves the cluster
+  // time into that range.
   void follow_majority(const std::vector<NodeId>& voters, MonotonicTime now);
+  // Updates `held_back_`, which is the amount that held_back() returns.
   void limit_step(MonotonicTime now);
   std::vector<Micros> readings(const std::vector<NodeId>& voters, MonotonicTime now) const;
+  // Returns `expected` clamped to the range from `low` to `high`, or a real clock near that value.
   Micros closest_to(Micros expected, Micros low, Micros high) const;
+  // Picks a time while no majority of the clocks has agreed since this process started.
   Micros guess(const std::vector<Micros>& clocks, Micros low, Micros high, MonotonicTime now) const;
+  // Sets the cluster time, unless the change is a jump that the cluster version cannot survive.
   void follow(Micros offset, MonotonicTime now);
 
   const NodeId self_;
@@ -98,6 +104,7 @@ class MajorityClock {
   // limit of held_back() was lifted.
   bool clocks_jumped_ = false;
   MonotonicTime jumped_at_{};
+  // Limits how fast the time in log entries may advance before cluster version 3.
   WallBound bound_;
   bool leads_ = false;
   Millis held_back_{};

@@ -81,6 +81,7 @@ class ParticipationTracker {
   // computes it.
   void follow(const consensus::Status& status, consensus::Index applied);
   void lead(const View& view, consensus::Index applied, MonotonicTime now);
+  // Finds the voters without which no quorum would have free disk space.
   void find_needed_space(const consensus::Status& status);
   bool member_takes_part(const View& view, const consensus::MemberStatus& member,
                          MonotonicTime now);

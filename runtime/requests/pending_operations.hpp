@@ -133,12 +133,17 @@ class PendingOperations {
     enum class State { unanswered, accepted, superseded } state = State::unanswered;
   };
 
+  // Marks the flight as superseded, and queues its unfinished operations again.
   void requeue(std::uint64_t sequence, Flight& flight);
+  // Returns whether all operations of the flight have finished.
   bool idle(const Flight& flight) const;
   void forget_idle_flights();
+  // Keeps an operation that needs disk space out of the next batch while most disks are nearly
+  // full. An operation that was never sent fails instead. Returns false if it needs no space.
   bool hold(OperationId id, Operation& operation);
   void refuse_as_invalid(const Flight& flight, std::uint64_t sequence);
   void refuse_for_space(const Flight& flight, std::uint64_t sequence);
+  // Finishes the flight's operations with their outcomes, and returns how many were finished.
   std::size_t complete(Flight& flight, const record::BatchOutcome& outcome);
   void finish(OperationId id, Result<record::Outcome> result);
 
@@ -150,6 +155,7 @@ class PendingOperations {
   // No batch is sent before this time.
   MonotonicTime not_before_{};
   MonotonicTime full_until_{};  // Until this time, most nodes are assumed to lack disk space.
+  // The number of flights in the state `unanswered`.
   std::size_t unanswered_ = 0;
   std::map<OperationId, Operation> operations_;  // oldest first
   std::deque<OperationId> queue_;  // May contain finished operations, which are skipped.

@@ -86,9 +86,13 @@ class ReadBatcher {
   };
 
   void adapt_timeout(Millis took);
+  // Abandons the outstanding round, and queues its reads again.
   void take_back();
+  // Puts the reads at the front of the queue for the next round.
   void again(std::vector<Read> reads);
+  // Completes the reads of a round whose index has been applied, or queues them for a second round.
   void serve(Round round, MonotonicTime now);
+  // Fails and removes the reads that are past their deadline.
   static void give_up(std::vector<Read>& reads, MonotonicTime now);
 
   ReadBatcherOptions options_;

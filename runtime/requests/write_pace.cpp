@@ -1,3 +1,9 @@
+// An example of the window: assume that `window_min_` is 256, and that 1,000 units were sent and
+// applied within the last 100 ms. Then may_send() is true while fewer than 1,256 units are in
+// flight.
+//
+// An example of an overload: in each of two periods of 500 ms, 6,000 units arrive and 4,000 are
+// sent. The queue's limit then becomes 2,000 units, which is the work of 250 ms.
 #include "runtime/requests/write_pace.hpp"
 
 #include <algorithm>

@@ -59,6 +59,8 @@ class WritePace {
   bool is_full() const;
 
  private:
+  // One measurement period. `arrived` and `sent` are the work that entered and left the queue, and
+  // `empty_for` is how long the queue was empty.
   struct Period {
     MonotonicTime began;
     std::size_t arrived = 0, sent = 0;
@@ -75,6 +77,7 @@ class WritePace {
   double credit_ = 0;                                     // The sum of `credits_`.
   // The measurement period, which begins and ends when a write is applied.
   std::optional<Period> period_;
+  // The number of periods in which the queue grew or was full. Two mean an overload.
   int growing_periods_ = 0;
   std::size_t queue_max_ = 0;  // The queue's limit during an overload.
   MonotonicTime last_sent_;

@@ -54,6 +54,8 @@ class EarlierRows {
     Row row;
   };
 
+  // Moves the notes that the copy still needs from `notes_` to `rows_`. If `rows_` then exceeds the
+  // memory limit, move_to_file() moves its rows to `file_`.
   void take_notes();
   Result<void> open_file();
   Result<void> move_to_file();
@@ -68,9 +70,12 @@ class EarlierRows {
 
   std::mutex mutex_;  // Guards the remaining fields. It must be locked before `notes_mutex_`.
   Result<void> status_;
+  // The arguments of begin(). `moment_` is empty until then.
   std::optional<consensus::Index> moment_;
   std::vector<std::string> last_names_;
+  // The name of the first row that the copy has not passed yet.
   std::string position_;
+  // The earlier values by row name.
   std::map<std::string, std::string> rows_;
   std::size_t row_bytes_ = 0;
   lmdb::Env file_;  // If a row is both here and in `rows_`, the value here is older and applies.

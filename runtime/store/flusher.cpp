@@ -1,7 +1,15 @@
-// Progress is counted in steps, one for each publish(). A step's rows are first in the active
-// table, then in the frozen table, then in LMDB, and finally in a checkpoint. To request work, a
-// caller sets `flush_wanted_` or `checkpoint_wanted_` to a step. A flushed table is retired: it
-// stays in memory only while read views still use it. A tick is one call of tick(), about a second.
+// Progress is counted in steps, one for each publish(). To request work, a caller sets
+// `flush_wanted_` or `checkpoint_wanted_` to a step. A step's rows pass through these stages:
+//
+//   publish()             shows them to readers, in the active table        published_step_
+//   freeze_if_wanted()    freezes that table, and creates its TableFlush    frozen_step_
+//   write_piece()         lets the TableFlush commit one piece to LMDB
+//   retire_frozen()       ends the flush after the last piece               flushed_step_
+//   advance_checkpoint()  starts the checkpoint that makes them durable     checkpoint_step_
+//
+// A flushed table is retired: it stays in memory only while read views still use it. `store_.env`
+// is the LMDB environment (checkpoint.hpp), and `store_.durable` is the log index of its last
+// completed checkpoint. A tick is one call of tick(), about a second.
 #include "runtime/store/flusher.hpp"
 
 #include <algorithm>

@@ -94,14 +94,20 @@ class Flusher {
   // These functions require the mutex. The functions that take the guard may release it
   // temporarily.
   Result<void> await(Guard& guard, Caller caller, const std::function<bool()>& is_reached);
+  // Requests a flush of all published rows, and waits for it.
   Result<void> flush(Guard& guard, Caller caller);
+  // Returns the size at which a memory table is full.
   std::size_t table_bytes() const;
+  // Returns the size up to which the applier may fill the active table. During a flush, it is less
+  // than table_bytes().
   std::size_t active_bytes_max() const;
   bool is_active_full() const;
   bool may_apply() const;
   void freeze_if_wanted();
+  // Returns whether write_piece() may write the next piece of the frozen table.
   bool can_write() const;
   void write_piece(Guard& guard);
+  // Ends a completed flush, whose last LMDB transaction has the ID `commit`.
   void retire_frozen(std::size_t commit);
   bool can_checkpoint() const;
   void advance_checkpoint(Guard& guard);
@@ -123,9 +129,12 @@ class Flusher {
   bool has_thread_ = false;
   bool is_stopping_ = false;
 
+  // The rows that readers see on top of LMDB: the active table as of the last publish(), and the
+  // frozen table.
   MemoryRows published_;
   RecordVersion version_;  // The version that belongs to `published_`.
   std::shared_ptr<MemoryTable> active_;
+  // True from begin_applying() until publish(). The active table cannot be frozen meanwhile.
   bool is_applying_ = false;
   // True if the previous table was frozen because it was full.
   bool follows_full_table_ = false;

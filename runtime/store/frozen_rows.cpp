@@ -1,3 +1,10 @@
+// The flusher passes the old value of each changed row to every EarlierRows object in the store's
+// list `copies`. open() registers `earlier_` there between two flushes, so that it misses no
+// change.
+//
+// For example, assume that a table had the rows a=1 and c=3 at the start. Later, a is set to 2, b
+// is added and c is erased. A view then shows a=2 and b. `earlier_` holds a=1, an empty value for
+// b, and c=3. read_piece() merges both, and returns a=1 and c=3.
 #include "runtime/store/frozen_rows.hpp"
 
 #include <utility>

@@ -60,6 +60,7 @@ class FrozenRows {
  private:
   FrozenRows(RecordStore::Impl& store, std::size_t memory_bytes);
 
+  // Calls `read` with a short read transaction on LMDB.
   template <class Read>
   Result<void> with_view(const Read& read);
   Result<void> load(const lmdb::Txn& view);

@@ -85,7 +85,8 @@ Result<void> LogStore::Impl::open(const LogStoreOptions& options, unsigned table
   TRY_ASSIGN(journal, wanted.create
                           ? Journal::create(options.directory, owner, options.journal_bytes)
                           : Journal::open(options.directory, owner));
-  // An offset that depends on the node ID keeps the nodes from switching journal files together.
+  // All nodes write the same log. Each leaves a different part of its first journal file unused, so
+  // that the nodes do not all switch files and flush a checkpoint at the same entry.
   journal_left_out = phase_of(options.owner.node, options.journal_bytes);
   TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::write));
   TRY_ASSIGN(log, txn.open_table("log", table_flags | MDB_INTEGERKEY));

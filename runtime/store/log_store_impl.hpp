@@ -1,5 +1,13 @@
 // The internal state and methods of LogStore, which log_open.cpp, log_write.cpp and log_read.cpp
 // implement. This header is private to runtime/store.
+//
+// A write is stored in three places:
+//
+//   journal  makes it durable with one disk flush, as a frame
+//   env      holds the LMDB tables `log` and `meta`, which are durable up to the last checkpoint
+//   cache    holds the log's bounds and its most recent entries in memory, for readers
+//
+// Each log record has a chain hash, which covers the record and its predecessor's chain hash.
 #pragma once
 
 #include <atomic>
@@ -76,14 +84,20 @@ struct LogStore::Impl {
 
   // `table_flags` is MDB_CREATE for a new log, and 0 for an existing one.
   Result<void> open(const LogStoreOptions& options, unsigned table_flags);
+  // Repeats the writes that the journal holds after the last checkpoint.
   Result<void> replay_journal();
   Result<void> create(const Ownership& owner);
+  // Verifies all records in the tables, and fills `cache` and `position` from them.
   Result<void> load();
+  // Removes the records from `bad` onwards. Used only by the test mutant `corrupt_tail_truncated`.
   Result<void> cut_from(consensus::Index bad);
 
   Result<void> commit(lmdb::Txn& txn);
   Result<void> checkpoint();
+  // Makes room for a frame in the journal. Returns false if the frame is too large for a journal
+  // file.
   Result<bool> make_room(std::size_t frame_bytes);
+  // Returns whether LMDB's memory map certainly has room for these writes.
   bool has_room_for(const std::vector<const consensus::Persist*>& persists,
                     std::size_t bytes) const;
   Result<void> write(const std::vector<const consensus::Persist*>& persists);
@@ -111,6 +125,7 @@ struct LogStore::Impl {
     bool ended = false;
   };
   using Visit = std::function<void(const LogHeader& header)>;
+  // Verifies the whole log, calls `visit` for each record, and returns the log's bounds.
   Result<LogPosition> walk(const lmdb::Txn& txn, const LogStart& start, const Visit& visit) const;
   // Continues a scan after the record `at`, until about `bytes_max` bytes of records are verified.
   // For the first call, `at` is the log's start.

@@ -55,13 +55,17 @@ Result<void> LogStore::Impl::commit(Txn& txn) {
   return {};
 }
 
-// A write is durable once its frame is in the journal, so its later commit to the tables must not
-// fail for lack of map space. Only the commit itself shows for certain whether the space suffices.
+// Makes the writes durable in the journal, and adds them to the tables and the cache. A write is
+// durable once its frame is in the journal, so its later commit to the tables must not fail for
+// lack of map space. Only the commit itself shows for certain whether the space suffices. There are
+// three cases:
 //
-// While there is plenty of space, the frame is written first, and many frames share one commit.
-// Otherwise the commit comes first. If that commit fails, no frame has been written. If the process
-// crashes between the commit and the frame, the commit is lost, because recovery starts from the
-// checkpoint.
+// - The map has plenty of space (`roomy`). The frame is written first, and many frames share one
+//   commit.
+// - The map may be too full. The commit comes first, so that no frame has been written if it fails.
+//   If the process crashes between the commit and the frame, the commit is lost, because recovery
+//   starts from the checkpoint.
+// - The frame is larger than a journal file (not `journaled`). A checkpoint takes its place.
 Result<void> LogStore::Impl::write(const std::vector<const Persist*>& persists) {
   const std::string frame = encode_frame(persists);
   TRY_ASSIGN(const bool journaled, make_room(frame.size()));
@@ -105,6 +109,7 @@ Result<void> LogStore::Impl::gather(const std::vector<const Persist*>& persists,
     TRY_ASSIGN(gathering, Txn::begin(env.env(), Txn::Kind::write));
   }
   Txn& txn = *gathering;
+  // `late_hard_state` and `late_start` are set only by bugs that tests inject (mutants).
   if (late_hard_state) TRY(put_meta(txn, meta, "hard_state", wire::encode(*late_hard_state)));
   if (late_start) {
     TRY(put_start(txn, meta, *late_start));
@@ -264,8 +269,9 @@ Result<Index> LogStore::Impl::compact(Index to) {
   TRY(commit(txn));
   position.start = start.index;
   position.start_chain = start.chain;
-  // Once the entry that changed the cluster version has left the log, the node reports that release
-  // 0.5.0 can open its data. The checkpoint ensures that a crash cannot bring the entry back.
+  // Release 0.5.0 cannot read an entry that changes the cluster version. Once compaction has
+  // removed the last such entry, the node may report that 0.5.0 can open its data. The checkpoint
+  // makes the removal durable, so that a crash cannot bring the entry back.
   const Index version_changed = cache.version_changed();
   if (version_changed > cache.start().index && version_changed <= to) TRY(checkpoint());
   const std::lock_guard guard{mutex};

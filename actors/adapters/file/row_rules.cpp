@@ -11,6 +11,11 @@
 
 namespace mainstay::adapters {
 
+// The file makes two separate checks. RowRules examines single rows while a table is split into
+// messages. check_group() examines one finished group when its message is decoded.
+//
+// check_group() consults the mapping, which is the set of rules that converts a message to records.
+// values_read_by() tells it which cells the mapping reads.
 namespace {
 
 bool is_column_among(const std::string& column, const std::vector<std::string>& names) {
@@ -101,7 +106,12 @@ bool RowRules::is_totals(const text::TableRow& row) const {
          });
 }
 
-// Compares each cell with the same column in the first row of its group, and counts the outcome.
+// Compares each cell with the same column in the first row of its group, and counts the outcome:
+//
+//   cell                   row has the key   row has no key
+//   equal                  same              not counted
+//   empty                  same              blank
+//   has another value      different         other
 void RowRules::learn(const text::TableRow& row) {
   if (keys_.empty() || is_declared_ || row.fields.size() != names_.size() || is_totals(row)) return;
   const bool is_keyed = has_key(row);
@@ -183,6 +193,9 @@ std::string RowRules::objection(const text::TableRow& row) {
   return why;
 }
 
+// For each column in which the rows disagree, `first` is the first value and `other` is the first
+// value that differs from it. For example, the rows of one order name the customers C1 and C2. If
+// the mapping reads only C1, then C2 would be lost silently, so the message is rejected.
 Result<void> check_group(const json::Value& document, const CsvForm& form,
                          const integration::Mapping* mapping) {
   const json::Array& rows = json::items_at(document, "rows");

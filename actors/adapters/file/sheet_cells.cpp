@@ -7,6 +7,9 @@
 // "merged" lists cells that only repeat the value of a merged cell. A quantity in such a cell would
 // be counted twice. "numbers" lists the columns whose number cells were written with the decimal
 // mark "mark". "mixed" is true if text cells in the column have the same mark.
+//
+// A CellOrigins holds the same information while the file is split. values_read_by() reports which
+// cells the mapping reads, and decimal_points_of() which decimal mark it expects in each cell.
 #include "actors/adapters/file/sheet_cells.hpp"
 
 #include <algorithm>
@@ -192,7 +195,8 @@ Result<void> check_merged_cells(Value& document, const json::Array& merged,
     if (!other || other->quantities.size() != real->quantities.size() ||
         other->quantities == real->quantities)
       continue;
-    // The first condition means that the message is a single row.
+    // rows_within() returns the document itself if the message is a single row, which the first
+    // condition detects.
     if (rows.data() == &document && repeats_records(document, merged, mapping, *real)) return {};
     return fail(
         Errc::invalid_argument,

@@ -167,8 +167,16 @@ Result<std::optional<XmlItems::Item>> XmlItems::find() {
   for (;;) {
     TRY_ASSIGN(const auto tag, tags_.next());
     if (!tag) return std::optional<Item>{};
-    // `above` is true if all ancestors of this element match the start of the path, and `fits` is
-    // true if the element matches too. An item either leaves the path or completes it.
+    // With the path "orders/order", the elements of a file are classified as follows:
+    //
+    //   element                     above  fits  is_item
+    //   <orders>                    yes    yes   no
+    //   <order> in <orders>         yes    yes   yes, and it is a row
+    //   <date> in <orders>          yes    no    yes, but it is not a row
+    //   <line> in <order>           no     no    no
+    //
+    // `above` is true if all ancestors of the element match the start of the path, and `fits` is
+    // true if the element matches too.
     const bool above = tag->depth <= steps_.size() && matched_ + 1 >= tag->depth;
     const bool fits = above && tag->name == steps_[tag->depth - 1];
     const bool is_item = above && (!fits || tag->depth == steps_.size());

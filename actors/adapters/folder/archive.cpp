@@ -8,6 +8,11 @@
 
 namespace mainstay::adapters {
 
+// A Folder gives access to the files, locally or on an SFTP server. Its local_path() is set only
+// for a local folder, and there_since() returns the time at which a file arrived at its path.
+//
+// archive_name() turns "orders.csv" and a version into "orders.<16 digits>.csv". name_of_archived()
+// and digits_of_archived() extract the original name and the digits again.
 namespace {
 
 constexpr std::size_t half = 16;  // Half the number of digits in a version.
@@ -70,6 +75,7 @@ Result<std::vector<Archive::Archived>> Archive::by_name(
 }
 
 Result<bool> Archive::sort_deliveries(std::vector<Archived>& files, std::size_t asked_max) const {
+  // The cached times only save requests to a server, so a local folder is always queried again.
   if (folder_.local_path(options_.archive)) archived_at_.clear();
   for (std::size_t i = 0; i < files.size(); ++i) {
     const Archived& file = files[i];

@@ -4,10 +4,14 @@
 // thread-safe.
 //
 // The hub treats a file with a known name and version as a duplicate. A version has 32 hexadecimal
-// digits and is normally the hash of the content. If a name is delivered with content A, then B,
-// then A again, the last delivery is not a duplicate. Its version therefore has a different first
-// half, while the second half still identifies the content. If the content could not be read at
-// all, the version is the hash of the stamp.
+// digits, and is computed in one of four ways:
+//
+//   - Normally, it is the hash of the content.
+//   - If a name is delivered with content A, then B, then A again, the last delivery is not a
+//     duplicate. Its version has a different first half, while the second half still
+//     identifies the content.
+//   - With `stamp_in_version`, it is a hash of the content and the stamp.
+//   - If the content could not be read at all, it is the hash of the stamp.
 //
 // A stamp is a fingerprint of a file's size, modification time and identity. A `reason` explains
 // why a file was unreadable, and is "" otherwise. A "server" is an SFTP server.
@@ -107,11 +111,16 @@ class Archive {
     MonotonicTime since;
     MonotonicTime next;
   };
+  // Returns the file's path in the archive, or in the quarantine if `reason` is not empty.
   std::string path_of(const std::string& name, const std::string& version,
                       const std::string& reason) const;
+  // Starts watching a file for further writes. The oldest entry is dropped if there are too many.
   void add(Watched file);
+  // Returns true if the archived file no longer has the content that was read.
   Result<bool> has_grown(const Watched& file) const;
+  // Moves a file back to the input directory. Returns false if that must be tried again later.
   bool go_back(const Watched& file, const std::string& stamp);
+  // Returns the version of the last file that was archived under this name, or "".
   Result<std::string> last_version(const std::string& name) const;
 
   Folder& folder_;

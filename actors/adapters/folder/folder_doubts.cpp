@@ -100,6 +100,12 @@ Result<bool> FolderDoubts::never_ends_lines(const std::string& type) {
   return seen > 1;
 }
 
+// A file without a final line break may be a stalled upload. There are four cases:
+//
+//   1. The file ends with a line break. It can be read.
+//   2. The line break is missing, but this sender always omits it. The file can be read.
+//   3. The line break is missing, and the delay is not over. The file must wait until `end`.
+//   4. The line break is still missing after the delay. The file is read, and gets a notice.
 Result<MonotonicTime> FolderDoubts::readable_at(const FolderEntry& entry,
                                                 MonotonicTime unchanged_since) {
   if (!has_lines_ || !has_lines_(entry.name)) return unchanged_since;

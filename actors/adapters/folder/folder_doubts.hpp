@@ -39,8 +39,11 @@ class FolderDoubts {
   Result<MonotonicTime> readable_at(const FolderEntry& entry, MonotonicTime unchanged_since);
 
  private:
+  // review() calls these two functions. The first reports links and special files, and the second
+  // withdraws the notices of files that have left the quarantine.
   Result<void> review_links();
   Result<void> review_quarantine();
+  // Returns true if the sender of this message type routinely omits the final line break.
   Result<bool> never_ends_lines(const std::string& type);
   std::string path_of(const std::string& name) const;
 
@@ -48,7 +51,9 @@ class FolderDoubts {
   const sys::Clock& clock_;
   const FolderSource& source_;
   const integration::ReportsNotices& notices_;
+  // Returns the message type for a file name.
   const FolderSource::TypeOf type_of_;
+  // Returns true if a complete file of this name usually ends with a line break. It may be null.
   const FolderSource::HasLines has_lines_;
   // The notices about links that were last reported.
   std::optional<std::vector<integration::Notice>> links_;

@@ -16,6 +16,15 @@
 // the version of the rules for counting those messages. If it differs from the version in this
 // release, that file is read from its start, and the hub drops the duplicates.
 //
+// A file passes through these stages:
+//
+//   1. It appears in a listing, and waits in `seen_` until it has stopped changing.
+//   2. It joins `round_`, the queue of files to read, and then becomes `opened_`.
+//   3. If a page ends inside the file, the position names it in "part".
+//   4. After its last message, the position lists it in "done".
+//   5. acknowledge() archives it, and adds it to `acknowledged_`.
+//   6. The next fetch() removes it from "done".
+//
 // A file whose name and stamp are in "done" is not read again until that entry is acknowledged. The
 // acknowledgement moves the file only if its content has that hash, because another file can have
 // the same name and stamp. A lost acknowledgement is harmless, because the next one lists the same
@@ -109,22 +118,34 @@ class FolderSource {
     std::string version, reason;
     FileMessages messages;
   };
+  // These convert between a Position and its JSON text. files_in() parses one list of files.
   static Result<std::vector<Done>> files_in(const json::Value* list);
   static Result<Position> parse(const std::string& text);
   static std::string to_text(const Position& position);
 
   // Creates any missing directories.
   Result<void> prepare();
+  // These two functions rename a file in the input directory before it is read. The first removes
+  // the hash from the name of a file that an operator moved back from the quarantine. The second
+  // repairs a name that is not UTF-8, and returns false if the file cannot be renamed yet.
   void restore_original_name(FolderEntry& entry);
   bool give_utf8_name(FolderEntry& entry);
+  // Removes the files for which `has_gone` is true from `at.done`.
   void forget_done(Position& at, const std::function<bool(const Done& file)>& has_gone) const;
   void warn_of_unmatched_files(const std::vector<FolderEntry>& all);
+  // Lists the input directory, after moving back the archived files that have changed. It also
+  // starts `watch_`.
   Result<std::vector<FolderEntry>> list_and_watch(const Position& at);
   // Lists the input directory and fills `round_`. Returns false if reading cannot start yet, in
   // which case fetch() should be called again immediately.
   Result<bool> list_anew(Position& at);
+  // Returns true if the file has been unchanged for long enough to count as complete.
   bool is_settled(const FolderEntry& entry);
+  // Opens the file at `cursor_` into `opened_`. If `opened_` stays empty, the function has skipped
+  // the file or ended the round.
   Result<void> open_next(const Position& at);
+  // Returns the placeholder for an unreadable file, which becomes a dead letter. `quoted` is the
+  // start of the file's content.
   integration::RawMessage unreadable_message(const std::string& name, const std::string& version,
                                              const std::string& reason,
                                              std::string_view quoted) const;
@@ -132,7 +153,10 @@ class FolderSource {
   // Returns nullopt if the file no longer exists.
   Result<std::optional<Opened>> open(const std::string& path, const std::string& name,
                                      const std::string& stamp, const VersionOf& version_of);
+  // Moves one file to the archive or the quarantine, and adds it to `acknowledged_`.
   Result<void> archive_file(const Done& file);
+  // Fills `files` with the archived files in `range`, starting with the file `begun`. Returns false
+  // if they cannot be sorted yet, in which case the next call continues.
   Result<bool> list_backfill(const integration::Range& range, const std::string& begun,
                              std::vector<Archive::Archived>& files);
 
@@ -142,10 +166,14 @@ class FolderSource {
   const TypeOf type_of_;
   const Split split_;
   const BeforeArchive before_archive_;
+  // Computes the versions of files, and moves files to the archive or the quarantine.
   Archive archive_;
+  // These sort the input files and the archived files by their write times.
   ArrivalOrder order_;
   ArrivalOrder archive_order_;
-  std::shared_ptr<FolderDoubts> doubts_;  // This is null until report_to() is called.
+  // Raises notices about quarantined files and links, and delays files that look like stalled
+  // uploads. It is null until report_to() is called.
+  std::shared_ptr<FolderDoubts> doubts_;
 
   bool prepared_ = false;  // The directories have been created.
 
@@ -180,6 +208,7 @@ class FolderSource {
   // The earliest time at which a waiting file becomes readable.
   MonotonicTime next_settled_ = MonotonicTime::max();
 
+  // Receives the operating system's notifications about files in a local input directory.
   sys::DirectoryWatch watch_;
   // This is nullopt until the first attempt to watch the directory.
   std::optional<bool> is_watched_;

@@ -10,7 +10,14 @@
 // Even the external system's own 404 proves nothing if that system removes finished objects. In
 // that case, a call may be retried only if the system has explicitly rejected ("declined") it.
 //
-// ask_lookup() is the entry point, and is_routed() weighs the evidence.
+// ask_lookup() is the entry point, and is_routed() weighs the evidence. They use these helpers:
+//
+//   HttpCalls        sends requests to the external system
+//   HttpOut          holds the settings for one type of operation, including its lookup
+//   lookup_call()    builds the lookup request for an operation
+//   was_applied()    decides whether the body of a response contains the operation
+//   classify_body()  applies the configured rules, such as `missing` and `busy`, to a body
+//   names_gateway()  recognizes the texts with which common gateways report a missing route
 #include "actors/adapters/http/absence.hpp"
 
 #include <algorithm>
@@ -158,8 +165,16 @@ Result<std::optional<bool>> finds_applied(HttpCalls& calls, const HttpOut& out,
   return found;
 }
 
-// Returns true if the evidence shows that `reply` came from the external system, not from a
-// gateway.
+// Returns true if the evidence shows that `reply`, a 404 or 410 for the lookup of `effect`, came
+// from the external system and not from a gateway. The first step that applies decides:
+//
+//   1. The lookup finds another, applied operation. The route works.
+//   2. The response equals the recorded "not found" response, and is credible. It is accepted.
+//   3. The lookup is a search, and the response is unfamiliar. It is not trusted.
+//   4. No other path of the API is known. The response is accepted if nothing speaks against it.
+//   5. The lookup behaves differently than before, and the response looks like a gateway's.
+//      It is not trusted.
+//   6. A request to another path shows whether the API is reachable.
 Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                        const http::Reply& reply, const LookupEvidence& evidence) {
   TRY_ASSIGN(const std::optional<bool> found, finds_applied(calls, out, effect, evidence));
@@ -182,9 +197,9 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
   const std::string& probe = calls.endpoint().probe;
   const std::string& path = probe.empty() ? evidence.list_path : probe;
   if (path.empty()) return !has_changed && !is_suspect;
-  // A change has two explanations. The applied operation may have been archived, or the gateway may
-  // have lost only the lookup's route. A test of another path cannot rule out the second case, so a
-  // response that looks like a gateway's is not trusted.
+  // If the lookup behaves differently than before, the applied operation may have been archived, or
+  // the gateway may have lost only the lookup's route. A test of another path cannot rule out the
+  // second case, so a response that looks like a gateway's is not trusted.
   if (has_changed && (probe.empty() ? is_suspect : names_gateway(reply))) return false;
   // Tests whether another path of the API is reachable. A suspect response needs a real success.
   TRY_ASSIGN(const http::Reply other, calls.call({.target = path}));
@@ -208,6 +223,9 @@ void learn_absence(HttpCalls& calls, const HttpOut& out, const Effect& effect,
     evidence.absent_form = form_of_reply(*reply, effect);
 }
 
+// Records the failed call in `evidence.failed`, and notes whether the external system declined it.
+// A declined call cannot have applied the operation, so check_not_removed() later accepts "not
+// found" for it. Only calls with the verdict `conflict` or `unknown` are recorded.
 void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                    const integration::EffectResult& result, const http::Reply* reply,
                    LookupEvidence& evidence) {
@@ -234,6 +252,15 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
   evidence.failed[effect.key] = {evidence.applied, is_declined};
 }
 
+// A response other than 404 or 410, or one that a `busy` rule matches, is returned to the caller.
+// Otherwise, the response counts as proof of absence in three cases:
+//
+//   - A configured `missing` rule matches the body.
+//   - The lookup is a search, and the body has the field for its results.
+//   - The evidence shows that the route works, and a second lookup finds nothing either.
+//
+// Before any absence is reported, check_not_removed() tests whether the object may have been
+// removed.
 Result<std::optional<http::Reply>> ask_lookup(HttpCalls& calls, const HttpOut& out,
                                               const Effect& effect,
                                               const LookupEvidence& evidence) {

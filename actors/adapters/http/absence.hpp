@@ -18,7 +18,10 @@ namespace mainstay::adapters {
 
 struct HttpOut;
 
-// The evidence that one worker has collected about lookups for one type of operation.
+// The evidence that one worker has collected about lookups for one type of operation. It is kept
+// only in memory. learn_absence() updates it before an operation is sent, and learn_outcome()
+// afterwards. ask_lookup() uses it to judge a "not found" response. The fields `unconfirmed` and
+// `successes` serve operations.hpp, which checks that a 2xx status really meant success.
 struct LookupEvidence {
   // Finds an applied operation in the hub's records. It is empty if there is no hub.
   integration::FindApplied find_applied;
@@ -28,8 +31,9 @@ struct LookupEvidence {
   // The external system's normal "not found" response, or "" if it is not known yet. It is recorded
   // by a lookup before an operation is sent, and is stored without IDs and times.
   std::string absent_form;
-  // True if the lookup for `absent_form` was tried while `applied` was set. It is then not tried
-  // again, because looking up `applied` can serve as evidence instead.
+  // Limits the extra lookups that record `absent_form`. Once an applied operation is known, looking
+  // it up can serve as evidence instead, so the extra lookup is tried only once more. This is true
+  // after that attempt.
   bool has_asked = false;
 
   struct FailedCall {

@@ -41,6 +41,12 @@ bool names_same_list(std::string_view link, std::string_view target) {
 }
 
 // Makes the requests that complete one item, and enforces the limits on their number and size.
+// run() first makes each configured detail request, which returns one object (read_object()) or a
+// paged list (read_list()). follow_nested() then searches the item for lists of which only the
+// first page is present, and read_rest() fetches their other pages.
+//
+// An HttpPoll holds the settings of a poll or of one detail request. HttpPages reads a paged list,
+// and unfinished_lists() recognizes the fields that announce more pages.
 class Completion {
  public:
   Completion(HttpCalls& calls, const HttpPoll& poll, const std::string& target)

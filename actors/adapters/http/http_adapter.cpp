@@ -12,8 +12,20 @@
 //   etag    The ETag of the last response, if that held the whole list.
 //   passed  A time that shows that a repeated hour is over (see repeats_hour()).
 //
-// A query starts at `since` minus `span` and minus the configured `overlap`. The hub drops the
-// duplicates that result.
+// A query starts at `since` minus `span` and minus the configured `overlap`. For example, with
+// `since` at 10:00:00, a span of 20 seconds and an overlap of one minute, it starts at 09:58:40.
+// The hub drops the duplicates that result.
+//
+// Other files do the remaining work:
+//
+//   HttpCalls         sends requests, and handles credentials and login
+//   HttpPages         follows the pages of a list, and returns its items in pieces
+//   Webhook           queues pushed messages, and responds to their senders after the commit
+//   HighWater         tracks the greatest modification time, and sets future times aside
+//   send_operation()  sends an outbound operation, and look_up_operation() checks its outcome
+//
+// is_later() compares times in the server's own format, and earlier() subtracts a duration from
+// such a time.
 #include "actors/adapters/http/http_adapter.hpp"
 
 #include <algorithm>
@@ -235,10 +247,13 @@ Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, 
   }
   if (!piece->ambiguous.empty()) TRY(report(notices_of_ambiguous(poll, piece->ambiguous)));
   page.messages = std::move(piece->messages);
+  // If the saved time lies in the future, the poll's state is cleared and the poll starts again.
   page.more = rewinds(poll, state, *piece);
   if (page.more) return {};
   if (is_later(piece->since, text_of(state, "seen")))
     state.set("seen", Value::string(piece->since));
+  // Either the pass continues with its next piece, or it ends here. With `skips`, it ends before
+  // its last page, and the same poll continues with a later `since`.
   const bool skips = can_skip(poll, question, *piece, text_of(state, "seen"));
   if (!piece->next.empty() && !skips) {
     state.set("next", Value::string(piece->next));
@@ -270,8 +285,8 @@ Result<Page> HttpAdapter::fetch(const std::string& position, std::size_t message
   std::optional<Error> failed;
   for (std::size_t i = 0; i < options_.polls.size(); ++i) {
     if (const auto polled = poll_piece(at, messages_max, page); !polled) failed = polled.error();
-    // While one poll is failing, an empty result from another would make the source appear healthy.
-    // The loop therefore continues with the next poll.
+    // If another poll failed in an earlier fetch, an empty result from this poll would make the
+    // source appear healthy. In that case, the loop continues with the next poll.
     if (failed || failing_.empty() || !page.messages.empty()) break;
   }
   page.more = page.more || !failing_.empty();

@@ -91,8 +91,12 @@ class HttpAdapter final : public integration::Adapter,
   std::optional<config::Endpoint> listens() const;
 
  private:
+  // Parses the read position. The saved state of the polls is dropped if the URL has changed.
   Result<json::Value> parse_position(const std::string& text) const;
+  // Clears the poll's `state` and returns true if its saved time lies in the future. The poll then
+  // reads all items again.
   bool rewinds(const HttpPoll& poll, json::Value& state, const HttpPages::Piece& piece);
+  // Reads the next batch of items from the poll whose turn it is, and advances `position`.
   Result<void> poll_piece(json::Value& position, std::size_t messages_max, integration::Page& page);
 
   const HttpAdapterOptions options_;
@@ -110,8 +114,9 @@ class HttpAdapter final : public integration::Adapter,
   // For each operation type, the facts that help to decide whether a lookup's "not found" is
   // reliable.
   std::map<std::string, LookupEvidence> evidence_;
-  // An operation gets a notice if its call succeeded but the lookup did not find it. These are the
-  // pending withdrawals of such notices, for operations that a later lookup has found.
+  // An operation gets a notice (a report for an operator) if its call succeeded but the lookup did
+  // not find it. If a later lookup finds the operation, the notice must be withdrawn. This list
+  // holds the withdrawals that are not stored yet.
   std::vector<integration::Notice> confirmed_;
   std::unique_ptr<Webhook> webhook_;
   // A random ID of this object. Received webhook messages are numbered in memory, and the read

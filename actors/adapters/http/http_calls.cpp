@@ -195,6 +195,13 @@ Result<http::Reply> HttpCalls::attempt(http::Call call, bool* sent) {
               "https and that no proxy removes the session cookies");
 }
 
+// If a login is configured, the response to the first attempt leads to one of three cases:
+//
+//   1. It shows no sign of an expired session, and is returned.
+//   2. It is an HTML page or a redirect, and the request is not safe to repeat. The call fails,
+//      and the next call logs in again.
+//   3. Otherwise, the session has expired (`lost`) or may have expired (`doubtful`). The
+//      request is repeated once after another login.
 Result<http::Reply> HttpCalls::call(http::Call call, bool* sent) {
   if (sent != nullptr) *sent = false;
   if (const MonotonicTime now = clock_.monotonic(); now < paused_until_)
@@ -286,8 +293,9 @@ Result<void> HttpCalls::log_in() {
   cookies_.clear();
   const auto secret = secret_of(login);
   auto call = secret ? login_call(login, *secret, clock_.wall()) : Failure{secret.error()};
-  // The error is `unauthorized`, so that a missing file or a bad key does not turn the current item
-  // or operation into a dead letter.
+  // A missing secret file or a bad key is not the fault of the current item or operation. The error
+  // is therefore reported as `unauthorized`, which does not turn that item or operation into a dead
+  // letter.
   if (!call) return fail(Errc::unauthorized, "cannot log in: " + call.error().message);
   if (*secret == refused_ && clock_.monotonic() < refused_until_)
     return fail(Errc::unauthorized, refusal_);

@@ -126,14 +126,20 @@ class HttpCalls {
   Result<std::string> path_of_link(std::string_view link, std::string_view target) const;
 
  private:
+  // call() passes a request to attempt(), which adds the CSRF token. send_authorized() then adds
+  // the credentials and the configured headers, and send() transmits the request.
   Result<http::Reply> send(const HttpUrl& server, http::Call call, bool* sent);
   Result<void> add_common_headers(http::Call& call) const;
   Result<void> add_credentials(http::Call& call) const;
   Result<http::Reply> send_authorized(http::Call call, bool* sent);
   Result<http::Reply> attempt(http::Call call, bool* sent);
+  // Discards the current session and logs in. accept_login() takes the token and its lifetime from
+  // the response.
   Result<void> log_in();
   Result<void> accept_login(const http::Reply& reply);
   void keep_cookies(const http::Headers& headers);
+  // The first function recognizes a response that clearly reports an expired session, such as 401.
+  // The second recognizes ambiguous responses, such as 403 or a redirect.
   bool has_lost_session(const http::Reply& reply) const;
   bool may_have_lost_session(const http::Reply& reply) const;
 

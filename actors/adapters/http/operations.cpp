@@ -4,7 +4,14 @@
 // lookup does not find the operation, it is "unconfirmed". The hub then shows a notice, and
 // confirm_late() repeats the lookup.
 //
-// A receipt is the JSON summary of a response, which the hub stores with the operation.
+// A receipt is the JSON summary of a response, which the hub stores with the operation. The file
+// uses these helpers:
+//
+//   HttpOut         holds the settings for one type of operation
+//   LookupEvidence  remembers the results of earlier calls and lookups of that type
+//   judge()         turns a response into a verdict, such as done, refused or unknown
+//   ask_lookup()    sends a lookup, and checks that a 404 does not come from a gateway
+//   was_applied()   decides whether a lookup's response contains the operation
 #include "actors/adapters/http/operations.hpp"
 
 #include <algorithm>
@@ -296,8 +303,9 @@ std::vector<std::string> confirm_late(HttpCalls& calls, const HttpOut& out,
       ++at;
       continue;
     }
-    // A late confirmation does not prove that the response meant success, because a person may have
-    // entered the rejected data manually.
+    // If the lookup finds the operation only long after the call, the call may have failed and a
+    // person may have entered the data manually. The response's wording is then not recorded as a
+    // success.
     if (now - at->sent < lookup_lag_max) learn_success(out, at->effect, at->wording, evidence);
     keys.push_back(at->effect.key);
     at = evidence.unconfirmed.erase(at);
@@ -316,6 +324,13 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
   return calls.together([&] { return send_in_time(calls, out, effect); });
 }
 
+// The steps are:
+//
+//   1. learn_absence() may look the operation up before it is sent, to record the external
+//      system's normal "not found" response in `evidence.absent_form`.
+//   2. The operation is sent, and learn_outcome() records whether the system rejected it.
+//   3. After status 303 or an apparent success, a lookup may check the outcome.
+//   4. If the operation was rejected, the response from step 1 is discarded.
 EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                             LookupEvidence& evidence) {
   const bool had_form = !evidence.absent_form.empty();
@@ -333,8 +348,10 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
     return EffectResult::done(receipt_of(*failure));
   }
   if (result.verdict == Verdict::done) {
-    // An operation that seems to have failed is not retried, because the external system may still
-    // be processing it.
+    // The status reports success, but the body may look like a failure. If the lookup does not find
+    // the operation either, the receipt gets a warning, which creates a dead letter for an
+    // operator. The operation is not retried, because the external system may still be processing
+    // it.
     const Value* body = result.receipt.find("body");
     const bool looks_failed =
         body != nullptr && out.answers.success.empty() && hints_at_failure(*body, effect.document);
@@ -350,8 +367,9 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
     else
       evidence.applied = effect;
   }
-  // The "not found" response that this call has just recorded is discarded if the operation was
-  // rejected. A gateway may have sent both responses.
+  // The lookup before the operation may have just recorded its "not found" response as the external
+  // system's normal response. If the operation itself was then rejected, a gateway without a route
+  // may have answered both requests. The recorded response is therefore discarded.
   if (!had_form && (result.verdict == Verdict::conflict || result.verdict == Verdict::refused)) {
     evidence.absent_form.clear();
     evidence.has_asked = false;

@@ -1,11 +1,15 @@
 // Reads a paged list from an HTTP API. Each page is returned in one or more batches, called pieces.
-// The response is kept as text, and only the items of the current piece are parsed.
+// The response is kept as text, and only the items of the current piece are parsed. A pass is one
+// reading of the list from its first page to its last. HttpCalls sends the requests.
 //
-// The list can change between two requests. If an earlier row is deleted, all later rows shift up,
-// and one row would be skipped. Two methods detect this:
+// The list can change between two requests. For example, the list A B C D E has three rows per
+// page. If A is deleted after the first page was read, D moves to the first page and would be
+// skipped. Two methods detect this:
 //
-// - With offset paging, consecutive pages overlap by one row, the anchor (cut_rows()).
-// - With other numbered paging, the previous page is requested again (step_back()).
+// - With offset paging, consecutive pages overlap by one row, the anchor (cut_rows()). The second
+//   page must contain C. If it does not, the pass fails and starts again.
+// - With other numbered paging, the previous page is requested again (step_back()). It then has D
+//   after C, so D is read before the second page.
 #pragma once
 
 #include <cstdint>
@@ -144,6 +148,7 @@ class HttpPages {
     bool may_be_past_end = false;
     bool is_announced = false;  // The previous page indicated that more items follow.
   };
+  // A response, with the location of the items in its body.
   struct Answer {
     http::Reply reply;
     std::size_t from = 0;  // The offset of the array of items in the body.
@@ -172,6 +177,7 @@ class HttpPages {
     std::map<std::string, std::string> states = {};
   };
 
+  // Builds the request for the page that `mark` identifies.
   static Result<Request> request(const HttpPoll& poll, const Query& question, const Mark& mark);
   // Sends the request, and locates the array of items in the response.
   Result<Answer> ask(const HttpPoll& poll, const Request& request);
@@ -189,6 +195,8 @@ class HttpPages {
   // step_back() uses that ID to detect shifted items.
   static std::string with_anchor(const HttpPoll& poll, const Mark& mark, const Open& open,
                                  std::uint64_t shifts);
+  // Converts items of the open page into messages of `piece`, until the page ends or the piece
+  // reaches its limit for count, size or time.
   Result<void> take_items(const HttpPoll& poll, json::Items& items, std::size_t messages_max,
                           Piece& piece);
   // Completes an item with its detail requests. If a gateway responds instead of the API, the list
@@ -197,8 +205,14 @@ class HttpPages {
   // letter.
   Result<void> complete(const HttpPoll& poll, json::Value& item);
   bool is_page_finished(const json::Items& items) const;
+  // Returns the time in the response's Date header, or else the local time.
   WallTime time_of(const http::Reply& reply) const;
-  // Fetches the page with the mark `page` into `open_`, and determines its successor.
+  // Fetches the page with the mark `page` into `open_`, and determines its successor:
+  //
+  //   1. It fails if the request repeats an earlier one of this pass (see `milestone_`).
+  //   2. ask_page() fetches the page. step_back() may replace it with the previous page.
+  //   3. next_page() computes the next mark. For overlapping pages, cut_rows() does that.
+  //   4. with_anchor() adds the last item's ID to that mark, for the next step_back().
   Result<void> open(const HttpPoll& poll, const Query& question, const std::string& page);
   // Returns the mark of the page after `answer`, or "" if the list ends. next_cursor() does this
   // for cursor paging, and next_number() for page numbers and for offsets with a fixed page size.
@@ -211,6 +225,7 @@ class HttpPages {
   // Selects the rows to read from this page and computes the next offset. Consecutive pages overlap
   // by one row, which reveals rows that have moved in the meantime.
   Result<void> cut_rows(const HttpPoll& poll, const Query& question, const Mark& mark, Open& open);
+  // Returns true if a request for this offset returns any rows.
   Result<bool> has_more_rows(const HttpPoll& poll, const Query& question, std::uint64_t offset);
   // Detects a missed row at the end of the list, by requesting the last page again. If a row is
   // deleted after that page was read, the following row moves onto it, and has_more_rows() finds

@@ -7,7 +7,16 @@
 //
 // The "filter" is the template of the lookup's query and body. Some servers echo the filter next to
 // the results, as in {"query": "HUB-17", "data": []}. An echo contains the operation's values but
-// proves nothing, so much of this file separates results from echoes.
+// proves nothing, so much of this file separates results from echoes. For a search for HUB-17,
+// query_results_in() finds these candidates:
+//
+//   [{"ref": "HUB-17"}]                          each element of the array
+//   {"ref": "HUB-17", "data": [{"ref": "X"}]}    only the elements of "data"
+//   {"ref": "HUB-17", "items": [{"sku": "A"}]}   the outer object too, as "items" may be lines
+//   {"d": {"results": [{"ref": "HUB-17"}]}}      the elements of the nested list
+//
+// HttpOut holds the lookup's settings. fill_text() replaces placeholders such as {key} with the
+// operation's values, which fillings_of() supplies.
 #include "actors/adapters/http/proof.hpp"
 
 #include <algorithm>

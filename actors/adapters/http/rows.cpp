@@ -156,6 +156,14 @@ Result<Read> next_message(const HttpPoll& poll, json::Items& items, std::string_
   return read_of(poll, document);
 }
 
+// The function reads each row once, and updates `cut` whenever a group starts. For example, a page
+// has rows of the groups A B B C C, and `anchor` is A:
+//
+//   row 0  A  is the anchor and is skipped, so `begin` lies after it
+//   row 1  B  starts a group, so `end` lies after row 0, `overlap` is 0, and the anchor is A
+//   row 3  C  starts a group, so `end` lies after row 2, `overlap` is 2, and the anchor is B
+//
+// If more pages follow, only B is read from this page, and the next page starts at row 2.
 Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::string& anchor) {
   const bool grouped = !poll.group_by.empty();
   Cut cut;

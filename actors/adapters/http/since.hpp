@@ -51,7 +51,9 @@ class HighWater {
   std::string future(Millis margin) const;
 
  private:
+  // Returns how far the value lies in the future, or nullopt if it is not a time.
   std::optional<Millis> ahead(const std::string& since) const;
+  // Returns true if `left_out_` is really a large counter instead of a future time.
   bool left_out_is_counter() const;
 
   std::int64_t now_millis_;

@@ -1,3 +1,14 @@
+// judge() receives each reading after CounterSeries has interpreted it. A CounterJump is an
+// irregular change with that interpretation, such as a reset or a correction. The notices have
+// these kinds:
+//
+//   counter_fell       A decrease may be either a reset or a correction.
+//   counter_overflow   A supposed reset may be an overflow.
+//   counter_returned   A counter returned from 0, which may be a reset or a missing value.
+//   counter_corrected  The mapping has ignored a downward correction.
+//   counter_inherited  The previous order's count was subtracted, perhaps wrongly.
+//   uncounted          Pieces were made while the order was `no_order`.
+//
 // A Notice is {kind, subject, text}, and a Notice without a text withdraws the earlier one.
 // Decimal{9, 1} means 9 with one decimal place, which is 0.9.
 #include "actors/adapters/mqtt/counter_doubts.hpp"
@@ -130,9 +141,13 @@ void CounterDoubts::judge_unassigned(const CounterStep& step, const CounterSerie
 }
 
 // Returns true if the machine may be sending final counts. If the counter is not cleared at a
-// change of order, the series subtracts the old value ("inherits" it). That is wrong if the value
-// is the new order's final count. The suspicion ends once the counter is seen to rise within an
-// order.
+// change of order, the series subtracts the old value ("inherits" it). For example, order A ends at
+// 100, and order B starts with the reading 104. A running counter has then made 4 pieces for B, as
+// the series assumes. With final counts, B has 104 pieces.
+//
+// The suspicion ends once the counter is seen to count within an order, which sets `is_running_`
+// for good. `has_stepped_` and `is_withheld_` describe the current order, and are set again at each
+// change of order.
 bool CounterDoubts::may_be_final(const CounterStep& step, const CounterSeries& series,
                                  std::vector<Notice>& notices) {
   if (!last_ || is_running_) return false;
@@ -140,8 +155,10 @@ bool CounterDoubts::may_be_final(const CounterStep& step, const CounterSeries& s
   if (step.order == last_->order) {
     const bool is_cleared = std::ranges::none_of(
         step.readings, [&series](const auto& one) { return series.is_uncleared(one.first); });
-    // A single change after a change of order proves nothing, because the final count may arrive in
-    // a separate message.
+    // A machine with final counts may send the next order first and its count in a separate
+    // message. One change of the counter within an order therefore does not prove a running
+    // counter. The proof is a second change, or a change after which the previous order's count is
+    // no longer subtracted.
     is_running_ = has_moved && ((is_withheld_ && is_cleared) || std::exchange(has_stepped_, true));
     if (is_running_ && is_withheld_) notices.push_back({"counter_inherited", step.label});
     return false;

@@ -46,8 +46,10 @@ class CounterDoubts {
  private:
   // Reports decreases that may have been misread, and corrections that the mapping ignores.
   void judge_corrections(const CounterStep& step, std::vector<integration::Notice>& notices);
+  // Reports pieces that the machine makes while it has no order.
   void judge_unassigned(const CounterStep& step, const CounterSeries& series,
                         std::vector<integration::Notice>& notices);
+  // Returns true if the readings suggest that the machine sends final counts.
   bool may_be_final(const CounterStep& step, const CounterSeries& series,
                     std::vector<integration::Notice>& notices);
 

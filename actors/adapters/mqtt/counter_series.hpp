@@ -58,6 +58,9 @@ struct CounterJump {
 // if that record is unknown, and `no_order` while the counts are credited to no record.
 inline constexpr std::string_view no_order = "-";
 
+// For each reading of a running counter, the caller calls advance() and then set_order(), and adds
+// offset() to the reading to get the total. If the kind of counter is configured, share_reset() and
+// bridge_zeros() come first.
 class CounterSeries {
  public:
   // `context` is a short text that changes whenever the job that is being counted changes.
@@ -143,23 +146,39 @@ class CounterSeries {
   using Counts = std::map<std::string, Count>;
 
   CounterSeries() = default;
+  // Switches to another context. For each counter, it decides whether the count continues, restarts
+  // or resumes an earlier count.
   void enter(const std::string& context, const CounterReadings& readings, const std::string& order);
+  // Drops one entry of `earlier_`, preferably a context whose order has another entry.
   void forget_oldest_context();
   Counts::const_iterator highest_count() const;
+  // Records a downward correction in `corrected_` and `returns_`, and returns its jump.
   CounterJump correct(const std::string& counter, const Decimal& from, const Decimal& to);
+  // Returns the order of a context, or "" if it is unknown.
   std::string order_in(const std::string& context) const;
+  // Returns the count that the machine had when it last left the current order, or nullptr.
   const Count* earlier_count(const std::string& counter) const;
+  // At a change of order, subtracts the previous order's pieces that the counter still includes.
+  // Returns false if there is nothing to subtract.
   bool inherit(const std::string& counter, const CounterReading& reading, bool had_order);
+  // Returns true if the first change after inherit() shows that the inherited value was only stale.
   bool ends_inheritance(const std::string& counter, const CounterReading& reading) const;
+  // Returns the offset with which a counter continues an earlier order's total, or 0 if the machine
+  // has not worked on this order before.
   Decimal resumed_offset(const std::string& counter, const CounterReading& reading) const;
+  // Applies one reading to its counter, and returns the irregular change, if any.
   std::optional<CounterJump> step(const std::string& counter, const CounterReading& reading,
                                   bool is_dropout);
+  // Returns true if a counter has returned from 0 to about its earlier value, which shows that the
+  // 0 was a dropout.
   bool ends_dropout(const CounterReadings& readings) const;
   static json::Value counts_to_json(const Counts& counts);
   static std::optional<Counts> parse_counts(const json::Value* value);
 
+  // The session under which the totals are kept, and the session before the last restart.
   Session session_;
   std::optional<Session> previous_session_;
+  // The current context, and the state of each counter in it.
   std::string context_;
   Counts counts_;
   // The counts of the most recent earlier contexts, oldest first.

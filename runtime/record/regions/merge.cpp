@@ -2,8 +2,17 @@
 // the version with the greatest timestamp, and a losing version is stored as a conflict. A commit
 // is merged even if it violates a schema, a collection's limit or a ledger's lower bound.
 //
+// merge_commits() takes each commit (PageCommit) through three steps:
+//
+// 1. CommitMerger::stage() compares each change with the local record (`before`). It puts the
+// winning changes into the Draft, which holds changes in memory until they are committed. The note_
+// functions collect the conflicts.
+// 2. follow_homes() applies the winning changes of homes to the caller's copy of the homes.
+// 3. CommitMerger::write() commits the draft, and stores the write's outcome and the conflicts.
+//
+// Only steps 1 and 2 can fail, so a commit is merged either completely or not at all.
+//
 // Terms used in this file:
-// - The note_ functions collect conflicts, which write() stores.
 // - A conflict with the rule last_writer_wins expires automatically. With the rule home_region or
 //   keep_both, it waits for a person's decision.
 // - A home is the right to write to a collection. In a take-over, one region takes all homes from a
@@ -33,8 +42,9 @@ namespace mainstay::record {
 
 namespace {
 
-// Returns the conflict rule for a collection. Returns nullopt for internal collections whose losing
-// versions are not worth reporting.
+// Returns the rule under which a losing version of this collection is recorded. Returns nullopt for
+// internal collections whose losing versions are not worth reporting. follows_home() is true if
+// only the region that holds the collection's home may write to it.
 std::optional<ConflictRule> rule_for_losers(std::string_view name, const Declaration& declaration,
                                             ClusterVersion version) {
   if (name == system_collection::collections) return ConflictRule::home_region;
@@ -101,6 +111,9 @@ class CommitMerger {
     bool is_update;
   };
 
+  // Stages one change if it wins, and otherwise notes it as a loser. A ledger entry also changes
+  // balances, so stage_entry() handles it. A declaration is first checked, and then continues like
+  // an ordinary record.
   Result<void> stage(const PageChange& change) {
     if (!is_replicated(change.collection, change.key))
       return contradiction(change.collection, "that collection is not replicated");
@@ -235,8 +248,8 @@ class CommitMerger {
         stored_detail(reason, std::move(facts), context_.options.version);
   }
 
-  // Only the region that receives the losing version records the conflict, so each conflict is
-  // recorded once.
+  // Adds a conflict for a change that lost against the local version `winner`. Only the region that
+  // receives the losing version records the conflict, so each conflict is recorded once.
   void note_loser(const OpenCollection& collection, const PageChange& change,
                   const Record& winner) {
     auto rule =
@@ -275,12 +288,16 @@ class CommitMerger {
            std::ranges::none_of(winners_, [&](const PageChange* one) { return is_mail(*one); });
   }
 
-  // Records conflicts for a commit that the lost region made before this region took over. This
-  // region has continued without the commit, so work may have been done twice or lost:
-  // - Both regions may have changed a value from 5 to 6. The values are identical, but one
-  //   increment is lost. This is reported unless both commits are the same turn or the same
-  //   request.
-  // - An actor may have posted the same ledger entry again under another ID.
+  // Records conflicts for a commit that the lost region made before this region took over.
+  // awaits_return() is true while such commits may still arrive. This region has continued without
+  // the commit, so work may have been lost or done twice:
+  //
+  // 1. Both regions may have changed a value from 5 to 6. The values are identical (`equals_`), but
+  // one increment is lost. For an actor's commit, this is reported unless this region has run the
+  // same turn. For an API client's commit, it is reported if the local version is an update, the
+  // rule is home_region, and this region does not know the request's idempotency key.
+  // 2. An actor may have posted the same ledger entry again here under another ID. Every winning
+  // ledger entry of an actor's commit is therefore reported.
   void note_late_work() {
     if (context_.options.version < region_times_version ||
         !context_.regions->pairing.awaits_return())
@@ -305,6 +322,8 @@ class CommitMerger {
             "' posted this entry before its region was lost, and may have posted it again since";
   }
 
+  // Adds a conflict for each balance that the commit lowers below its ledger's bound. The conflict
+  // names the last change that lowered the balance.
   void note_broken_bounds() {
     for (const Draft::StagedBalance& balance : draft_.balances()) {
       if (!breaks_bound(balance)) continue;
@@ -318,8 +337,11 @@ class CommitMerger {
 
   // Returns whether this region has told a client that the write would never be applied, because it
   // fenced the key or rejected the same request. `known` is the key's row in the deduplication
-  // table. Rejected writes to internal collections do not count. Mainstay's own writers do not send
-  // a replacement under another key, so no write is duplicated.
+  // table.
+  //
+  // Such a client may have sent the write again under another key, which would duplicate it.
+  // Mainstay's own writers never do that, so a rejected write to an internal collection does not
+  // count.
   bool was_ruled_out(const Operation& known) const {
     if (context_.options.version < distinct_histories_version) return false;
     if (known.outcome.refused == Errc::operation_fenced) return true;
@@ -387,10 +409,12 @@ class CommitMerger {
   ApplyContext& context_;
   const PageCommit& commit_;
   RegionNumber sender_;
+  // The results of the commit's actions, in which set_version() puts this region's version numbers.
   std::vector<ActionResult> results_;
   std::deque<Action> actions_;  // The draft holds pointers to these actions.
   std::vector<const PageChange*> winners_;
   std::vector<IdenticalLoser> equals_;
+  // The conflicts that write() must store, each with the value of the change that caused it.
   std::vector<std::pair<Conflict, Bytes>> conflicts_;
 };
 
@@ -425,9 +449,11 @@ Result<std::size_t> merge_commit(Draft& draft, const Page& page, const PageCommi
   const std::size_t bytes_read = draft.bytes_read();
   merger.write();
   merged.position = commit.revision;
-  // `newest_stamp` advances this region's clock for record versions. A timestamp beyond both clocks
-  // that the page reports comes from a period when the other region's clock was ahead. It is
-  // ignored, because it would push the timestamps of all later versions into the future.
+  // `newest_stamp` later advances the clock from which this region's record versions get their
+  // timestamps. The page reports the sender's current time (`clock_millis`) and the sender's own
+  // clock for versions (`floor_millis`). A timestamp beyond both comes from a period when the
+  // sender's clock was ahead. It is ignored, because it would push the timestamps of all later
+  // versions into the future.
   for (const PageChange& change : commit.changes)
     if (change.stamp.millis <= std::max(page.clock_millis, page.floor_millis))
       merged.newest_stamp = std::max(merged.newest_stamp, change.stamp);

@@ -116,6 +116,8 @@ class PageMaker {
   const StateReader& view_;
   const PageRequest& request_;
   Page& page_;
+  // The number of commits that the page covers, the encoded size of the commits in the page, and
+  // the size of the values that were read to build it.
   std::size_t covered_ = 0;
   std::size_t bytes_ = 0;
   std::size_t bytes_read_ = 0;
@@ -187,10 +189,13 @@ Result<Page> make_page(const StateReader& view, const RegionFacts& sender,
   page.after = request.after;
   page.newest = counters.revision;
   TRY(PageMaker(view, request, page).add_commits_after(from));
-  // The page acknowledges only the peer's commits that this region had merged when it made the
-  // page's last commit. The peer may discard a tombstone once it is acknowledged. With a later
-  // acknowledgement, an older version of that record could still follow in a later page, and would
-  // bring the record back.
+  // A later page may still have to carry commits that this region made before it merged the peer's
+  // newest commits. The page therefore acknowledges only the peer's revision that had been merged
+  // (`position`) when this region made the page's last commit.
+  //
+  // For example, this region updates a record, and then merges the peer's later deletion of it. The
+  // peer may discard its tombstone once the deletion is acknowledged. If the acknowledgement
+  // arrived before the update, the update would bring the record back.
   const bool is_last = page.end == counters.revision || MUTANT(region_ack_ahead_of_page);
   page.acknowledged =
       is_last ? pairing.position : pairing_at(view, page.end).value_or(Pairing{}).position;
@@ -238,10 +243,11 @@ std::optional<PageRefusal> check_page(const Pairing& pairing, const Counters& co
                             std::to_string((page.clock_millis - receiver.now_millis) / 60'000) +
                             " minutes ahead, but the limit is 60. Run `mainstay doctor` in both "
                             "regions, and correct the wrong clocks");
-  // Replication cannot continue if commits have expired (up to `floor`) that the peer does not
-  // have. A peer that joins from a recent backup already has commits that it has not acknowledged
-  // yet. Its acknowledgement is stored only after a complete page has been merged, so until then
-  // the value in the page is used.
+  // Replication cannot continue if this region's commits have expired (up to `floor`) before the
+  // peer received them. The stored `pairing.acknowledged` normally shows which commits the peer
+  // has. While the second region is joining, however, that value is too low, because the commits in
+  // its backup are acknowledged only once a complete page has been merged. Until then, the
+  // acknowledgement in this page (`first_copy`) counts too.
   const bool is_joining =
       pairing.has_joined() ? !pairing.has_heard_peer() : !pairing.peer_has_merged;
   const Revision first_copy = is_joining ? page.acknowledged : 0;

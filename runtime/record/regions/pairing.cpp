@@ -301,8 +301,9 @@ Revision resume_after(const StateReader& view, const FeedMark& mark) {
   const Pairing pairing = read_pairing(view);
   if (mark.region == pairing.self) return mark.revision;
   if (MUTANT(region_cursor_ignores_peer)) return pairing.primary_since;
-  // The mark's region had merged this region's commits up to `peer_revision`. Every commit that it
-  // made after the mark was therefore merged here after that revision.
+  // The mark is from the peer, which had merged this region's commits up to the local revision
+  // `peer_revision`. The reader has seen those commits. Every commit that the peer made after the
+  // mark was merged here after that revision, so the reader misses nothing by continuing there.
   if (mark.peer_revision != 0 && mark.peer == pairing.self) return mark.peer_revision;
   // This region was created from a backup of the region `source`, so their revisions are the same
   // up to `shared_until`.

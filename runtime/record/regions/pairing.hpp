@@ -77,10 +77,10 @@ struct PairingTimes {
 inline constexpr std::uint64_t arbiter_lease_ms = 7'000;
 inline constexpr std::uint64_t arbiter_silence_ms = 14'000;
 
-// The target times for both regions. A lease must end before the peer may take over, so a shorter
-// lease and a longer silence time are always safe, and a region applies them immediately. It
-// lengthens its lease or shortens its silence time only once the peer is known to have received the
-// change.
+// The lease and silence times to which both regions are changing. One region's lease must end
+// before the other region may take over. A shorter lease and a longer silence time are thus always
+// safe, and a region applies them immediately. It lengthens its lease or shortens its silence time
+// only once the peer is known to have received the change.
 struct WantedTimes {
   std::uint64_t lease_ms = 0;  // 0 if the pair keeps its current times.
   std::uint64_t silence_ms = 0;
@@ -133,8 +133,8 @@ struct Pairing {
   // The revision at which this region last received or took the default home.
   Revision primary_since = 0;
   std::uint64_t primary_since_millis = 0;
-  // The last take-over known to this region's own records. Unlike the copy in the default home, the
-  // peer cannot overwrite it, and it remains after `region remove`.
+  // The last take-over known to this region's own records. The default home holds a copy too, but
+  // the peer can overwrite that copy, and `region remove` deletes it. This field survives both.
   TakeOver taken_before_removal;
 
   // --- Stored in the record `progress` ---
@@ -146,8 +146,8 @@ struct Pairing {
   std::uint64_t peer_floor_millis = 0;  // The peer's `stamp_floor` in the last page.
   std::uint64_t beat_millis = 0;        // The time of the last heartbeat or merge.
   std::uint64_t lease_until_millis = 0;
-  // The revision at which the clock last went back. A confirmation of an earlier heartbeat cannot
-  // renew the lease.
+  // The revision at which this region's clock last went back. The peer or the arbiter renews the
+  // lease by confirming a heartbeat, but heartbeats from before this revision no longer count.
   Revision stepped_back_at = 0;
   // The version clock, which gives record versions their timestamps. It had the value `stamp_floor`
   // at revision `floor_revision`, and ticks once for each later commit. Unlike the cluster time, it

@@ -27,9 +27,10 @@ RegionMoment region_moment(const ApplyContext& context) {
           context.options.version};
 }
 
-// Returns the writes that store the changed state. A take-over (forced failover) is recognized by
-// `taken_at`. It rewrites every home, so that its versions win against changes that the peer has
-// not sent yet.
+// Returns the writes that turn the stored state `before` into `after` in the commit `revision`.
+// Only changed homes are written, unless this commit is a take-over (forced failover), which
+// `taken_at` shows. A take-over rewrites every home, so that these versions win against changes of
+// the homes that the peer has not sent yet.
 std::vector<Action> changed_region_rows(const RegionState& before, const RegionState& after,
                                         Revision revision) {
   std::vector<Action> actions;
@@ -84,6 +85,8 @@ Result<void> check_callers_rows(std::span<const Action> actions) {
   return {};
 }
 
+// Checks the command's page and merges its commits, each as a separate local commit. A final commit
+// then stores the replication progress and the lease, which after_page() computes.
 Result<Revision> run_merge(Draft& draft, RegionState state, const Command& command) {
   ApplyContext& context = draft.context();
   TRY_ASSIGN(const Page page, page_of(command));

@@ -2,6 +2,17 @@
 // over the peer's homes only after the peer has been silent for `silence_ms`. That is at least
 // twice the lease, so the peer's lease has ended by then.
 //
+// There are two entry points, and both start with advance_clocks(). after_command() runs the
+// function of RegionRules that the command names. after_page() records the progress of a merge.
+//
+// The life cycle of a lease (`lease_until_millis`):
+//
+// 1. The first region needs no lease until it merges its first page, which starts the lease.
+// 2. The lease is renewed, even after it has expired, when the peer acknowledges a heartbeat or the
+// arbiter confirms it. Without an arbiter, each heartbeat also extends a valid lease.
+// 3. advance_clocks() sets the lease to 0 once it has expired, or if the clock goes back too far.
+// 4. A take-over or an operator's `region resume` starts a lease without the peer.
+//
 // Terms used in this file:
 // - The hold is how long a region keeps commits that the peer has not acknowledged.
 // - The second region joins by being restored from a backup of the first.
@@ -11,6 +22,10 @@
 // - `beat_millis` is the time of this region's last region command, such as a heartbeat.
 // - `heard_millis` is when the last page was merged, or 0 if none has been. `peer_clock_millis` is
 //   the peer's time in that page.
+// - `position` is the peer's revision up to which this region has merged. `acknowledged` is this
+//   region's revision up to which the peer has merged.
+// - A home's `holder` may write at present. `belongs` is the region to which `hand-over --back`
+//   returns the home.
 // - MUTANT(name) is false except in tests that inject the named bug.
 #include "runtime/record/regions/region_rules.hpp"
 
@@ -45,8 +60,9 @@ std::uint64_t lease_time(const Pairing& pairing, const RegionMoment& now) {
   return now.millis;
 }
 
-// Advances the pairing's clocks at the start of every command. An expired lease is cleared, so that
-// it stays expired even if the clock later goes back.
+// Advances the version clock and `beat_millis` at the start of every command. An expired lease is
+// cleared, so that it stays expired even if the clock later goes back. If most nodes' clocks do not
+// confirm the time, only the version clock advances.
 void advance_clocks(Pairing& pairing, const RegionMoment& now) {
   pairing.stamp_floor = version_stamp(pairing, now.revision, now.stamp);
   if (pairing.stamp_floor.millis > now.stamp.millis + version_clock_ahead_ms_max)
@@ -58,14 +74,15 @@ void advance_clocks(Pairing& pairing, const RegionMoment& now) {
   // The clock has gone back too far, so stored times may lie in the future. The lease and any pause
   // end, and the peer's silence is measured again from the current time.
   if (millis + lease_step_back_ms_max < pairing.beat_millis) {
-    // has_lease() ignores the clock until the peer's first page has been merged, so the lease must
-    // be ended here too.
+    // Until the peer's first page has been merged, has_lease() is always true in the first region.
+    // The check above may therefore have kept the lease, so it is ended here.
     if (!MUTANT(region_lease_survives_step_back)) pairing.lease_until_millis = 0;
     pairing.stepped_back_at = now.revision;
     pairing.paused_until_millis = 0;
     if (pairing.has_heard_peer()) {
-      // `heard_millis` is about to be reset, so the time that has passed since the last page is
-      // added to the peer's clock. The estimate of the peer's current time then stays correct.
+      // A take-over estimates the peer's current time as `peer_clock_millis` plus the time since
+      // `heard_millis`. `heard_millis` is about to be reset, so the time that has passed since the
+      // last page is added to `peer_clock_millis`. The estimate then stays correct.
       pairing.peer_clock_millis +=
           pairing.beat_millis - std::min(pairing.beat_millis, pairing.heard_millis);
       pairing.heard_millis = std::max<std::uint64_t>(millis, 1);
@@ -83,9 +100,13 @@ void extend_lease(Pairing& pairing, std::uint64_t since, const RegionMoment& now
     pairing.lease_until_millis = std::max(pairing.lease_until_millis, until);
 }
 
-// The peer or the arbiter has confirmed that it saw this region alive at `revision`. It allows no
-// take-over until the silence time has passed after that. The lease can therefore run from this
-// region's last heartbeat as of that revision.
+// Renews the lease after the peer or the arbiter has confirmed that it saw this region alive at
+// `revision`. That party allows no take-over until the silence time has passed after that. The
+// lease can therefore run from this region's last heartbeat as of that revision, which pairing_at()
+// reads from the history. For example, with a lease of 15 s, a heartbeat at second 100 that is
+// confirmed at second 104 extends the lease to second 115.
+//
+// A revision from before this pairing, or from before the clock last went back, is ignored.
 void extend_lease_from(const StateReader& view, Pairing& pairing, Revision revision,
                        const RegionMoment& now) {
   if (revision < std::max(pairing.started_at, pairing.stepped_back_at)) return;
@@ -436,8 +457,9 @@ RegionState after_page(const StateReader& view, RegionState state, const Page& p
   // have taken over yet, so the lease starts here.
   if ((!pairing.has_joined() && !pairing.has_heard_peer()) || MUTANT(region_lease_from_any_page))
     extend_lease(pairing, lease_time(pairing, now), now);
-  // The page acknowledges this region's commits. That counts only if the whole page was merged, so
-  // that all commits that the peer made before the acknowledgement are here.
+  // `page.acknowledged` says how far the peer has merged this region's commits. It is accepted only
+  // if the whole page was merged, because only then have all commits arrived that the peer made
+  // before that acknowledgement.
   if (merged.position == page.end) {
     pairing.acknowledged = std::max(pairing.acknowledged, page.acknowledged);
     pairing.position_millis = std::max(pairing.position_millis, page.end_millis);

@@ -78,9 +78,10 @@ Result<std::size_t> CostGuard::steps_of_value(const std::string& operation, cons
                                               std::size_t most, const Applied& applied) {
   TRY_ASSIGN(const InForcePtr rules, in_force(action.collection, applied));
   if (rules == nullptr || rules->declaration.schema == nullptr) return 0;
-  // The command may be a retry that was already applied, and then needs no check. Skipping it lets
-  // a retried batch get further than its first attempt. The lookup is slow, so it is done only for
-  // a collection that has had an expensive value.
+  // The command may be a retry that was already applied, and then needs no check. When a client
+  // retries a batch of commands, no time is thus spent on the commands that succeeded the first
+  // time. is_known() is slow, so it is called only for a collection that has had an expensive
+  // value.
   if (rules->is_expensive && applied.is_known(operation)) return 0;
   Lookup before;
   if (action.kind == ActionKind::patch) {

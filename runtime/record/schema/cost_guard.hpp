@@ -24,7 +24,8 @@ struct Forecast {
   std::optional<Outcome> refused;
 };
 
-// Gives a forecast access to this node's applied state.
+// Two callbacks through which CostGuard reads this node's applied state. `look_up` returns a
+// record.
 struct Applied {
   std::function<Result<Lookup>(const std::string& collection, const std::string& key)> look_up;
   // Whether an idempotency key has a stored outcome. It is slower than `look_up`.
@@ -56,8 +57,9 @@ class CostGuard {
   InForcePtr remembered(const std::string& collection, Revision revision);
   // Returns the collection's declaration, or null for an undeclared or system collection.
   Result<InForcePtr> in_force(const std::string& collection, const Applied& applied);
-  // Returns the cost of an action in steps, up to `most`. Errors: too_large or invalid_argument if
-  // the command must be rejected, and the errors of `look_up`.
+  // steps_of_value() returns the cost of a put, patch or post in steps, up to `most`.
+  // steps_of_declaration() only checks the patterns of a declared schema, and returns 0. Errors:
+  // too_large or invalid_argument if the command must be rejected, and the errors of `look_up`.
   Result<std::size_t> steps_of_value(const std::string& operation, const Action& action,
                                      std::size_t most, const Applied& applied);
   Result<std::size_t> steps_of_declaration(const Action& action, const Applied& applied);
