@@ -398,7 +398,7 @@ constexpr std::array link_refusals{
 };
 
 // Reports nodes that rejected incoming node-to-node connections between the two samples.
-void strangers(const Evidence& evidence, Found& found) {
+void rejected_peer_connections(const Evidence& evidence, Found& found) {
   // Handshakes with a frozen member time out and count as rejected connections. If a member does
   // not respond, such rejections are ignored here, because the condition unreachable-node reports
   // that member.
@@ -503,7 +503,7 @@ constexpr std::array node_table{
         "a node is rejecting incoming connections on the port that other nodes use to reach it",
         "another node may be unable to join because its certificate or clock is wrong. The "
         "connections may also come from a clone of a node or from an unknown program",
-        strangers},
+        rejected_peer_connections},
     Condition{"not-ready", Severity::warning, "a node responds but is not ready to serve requests",
               "load balancers send no requests to this node", not_ready},
 };

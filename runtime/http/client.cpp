@@ -122,9 +122,9 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
 
   void start() {
     set_timer(deadline_);
-    line_ = core_.take_idle(name_);
+    connection_ = core_.take_idle(name_);
     // A request that must not be repeated uses a new connection, which replaces the idle one.
-    if (line_ && is_repeatable(call_))
+    if (connection_ && is_repeatable(call_))
       write();
     else
       connect();
@@ -133,10 +133,10 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   void finish(Result<Reply> result) {
     if (!done_) return;
     timer_.cancel();
-    if (line_) {
+    if (connection_) {
       // Pending operations keep the connection object alive until they are cancelled.
-      line_->transport.close();
-      line_.reset();
+      connection_->transport.close();
+      connection_.reset();
     }
     core_.open_.erase(shared_from_this());
     std::exchange(done_, nullptr)(std::move(result));
@@ -165,11 +165,11 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   }
 
   void connect() {
-    line_ = std::make_shared<ServerConnection>(core_.context_);
+    connection_ = std::make_shared<ServerConnection>(core_.context_);
     error_code not_numeric;
     const auto address = asio::ip::make_address(endpoint_.host, not_numeric);
     if (!not_numeric) {  // A numeric address does not need the resolver's thread.
-      line_->transport.socket().async_connect(
+      connection_->transport.socket().async_connect(
           {address, endpoint_.port},
           [self = shared_from_this()](error_code error) { self->on_connected(error); });
       return;
@@ -179,10 +179,11 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
         [self = shared_from_this()](error_code error, tcp::resolver::results_type found) {
           if (self->is_finished()) return;
           if (error) return self->on_connected(error);
-          asio::async_connect(self->line_->transport.socket(), found,
-                              [self, line = self->line_](error_code failed, const tcp::endpoint&) {
-                                self->on_connected(failed);
-                              });
+          asio::async_connect(
+              self->connection_->transport.socket(), found,
+              [self, line = self->connection_](error_code failed, const tcp::endpoint&) {
+                self->on_connected(failed);
+              });
         });
   }
 
@@ -193,17 +194,18 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
       return;
     }
     error_code ignored;
-    tcp::socket& socket = line_->transport.socket();
+    tcp::socket& socket = connection_->transport.socket();
     socket.set_option(tcp::no_delay{true}, ignored);
     if (!core_.options_.tls) {
       write();
       return;
     }
     socket.native_non_blocking(true, ignored);
-    line_->transport.secure(core_.options_.tls->dial(socket.native_handle(), endpoint_.host));
-    line_->transport.handshake([self = shared_from_this(), line = line_](error_code failed) {
-      if (!self->is_finished()) self->on_handshake(failed);
-    });
+    connection_->transport.secure(core_.options_.tls->dial(socket.native_handle(), endpoint_.host));
+    connection_->transport.handshake(
+        [self = shared_from_this(), line = connection_](error_code failed) {
+          if (!self->is_finished()) self->on_handshake(failed);
+        });
   }
 
   void on_handshake(error_code error) {
@@ -211,7 +213,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
       write();
       return;
     }
-    const tls::Channel& channel = *line_->transport.channel();
+    const tls::Channel& channel = *connection_->transport.channel();
     if (channel.distrusted())
       finish(fail(core_.options_.distrusted, name_ + " is not trusted: " + channel.failure_text()));
     else
@@ -223,9 +225,9 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   void write() {
     connected_ = true;
     head_ = head_of(endpoint_, call_);
-    line_->transport.write(
+    connection_->transport.write(
         {asio::buffer(head_), asio::buffer(call_.body.view().data(), call_.body.size())},
-        [self = shared_from_this(), line = line_](error_code error) {
+        [self = shared_from_this(), line = connection_](error_code error) {
           // Read the response even after a write error. A server that rejects a large body responds
           // before it has read that body.
           if (!self->is_finished()) self->read(error);
@@ -234,12 +236,12 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
 
   void read(error_code write_error) {
     write_error_ = write_error;
-    expect_answer();
+    reset_response_parser();
     read_some();
   }
 
   // Creates a fresh parser for the next response.
-  void expect_answer() {
+  void reset_response_parser() {
     parser_.emplace();
     parser_->eager(true);
     if (taking_.take)
@@ -251,9 +253,9 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   }
 
   void read_some() {
-    line_->transport.read_some(
-        line_->buffer.prepare(read_bytes),
-        [self = shared_from_this(), line = line_](error_code error, std::size_t size) {
+    connection_->transport.read_some(
+        connection_->buffer.prepare(read_bytes),
+        [self = shared_from_this(), line = connection_](error_code error, std::size_t size) {
           if (self->is_finished()) return;
           line->buffer.commit(size);
           self->on_read(error);
@@ -271,8 +273,8 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
         fail_broken(bad);
         return;
       }
-    } while (pass_over_interim());
-    if (is_finished() || (takes_pieces() && !hand_over())) return;
+    } while (skip_interim_response());
+    if (is_finished() || (is_body_streamed() && !deliver_body_piece())) return;
     if (parser_->is_done())
       finish_whole();
     else
@@ -283,11 +285,11 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   // must_wait_for_more() holds back fewer than five bytes of a chunked body until more have
   // arrived.
   error_code parse() {
-    while (line_->buffer.size() > 0 && !parser_->is_done() &&
-           !must_wait_for_more(*parser_, line_->buffer.size())) {
+    while (connection_->buffer.size() > 0 && !parser_->is_done() &&
+           !must_wait_for_more(*parser_, connection_->buffer.size())) {
       error_code bad;
-      const std::size_t used = parser_->put(line_->buffer.data(), bad);
-      line_->buffer.consume(used);
+      const std::size_t used = parser_->put(connection_->buffer.data(), bad);
+      connection_->buffer.consume(used);
       if (bad && bad != beast_http::error::need_more) return bad;
       if (bad || used == 0) break;
     }
@@ -296,19 +298,19 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
 
   // Skips an interim response with status 1xx (RFC 9110, section 15.2). Returns true if the caller
   // must parse the next response.
-  bool pass_over_interim() {
+  bool skip_interim_response() {
     if (!parser_->is_done() || parser_->get().result_int() >= 200) return false;
     if (parser_->get().result() == beast_http::status::switching_protocols) {
       finish(fail(Errc::io_error, name_ + " sent an unexpected response: 101 Switching Protocols"));
       return false;
     }
-    expect_answer();
+    reset_response_parser();
     return true;
   }
 
   // Handles the end of the connection, which may be the regular end of the response.
   void on_end(error_code error) {
-    if (line_->used && !answered_ && is_repeatable(call_)) {
+    if (connection_->used && !answered_ && is_repeatable(call_)) {
       connect();  // The server had closed the idle connection, so retry on a new one.
       return;
     }
@@ -338,12 +340,12 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   }
 
   // Returns true if the body of this response is streamed to `taking_` instead of being collected.
-  bool takes_pieces() const {
+  bool is_body_streamed() const {
     return taking_.take && parser_->is_header_done() && parser_->get().result_int() < 300;
   }
 
   // Passes the received part of the body to `taking_`. Returns false if the call has finished.
-  bool hand_over() {
+  bool deliver_body_piece() {
     if (taking_.begin) std::exchange(taking_.begin, nullptr)(head());
     std::string piece = std::exchange(parser_->get().body(), {});
     if (!piece.empty() && !taking_.take(piece)) {
@@ -371,10 +373,10 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   void finish_whole() {
     Reply reply = head();
     reply.body = std::move(parser_->get().body());
-    if (parser_->get().keep_alive() && !write_error_ && line_->buffer.size() == 0) {
-      line_->used = true;
-      line_->idle_since = sys::system_clock().monotonic();
-      core_.idle_[name_].push_back(std::move(line_));
+    if (parser_->get().keep_alive() && !write_error_ && connection_->buffer.size() == 0) {
+      connection_->used = true;
+      connection_->idle_since = sys::system_clock().monotonic();
+      core_.idle_[name_].push_back(std::move(connection_));
     }
     finish(unpacked(std::move(reply)));
   }
@@ -404,7 +406,7 @@ class Client::Core::Exchange : public std::enable_shared_from_this<Exchange> {
   // The caller's callback. It is null once the call has finished.
   Done done_;
   asio::steady_timer timer_;
-  std::shared_ptr<ServerConnection> line_;
+  std::shared_ptr<ServerConnection> connection_;
   // The request line and header fields, which must stay alive during the write.
   std::string head_;
   std::optional<beast_http::response_parser<beast_http::string_body>> parser_;

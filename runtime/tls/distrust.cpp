@@ -8,7 +8,7 @@ namespace {
 
 // The slots of OpenSSL's application data (ex_data). A connection's slot points to the string that
 // receives the message. A context's slot points to the name of the CA setting.
-constexpr int words_slot = 0;
+constexpr int message_slot = 0;
 constexpr int setting_slot = 0;
 
 // Returns the common name, such as "cluster plant" for O=Mainstay,CN=cluster plant. Returns the
@@ -94,7 +94,7 @@ std::string words_for(int error, X509_STORE_CTX& check, X509& certificate,
 }  // namespace
 
 void capture_distrust(SSL& ssl, std::string& why) {
-  SSL_set_ex_data(&ssl, words_slot, &why);
+  SSL_set_ex_data(&ssl, message_slot, &why);
 }
 
 void name_ca_setting(SSL_CTX& context, std::string& setting) {
@@ -105,7 +105,7 @@ int note_distrust(int trusted, X509_STORE_CTX* check) {
   if (trusted == 1) return trusted;
   auto* const ssl =
       static_cast<SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
-  auto* const why = static_cast<std::string*>(SSL_get_ex_data(ssl, words_slot));
+  auto* const why = static_cast<std::string*>(SSL_get_ex_data(ssl, message_slot));
   X509* const certificate = X509_STORE_CTX_get_current_cert(check);
   const auto* const setting =
       static_cast<const std::string*>(SSL_CTX_get_ex_data(SSL_get_SSL_CTX(ssl), setting_slot));

@@ -106,16 +106,16 @@ Result<std::vector<SetName>> doubtful_sets(Storage& storage, const Archive& arch
   return doubtful;
 }
 
-// Takes segments off the deletion list `segments` if their replacement is not verified. `behind` is
-// the base's log entry. A segment that ends after it is on the list because larger segments hold
-// its entries, so these must have matching checksums. For example, the segment 11-20 is deleted
-// only if the merged segment 1-100 matches its receipt.
-Result<void> keep_unreplaced(Storage& storage, const Archive& archive, consensus::Index behind,
+// Takes segments off the deletion list `segments` if their replacement is not verified.
+// `base_entry` is the base's log entry. A segment that ends after it is on the list because larger
+// segments hold its entries, so these must have matching checksums. For example, the segment 11-20
+// is deleted only if the merged segment 1-100 matches its receipt.
+Result<void> keep_unreplaced(Storage& storage, const Archive& archive, consensus::Index base_entry,
                              std::vector<SegmentName>& segments) {
   if (MUTANT(prune_trusts_large_file)) return {};
   std::vector<SegmentName> deletable;
-  // fewest() returns the smallest list of segments that covers the log after `behind`.
-  const std::vector<SegmentName> kept = fewest(archive.segments, behind, UINT64_MAX);
+  // fewest() returns the smallest list of segments that covers the log after `base_entry`.
+  const std::vector<SegmentName> kept = fewest(archive.segments, base_entry, UINT64_MAX);
   // Caches, for each segment in `kept`, whether it matches its receipt. The check reads the whole
   // file.
   std::vector<std::optional<bool>> proven(kept.size());
@@ -124,7 +124,7 @@ Result<void> keep_unreplaced(Storage& storage, const Archive& archive, consensus
     while (from < kept.size() && kept[from].end.entry < one.first) ++from;
     bool may_go = true;
     for (std::size_t i = from;
-         one.end.entry > behind && i < kept.size() && kept[i].first <= one.end.entry; ++i) {
+         one.end.entry > base_entry && i < kept.size() && kept[i].first <= one.end.entry; ++i) {
       if (!proven[i]) {
         TRY_ASSIGN(proven[i], is_proven(storage, kept[i]));
       }
@@ -224,16 +224,16 @@ Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chron
 
   std::vector<SegmentName> segments = archive.segments;
   sort(segments);
-  const consensus::Index behind = base == nullptr ? 0 : base->entry;
+  const consensus::Index base_entry = base == nullptr ? 0 : base->entry;
   // `enough` is the smallest list of segments that covers the log after the base. Any other segment
   // can go if it ends before the base, or is more than a day old.
-  const std::vector<SegmentName> enough = fewest(segments, behind, UINT64_MAX);
+  const std::vector<SegmentName> enough = fewest(segments, base_entry, UINT64_MAX);
   // Both lists are sorted, so one pass compares them.
   auto next = enough.begin();
   for (const SegmentName& one : segments) {
     if (next != enough.end() && *next == one)
       ++next;
-    else if (one.end.entry <= behind || one.end.at < now - settling_time)
+    else if (one.end.entry <= base_entry || one.end.at < now - settling_time)
       found.segments.push_back(one);
   }
   return found;

@@ -245,7 +245,7 @@ class InstructionBuilder {
 
   // Sets the document's header fields for the order of `share`. One shipment can carry orders of
   // several customers, so header fields that describe another order are removed first.
-  void address(Assembly& document, const Share& share) const {
+  void set_order_header(Assembly& document, const Share& share) const {
     const std::string named = text_of(record_.value, "order");
     const std::string party = text_of(share.header.value, "party");
     const char* field = party_field(collection_);
@@ -272,7 +272,7 @@ class InstructionBuilder {
   // the ERP's code of this customer, so the customer is the receiver and owns the namesake.
   bool is_wanted_for_party(const Share& share) const {
     Assembly offered{record_.value};
-    address(offered, share);
+    set_order_header(offered, share);
     offered.set("party", "\n");
     return share.is_wanted && !receiver_.wants(offered.value, offered.unknown);
   }
@@ -296,7 +296,7 @@ class InstructionBuilder {
     else
       share.header.set_unknown("own_order", "", is_own.error().message);
     Assembly offered{record_.value};
-    address(offered, share);
+    set_order_header(offered, share);
     share.is_wanted = receiver_.wants(offered.value, offered.unknown);
     share.lists.clear_lines();
     share.lists.value.set("ordered_lines", Value::array());
@@ -311,7 +311,7 @@ class InstructionBuilder {
   // Builds the document of an order response, with an `outcome` for the order and for each line.
   bool build_response() {
     const Share share = share_of(text_of(record_.value, "order"));
-    address(whole_, share);
+    set_order_header(whole_, share);
     const bool is_refused = text_of(record_.value, "answer") == "refused";
     whole_.set("outcome", is_refused ? "refused" : "accepted");
     if (is_refused && json::number_at(record_.value, "revision") > 1)
@@ -341,7 +341,7 @@ class InstructionBuilder {
 
   // Links a shipment or receipt line to its order line, and converts its quantity to the order's
   // unit.
-  void relate(Assembly& line, const Value& ordered, const DatedAmounts& amounts) {
+  void link_to_order_line(Assembly& line, const Value& ordered, const DatedAmounts& amounts) {
     const std::string unit = text_of(ordered, "unit");
     line.set("order_line", text_of(ordered, "line"));
     line.set("order_unit", unit);
@@ -366,8 +366,8 @@ class InstructionBuilder {
   }
 
   // Marks the order-related fields as unknown in a line that matches no order line.
-  void leave_unrelated(Assembly& line, const Share& share, const std::string& reason,
-                       bool is_addition) const {
+  void mark_unmatched_line(Assembly& line, const Share& share, const std::string& reason,
+                           bool is_addition) const {
     const bool may_be_ordered = share.related.may_be_ordered(line.value);
     if (share.related.order() != nullptr) line.value.erase("order_line");
     if (!is_above_zero(line.value, "quantity")) return;
@@ -425,9 +425,9 @@ class InstructionBuilder {
       line.set("quantity", quantity->to_string());
       use_known_unit(line.value, item);
       if (ordered)
-        relate(line, **ordered, amounts);
+        link_to_order_line(line, **ordered, amounts);
       else
-        leave_unrelated(line, share, ordered.error().message, is_addition);
+        mark_unmatched_line(line, share, ordered.error().message, is_addition);
       add_base(line, item, amounts);
       if (ordered && !quantity->is_zero() && share.related.is_guess(stated))
         guessed_line_ = text_of(stated, "line");
@@ -481,7 +481,7 @@ class InstructionBuilder {
     }
     std::erase_if(shares, [](const auto& one) { return !one.second.is_wanted; });
     if (shares.empty()) return false;
-    address(whole_, shares.begin()->second);
+    set_order_header(whole_, shares.begin()->second);
     // If no share has a total, the instruction is defective. Otherwise empty shares are left out.
     const bool is_empty =
         std::ranges::all_of(shares, [](const auto& one) { return one.second.totals.empty(); });

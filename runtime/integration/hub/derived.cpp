@@ -182,11 +182,11 @@ void keep_shipped_at(const record::StateReader& view, std::string_view key, Valu
 
 // Why a record is recomputed. The values correspond to `records`, `untouched` and `remapped` in
 // Followers.
-enum class FillCause : std::uint8_t { news, catch_up, new_mapping };
+enum class FillCause : std::uint8_t { fresh_change, catch_up, new_mapping };
 
 // Returns whether the record is exempt from recomputation, by the rules given in Followers.
 bool is_left_alone(const record::Record& record, FillCause cause) {
-  if (cause == FillCause::news) return false;
+  if (cause == FillCause::fresh_change) return false;
   const Value value = json::parse(record.value.view()).value_or(Value{});
   return (cause == FillCause::catch_up && value.find(marker) != nullptr) ||
          text_of(value, "status") == "closed";
@@ -387,7 +387,7 @@ Result<record::Command> next_writes(cluster::Port& port, const AdapterEpoch& epo
     std::vector<Action> writes;
     if (auto action = correction(*view, epoch, *next, live ? &*record : nullptr, uncounted))
       writes.push_back(*std::move(action));
-    if (collection != hub::references && cause == FillCause::news)
+    if (collection != hub::references && cause == FillCause::fresh_change)
       if (auto letter = letter_about(*view, epoch, collection, key, uncounted, now))
         writes.push_back(*std::move(letter));
     for (const Action& action : writes) bytes += bytes_of(action);
@@ -575,7 +575,7 @@ Result<Step> write_followers(cluster::Port& port, const AdapterEpoch& epoch,
         &followers.remapped}) {
     const FillCause cause = records == &followers.untouched  ? FillCause::catch_up
                             : records == &followers.remapped ? FillCause::new_mapping
-                                                             : FillCause::news;
+                                                             : FillCause::fresh_change;
     for (auto next = records->begin(); next != records->end();) {
       TRY_ASSIGN(record::Command command, next_writes(port, epoch, *records, cause, next));
       TRY_ASSIGN(const Step step, write_what_fits(port, epoch, std::move(command)));
