@@ -43,7 +43,7 @@ class NotesTest(unittest.TestCase):
         notes = script["notes_of"](release, script["CHANGES"].read_text(encoding="utf-8"))
         self.assertGreater(len(notes.splitlines()), 1)
         self.assertNotIn("](", notes)
-        self.assertLessEqual(len(notes.split()), WORDS_MAX, "leave out topics, or move upgrade steps to docs/upgrade.md")
+        self.assertLessEqual(len(notes.split()), WORDS_MAX, "leave out topics, or move upgrade steps to docs/upgrade-notes.md")
 
 
 if __name__ == "__main__":

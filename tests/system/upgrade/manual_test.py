@@ -1,4 +1,4 @@
-"""Runs the commands of docs/upgrade.md and docs/upgrade-from-0.5.0.md while clients write.
+"""Runs the commands of docs/upgrade.md and docs/upgrade-notes.md while clients write.
 
     python3 -m tests.system.upgrade.manual_test --build DIR [-k name]
 
@@ -78,12 +78,12 @@ class ManualTest(unittest.TestCase):
 
     def test_the_cluster_version_goes_down_and_up(self) -> None:
         """A new cluster begins with the newest version, so the way back comes first."""
-        page = procedures("docs/upgrade-from-0.5.0.md")
+        page = procedures("docs/upgrade-notes.md")
         self.start()
         self.check_all_show("cluster_version", THIS_VERSION)
         self.follow(page.pop("Return to 0.5.0"))
         self.check_all_show("cluster_version_stored", 1)
-        self.follow(page.pop("Upgrade the nodes"))
+        self.follow(page.pop("Upgrade from 0.5.0"))
         self.check_all_show("cluster_version", THIS_VERSION)
         self.assertEqual({}, page, "procedures that were not followed")
         self.check_writes()

@@ -1,4 +1,4 @@
-"""The real 0.6.0 resets settings and drops exports. After the upgrade, the commands in the notes of 0.7.0 show and repair that.
+"""The real 0.6.0 resets settings and drops exports. After the upgrade, the commands in docs/upgrade-notes.md show and repair that.
 
     python3 -m tests.system.upgrade.released_notes_test --build DIR
 """
@@ -27,11 +27,18 @@ SEVEN_YEARS = '"history_hours":61320'
 ADDED_EXPORT = '[[export]]\ncollection = "pallets"\nmapping = "parcel.json"\n'
 MOVE = json.dumps({"id": "M-1", "quantity": "5", "item": "A", "lot": "L1", "unit": "EA", "from": {"location": "BIN"},
                    "to": {"location": "CUSTOMER"}, "data": {"reason": "ship", "shipment": "S-1"}})
+SECTIONS = ("Required actions for 0.7.0", "Check whether your collection settings were reset", "Check for other silent faults")
+
+
+def documented_commands():
+    parts = re.split(r"^#+ (.*)\n", pathlib.Path("docs/upgrade-notes.md").read_text(encoding="utf-8"), flags=re.MULTILINE)
+    sections = dict(zip(parts[1::2], parts[2::2]))
+    return {command for heading in SECTIONS for command in re.findall(r"`(mainstay [^`]+)`", " ".join(sections[heading].split()))}
 
 
 class ReleasedNotesTest(unittest.TestCase):
     def setUp(self):
-        self.commands = set(re.findall(r"`(mainstay [^`]+)`", subprocess.check_output(["release/notes", "0.7.0"], encoding="utf-8")))
+        self.commands = documented_commands()
         self.followed = set()
         self.place = pathlib.Path(self.enterContext(scratch.directory("notes"))).resolve()
         adapters = shutil.copytree(ADAPTERS, self.place / "adapters")

@@ -103,7 +103,7 @@ class ReleasedToolTest(unittest.TestCase):
 
         self.upgrade(NEW, THIS_VERSION)
         self.finalize(THIS_VERSION)
-        # As docs/upgrade.md says, the tool of 0.7.0 announces a step that the cluster does not take.
+        # As docs/upgrade-notes.md says, the tool of 0.7.0 announces a step that the cluster does not take.
         self.move("downgrade", LOWERS if OLD == "0.7.0" else "", CURRENT, THIS_VERSION)
         self.finalize(THIS_VERSION)
 
