@@ -1,4 +1,4 @@
-// Checks the Markdown documents for broken links and for non-standard terms.
+// Checks the Markdown documents for broken links, non-standard terms and old release numbers.
 #include <algorithm>
 #include <array>
 #include <cctype>
@@ -177,6 +177,52 @@ std::vector<std::size_t> offsets_of(const std::string& prose, std::string_view p
   return offsets;
 }
 
+// The pages and folders of the manual that may name old releases.
+constexpr std::array<std::string_view, 6> pages_with_history{
+    "docs/upgrade-notes.md",        // Older releases are its subject.
+    "docs/zh-CN/upgrade-notes.md",  // It translates that page.
+    "docs/cpp-interface.md",        // Its promise covers the headers of specific releases.
+    "docs/contributing",            // Tests and benchmarks run specific releases.
+    "docs/decisions",               // A decision records the circumstances in which it was made.
+    "docs/formats",                 // The current release still reads the older formats.
+};
+
+bool is_guide(const std::string& path) {
+  return path.ends_with(".md") && (path.starts_with("README.") || in_folder(path, "docs")) &&
+         std::none_of(pages_with_history.begin(), pages_with_history.end(),
+                      [&](std::string_view place) { return in_folder(path, place); });
+}
+
+// For the folder tests/compat/released/1.2.3, returns "1.2.3" and "release 1.2". A bare "1.2" could
+// be any number.
+std::set<std::string> names_of_releases(const Tree& tree) {
+  constexpr std::string_view folder = "tests/compat/released/";
+  std::set<std::string> names;
+  for (const SourceFile& file : tree) {
+    const std::size_t end = file.path.find('/', folder.size());
+    if (!file.path.starts_with(folder) || end == std::string::npos) continue;
+    const std::string release = file.path.substr(folder.size(), end - folder.size());
+    names.insert(release);
+    names.insert("release " + release.substr(0, release.rfind('.')));
+  }
+  return names;
+}
+
+// Returns whether [begin, end) is only a part of a dotted number, such as an IP address.
+bool is_in_longer_number(const std::string& prose, std::size_t begin, std::size_t end) {
+  return (begin > 0 && prose[begin - 1] == '.') ||
+         (prose[end] == '.' && std::isdigit(static_cast<unsigned char>(prose[end + 1])) != 0);
+}
+
+// The prose of a document in lower case, without the targets of its links.
+std::string words_of(const SourceFile& file) {
+  std::string prose = prose_of(file);
+  for (const LinkTarget& target : link_targets(prose))
+    overwrite(prose, target.offset, target.offset + target.text.size(), '~');
+  std::transform(prose.begin(), prose.end(), prose.begin(), lower_case);
+  return prose;
+}
+
 }  // namespace
 
 Findings check_links(const Tree& tree) {
@@ -198,10 +244,7 @@ Findings check_links(const Tree& tree) {
 
 Findings check_terms(const SourceFile& file) {
   if (!file.path.ends_with(".md") || in_folder(file.path, "tests")) return {};
-  std::string prose = prose_of(file);
-  for (const LinkTarget& target : link_targets(prose))
-    overwrite(prose, target.offset, target.offset + target.text.size(), '~');
-  std::transform(prose.begin(), prose.end(), prose.begin(), lower_case);
+  const std::string prose = words_of(file);
   Findings findings;
   for (const RetiredTerm& term : retired_terms) {
     for (std::string_view rest = term.phrases; !rest.empty();) {
@@ -211,6 +254,21 @@ Findings check_terms(const SourceFile& file) {
                             "'" + std::string{phrase} + "': write " + std::string{term.instead}});
       rest.remove_prefix(std::min(rest.size(), phrase.size() + 1));
     }
+  }
+  return findings;
+}
+
+Findings check_old_releases(const Tree& tree) {
+  const std::set<std::string> names = names_of_releases(tree);
+  Findings findings;
+  for (const SourceFile& file : tree) {
+    if (!is_guide(file.path)) continue;
+    const std::string prose = words_of(file);
+    for (const std::string& name : names)
+      for (const std::size_t at : offsets_of(prose, name))
+        if (!is_in_longer_number(prose, at, phrase_end(prose, at, name)))
+          findings.push_back({file.path, line_at(prose, at), "old releases",
+                              "'" + name + "': move this to docs/upgrade-notes.md"});
   }
   return findings;
 }

@@ -58,6 +58,9 @@ Findings check_links(const Tree& tree);
 // Checks that prose uses no deprecated term. Code blocks and code spans are exempt, because they
 // quote the released interface.
 Findings check_terms(const SourceFile& file);
+// Checks that the prose of the READMEs and the guides names no release that has a folder in
+// tests/compat/released. Code is exempt, because an example of an upgrade needs real numbers.
+Findings check_old_releases(const Tree& tree);
 
 // --- the tree as a whole (tree.cpp) ---
 

@@ -284,6 +284,38 @@ TEST(Terms, AreAllowedInCodeLinkTargetsAndLongerWords) {
   EXPECT_THAT(check_terms(make_source("runtime/a.cpp", "// counterpart\n")), IsEmpty());
 }
 
+Findings old_releases_in(const char* path, const char* text) {
+  return check_old_releases(tree_of({{"tests/compat/released/0.7.0/commit", ""},
+                                     {"tests/compat/released/0.7.0/options.txt", ""},
+                                     {"tests/compat/released/0.9.0", ""},
+                                     {path, text}}));
+}
+
+TEST(OldReleases, AreFoundInTheProseOfGuides) {
+  EXPECT_THAT(
+      texts(old_releases_in("docs/a.md", "# A\n\nUse release 0.7.0.\n\nRelease\n0.7 fails.\n")),
+      ElementsAre("docs/a.md:3: [old releases] '0.7.0': move this to docs/upgrade-notes.md",
+                  "docs/a.md:5: [old releases] 'release 0.7': move this to "
+                  "docs/upgrade-notes.md"));
+  for (const char* path : {"README.md", "README.zh-CN.md", "docs/upgrade.md", "docs/zh-CN/a.md"})
+    EXPECT_EQ(old_releases_in(path, "从 0.7.0 起。\n").size(), 1u) << path;
+}
+
+TEST(OldReleases, AreNotConfusedWithCodeOrOtherNumbers) {
+  EXPECT_THAT(old_releases_in("docs/a.md",
+                              "Release 0.9.0 takes 0.7 s at 10.0.7.0, 0.7.0.1 or 10.7.0.\n"
+                              "Release 0.70 runs `--to 0.7.0`, [see](0.7.0.md).\n"
+                              "```sh\napt remove mainstay-0.7.0\n```\n"),
+              IsEmpty());
+}
+
+TEST(OldReleases, AreAllowedInPagesAboutHistory) {
+  for (const char* path : {"CHANGELOG.md", "docs/upgrade-notes.md", "docs/zh-CN/upgrade-notes.md",
+                           "docs/cpp-interface.md", "docs/contributing/a.md", "docs/decisions/a.md",
+                           "docs/formats/a.md", "tests/compat/README.md"})
+    EXPECT_THAT(old_releases_in(path, "Release 0.7.0 differs.\n"), IsEmpty()) << path;
+}
+
 TEST(Evidence, NamesTestsThatExist) {
   const Tree tree =
       tree_of({{"docs/contributing/evidence.md",

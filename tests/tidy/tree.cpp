@@ -228,6 +228,7 @@ Findings check_tree(const Tree& tree) {
   take(check_source_map(tree));
   take(check_dead_files(tree));
   take(check_links(tree));
+  take(check_old_releases(tree));
   take(check_evidence(tree));
   take(check_console_blocks(tree, table_of(tree, "tests/tidy/console.txt")));
 
