@@ -1,3 +1,8 @@
+// A scrub is an integrity check of the record store. It reads every row of every table, and
+// compares the sum of the row hashes with the stored state hash. It reads in pieces, each in its
+// own transaction, because one long transaction would pin every page that is freed meanwhile. This
+// header is private to runtime/store.
+//
 // The flusher, which is the thread that writes rows to LMDB, continues during a scrub, so a row can
 // change after its hash was added to the sum. Each commit therefore reports the difference between
 // the new and the old hash of every changed row. Before the next piece, the scrub adds the
