@@ -448,16 +448,15 @@ void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
 // Returns whether the next item is a call without a receipt that arrived after one of its actor's
 // timers was due.
 bool Shard::awaits_timer(Box box, Draft& draft) const {
-  // This reference is the actor's mailbox.
-  const Mailbox& slot_count = box->second;
-  const Item& item = slot_count.items[slot_count.submitted];
+  const Mailbox& mailbox = box->second;
+  const Item& item = mailbox.items[mailbox.submitted];
   if (!item.call || item.millis < first_timer_millis_ || item.call->key != box->first ||
       item.passes_timers || item.failures != 0)
     return false;
   const std::uint64_t arrived = std::min(item.millis, now_millis());
   bool is_overdue = false;
-  for (std::size_t at = 0; at < slot_count.submitted; ++at)
-    is_overdue |= slot_count.items[at].timer_millis <= arrived;
+  for (std::size_t at = 0; at < mailbox.submitted; ++at)
+    is_overdue |= mailbox.items[at].timer_millis <= arrived;
   std::size_t rows = 0;
   if (const auto view = records_.view())
     mail::scan(**view, options_.kind, queue_prefix(mail::Lane::timer, mail::slot_of(box->first)),

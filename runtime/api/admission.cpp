@@ -70,15 +70,15 @@ void audit_denial(const ContextPtr& context, const Request& request, const Respo
 // not secret and is the only way to identify a revoked token.
 void log_rejection(const Context& context, const Request& request, const Responder& responder,
                    const Error& error) {
-  const auto skipped_denials = context.rejections->admit_denial(context.clock.monotonic());
-  if (!skipped_denials) return;
+  const auto skipped_rejections = context.rejections->admit_denial(context.clock.monotonic());
+  if (!skipped_rejections) return;
   const std::string token = bearer_of(request).value_or("");
   const auto id = token_id_of(token);
   std::string line = fmt::format("rejected {} {} from {}{}{}: {}", http::to_string(request.method),
                                  request.path().substr(0, target_bytes_max), request.from,
                                  id ? " with token " : "", id.value_or(""), error.message);
-  if (*skipped_denials != 0)
-    line += fmt::format(" ({} earlier rejections were not logged)", *skipped_denials);
+  if (*skipped_rejections != 0)
+    line += fmt::format(" ({} earlier rejections were not logged)", *skipped_rejections);
   // Writing to the log may block, so it is posted to an HTTP thread.
   responder.post([line = std::move(line)] { log_info("api", "{}", line); });
 }

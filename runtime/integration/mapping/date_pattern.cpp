@@ -66,8 +66,8 @@ std::optional<seconds> take_offset(std::string_view& text) {
     minutes = *given;
   }
   if (*hours > 18 || minutes > 59) return std::nullopt;
-  const seconds finished_parts{static_cast<std::int64_t>(*hours * 60 + minutes) * 60};
-  return west ? -finished_parts : finished_parts;
+  const seconds offset{static_cast<std::int64_t>(*hours * 60 + minutes) * 60};
+  return west ? -offset : offset;
 }
 
 // Parses a text one pattern piece at a time. It holds the unread rest of the text and the fields

@@ -317,8 +317,8 @@ TEST_F(FileAdapterTest, AFileThatComesBackFromTheQuarantineGetsItsName) {
   };
   write("in/orders.csv", "no\nM\xfcller\n");
   inbox_.drain(*with("utf-8"));
-  const std::string archive_file = names("quarantine").at(0);
-  std::filesystem::rename(root_ / "quarantine" / archive_file, root_ / "in" / archive_file);
+  const std::string quarantined = names("quarantine").at(0);
+  std::filesystem::rename(root_ / "quarantine" / quarantined, root_ / "in" / quarantined);
   write("in/orders.0123456789abcdef.csv", "as a sender named it");
   inbox_.drain(*with("windows-1252"));
   EXPECT_THAT(inbox_.order, ElementsAre("orders.csv", "orders.csv"));
