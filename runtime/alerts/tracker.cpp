@@ -28,8 +28,8 @@ namespace mainstay::alerts {
 
 namespace {
 
-// This limit bounds the size of the status reports. Further warnings are not tracked until other
-// alerts have ended. Critical findings are always tracked.
+// The maximum number of tracked alerts, which bounds the size of the status reports. Further
+// warnings are not tracked until other alerts have ended. Critical findings are always tracked.
 constexpr std::size_t alerts_max = 500;
 constexpr std::chrono::hours resolved_kept{1};
 constexpr std::chrono::hours growth_wait_max{1};
@@ -42,6 +42,8 @@ bool is_ignored(const std::string& code, const Definition& definition) {
   return std::ranges::count(definition.ignore, code) != 0;
 }
 
+// Returns the ID of the alert for a finding. It is a hash of the finding's code, its subject and
+// the parameters that identify the affected object.
 std::string id_of(const doctor::Problem& problem) {
   // All "not-seen" findings share one ID, because a node that cannot read one list of records can
   // usually read none.
@@ -114,8 +116,9 @@ bool proves_end(const Reading& reading, const doctor::Problem& problem, NodeId n
       std::ranges::count(doctor::cluster_conditions(), problem.code, &doctor::Condition::name) +
           std::ranges::count(doctor::node_conditions(), problem.code, &doctor::Condition::name) ==
       0;
-  // An unchecked node hides the problems of that node. Other unchecked data hides all problems that
-  // are found in the records.
+  // `hides` returns true if data that the doctor could not check may contain the problem. An
+  // unchecked node hides the problems of that node. A pending backup hides the backup problems.
+  // Other unchecked data hides all problems that are found in the records.
   const auto hides = [&](const doctor::Unchecked& gap) {
     if (gap.reason == "backup_pending") return problem.code.starts_with("backup-");
     return gap.node ? gap.node == node : needs_records;
@@ -195,6 +198,8 @@ bool Tracker::is_kept(const std::string& channel, const Sent& sent, const Defini
           age_of(sent.time_ms, now) < resolved_kept);
 }
 
+// Updates all alerts with the findings of one run of the doctor.
+//
 // The time between two readings counts only if a finding is present in both or absent in both. An
 // outage that is shorter than the delay therefore sends no alert, but a node that keeps crashing
 // does.
@@ -239,8 +244,9 @@ void Tracker::advance(Alert& alert, bool present, Millis step, const Reading& re
   // An ended problem that counts items is reset to size 0, so that any later items count as growth.
   // Other problems keep their size, because an outage that returns has not grown.
   if (alert.gone_for && alert.problem.params.find("count") != nullptr) alert.resize(0);
-  // Owed notices may fill only half of the alert limit, so that the backlog of a failing channel
-  // leaves room for further warnings.
+  // Mark the notice as owed, which means due but not yet delivered. This happens only while fewer
+  // than half of `alerts_max` alerts exist, so that the backlog of a failing channel leaves room
+  // for further warnings.
   if (present && alert.lasted >= delay && alerts_.size() < alerts_max / 2)
     note_owed(alert.sent, definition);
   // Remove the bookkeeping entries and sent notices that are no longer needed.
@@ -351,8 +357,9 @@ json::Value Tracker::shared() const {
     json::Array channels;
     for (const auto& [channel, sent] : alert.sent) {
       if (channel.starts_with(own_time_prefix)) continue;
-      // An owed notice is shared only after the problem has ended. Otherwise, a node that does not
-      // observe the finding would report its end too early.
+      // The entry for an owed notice (one that was due but not delivered) is shared only after the
+      // problem has ended. Otherwise, a node that does not observe the finding would report its end
+      // too early.
       if (channel.starts_with(owed_prefix) &&
           !(alert.gone_for && is_owed(alert.sent, channel.substr(1))))
         continue;

@@ -76,10 +76,12 @@ class Tracker {
     // The size of the problem at the last reading that had it. It is UINT64_MAX before that.
     std::uint64_t extent = UINT64_MAX;
 
-    // Sets `extent`, and lowers the baseline of the sent notices if the problem has shrunk.
+    // Sets `extent`. If the problem has shrunk, it also lowers `Sent::extent`, against which later
+    // growth is measured.
     void resize(std::uint64_t to);
   };
-  // An upcoming notice. It is due when `waited` reaches `wait`.
+  // An upcoming notice. It is due when the elapsed time (`waited`) reaches the required time
+  // (`wait`).
   struct Pending {
     Notice::Status status;
     Millis waited, wait;

@@ -78,7 +78,8 @@ Flows LotAccounts::left_at_suppliers() {
   });
   std::map<std::pair<std::string, std::string>, Flow> away;
   for (const Exchange& one : exchanges_) {
-    // The first receipt is the lot's purchase, and does not bring back goods that were sent out.
+    // If the lot began as a purchase, its first receipt is that purchase. It is skipped, because it
+    // does not bring back goods that were sent out.
     if (one.change.is_negative() && std::exchange(begins_at_supplier_, false)) continue;
     // `away` holds the quantity that is at each supplier, by location and unit. A receipt reduces
     // it, but never below zero.

@@ -32,7 +32,8 @@ Label without(std::string Flow::*field, Label label = by(&Flow::item)) {
   };
 }
 
-// If the sum overflows, `rest` stays unchanged. The recall later fails when it adds up its totals.
+// Adds `more` to the flow's unexplained quantity (`rest`). If the sum overflows, `rest` stays
+// unchanged, and the recall later fails when it adds up its totals.
 void add_rest(Flow& flow, const Decimal& more) {
   flow.rest = flow.rest.plus(more).value_or(flow.rest);
 }
@@ -159,6 +160,9 @@ Flows ProductionBook::uses() {
   return merged(std::move(issues), Merge::sum, &Flow::document);
 }
 
+// Computes how much of the lot the documents show as produced or purchased, and returns the part
+// that no stock move or direct use accounts for.
+//
 // Each step of a job reports the same goods again, minus its scrap, so the smallest step total
 // counts. Each external system lists the same receipts again, so the largest system total counts.
 Flows ArrivalBook::unbooked(Flows used) {

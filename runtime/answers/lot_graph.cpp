@@ -161,8 +161,9 @@ void LotGraph::add_job(std::string_view key, const record::Record& stored) {
   for (const std::string& input : inputs) add_record(input, jobs, key);
 }
 
-// Material may be reported before the lot that it goes into, so it is attributed to the whole
-// production order. A report that names no order is treated as a separate order.
+// Records the product lot and the material that a production report names. Material may be reported
+// before the lot that it goes into, so it is attributed to the whole production order. A report
+// that names no order is treated as a separate order.
 void LotGraph::add_report(std::string_view key, const record::Record& stored) {
   const Raw report{stored.value.view()};
   std::string number = report["order"].text();
@@ -260,7 +261,8 @@ void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& en
     if (move.reason != "return")
       at->second = at->second.plus(entry.quantity()).value_or(at->second);
   }
-  // Only a move with exactly one end in production is an issue or the return of one.
+  // Only a move with exactly one end in production is an issue of material to a job, or the return
+  // of such material.
   const bool is_issue = move.to.side == Side::production;
   if (is_issue == (move.from.side == Side::production) || move.reason == "production") return;
   const char* end = is_issue ? "from" : "to";

@@ -124,9 +124,9 @@ class LotGraph {
   void add_job(std::string_view key, const record::Record& stored);
   void add_report(std::string_view key, const record::Record& stored);
   void add_receipt(std::string_view key, Raw receipt);
-  // The ledger is added in two passes. The first pass calls add_reversal() to find the void moves,
-  // which are the fully reversed moves and their reversals. The second pass calls add_move() for
-  // all other moves.
+  // The stock ledger is added in two passes. The first pass calls add_reversal() for each reversal.
+  // After that, is_void() returns true for the fully reversed moves and their reversals. The second
+  // pass calls add_move() for all moves that are not void.
   void add_reversal(const record::StateReader& view, std::string_view key, const Move& entry,
                     const record::Record& reversal);
   bool is_void(std::string_view key) const;
@@ -140,7 +140,8 @@ class LotGraph {
   bool knows(const std::string& name) const {
     return lots_.contains(name) || reversed_lots_.contains(name);
   }
-  // These two functions create the entry if it does not exist.
+  // lot() and job() return the entry for a lot number or a job number. They create it if it does
+  // not exist.
   Lot& lot(const std::string& name);
   Job& job(const std::string& number);
   // Returns the lots that the job produced.
@@ -177,11 +178,15 @@ class LotGraph {
   bool has_origin(const std::string& name) const;
   // Returns true if a report or a move shows that the job used some named lot of the item.
   bool has_used_lot(const std::string& number, const std::string& item);
-  // Returns the jobs that used the item without naming its lot. If an issue names no job, its key
-  // is returned instead. An issue counts if it happened during `in_stock`. A job without an issue
-  // used material that was already at the production line, so it counts during `at_line`. If no
-  // report or move mentions the item, a started job is assumed to have used the inputs in its
-  // order.
+  // Returns the jobs (production orders) that used the item without naming its lot. `in_stock` is
+  // the period in which the recalled goods may have been in stock, and `at_line` the period in
+  // which they may have been at the production line.
+  //
+  // - A job with an issue (a move into production) counts if that happened during `in_stock`. If
+  //   the issue names no job, its key is returned instead.
+  // - A job without an issue used material that was already at the line, so `at_line` applies.
+  // - If no report or move mentions the item, a started job is assumed to have used the inputs in
+  //   its order.
   std::set<std::string> users_without_lot(const std::string& item, const Period& in_stock,
                                           const Period& at_line) const;
 

@@ -198,7 +198,8 @@ void LotTrace::read_output(const std::string& lot, const std::string& key,
   const LotGraph::Job& job = graph_.job(flow.document);
   const bool has_other_lots = job.lots.size() > 1 || job.made.size() > job.made.count(lot);
   if (report["lot"].text() != lot && has_other_lots) return;
-  // A plain report may repeat a counter's output, so counters form a separate step.
+  // A cumulative report (a counter reading) and a plain report may state the same output. The
+  // cumulative reports therefore get a step name of their own, so that the two are not added up.
   if (flow.counter != key) flow.step += '\0';
   if (job.items.size() == 1) flow.item = *job.items.begin();
   flow.rest = Decimal::parse(report["good"].text()).value_or(Decimal{});
@@ -286,7 +287,8 @@ void LotTrace::read_move(const std::string& lot, const std::string& key,
     if (!is_source && (begins_lot(move) || move.from.side == Side::customer))
       arrivals_.moves.emplace_back(flow).document = move.job;
     if (is_source) enter_source(lot, move, flow);
-    // An end without a lot gets no pass of this loop, so it is handled together with the other end.
+    // The loop skips an end of the move that has no lot number, so such an end is booked together
+    // with the other end.
     if (is_source || move.from.lot.empty()) enter_return(lot, move, flow);
     if (!is_source || move.to.lot.empty()) enter_target(lot, move, flow);
   }
@@ -303,7 +305,9 @@ void LotTrace::close_accounts(const std::string& lot) {
   if (accounts.is_opening_stock()) origin = Origin::opening;
   if (accounts.has_origin()) origin = Origin::proven;
   const LotAccounts::Findings found = accounts.close();
-  if (origin != Origin::missing)  // The gap for a missing origin explains negative stock.
+  // If no move shows the lot's arrival, negative stock is expected. The missing origin is then the
+  // only gap that is reported.
+  if (origin != Origin::missing)
     for (const Flow& flow : found.overdrawn) add_remainder(overdrawn_gap, lot, flow);
   for (const Flow& flow : found.at_suppliers) add_remainder(supplier_gap, lot, flow);
   for (const Flow& flow : found.untyped) {

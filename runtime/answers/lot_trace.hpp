@@ -52,7 +52,9 @@ class LotTrace : public Question {
     std::map<std::tuple<std::string, std::string, std::string>, Totals>
         totals;                               // By item, lot and unit.
     std::map<Remainder, Decimal> remainders;  // By gap, lot, document, item and unit.
-    // `is_known` is true if some record mentions the requested lot.
+    // `is_known` is true if some record mentions the requested lot. `has_moves` is true if an
+    // affected lot has a stock move. `has_untyped_stock` is true if such a lot has a balance at a
+    // location of unknown type.
     bool is_known = false, has_moves = false, has_untyped_stock = false;
   };
 
@@ -81,7 +83,8 @@ class LotTrace : public Question {
   void then_check_purged(const std::string& collection);
 
  private:
-  // The time by which a booking may differ from the real event. It widens each life at both ends.
+  // The time by which a booking may differ from the real event. The period in which a lot may have
+  // been in the plant is widened by this time at both ends.
   static constexpr std::chrono::days booking_delay{7};
 
   void reach(const std::string& lot);
@@ -132,9 +135,12 @@ class LotTrace : public Question {
   WallTime first_arrival_ = WallTime::max();
   // The index in `trace_.lots` of the lot that is being followed.
   std::size_t followed_ = 0;
-  // The members below hold the state of the lot that is being followed.
+  // The members below hold the state of the lot that is being followed. `next_record_` is the
+  // offset of the next unread entry in its LotGraph::Lot::records.
   std::size_t next_record_ = 0;
+  // The period that covers the lot's moves and the reports of its use.
   Period events_;
+  // The earliest time of the lot's purchase or production.
   WallTime arrival_ = WallTime::max();
   ArrivalBook arrivals_;
   LotAccounts accounts_;

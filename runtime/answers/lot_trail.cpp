@@ -29,10 +29,12 @@ using integration::plain_spelling;
 
 }  // namespace
 
-// An item is a namesake if it was bought under this lot number, whereas the goods made under that
-// number are of other items. The requested lot has no namesakes. Neither has a lot that went to a
-// supplier, because the supplier may have made or packed the product and delivered it under another
-// item code.
+// Returns true if the item is a "namesake": an unrelated purchased item that shares its lot number
+// with an affected product. The item was then bought under this lot number, whereas the goods made
+// under that number are of other items.
+//
+// The requested lot has no namesakes. Neither has a lot that went to a supplier, because the
+// supplier may have made or packed the product and delivered it under another item code.
 bool LotTrace::is_namesake(const std::string& lot, const std::string& item) {
   const LotGraph::Lot& known = graph_.lot(lot);
   return lot != trace_.lots.front() && known.bought.contains(item) && known.is_made_in_ledger &&
@@ -86,9 +88,10 @@ void LotTrace::check_trail() {
                 job, item);
 }
 
-// Adds the life of the lot that has just been traced to `lives_`, and resets `events_` and
-// `arrival_` for the next lot. These hold the period of the lot's records and the time of its first
-// purchase or production.
+// Computes the "life" of the lot that has just been traced, which is the period in which it may
+// have been in the plant, and adds it to `lives_`. Also resets `events_` and `arrival_` for the
+// next lot. These hold the period of the lot's records and the time of its first purchase or
+// production.
 //
 // The life has a start only if the lot's first event is its arrival. It has an end only if it has a
 // start and nothing of the lot is left, in stock, in transit or as a return without a lot number.
@@ -125,7 +128,8 @@ Period LotTrace::life_of(const std::string& item) const {
                                                       : known->second;
 }
 
-// Like life_of(), but without an end if unreported material may have stayed at the production line.
+// Returns the period in which affected lots of the item may have been at the production line. It
+// equals life_of(), but has no end if a job received the item without reporting how much it used.
 Period LotTrace::life_at_line(const std::string& item) const {
   const Period life = life_of(item);
   return {life.from, unreported_.contains(item) ? WallTime::max() : life.to};

@@ -26,7 +26,8 @@ std::string Move::dimension(std::string_view end, std::string_view name) const {
   return (shared.is_string() ? shared : field(end)[name]).text();
 }
 
-// The parsing is simple, because a stored quantity is always positive and has no exponent.
+// Returns the move's quantity. The parser handles only digits and a decimal point, because a stored
+// quantity is always positive and has no exponent.
 Decimal Move::quantity() const {
   Decimal::Units units = 0;
   unsigned scale = 0;
@@ -114,8 +115,9 @@ std::optional<record::Record> Reversals::original_of(const record::StateReader& 
   return at == originals_.end() ? std::nullopt : view.find_record(ledger, at->second);
 }
 
-// The walk over reversals of reversals always ends. It starts at an entry that reverses nothing,
-// and each entry reverses at most one other entry, so it cannot reach a cycle.
+// Subtracts the entry's reversals from `quantity`, and adds back the reversals of those reversals,
+// and so on. This walk always ends. It starts at an entry that reverses nothing, and each entry
+// reverses at most one other entry, so it cannot reach a cycle.
 bool Reversals::is_out_of_force(std::string_view key, const Decimal& quantity) const {
   if (originals_.contains(key)) return true;
   Decimal rest = quantity;

@@ -42,8 +42,8 @@ bool names_unit(std::string_view dimension);
 // The ledger's own field `reverses` does not allow a partial correction. For that case, mappings
 // put the original's number into `data.extension.reverses` or `data.note`.
 std::string reversed_key(std::string_view key, const Move& entry);
-// A cheap test that avoids parsing the entry. It searches for the end of the word "reverses", and
-// may return true for an entry that is no reversal.
+// Returns false if the entry is certainly no reversal, without parsing it. The test searches the
+// stored text for the end of the word "reverses", so it may return true for other entries too.
 inline bool may_be_reversal(const record::Record& entry) {
   return entry.value.view().find("verses") != std::string_view::npos;
 }

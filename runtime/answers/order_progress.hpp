@@ -13,7 +13,8 @@
 
 namespace mainstay::answers {
 
-// A tolerance for comparisons, because the ERP rounds converted quantities.
+// A quantity counts as smaller than another only if it is below this fraction of the other. The
+// tolerance is needed because the ERP rounds converted quantities.
 inline constexpr double erp_rounding = 0.999;
 
 // Converts the number to a double.

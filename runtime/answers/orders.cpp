@@ -51,6 +51,8 @@ class Orders final : public Question {
   }
 
  private:
+  // Schedules the query's steps: index the shipments and responses by order number, collect the
+  // keys of the candidate orders, evaluate each order with take(), and write the totals.
   void plan() {
     if (!query_.open.value_or(false) && !query_.overdue.value_or(false) &&
         !is_open(query_.progress))
@@ -159,7 +161,8 @@ class Orders final : public Question {
     for (const std::string& at : keys_in("orders", *index, string_value(text_of(order, "order")))) {
       if (at.starts_with(key.substr(0, key.find('/') + 1))) continue;
       const Value other = read("orders", at);
-      // The ERP may have its own code for the customer.
+      // The other order looks like a copy if it has the same customer or the same line quantities.
+      // The quantities are compared because the ERP may have its own code for the customer.
       const auto amount = [](const Value& line) {
         return Decimal::parse(text_of(line, "quantity")).value_or(Decimal{});
       };
@@ -276,6 +279,8 @@ class Orders final : public Question {
     }
   }
 
+  // Computes the delivery progress of the order `stored` from its shipments and order responses. If
+  // the order is the ERP's copy, `original` is the order that it was copied from.
   Progress progress_of(const std::string& key, const Value& stored,
                        const std::optional<integration::Fact>& original) {
     const std::string number = text_of(stored, "order"), status = text_of(stored, "status");
@@ -302,7 +307,9 @@ class Orders final : public Question {
     Value order = stored;
     if (progress.is_known) {
       apply_responses(order, responses);
-      // If the shipments are hidden, the derived fields are the best evidence.
+      // A `derived` order has line quantities that the hub computed earlier. They are cleared and
+      // computed again, unless the caller may not read the shipments. They are then the best
+      // evidence.
       if (is_derived && links_.contains("shipments")) integration::forget_lines(order);
       integration::Uncounted uncounted;
       if (!progress.shipments.empty()) fill_lines(order, progress.shipments, *units_, uncounted);
@@ -369,8 +376,8 @@ class Orders final : public Question {
         std::ranges::none_of(progress.shipments, is_news) &&
         std::ranges::none_of(responses, is_news))
       return "its system expects more deliveries, as after a return or for a blocked line";
-    // Otherwise, examine the order's first version. If it was already "partial" before any stored
-    // shipment, some deliveries are not in the records.
+    // If the ERP states no delivered quantities, examine the order's first version. If it was
+    // already "partial" before any stored shipment, some deliveries are not in the records.
     if (progress.erp_counts || !progress.has_open || !progress.has_shipped) return "";
     view().scan_history("orders", key, version.created_revision,
                         [&version](const record::Record& old) {
@@ -397,7 +404,8 @@ class Orders final : public Question {
     if (!subjects_.empty()) subjects_.insert(text_of(order, "order"));
     const std::string copy = counted_as(key, order);
     if (!copy.empty() && query_.key.empty()) return;
-    // An original that is asked for by its key shows the progress of its copy.
+    // If the query names the key of an order that has a copy in the ERP, the result shows the
+    // progress of that copy.
     const Value copied = copy.empty() ? Value{} : read("orders", copy);
     const Value& counted = copy.empty() ? order : copied;
     const std::string& counted_key = copy.empty() ? key : copy;
@@ -506,9 +514,12 @@ class Orders final : public Question {
   // The keys of the orders for which the ERP counts less than was shipped. The map's key is a field
   // of a stock move ("order" or "shipment") and its value.
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> unconfirmed_;
+  // The keys of the orders to evaluate.
   std::vector<std::string> keys_;
+  // The number of matching orders for each progress name, such as "partial".
   Value counts_ = Value::object();
   std::size_t taken_ = 0, overdue_ = 0;
+  // The key of the last matching order, after which the next page starts.
   std::string last_;
   bool has_more_ = false;
 };

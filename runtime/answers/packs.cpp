@@ -122,8 +122,9 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
     if (stocked.empty() || rest > Decimal{}) stocked.emplace(size, period->first);
     if (lot.empty() || lot == "-") rest = rest.minus(period->second.arrived).value_or(rest);
   }
-  // The three results follow the list above the function. In the last case, the result is also
-  // doubtful if no arrival is known and goods were moved away under several sizes.
+  // Return the size that all arrivals share, or else the size that the remaining stock shares, or
+  // else no size. In the last case, the result is also doubtful if no arrival is known and goods
+  // were moved away under several sizes.
   if (arrived.size() == 1 && !stock_by_unit[unit].is_negative() &&
       (!is_repacked || arriving.size() == 1))
     return {arrived.begin()->second};

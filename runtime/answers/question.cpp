@@ -159,8 +159,9 @@ void Question::then_scan_letters(std::function<void(const std::string& key, Raw 
   });
 }
 
-// If the client's token may not read the hub's internal collections, the gaps name only the
-// affected collections, and no adapters or dead letters.
+// Schedules the checks for missing input: a delayed region, stopped adapters, dead letters and
+// quarantined files. If the client's token may not read the hub's internal collections, the gaps
+// name only the affected collections, and no adapters or dead letters.
 void Question::then_check_sources(std::vector<std::string> collections,
                                   const std::set<std::string>& subjects, bool only_without_lot) {
   std::erase_if(collections, [this](const std::string& name) { return !asker_.may_see(name); });
@@ -264,7 +265,9 @@ void Question::then_check_marks(std::string collection,
   });
 }
 
-// This scan is not split into slices, so it stops after `marks_max` marks and then reports a gap.
+// Adds a gap if a record with this key prefix was purged, which its "mark" in hub-purged shows. The
+// scan runs in one go and cannot pause, so it gives up after `marks_max` marks and then also
+// reports a gap.
 void Question::check_purged(const std::string& collection, std::string_view prefix) {
   constexpr std::size_t marks_max = 20'000;
   std::size_t marks = 0;

@@ -79,10 +79,13 @@ void Recall::check_repetitions(const Flows& lines) {
   }
 }
 
-// Adds a gap for shipment lines that have no stock move. If the plant books no departures at all,
-// its shipments replace the moves, up to the quantity on hand. For opening stock, earlier and
-// undated shipments are skipped. The opening quantity already excludes the former, and the gap
-// "opening_lots" covers the latter.
+// Adds a gap for the lot's shipment lines that have no stock move. There are two exceptions:
+//
+// - If the ledger has no moves to customers at all, the lines stand in for such moves, up to the
+//   quantity on hand.
+// - If the lot began as opening stock, lines from before its first move are skipped, because the
+//   opening quantity already excludes them. Undated lines are skipped too, and are covered by the
+//   gap "opening_lots".
 void Recall::check_unbooked(const std::string& lot, const Flows& lines) {
   const bool is_opening = trace().origins[lot] == Origin::opening;
   std::map<const Totals*, Decimal> taken;
@@ -133,7 +136,8 @@ void Recall::balance(const std::string& lot) {
       if (original != originals_.end()) flow.document = original->second;
     }
   for (const Flow& excess : book.balance()) add_remainder(unlisted_gap, lot, excess);
-  // If some line has no moves, a move without a line may be that same delivery.
+  // `has_unmoved` is true if some shipment line has no matching stock move. A move that names no
+  // shipment may then be that same delivery.
   const bool has_unmoved = std::ranges::any_of(book.delivered, has_rest);
   if (has_unmoved) check_repetitions(book.delivered);
   check_conservation(lot, book);
@@ -239,6 +243,8 @@ void Recall::note_parties(std::string_view key, Raw shipment) {
   }
 }
 
+// Schedules the last steps: sort and list the entries, write the totals, and check for purged
+// records and missing messages.
 void Recall::plan_rows() {
   for (const char* name : {"shipments", "production_orders", "production_reports"})
     then_check_purged(name);
@@ -362,6 +368,8 @@ void Recall::set_list(const char* name, json::Array rows) {
   set(name, std::move(list));
 }
 
+// Writes the answer's summary fields: the affected lots, the totals per customer and per lot, the
+// returns, and the unexplained quantities ("remainders").
 void Recall::sum_up() {
   json::Array lots, customers, totals, remainders;
   for (const std::string& lot : trace().lots) lots.push_back(string_value(lot));

@@ -54,6 +54,7 @@ class Recall final : public LotTrace {
   // The customers, orders and record keys found in the shipments that have one shipment number.
   struct Parties {
     std::set<std::string> customers, orders, keys;
+    // True if the shipment's header names an order.
     bool has_head_order = false;
   };
 
@@ -103,7 +104,8 @@ class Recall final : public LotTrace {
   std::multimap<std::string, std::size_t> positions_;
   std::set<std::string> copied_;  // The keys of the shipments that have a copy.
   std::vector<Entry> entries_;
-  // False if the ledger does not show some lot's whole origin, or lacks a move for a shipment line.
+  // False if the ledger does not show how much of some lot was received or made, or lacks a move
+  // for a shipment line.
   bool is_all_in_ledger_ = true;
   // The customers that received each lot, by lot and location.
   std::map<std::pair<std::string, std::string>, std::set<std::string>> holders_;

@@ -71,8 +71,9 @@ Flow Recall::head_of(std::string_view key, Raw shipment) {
   return head;
 }
 
-// One truck can carry the orders of several customers, so a line's own order overrides the
-// header's order and customer.
+// Returns `flow`, which holds the shipment's header, completed with the item and quantity of one
+// line. One truck can carry the orders of several customers, so a line's own order replaces the
+// header's order and clears its customer.
 Flow Recall::line_of(Flow flow, Raw line) {
   if (const std::string order = line["order"].text(); !order.empty() && order != flow.order) {
     flow.order = order;
@@ -93,7 +94,8 @@ Flow Recall::line_of(Flow flow, Raw line) {
 // still show that the item is affected.
 void Recall::note_lines_without_lot(const Flow& head, const record::Record& stored,
                                     const std::set<std::string>& counted) {
-  // One more than a gap can list, so that it shows "and others".
+  // A gap lists at most 20 names. One more shipment number is kept, so that the gap's text ends
+  // with "and others".
   constexpr std::size_t numbers_max = 21;
   std::map<std::string, integration::DatedAmounts> listed;
   std::set<std::string> items;

@@ -136,7 +136,8 @@ class Search final : public Question {
   // scan finds the next item, and the second scan looks for the lot under it. Returns true when the
   // lot was found or no items remain.
   bool search_next_item() {
-    // This check is needed only if the scan of all documents would otherwise be skipped.
+    // Before the first item, stop unless the hits identify an order or a shipment. Without such a
+    // hit, all documents are scanned anyway, and that scan finds the lot.
     if (last_item_.empty() && !(is_identified() && asker().may_see("stock_moves"))) return true;
     // A balance's key starts with the item and the lot, each followed by a zero byte. Appending
     // 0xff skips the remaining balances of the last item.
@@ -156,6 +157,8 @@ class Search final : public Question {
     return is_lot_ || last_item_.empty();
   }
 
+  // Schedules the scans of the fields that have no index and of the dead letters, and then the
+  // listing of all hits.
   void plan_scans() {
     const bool scans_documents = !is_identified();
     for (const std::string& collection : searched_)
@@ -175,6 +178,8 @@ class Search final : public Question {
     then_each(hits_, [this](const Hit& hit) { list(hit); });
   }
 
+  // Schedules a scan that compares the search text with `fields` in each record of the collection.
+  // Indexed fields are left out, except in master data.
   void plan_scan(const std::string& collection, SearchedFields fields) {
     std::erase_if(fields, [&](std::string_view field) {
       return !is_master_data(collection) && index_of(collection, std::string{field});
@@ -221,7 +226,8 @@ class Search final : public Question {
     return name == name_ ? Match::field : Match::part;
   }
 
-  // Keeps one hit more than the limit, so that list() can report that there are more.
+  // Adds a hit that a scan has found. For each collection and kind of match, one hit more than the
+  // limit is kept, so that list() can report that there are more.
   void add_scanned(Hit hit) {
     if (scanned_[{hit.collection, hit.match}]++ <= limit_) hits_.push_back(std::move(hit));
   }

@@ -57,6 +57,8 @@ void Stock::plan_rows() {
   then_check_sources({query_.ledger}, subjects);
 }
 
+// Fills `dimensions_` from the ledger's declaration and the query's filters and grouping, and sets
+// the result's columns.
 void Stock::plan_dimensions() {
   std::vector<std::string> columns;
   converts_ = query_.in_base_units || query_.ledger == "stock_moves";
@@ -229,6 +231,8 @@ void Stock::convert(Holding& holding) {
           holding.item);
 }
 
+// Converts the holding's units if necessary, and appends its quantity in each unit to `sums_`.
+// `group` is the holding's key in `holdings_`.
 void Stock::add_to_rows(const std::string& group, Holding& holding) {
   if (query_.in_base_units || is_mixed(holding.amounts)) convert(holding);
   // Missing opening stock or a negative quantity suggests that an undated entry belongs to the

@@ -118,13 +118,14 @@ class Stock final : public Question {
   std::vector<Dimension> dimensions_;
   std::string area_;  // The location in the query's filter, or "".
   Locations locations_;
-  // The cached results of `is_location_included`(), by location.
+  // The cached results of is_location_included(), by location.
   std::unordered_map<std::string, bool> counted_;
   // Whether units may be converted, and whether the scan of the entries has been scheduled.
   bool converts_ = false, reads_entries_ = false;
   bool may_net_locations_ = false;  // A row may mix locations inside and outside the plant.
   std::optional<integration::ItemUnits> units_;
-  // The key joins the item and the values of the result's dimensions, except for the unit.
+  // The holdings that are being summed. The key joins the item and the values of the result's
+  // dimensions, except for the unit.
   Holdings holdings_;
   // The holdings, in the order of their creation.
   std::vector<Holdings::value_type*> order_;
@@ -138,13 +139,15 @@ class Stock final : public Question {
   std::vector<Sum> sums_;
   // The position at which sum_balances() continues in the next slice.
   std::string after_;
-  // Entries that were committed after this revision are ignored.
+  // The store's revision when the scan of the entries was planned. Entries that were committed
+  // later are ignored.
   record::Revision revision_ = 0;
   record::TimeState times_;
   // `late_` counts the included entries that were committed after the cut-off. `undated_` counts
   // the entries without a time.
   std::size_t late_ = 0, undated_ = 0;
-  // These buffers are reused for each entry.
+  // The state of the ledger entry or balance that is being read. These buffers are reused for each
+  // of them.
   Move move_;
   std::optional<record::Record> original_;  // The entry that `move_` reverses.
   std::string position_, group_;

@@ -91,7 +91,9 @@ Stock::Holding* Stock::add_end(std::string_view end, const record::Record& entry
     const record::Record& fact = original_ ? *original_ : entry;
     const Raw data = Raw{fact.value.view()}["data"];
     period = units().period_of(holding->item, integration::fact_time(data["time"].text(), fact));
-    // Only a holding with such entries is later checked for doubtful factors, by check_factors().
+    // `is_loaded` marks a holding with opening stock, or with an entry that no adapter posted (it
+    // has no `origin`). check_factors() later checks only such holdings for doubtful conversion
+    // factors.
     if (!data["origin"].is_object() || data["reason"].text() == "opening")
       holding->is_loaded = true;
     auto& part = holding->lots[{move_.dimension(end, "lot"),
@@ -149,8 +151,9 @@ std::optional<TimeParts> Stock::time_of_entry(std::string_view id, Raw data) {
 void Stock::sum_entry(std::string_view id, const record::Record& entry) {
   const Millis committed{static_cast<Millis::rep>(times_.time_of(entry))};
   auto time = time_of_entry(id, move_.field("data"));
-  // `posted` applies if there is no stated time. For a reversal, it is the original's commit time,
-  // unless the query goes by commit times.
+  // `posted` is the time from which the entry counts if it states no time. It is the entry's commit
+  // time. For a reversal, it is the commit time of the reversed entry, unless the query goes by
+  // commit times.
   const Millis posted = original_ && !query_.by_commit_time
                             ? Millis{static_cast<Millis::rep>(times_.time_of(*original_))}
                             : committed;

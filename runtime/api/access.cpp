@@ -271,7 +271,8 @@ Result<void> Principal::need_read(std::string_view collection) const {
                ? fail(Errc::forbidden,
                       "token '" + name + "' is limited to some collections. Use /v1/conflicts")
                : need(Role::admin);
-  // A token with the role `region` always fails this check, and so can read no collection.
+  // This branch covers the internal collections, whose names begin with '_'. It also covers a token
+  // with the role `region`, which never has the role operator and so can read no collection.
   if (collection.starts_with('_') || role == Role::region) return need(Role::operating);
   if (covers_reading(collection)) return {};
   return fail(Errc::forbidden,
@@ -352,7 +353,8 @@ std::string token_members(const TokenRecord& token) {
   json::append_string(text, token.name);
   text += ",\"role\":\"" + std::string{to_string(token.role)} + "\"";
   if (token.collections) text += ",\"collections\":" + grants_text(*token.collections);
-  // Earlier releases ignore these fields. That is safe, because they then grant fewer permissions.
+  // Earlier releases ignore the fields `read`, `audit` and `calls`. That is safe, because each of
+  // them only adds permissions.
   if (!token.read.empty()) text += ",\"read\":" + grants_text(token.read);
   if (token.audit) text += ",\"audit\":true";
   if (!token.calls.empty()) text += ",\"calls\":" + grants_text(token.calls);

@@ -62,8 +62,8 @@ Result<ActorDeletion> actor_deletion_of(const http::Request& request) {
 }
 
 // Checks that the deletion is allowed. Only the primary region can delete a single actor. A whole
-// kind can be deleted only if no member has its definition, whether valid (`hosts`) or invalid
-// (`mistakes`).
+// kind can be deleted only if no member of the cluster has its definition, whether valid
+// (`health.hosts`) or invalid (`health.mistakes`).
 Result<void> check_actor_deletion(const Call& call, const record::StateReader& view,
                                   const ActorDeletion& deletion) {
   if (!view.find_collection(mail::collection_of(deletion.kind)))

@@ -45,7 +45,8 @@ struct ActorRequest {
   std::string operation = {};
 };
 
-// As for records, a client can put "-" in the path and send the key in the query.
+// Parses and checks the actor's kind and key in the request's path. A client can also put "-" in
+// the path in place of the key, and send the key as the query parameter `key`.
 Result<ActorRequest> actor_of(const http::Request& request) {
   ActorRequest actor{request.captures.at(0), request.captures.at(1)};
   if (const std::string* key = request.parameter("key")) {
@@ -122,8 +123,9 @@ bool is_actor_stopped(const Call& call, const wire::ActorCall& frame) {
   return shard.shards == 0 ? !shard.mistake.empty() : shard.placed.paused || !shard.detail.empty();
 }
 
-// Called when no runner has accepted a call. Returns an error with the reason, or success if
-// waiting for a runner may help.
+// Explains why no runner (the executor of the actor's shard) has accepted a call. Returns an error
+// with the reason, or success if waiting for a runner may help. `has_waited` is true if the call
+// has already waited for one.
 Result<void> check_actor_runs(const Call& call, const wire::ActorCall& frame, bool has_waited) {
   TRY_ASSIGN(const auto view, call.backend().view());
   if (const auto role = placement::region_role(*view); role.is_standby)
@@ -225,8 +227,9 @@ void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::
       .caller = frame->caller};
   if (const auto known = mail::find(**view, frame->kind, row.name)) {
     if (known->hash != row.hash) return call->refuse(mail::reused_key_error(), frame->operation);
-    // The call is a retry. The reply's fields are error, text, has_failed, is_replayed and
-    // revision.
+    // A call with this idempotency key is already stored, so this request is a retry. It gets a
+    // successful reply with `is_replayed` set. The reply's fields are error, text, has_failed,
+    // is_replayed and revision.
     return call->answer(actor_response(*call, *frame, {{}, "", false, true, counters.revision}));
   }
   if (reject_if_overloaded(*call)) return;
@@ -238,7 +241,8 @@ void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::
   command.operation = call->backend().make_operation_id();
   const auto finish = [call, frame](const Result<record::Outcome>& outcome) {
     if (!outcome) return call->refuse(outcome.error(), frame->operation);
-    // A concurrent request has stored the same key. Start again to compare the two.
+    // A concurrent request has stored a call with the same idempotency key. Start again, to check
+    // whether this request is a retry of that call.
     if (outcome->refused == Errc::precondition_failed) return store_actor_message(call, frame);
     call->answer(actor_response(
         *call, *frame, {outcome->refused, outcome->detail, false, false, outcome->revision}));

@@ -148,8 +148,8 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
   return value;
 }
 
-// Notices require the same permission as dead letters, because both can name records of any
-// collection.
+// Returns true if the caller may see an adapter's notices. Notices require the same permission as
+// dead letters, because both can name records of any collection.
 bool sees_notices(const Call& call) {
   return need_flows(call.principal, {hub::letters}).has_value();
 }

@@ -116,8 +116,9 @@ bool asks_a_new_node(const Admission& admission) {
   return admission.access.pattern == "/v1/cluster" && !admission.context->backend.cluster().formed;
 }
 
-// Browsers and proxies alter paths that contain "..", "." or "%2F". A client can therefore put "-"
-// in the path instead of {key} or {letter}, and send the name as a query parameter.
+// Moves a record's key or a dead letter's name from the query into the request's path captures, if
+// the path has "-" in place of {key} or {letter}. Clients use this form because browsers and
+// proxies alter paths that contain "..", "." or "%2F".
 void take_name_from_query(std::string_view pattern, Request& request) {
   if (request.captures.empty() || request.captures.back() != "-") return;
   const std::string_view last = pattern.substr(pattern.rfind('{'));

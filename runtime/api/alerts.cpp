@@ -7,8 +7,8 @@ namespace mainstay::api {
 
 namespace {
 
-// The test writes no audit entry, because it changes nothing in the cluster and must work without a
-// quorum.
+// Sends the test message and responds with the result. The test writes no audit entry, because it
+// changes nothing in the cluster and must work without a quorum.
 void test_alerts(const CallPtr& call) {
   if (const auto valid = check_query(call->request, {}); !valid) return call->refuse(valid.error());
   const auto& test = call->context->options.test_alerts;

@@ -45,7 +45,7 @@ struct ApiOptions {
   // The node's recent metric values and events. If either is null, its route returns no items.
   std::shared_ptr<const metrics::History> history = {};
   std::shared_ptr<const events::EventLog> events = {};
-  WallTime started = {};  // When the node began to record them.
+  WallTime started = {};  // When the node began to record its metric values and events.
   // Sends a test alert, and passes the result to its argument on any thread. It may be empty.
   std::function<void(const std::function<void(Result<json::Value>)>&)> test_alerts = {};
   CallActor call_actor = {};

@@ -21,7 +21,8 @@ using record::system_collection::audit;
 constexpr std::size_t trim_records_max = 16;
 // The deadline for deleting old entries. It is longer than any write takes if it succeeds at all.
 constexpr Millis trim_deadline{5000};
-// Without a quorum, the call continues after this time without its audit entry.
+// The deadline for writing an audit entry. Without a quorum, the request continues after this time
+// without its entry.
 constexpr Millis entry_deadline{2000};
 
 // Returns an entry's key. The time has a fixed width, so that keys sort by time.
@@ -57,7 +58,8 @@ void trim(const Call& call, std::uint64_t now) {
   constexpr std::uint64_t kept_ms = audit_days * 24 * 3600 * 1000;
   const auto view = call.backend().view();
   if (!view) return;
-  // This time excludes recent outages and clock jumps, so that a wrong clock deletes nothing early.
+  // expiry_time() returns the current time without recent outages and clock jumps, so that a wrong
+  // clock deletes no entry early.
   now = sys::millis_of(record::expiry_time(**view, WallTime{Millis{now}}));
   if (now < kept_ms) return;
   const std::string oldest_kept = key_of(now - kept_ms, "");

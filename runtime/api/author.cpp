@@ -23,7 +23,8 @@ Failure bad_note(const std::string& why) {
   return fail(Errc::invalid_argument, "the header Mainstay-Note is not valid: " + why);
 }
 
-// Browsers and many libraries send only ASCII in a header, so a note is percent-encoded.
+// Decodes and validates the header Mainstay-Note. The note is percent-encoded, because browsers and
+// many libraries send only ASCII in a header.
 Result<std::string> decoded_note(std::string_view field) {
   auto note = http::percent_decode(field);
   if (!note) return bad_note(note.error().message);

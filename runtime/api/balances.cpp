@@ -29,9 +29,10 @@ using http::Response;
 using record::Balance;
 using record::LedgerDeclaration;
 
-// A total is exact only if it is computed from one read view, so it cannot be continued on another
-// page. These limits bound the memory and the time for a total. A balance that a filter skips is
-// examined but not summed, and costs no memory.
+// Limits on the number of balances that one total may add up, and that it may read. They bound its
+// memory and time. A total is exact only if it is computed from one read view, so it cannot be
+// continued on another page. A balance that a filter skips is read ("examined") but not summed, and
+// costs no memory.
 constexpr std::size_t summed_rows_max = 200'000;
 constexpr std::size_t examined_rows_max = 2'000'000;
 // ordered_page() ends a page at the first boundary between two groups after it has read this many
@@ -59,8 +60,9 @@ class SumBudget {
 // The route's own query parameters. Every other parameter is a filter of the form DIMENSION=VALUE.
 constexpr std::string_view own_parameters[] = {"by", "after", "limit", "level"};
 
-// A dimension may have the same name as a query parameter or as a field of a balance. It is then
-// written as "dimensions[NAME]", which is not a valid dimension name itself.
+// The prefix of the long form of a filter, "dimensions[NAME]". That form is needed if a dimension
+// has the same name as a query parameter or as a field of a balance. It cannot be mistaken for a
+// dimension, because it is not a valid dimension name.
 constexpr std::string_view qualifier = "dimensions[";
 
 std::string_view unqualified(std::string_view parameter) {
@@ -251,7 +253,8 @@ bool is_own_cursor(const Plan& plan, std::string_view cursor) {
   if (!cursor.ends_with('\0') ||
       static_cast<std::size_t>(std::count(cursor.begin(), cursor.end(), '\0')) != plan.kept)
     return false;
-  // Every group that matches the filters begins with `start`.
+  // `start` joins the filter values of the leading grouped dimensions. Every group that matches the
+  // filters begins with it.
   std::string start;
   for (const Plan::Dimension& dimension : plan.dimensions) {
     if (!dimension.kept) continue;

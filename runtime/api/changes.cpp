@@ -32,9 +32,10 @@ constexpr Millis heartbeat{5000};
 constexpr Millis feed_poll_interval{20};
 constexpr record::Revision feed_poll_revisions = 64;
 
-// Call it when a read has found no changes. The client takes an empty result to mean that nothing
-// has changed, but a node that is disconnected or lags far behind cannot guarantee that. On such a
-// node, this check fails and so ends the feed, unless the client requested the level `local`.
+// Checks that this node is up to date, after a read of the feed has found no changes. The client
+// takes an empty result to mean that nothing has changed, but a node that is disconnected or lags
+// far behind cannot guarantee that. On such a node, this check fails and so ends the feed, unless
+// the client requested the level `local`.
 Result<void> check_silence(const Call& call, ReadLevel level) {
   return level == ReadLevel::local ? Result<void>{} : call.backend().check_current();
 }
@@ -225,11 +226,13 @@ Result<record::Revision> start_of(const record::StateReader& view, const FeedReq
                                      "recreated after that revision");
   if (request.collections)
     for (const std::string& name : *request.collections) TRY(collection_in(view, name));
-  // Rejects a revision from another region or from before a restore. Revisions are divided into
-  // ranges, and each restore moves the cluster to a higher range. A region also joins by a restore.
-  // last_restore() returns the start of a revision's range, so the first test finds an `after` in a
-  // range that this cluster has not reached. The error applies only if this cluster was ever
-  // restored or paired with a region.
+  // Rejects a revision (`after`) from another region or from before a restore. Revision numbers are
+  // divided into ranges, and each restore moves the cluster to a higher range. A second region is
+  // also created by a restore.
+  //
+  // last_restore() returns the start of a revision's range. The condition is therefore true if
+  // `after` lies in a range that this cluster has not reached, and the cluster was ever restored or
+  // paired with a region.
   if (request.after && record::last_restore(*request.after) > newest &&
       (record::last_restore(newest) != 0 || record::read_pairing(view).self != 0))
     return fail(Errc::compacted, "revision " + std::to_string(*request.after) +

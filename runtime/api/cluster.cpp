@@ -131,7 +131,8 @@ void answer_done(const CallPtr& call, const Result<std::string>& done) {
   call->answer(http::json_response(200, "{\"result\":" + json_string(*done) + "}"));
 }
 
-// The audit entry is written before the drain, because a drained node no longer accepts writes.
+// Drains a node. The audit entry is written before the drain, because a drained node no longer
+// accepts writes.
 void run_drain(const CallPtr& call, const AdminCommand& command) {
   write_audit(call, {"drain node", target_of(command), "asked", {}}, [call, command] {
     call->backend().administer(command, call->deadline, [call](const Result<std::string>& done) {

@@ -39,8 +39,8 @@ json::Array uncertain_spans(const record::StateReader& view, const record::TimeS
   for (const record::TimeState::Uncertain& span : state.uncertain)
     spans.push_back(uncertain_span(span.from, span.until));
   const ClockStatus& clock = cluster.clock;
-  // An older cluster version records no spans. While its clocks disagree, all times therefore count
-  // as unreliable, which is the span from 0 without an end.
+  // Cluster versions before `majority_time_version` record no spans. While the clocks of such a
+  // cluster disagree, all times count as unreliable, which is the span from 0 without an end.
   const bool records_nothing = cluster.cluster_version < record::majority_time_version;
   if (records_nothing && clock.millis != 0 && !clock.confirmed)
     spans.push_back(uncertain_span(0, 0));

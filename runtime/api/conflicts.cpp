@@ -47,7 +47,8 @@ Result<ConflictQuery> conflict_query_of(const Call& call) {
   return query;
 }
 
-// A conflict about a declaration belongs to the collection that is declared.
+// Returns the collection that the conflict concerns. For a conflict about a declaration, that is
+// the collection being declared.
 const std::string& collection_in_conflict(const record::Conflict& conflict) {
   return conflict.collection == record::system_collection::collections ? conflict.key
                                                                        : conflict.collection;

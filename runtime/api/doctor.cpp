@@ -152,8 +152,9 @@ void show_diagnosis(const CallPtr& call) {
 
 }  // namespace
 
-// This private Context has authentication disabled. That is safe, because only the returned
-// function can reach its routes.
+// Builds the doctor on a private Context that has authentication disabled, so that it can read all
+// data without a token. That is safe, because only the returned function can reach that Context's
+// routes.
 std::function<doctor::Diagnosis()> own_doctor(Backend& backend, const sys::Clock& clock,
                                               ApiOptions options) {
   const bool uses_tokens = std::exchange(options.auth_enabled, false);

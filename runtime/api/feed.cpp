@@ -92,10 +92,10 @@ Result<FeedRequest> feed_request_of(const Call& call) {
   return feed;
 }
 
-// The "floor" is the revision up to which the feed's changes have expired. A request for specific
-// collections can start before the floor, if no change of these collections after the revision
-// `after` has expired. Revision 0 is always compared with the floor, because clients request it to
-// learn the floor from the error.
+// Returns true if changes that the request needs have expired. The "floor" is the revision up to
+// which the feed's changes have expired. A request for specific collections can start before the
+// floor, if no change of these collections after the revision `after` has expired. Revision 0 is
+// always compared with the floor, because clients request it to learn the floor from the error.
 bool has_expired(const record::StateReader& view, const FeedRequest& request,
                  record::Revision after) {
   if (!request.collections || after == 0) return after < view.counters().floor;
@@ -104,7 +104,9 @@ bool has_expired(const record::StateReader& view, const FeedRequest& request,
   });
 }
 
-// Without a list of collections, the feed omits the system collections, whose names begin with '_'.
+// Returns true if the reader gets the changes of this collection. If the request lists no
+// collections, the reader gets all that it may see, except the system collections, whose names
+// begin with '_'.
 bool Feed::wants(const std::string& collection) const {
   if (request_.collections)
     return std::find(request_.collections->begin(), request_.collections->end(), collection) !=

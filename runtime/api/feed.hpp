@@ -33,7 +33,8 @@ struct FeedRequest {
 // along with `after`.
 inline constexpr const char* history_header = "Mainstay-History";
 
-// Errors: invalid_argument, forbidden.
+// Parses the query and the headers of a request for the change feed. Errors: invalid_argument,
+// forbidden.
 Result<FeedRequest> feed_request_of(const Call& call);
 
 // Returns true if some of the requested changes after the revision `after` may already have been
@@ -65,7 +66,9 @@ class Feed {
   bool wants(const std::string& collection) const;
   // Returns the revision and the record URLs from which a client can start again.
   std::string snapshot_json(const record::StateReader& view) const;
-  // Returns true if the page or chunk `text` must end before the next change.
+  // Returns true if the page or chunk `text` must end before the next change. `whole` means that
+  // this change starts another commit. `items` counts the changes in `text`, and `scanned` also
+  // counts those that the filter has skipped.
   bool full(const std::string& text, bool whole, std::size_t items, std::size_t scanned) const;
   // Appends a change, which has the index `position` among the `of` included changes of its commit.
   void append(std::string& out, const record::StateReader& view, const record::ChangeView& change,

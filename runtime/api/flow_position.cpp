@@ -70,8 +70,9 @@ Result<Write> position_write(const record::StateReader& view, integration::Comma
   row.id = integration::key_part(operation);
   Write write;
   const auto pending = integration::pending_position(view, row.adapter);
-  // A pending command with the same ID comes from an earlier attempt of this request. The argument
-  // "asked" is the state that the replaced command must still have.
+  // Mark an earlier pending command as failed. A pending command with this request's own ID is left
+  // alone, because it comes from an earlier attempt of the same request. The last argument makes
+  // the patch conditional on the command still being in the state "asked".
   if (pending && pending->id != row.id)
     record::add_patch(
         write.command, hub::commands, integration::command_key(*pending),

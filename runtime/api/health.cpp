@@ -16,7 +16,8 @@ namespace {
 using http::Method;
 using http::Response;
 
-// A deadline longer than the scrape interval would only let scrapes pile up.
+// The time limit for collecting the metrics. A limit longer than the scrape interval would only let
+// scrapes pile up.
 constexpr Millis metrics_deadline{5000};
 
 // Wraps the handler of a route that accepts no query parameters.

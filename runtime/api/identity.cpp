@@ -16,9 +16,9 @@ namespace {
 
 using json::Value;
 
-// Some handlers check the caller's access to built-in collections. The rules repeat these checks,
-// so that this route can predict whether a request would be allowed. A route uses the first rule
-// whose `route` is a prefix of its path pattern, with or without the method in front. A test
+// A GrantRule names the built-in collections to which a route's handler requires access. GET
+// /v1/identity uses the rules to predict whether a request would be allowed. A route uses the first
+// rule whose `route` is a prefix of its path pattern, with or without the method in front. A test
 // compares the rules with the handlers.
 struct GrantRule {
   std::string_view route;
@@ -66,7 +66,7 @@ std::string route_name(const Access& access) {
 }
 
 // Returns the collections that the route needs access to. `asked` is the value of ?collection=, or
-// "". It stands for the collection in the path of any route that has such a part.
+// "". If the route has a collection's name in its path, `asked` is taken as that name.
 std::vector<std::string> collections_needed(const Access& access, const std::string& asked) {
   if (access.collection && !asked.empty()) return {asked};
   for (const GrantRule& rule : grant_rules())

@@ -23,12 +23,13 @@ namespace mainstay::api {
 
 namespace {
 
+// The first byte of the index key of a number and of a string.
 constexpr char number_key_tag = '\x04', text_key_tag = '\x05';
 // The lengths of a key up to the end of the date and of the minutes, including the tag.
 constexpr std::size_t day_key_bytes = 11, minute_key_bytes = 17;
 constexpr int samples_per_digit = 16, years_sampled_max = 200;
-// No two time zones differ by more than this, so a more distant time compares correctly in any
-// format.
+// No two time zones differ by more than this. A stored time that is further from a bound therefore
+// compares correctly with it in any format.
 constexpr std::chrono::hours zone_distance_max{26};
 
 // Returns the date or time that the key holds. Returns nullopt if the key is truncated, or is not
@@ -130,7 +131,8 @@ std::string IndexBound::first_key() const {
 
 std::string IndexBound::last_key() const {
   if (!time_ || !has_iso_clock(*time_)) return key_;
-  // The range ends after all keys in the minute of the later spelling.
+  // The bound has two spellings, in UTC and with its own offset. The range ends after all keys in
+  // the minute of the later one.
   return key_of_clock(std::max(time_->unix_time(), clock_as_written(*time_)))
              .substr(0, minute_key_bytes) +
          '\x7f';
@@ -138,8 +140,8 @@ std::string IndexBound::last_key() const {
 
 std::strong_ordering IndexBound::order_of(std::string_view key,
                                           const std::function<json::Value()>& whole) const {
-  // The pair holds the milliseconds, and the fraction's digits without trailing zeros to break
-  // ties.
+  // exact() returns the value by which two times are compared: the milliseconds, and then the
+  // digits of the fraction of a second without trailing zeros.
   const auto exact = [](const TimeParts& time) {
     return std::pair{time.unix_time().count(),
                      time.fraction.substr(0, time.fraction.find_last_not_of('0') + 1)};

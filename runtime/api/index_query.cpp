@@ -204,8 +204,9 @@ std::string warning_about(const record::StateReader& view, const record::Collect
     return "doubt: the range is empty, because its lower bound sorts after its upper bound. As "
            "text, SN998 sorts after SN1001";
   if (!warning.empty() || !(from.is_digits() || to.is_digits())) return warning;
-  // A bound is a number in a string, and the samples gave no warning. The first entries of the
-  // range itself are checked too. std::max() picks a warning that is not empty.
+  // A bound is a number in a string, such as "10", and sampling the index gave no warning. The
+  // first entries of the range itself are therefore also checked for digits that sort differently
+  // as text. std::max() picks a warning that is not empty.
   std::size_t rows = 0;
   view.scan_index(row.id, index->id, from.first_key(), "",
                   [&](std::string_view value, std::string_view) {

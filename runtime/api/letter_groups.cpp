@@ -287,7 +287,8 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
     return {};
   }
 
-  // After a rejection, `next_` stays unchanged, so run() builds the batch again from current data.
+  // Handles the outcome of one batch, and then starts the next batch or responds. After a
+  // rejection, `next_` stays unchanged, so run() builds the batch again from current data.
   void on_outcome(const Result<record::Outcome>& outcome, std::size_t letters, std::size_t end) {
     if (!outcome) return finish(Failure{outcome.error()});
     if (!outcome->refused) {
@@ -318,7 +319,8 @@ class GroupChange : public std::enable_shared_from_this<GroupChange> {
 
   const CallPtr call_;
   const GroupRequest asked_;
-  // Half of the time to the deadline is reserved for the audit entry and the response.
+  // No further batch starts after this time, which is halfway to the request's deadline. The other
+  // half is reserved for the audit entry and the response.
   const MonotonicTime stop_at_;
   std::vector<std::string> names_;
   std::size_t next_ = 0, changed_ = 0;

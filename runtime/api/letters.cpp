@@ -200,7 +200,8 @@ void change_letter(const CallPtr& call, const char* what, const LetterName& name
       call, what, name.key(),
       [name, now, plan = std::move(plan)](const record::StateReader& view,
                                           const std::string& operation) -> Result<Write> {
-        // A retry skips the check, because its first attempt may already have changed the state.
+        // check_parked() is skipped for a retry of the request, because its first attempt may
+        // already have changed the dead letter's state.
         if (!record::find_outcome(view, operation)) TRY(check_parked(view, name));
         Write write;
         TRY_ASSIGN(write.command, plan(view, now));

@@ -17,8 +17,8 @@ namespace mainstay::api {
 
 namespace {
 
-// The number of concurrent long reads is limited, because each one delays other requests by a slice
-// and holds its result in memory.
+// The maximum number of concurrent long reads. Each one delays other requests while a slice of it
+// runs, and holds its result in memory.
 constexpr int long_reads_max = 4;
 std::atomic<int> long_reads{0};
 

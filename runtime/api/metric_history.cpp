@@ -44,7 +44,8 @@ constexpr HistoryColumn history_columns[] = {
      [](const LoadSample& s) { return Measure{s.integration.operations_out}; }},
 };
 
-// Four significant digits are enough for a chart.
+// Returns the value as a JSON number, or null if it is missing. It is rounded to four significant
+// digits, or to a whole number from 1000 on, which is enough for a chart.
 Value measure_value(Measure measure) {
   if (!measure) return {};
   return Value::number(*measure < 1000 ? fmt::format("{:.4g}", *measure)

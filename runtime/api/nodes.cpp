@@ -66,7 +66,8 @@ Value links_json(const ClusterView& view) {
   return Value::array(std::move(links));
 }
 
-// A "branch" is one entry in a node's supervision tree, such as an actor or a worker process.
+// Returns one entry of a node's supervision tree (a "branch"), such as an actor or a worker
+// process, as JSON.
 Value branch_json(const cluster::Branch& branch) {
   Value value = to_json(
       Params{{"name", branch.name},
@@ -134,7 +135,8 @@ Value text_or_null(std::string_view text) {
   return text.empty() ? Value{} : Value::string(std::string{text});
 }
 
-// A node that has never sent a status report is assumed to use TLS if this node does.
+// Returns the URL of the node's API, or null if its address is unknown. A node that has never sent
+// a status report is assumed to use TLS if this node does.
 Value api_url_of(const doctor::SurveyedNode& node, const ClusterView& own) {
   if (node.member.api_address.empty()) return {};
   const bool uses_tls = (node.report ? node.report->view : own).api_certificate_expires != 0;

@@ -130,13 +130,15 @@ std::optional<record::Operation> operation_for_caller(const Principal& principal
   auto row = view.find_operation(id);
   const record::FenceScope own = fence_scope_of(principal);
   const bool is_foreign = row && is_outside_scope(own, view, *row);
-  // Case 1.
+  // Case 1: a committed write within the caller's scope.
   if (row && !row->outcome.refused && !is_foreign) return row;
-  // Case 2.
+  // Case 2: a call to an actor.
   if (auto called = find_call_of(principal, view, id)) return called;
-  // Case 3, or there is no row.
+  // Case 3: a rejection or a fence without a limit. A missing row also ends here.
   if (!row || !(is_foreign || record::is_limited_fence(*row))) return row;
-  // Cases 4 and 5. A limited fence that does not cover the caller's scope gives nullopt.
+  // Cases 4 and 5: the row is a fence that is limited to some collections, or another client's
+  // write. If the fences on this key cover the caller's whole scope, the key is reported as fenced.
+  // Otherwise, the result is the other client's write, or nullopt if there is none.
   const record::FenceScope fenced = record::fenced_scope(view, id);
   const auto is_fenced = [&fenced](const std::string& pattern) {
     return record::fits_any(fenced, pattern);
@@ -170,8 +172,8 @@ Result<void> check_fence_in_time(const record::StateReader& view, std::string_vi
   return {};
 }
 
-// With paired regions, a rejection gets the field "only_in_region", because the other region may
-// still apply the write.
+// Returns the response whose body is the JSON text `object`. With paired regions, a rejected or
+// fenced write gets the field "only_in_region", because the other region may still apply it.
 Response operation_response(const record::StateReader& view, const record::Outcome& outcome,
                             std::string object) {
   if (const record::Pairing pairing = record::read_pairing(view);
@@ -180,8 +182,9 @@ Response operation_response(const record::StateReader& view, const record::Outco
   return http::json_response(200, std::move(object));
 }
 
-// The read is always linearizable. An operation that is not found has therefore not been applied,
-// although a copy of the request may still be in transit.
+// Responds with the outcome of the write that has the idempotency key in the path. The read is
+// always linearizable. A write that is not found has therefore not been applied, although a copy of
+// the request may still be in transit.
 void read_operation(const CallPtr& call) {
   if (auto query = check_query(call->request, {}); !query) return call->refuse(query.error());
   read(call, {ReadLevel::linearizable, 0},
@@ -245,7 +248,9 @@ void fence_operation(const CallPtr& call) {
   }();
   if (!checked) return call->refuse(checked.error());
   const bool has_scopes = call->backend().cluster().cluster_version >= record::fence_marks_version;
-  // Without scoped fences, a token that may only call actors could cancel any write.
+  // Older cluster versions cannot limit a fence to the caller's collections and actor methods. They
+  // require the role writer, because a token that may only call actors could otherwise cancel any
+  // write.
   if (!has_scopes && !call->principal.need(Role::writer))
     return call->refuse({Errc::conflict,
                          "fencing a call requires cluster version 5. Retry the call with the same "

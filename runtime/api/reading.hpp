@@ -12,8 +12,8 @@
 
 namespace mainstay::api {
 
-// A page ends at either limit, so that one request can neither hold a view open for long nor
-// exhaust the memory.
+// A page of a list ends when it has this many bytes, or when this many rows have been scanned for
+// it. One request can thus neither hold a view open for long nor exhaust the memory.
 inline constexpr std::size_t page_bytes_max = 4 * limits::mib;
 inline constexpr std::size_t page_scanned_max = 20'000;
 

@@ -52,8 +52,8 @@ Result<RecordRestore> record_restore_of(const http::Request& request, std::strin
   return restore;
 }
 
-// The record's value is returned as a string, because it may be nested too deeply to be embedded as
-// JSON.
+// Returns one version of the record as JSON, for a dry run. Its value is given as a string, because
+// it may be nested too deeply to be embedded as JSON.
 Value restore_version_value(const record::StateReader& view, const record::Record& version) {
   return Value::object(
       {{"version", Value::number(version.version)},
@@ -67,8 +67,8 @@ bool have_equal_values(const record::Record& a, const record::Record& b) {
   return first && second && *first == *second;
 }
 
-// A key that begins with "-" must follow "--", because the command-line tool would otherwise parse
-// it as an option.
+// Returns the `mainstay` command line that performs this restore. A key that begins with "-" must
+// follow "--", because the command-line tool would otherwise parse it as an option.
 std::string restore_command_of(const RecordRestore& restore, record::Revision revision) {
   const std::string number = std::to_string(revision);
   if (!restore.key.starts_with('-'))

@@ -278,9 +278,9 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
     TRY(scan_query(view, list.collection, row, *list.query, page, next, add));
     if (auto bounds = row ? warning_about(view, *row, *list.query) : ""; !bounds.empty())
       warning = std::move(bounds);
-    // The other branch scans in key order. It is skipped if deleted records are wanted and the
-    // collection has none.
   } else if (!list.deleted || !row || row->tombstones != 0) {
+    // Without an index, the records are scanned in key order. The scan is not needed if deleted
+    // records are wanted and the collection has none.
     const auto times = list.deleted ? record::read_time_state(view) : record::TimeState{};
     std::string last;
     view.scan_records(list.collection, list.prefix, list.after,

@@ -65,9 +65,9 @@ Result<void> check_own_revision(const record::StateReader& view, const record::P
 // collection.
 bool may_list_unsent(const Principal& principal, std::string_view collection, std::string_view key,
                      const record::Record& record) {
-  // A revoked token is listed for every caller, because its tombstone reveals only the ID. The
-  // other region has not received the revocation. If the list omitted it too, the token would stay
-  // valid there.
+  // A revoked token is listed for every caller, because its tombstone reveals only the token's ID.
+  // The other region has not received the revocation, so the token would stay valid there if this
+  // list omitted it.
   if (collection == record::system_collection::tokens)
     return record.tombstone || principal.may_see(collection);
   if (collection != record::system_collection::collections) return true;

@@ -66,7 +66,8 @@ Result<std::vector<EntityTag>> entity_tags_of(std::string_view list, std::string
   }
 }
 
-// If-Match uses the strong comparison (RFC 9110, 13.1.1), so a weak tag never matches.
+// Returns the version that the header If-Match requires. If-Match uses the strong comparison (RFC
+// 9110, 13.1.1), so a weak tag never matches.
 Result<record::Version> version_to_match(std::string_view list) {
   TRY_ASSIGN(std::vector<EntityTag> tags, entity_tags_of(list, "If-Match"));
   tags.erase(std::remove_if(tags.begin(), tags.end(), [](const auto& tag) { return tag.weak; }),

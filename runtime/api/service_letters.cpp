@@ -51,8 +51,8 @@ Result<ServiceLettersRequest> service_letters_request_of(const Call& call) {
   return ServiceLettersRequest{service, list, list.need, sees_changes};
 }
 
-// The record's value is returned as a string, because it may be nested too deeply to be embedded as
-// JSON.
+// Returns the dead letter of a failed record change as JSON. The record's value is given as a
+// string, because it may be nested too deeply to be embedded as JSON.
 json::Value service_letter_value(const record::StateReader& view, dead_letters::Letter letter) {
   letter = dead_letters::with_values(view, std::move(letter));
   json::Value value = to_value(letter);
@@ -151,8 +151,9 @@ void change_service_letter(const CallPtr& call, bool is_retry) {
       write.command = mail::retry_together(view, service, std::move(rows));
     } else if (rows.size() == 1) {
       write.command = mail::discard_and_note(view, service, rows.front());
-      // The discarded letter may carry the flags "overtaken" and "superseded", which also apply to
-      // earlier letters. pass_on_mark() moves the flags to the preceding letter.
+      // The discarded letter may be marked as "overtaken" or "superseded", which warns that a retry
+      // could undo a later message. That also applies to earlier letters, so pass_on_mark() moves
+      // the mark to the preceding letter.
       record::append(write.command, mail::pass_on_mark(view, service, rows));
     } else if (record::find_outcome(view, operation)) {
       // The client has repeated the request, and its first attempt has removed the dead letter. The

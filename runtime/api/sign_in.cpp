@@ -170,7 +170,9 @@ Result<void> show_sign_in(const CallPtr& call, oidc::Provider* provider, const B
   return {};
 }
 
-// The client's redirect URI needs no check here, because the provider accepts only registered URIs.
+// Handles POST /v1/sign-in/start, and responds with the identity provider's URL and a fresh
+// verifier. The client's redirect URI needs no check here, because the provider accepts only
+// registered URIs.
 Result<void> start_sign_in(const CallPtr& call, oidc::Provider* provider,
                            const BodyLocation& location) {
   TRY_ASSIGN(const json::Value body, sign_in_body(*call, provider));

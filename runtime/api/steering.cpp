@@ -151,8 +151,7 @@ void set_paused(const CallPtr& call, const Tables& tables, bool paused) {
   const auto name = name_without_body(*call, tables, wrong_at);
   if (!name) return call->refuse(name.error(), {}, wrong_at);
   // change_rows() calls the first function on current data, and submits and audits the resulting
-  // write. The second function describes the change for a dry run. need_flows(), in
-  // name_without_body(), has checked that the caller's token may access the placements.
+  // write. The second function describes the change for a dry run.
   change_rows(
       call, (paused ? "pause " : "resume ") + std::string{tables.one}, *name,
       [&tables, name = *name, paused](const record::StateReader& view, const std::string&) {

@@ -29,6 +29,7 @@ class StrangerLimits {
   std::size_t rechecks_ = 0;
   // The number of denials that may still be recorded (a token bucket).
   std::size_t entries_ = limits::denial_entries_max;
+  // The number of denials that were skipped since the last recorded one.
   std::size_t left_out_ = 0;
   MonotonicTime counted_{};  // The time up to which `entries_` has been refilled.
 };

@@ -185,8 +185,8 @@ Response made_response(const Call& call, const NewToken& made, const record::Out
   return response;
 }
 
-// An admin that is restricted to some collections may manage only tokens whose access does not
-// exceed its own.
+// Returns true if `admin` may create or revoke `token`. An admin that is restricted to some
+// collections may manage only tokens whose access does not exceed its own.
 bool may_manage(const Principal& admin, const TokenRecord& token) {
   const auto grants = token.collections.value_or(std::vector<std::string>{"*"});
   return std::all_of(grants.begin(), grants.end(),

@@ -54,8 +54,8 @@ Value trace_item_value(const TraceStep::Item& item) {
   return value;
 }
 
-// A step combines similar events of the trace, its "items". The response counts all of them, but
-// lists only the first few.
+// Returns one step of the trace as JSON. A step combines similar events, its "items". The result
+// counts all of them, but lists only the first few.
 Value trace_step_value(const TraceStep& step) {
   constexpr std::size_t items_max = 50;
   json::Array items;

@@ -33,9 +33,9 @@ void add_turn_effects(const record::StateReader& view, const record::Commit& com
       else if (!change.collection.starts_with("hub-") && !change.collection.starts_with('_') &&
                change.collection + "/" + change.key != actor)
         effects.insert("writes to other records");
-      // The other branch handles a change in a mail collection, where the keys of messages begin
-      // with 'm'. Only a message that this actor has sent counts.
     } else if (change.kind == record::ChangeKind::put && change.key.starts_with('m')) {
+      // In a mail collection, the keys of messages begin with 'm'. Only a message that this actor
+      // has sent counts.
       const auto row = record::record_at(view, change.collection, change.key, commit.revision);
       if (row && *row && mail::row_of(change.key, (*row)->value.view()).sender == actor)
         effects.insert("messages");

@@ -318,7 +318,8 @@ void warn_about_followers(const record::StateReader& view, const std::string& re
                        release, kind)});
 }
 
-// Releases before 0.8.0 do not show notices, and do not detect documents that a restore has undone.
+// Warns about each adapter that has open notices, or is still verifying after a restore. Releases
+// before 0.8.0 do not show notices, and do not detect documents that a restore has undone.
 void warn_about_open_reports(const Context& context, const record::StateReader& view,
                              const std::string& release, PlannedChange& planned) {
   if (!upgrade::is_older(release, "0.8.0")) return;
@@ -409,10 +410,10 @@ void begin_upgrade(const CallPtr& call) {
       });
 }
 
-// Finalizing raises the cluster version and makes a rollback impossible. It is therefore rejected
-// in advance if the other region does not allow that version. The target version is the highest
-// that any node reports, because an unreachable node reports none but runs the same release as the
-// others.
+// Checks that the other region allows the cluster version to which finalizing would raise this
+// cluster. The check runs in advance, because finalizing makes a rollback impossible. That version
+// is the highest that any node reports, because an unreachable node reports none but runs the same
+// release as the others.
 Result<void> check_peer_allows_finalizing(const Call& call, const record::StateReader& view) {
   const ClusterView cluster = call.backend().cluster();
   record::ClusterVersion newest = 0;

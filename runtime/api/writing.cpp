@@ -76,7 +76,8 @@ bool reject_if_overloaded(const Call& call) {
   return !admitted;
 }
 
-// A bulk request is posted to the end of the thread's queue. The time that it waits there measures
+// Calls the handler, or rejects the request if the cluster or this thread is overloaded. A bulk
+// request is first posted to the end of the thread's queue. The time that it waits there measures
 // the thread's backlog.
 void run_unless_overloaded(const CallPtr& call, Handler handler) {
   if (reject_if_overloaded(*call)) return;

@@ -70,15 +70,16 @@ void list_zones(const CallPtr& call) {
 // readers ignore unknown keys.
 constexpr const char* zone_reservation_key = "zone-drill";
 constexpr Millis zone_reservation_lasts{15'000};
-// The isolation must start within this time. The rest of the reservation's lifetime lets the status
-// reports catch up.
+// A zone's isolation must start within this time of the request's checks. The rest of the
+// reservation's lifetime lets the nodes' status reports show the isolation.
 constexpr Millis zone_isolation_starts_within{5'000};
 
 struct Isolation {
   cluster::Zone zone;
   std::uint32_t seconds = 0;
   bool is_dry_run = false;
-  // This command fails if another drill has made a reservation since the checks.
+  // The command that stores this drill's reservation. It fails if another drill has made a
+  // reservation since the checks.
   record::Command reservation;
   MonotonicTime start_by;
 };
@@ -109,7 +110,7 @@ Result<record::Command> zone_reservation_for(const Call& call, const std::string
   return record::guarded_put(*view, upgrade::rows, zone_reservation_key, to_json(row));
 }
 
-// A drill is rejected during an upgrade, because the upgrade restarts nodes and would roll back if
+// Rejects a zone drill during an upgrade, because the upgrade restarts nodes and would roll back if
 // a zone became unreachable.
 Result<void> check_not_upgrading(Backend& backend) {
   TRY_ASSIGN(const auto view, backend.view());
@@ -157,8 +158,8 @@ void answer_isolation(const Call& call, const Isolation& isolation) {
   call.answer(http::json_response(200, json::to_text(to_json(answer))));
 }
 
-// The audit entry is written first, because this node may be unable to write once the zone is
-// isolated.
+// Isolates the zone, once its reservation is committed, and responds. The audit entry is written
+// first, because this node may be unable to write once the zone is isolated.
 void isolate_reserved_zone(const CallPtr& call, const Isolation& isolation) {
   const std::string target = fmt::format("{} for {} s", isolation.zone.name, isolation.seconds);
   write_audit(call, {"isolate zone", target, "asked", {}}, [call, isolation] {
@@ -212,7 +213,8 @@ void start_isolation(const CallPtr& call) {
                          reserve);
 }
 
-// The audit entry is written last, because an isolated node cannot write.
+// Ends the isolation on this node, which must be in the zone. The audit entry is written last,
+// because an isolated node cannot write.
 void end_isolation(const CallPtr& call) {
   if (auto query = check_query(call->request, {}); !query) return call->refuse(query.error());
   const std::string& zone = call->request.captures.at(0);

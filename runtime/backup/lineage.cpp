@@ -95,14 +95,16 @@ Result<ClusterSeen> survey_cluster(Storage& storage, ClusterId cluster) {
   for (const SetName& set : listing.sets) {
     seen.first_backup = set.taken_at;  // The list ends with the oldest backup.
     seen.last_activity = std::max(seen.last_activity, set.taken_at);
-    // The mark describes the end of the log, so it does not apply if a backup goes further.
+    // `seen.mark` holds the revisions at the end of the archived log. It does not apply if a backup
+    // goes further than that log.
     if (set.entry > seen.end) seen.mark.reset();
     seen.end = std::max(seen.end, set.entry);
   }
   TRY_ASSIGN(seen.ancestry, read_ancestors(storage, cluster));
   TRY_ASSIGN(seen.copies, read_copies(storage, cluster));
   TRY_ASSIGN(const auto retirement, read_retirement(storage, cluster));
-  // A retirement no longer counts if the cluster has archived user writes since.
+  // An operator may have retired the cluster, which gives up its data. That no longer counts if the
+  // cluster has archived user writes since.
   seen.is_retired = retirement && seen.ends_by(*retirement);
   return seen;
 }

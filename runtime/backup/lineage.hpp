@@ -31,7 +31,8 @@ struct ClusterSeen {
   WallTime first_backup{}, last_activity{};
   bool has_backup = false;
   consensus::Index end = 0;  // The last entry in its archived log or in a backup.
-  // The revisions of the last commit and of the last user write at that entry, if they are known.
+  // The revisions of the last commit and of the last user write as of the entry `end`, if they are
+  // known.
   std::optional<Mark> mark = {};
   std::vector<ClusterId> copies = {};  // Descendants that started while it was still archiving.
   bool is_retired = false;

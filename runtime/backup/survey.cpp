@@ -213,7 +213,9 @@ Result<std::string> SizeCheck::find_damage(Storage& storage,
                                            const SegmentSizes& listed, Index after) {
   // No valid encrypted file is smaller than this.
   constexpr std::uint64_t age_file_bytes_min = 200;
-  int receipts_left = 32;  // The other receipts are read in later calls.
+  // The number of receipts (the files with a segment's expected size) that this call may still
+  // read. Later calls read the others.
+  int receipts_left = 32;
   std::erase_if(known_, [&listed](const auto& one) { return !listed.contains(one.first); });
   for (auto segment = segments.rbegin(); segment != segments.rend(); ++segment) {
     if (segment->end.entry <= after || MUTANT(segment_size_ignored)) continue;

@@ -62,8 +62,8 @@ struct Base {
   bool has_other_keys = false;
   std::optional<Hole> gap;  // The gap in the log after that backup, if any.
 };
-// A backup is usable if it is complete and is encrypted for exactly the public keys in
-// `recipients`.
+// Finds the newest of `sets` that a backup service made, and checks it. That backup is usable if it
+// is complete and is encrypted for exactly the public keys in `recipients`.
 Result<Base> find_base(Storage& storage, std::vector<SetName> sets,
                        const std::vector<std::string>& recipients);
 // Lists the segments from the backup `base` to the entry `head`, or to the end of the log if that

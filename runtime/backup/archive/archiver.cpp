@@ -48,8 +48,8 @@ void Archiver::continue_after(const std::vector<SegmentName>& segments,
     found.end = {sets.front().entry, sets.front().term, sets.front().taken_at};
   }
   goal_.reset();
-  // If the repository ends where this archiver has left it, the state for merging files stays
-  // valid.
+  // If the repository ends where this archiver has left it, the totals of the small files that
+  // await merging stay valid, and are kept.
   if (found.end.entry != 0 && found.end == log_.end) {
     log_.first = found.first;
     return;
@@ -107,7 +107,8 @@ Result<bool> Archiver::save_piece(const Goal& goal) {
   }
   if (!entries) return Failure{entries.error()};
   if (entries->empty()) return fail(Errc::unavailable, "the log of this node is not available yet");
-  // If only unimportant entries remain, they are left for the next file.
+  // If the rest of the round has only state hash checks and term changes, no file is written. These
+  // entries go into the next file.
   if (entries->back().index == goal.entry && !is_worth_a_file(*entries)) return false;
   TRY(announce_downgrades(*entries));
   for (const Entry& entry : *entries) small_bytes_ += entry.bytes();

@@ -52,7 +52,7 @@ struct ArchiverParts {
   store::NodeStore* node = nullptr;
   ClusterId cluster;
   std::vector<Recipient> recipients;
-  // If it is true, save() returns after the current file.
+  // If this flag becomes true, Archiver::save() returns after the current file.
   const std::atomic<bool>* stopping = nullptr;
   std::size_t file_bytes = 4 * limits::mib;
   // A restore reads the files one by one, so many small files make it slow. Their entries are
@@ -90,8 +90,8 @@ class Archiver {
   // Returns the Mark for the end of the log, which is a fingerprint of the last commit and the
   // revision of the last user write. It is valid after a complete save().
   const Mark& mark() const { return mark_; }
-  // Supplies an earlier Mark of this cluster, so that the first save() need not read the commits
-  // before it.
+  // Supplies an earlier Mark (see mark()) of this cluster. The first save() then searches only the
+  // later commits for the last user write.
   void learn(const Mark& own) {
     if (mark_.revision == 0) mark_ = own;
   }

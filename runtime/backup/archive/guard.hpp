@@ -91,8 +91,9 @@ class Guard {
   // caller must wait and call `inspect()` again before it writes.
   Result<bool> claim(Storage& storage, consensus::Index applied);
 
-  // Returns the log entry from which backups are usable under this instance's claim. A restore must
-  // start from a backup at or after it. REQUIRES for this and the following functions: has_claim().
+  // sets_from() returns the log entry from which backups are usable under this instance's claim. A
+  // restore must start from a backup at or after it. REQUIRES for this and the following functions:
+  // has_claim().
   consensus::Index sets_from() const { return mine_ ? mine_->sets_from : 0; }
   // Raises sets_from() to `entry` by writing a further claim, if it is lower.
   Result<void> require_sets_from(Storage& storage, consensus::Index entry);

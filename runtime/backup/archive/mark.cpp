@@ -28,8 +28,8 @@ std::string fingerprint_of(const record::StateReader& view, Revision revision) {
   return fingerprint;
 }
 
-// Distinguishes user data from internal bookkeeping. Even a cluster without clients writes
-// placements, heartbeats and status reports.
+// Returns true if the change affects user data rather than internal bookkeeping. Even a cluster
+// without clients writes placements, heartbeats and status reports.
 bool changes_user_data(const record::Change& change) {
   const record::InternalCollection* internal = record::find_internal(change.collection);
   // Dead letters and actors' mail count as user data, because they hold the only copy of a message

@@ -66,7 +66,8 @@ const SetName* base_of(const Archive& archive, WallTime now, std::chrono::days w
   return base;
 }
 
-// Returns true if choosing this backup as the base makes any file dispensable.
+// Returns true if any file can be deleted once `base` is the oldest backup that must stay
+// restorable.
 bool frees_files(const Archive& archive, const SetName& base) {
   return std::any_of(archive.sets.begin(), archive.sets.end(),
                      [&base](const SetName& one) {
@@ -76,9 +77,10 @@ bool frees_files(const Archive& archive, const SetName& base) {
                      [&base](const SegmentName& one) { return one.end.entry <= base.entry; });
 }
 
-// Returns the candidates for the base that the window must not rely on. It checks the newest
-// candidate first. Each rejected candidate joins `doubtful`, so that base_of() returns the next
-// older one. The outcome for a candidate is one of these:
+// Returns the backups that cannot serve as the "base", which is the backup from which the start of
+// the retention window is restored. The newest candidate is checked first. Each rejected candidate
+// joins `doubtful`, so that base_of() returns the next older one. The outcome for a candidate is
+// one of these:
 //
 //   damaged       Doubtful. The damage is added to `pruning`.
 //   a "rescue"    Doubtful. It was made from a stopped node's disk.

@@ -29,11 +29,12 @@ using consensus::Index;
 
 namespace {
 
-// The number of segments whose marks are compared. One is not enough, because the last segment of a
-// crashed writer may have no receipt.
+// The number of segments whose marks (fingerprints of their last commit) are compared with this
+// cluster's commits. One is not enough, because the mark is stored in a segment's receipt, and a
+// crashed writer may have left its last segment without one.
 constexpr std::size_t marks_compared_max = 3;
-// A displaced cluster is reported only for this long. By then, users would have noticed that its
-// data is missing.
+// A fresh, empty cluster that has taken the place of another one in the repository reports that for
+// this long after its first backup. By then, users would have noticed that their data is missing.
 constexpr std::chrono::days displaced_notice_max{7};
 
 // Returns the clusters that this cluster may have displaced by accident. If all nodes start without
@@ -141,7 +142,8 @@ Result<void> RepositorySession::read_marks(const std::optional<SegmentName>& hea
 
 Result<void> RepositorySession::check_content(const record::StateReader& view) {
   for (const auto& [segment, mark] : std::exchange(marks_, {})) {
-    // The result is unset if the mark's commit has expired, and the mark is then accepted.
+    // A mark is a fingerprint of a segment's last commit. `is_own` is unset if this cluster's
+    // commit with that revision has expired, and the mark is then accepted.
     const auto is_own = is_own_mark(view, mark);
     if (is_own.value_or(false)) archiver_.learn(mark);
     if (is_own.value_or(true) || MUTANT(content_not_compared)) continue;
@@ -186,6 +188,7 @@ Result<void> RepositorySession::note_copies() {
   return {};
 }
 
+// Checks that the listed segments fit this node's log, and returns the node's last applied entry.
 // Every entry that an instance of this service has archived was committed, so this node has applied
 // it with the same term. A segment that contradicts this comes from another cluster.
 Result<Index> RepositorySession::check_history() {
@@ -265,8 +268,10 @@ Result<RepositorySession::Step> RepositorySession::save() {
   return Step{saved->complete ? Next::promise : Next::save, *saved};
 }
 
-// A large segment always gets a receipt, because pruning needs its checksum. The last segment of
-// each complete round also gets one, so that a restore can detect if it is missing.
+// Writes receipts, the unencrypted files that confirm a segment, for the segments just archived. A
+// large (merged) segment always gets one, because pruning needs its checksum. If the archiver has
+// finished its round (`is_complete`), the last segment also gets one, so that a restore can detect
+// if it is missing.
 Result<void> RepositorySession::write_receipts(bool is_complete) {
   const auto write = [this, is_complete](const Archiver::Written& segment) -> Result<void> {
     std::optional<Mark> mark;

@@ -107,14 +107,15 @@ class RepositorySession {
   // The path of the newest receipt, or "".
   std::string last_receipt_;
 
-  // The data that `inspect()` has collected for check_content().
+  // The data that `inspect()` has collected for check_content(): the commit fingerprints of the
+  // last segments from other writers, and the backup that a restore would start from.
   std::vector<std::pair<SegmentName, Mark>> marks_;
   std::optional<SetName> base_;
   // The last entry before the segments that another writer has added. If these segments prove
   // foreign, the fork is recorded after this entry.
   consensus::Index common_ = 0;
-  // The end of the archived log at the last comparison, and the segments that this session has
-  // written since then.
+  // `compared_to_` is the end of the archived log when check_history() last compared it with the
+  // node's log. `written_` names the segments that this session has written since then.
   consensus::Index compared_to_;
   std::set<std::string> written_;
 

@@ -23,8 +23,8 @@ class Uploads {
   Uploads(const Uploads&) = delete;
   Uploads& operator=(const Uploads&) = delete;
 
-  // With a Spool, an error from the repository is returned by a later call. Errors: already_exists,
-  // if the folder has files.
+  // Prepares the uploads. Errors: already_exists, if the folder has files. With a Spool, the upload
+  // thread does this check, and a later call returns the error.
   Result<void> begin();
   // Adds the next file. It blocks while the queue is full. Errors: those of Storage::put().
   Result<void> add(std::string content);

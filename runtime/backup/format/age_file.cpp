@@ -11,7 +11,8 @@ namespace mainstay::backup {
 
 namespace {
 
-// This limit keeps the header within the size that readers accept.
+// The maximum number of public keys for one file. It keeps the file's header within the size that
+// readers accept.
 constexpr std::size_t recipients_max = 100;
 constexpr std::size_t payload_nonce_bytes = 16;
 constexpr std::size_t chunk_bytes = 64 * limits::kib;

@@ -17,8 +17,8 @@ namespace {
 
 constexpr std::size_t catalogue_file_bytes_max = 16 * limits::mib;
 constexpr std::string_view json_suffix = ".json";
-// Receipts are stored in two levels of folders. The folders are named by log entry rather than by
-// date, because the cluster's time can be set back.
+// Receipts (the files that confirm a log segment) are stored in this many levels of folders. The
+// folders are named by log entry rather than by date, because the cluster's time can be set back.
 constexpr int receipt_folder_levels = 2;
 
 std::string catalogue_folder(ClusterId cluster) {

@@ -82,7 +82,8 @@ struct Claim {
 };
 
 std::string claim_path(ClusterId cluster, const std::string& service, std::uint64_t number);
-// Additional error: already_exists.
+// Writes the claim's file. Additional error: already_exists, if the service has a claim with that
+// number.
 Result<void> write_claim(Storage& storage, ClusterId cluster, const std::string& service,
                          const Claim& claim);
 Result<std::optional<Claim>> read_last_claim(Storage& storage, ClusterId cluster,
@@ -150,8 +151,8 @@ struct Mark {
 // A receipt is a catalogue file that confirms that a segment was written. The receipt with the
 // highest entry is called the head of the log. Not every segment has a receipt.
 std::string receipt_path(const SegmentName& segment);
-// `file` is the segment's size and checksum. It is unset if another writer stored the segment
-// first.
+// Writes the segment's receipt. `file` is the segment's size and checksum. It is unset if another
+// writer stored the segment first.
 Result<void> write_receipt(Storage& storage, const SegmentName& segment,
                            const std::optional<FileEntry>& file,
                            const std::optional<Mark>& mark = {});

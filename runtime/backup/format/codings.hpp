@@ -20,7 +20,7 @@ std::optional<std::string> bytes_of_base64(std::string_view text);
 std::string bech32(std::string_view prefix, std::string_view bytes);
 std::optional<std::string> bytes_of_bech32(std::string_view prefix, std::string_view text);
 
-// These convert only ASCII letters.
+// Return `text` in lower or upper case. Only ASCII letters are converted.
 std::string lower_case(std::string_view text);
 std::string upper_case(std::string_view text);
 

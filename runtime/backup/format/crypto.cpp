@@ -50,7 +50,8 @@ CipherPtr cipher(std::string_view key, std::string_view nonce, bool sealing) {
   return context;
 }
 
-// Returns "" if this host's OpenSSL does not permit the algorithm.
+// Returns the hash of `text` with the algorithm `kind`, or "" if this host's OpenSSL does not
+// permit that algorithm.
 std::string digest_of(std::string_view text, const EVP_MD* kind) {
   std::string digest(EVP_MAX_MD_SIZE, '\0');
   unsigned int size = 0;

@@ -6,8 +6,8 @@ namespace mainstay::backup {
 
 namespace {
 
-// For 57 MB of orders in JSON, zstd level 1 compresses by a factor of 5.2 at 235 MB/s. Level 3
-// reaches only a factor of 5.0 at 140 MB/s.
+// The zstd compression level. For 57 MB of orders in JSON, level 1 compresses by a factor of 5.2 at
+// 235 MB/s. Level 3 reaches only a factor of 5.0 at 140 MB/s.
 constexpr int packing_level = 1;
 
 }  // namespace

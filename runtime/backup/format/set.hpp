@@ -59,8 +59,9 @@ class SetWriter {
                                                              std::vector<Recipient> recipients,
                                                              const sys::Path& digest);
 
-  // Calling find_full() and then begin() is equivalent to create_increment(), but also allows the
-  // option `spool`. With `full` unset, begin() starts a full backup.
+  // The options for begin(). Calling find_full() and then begin() is equivalent to
+  // create_increment(), but also allows the option `spool`. With `full` unset, begin() starts a
+  // full backup.
   struct Options {
     sys::Path digest;
     // The digest of the full backup on which a differential backup is based. Unset for a full

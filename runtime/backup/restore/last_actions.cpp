@@ -55,7 +55,8 @@ std::vector<record::Action> rest_known_kinds(const record::StateReader& view,
   if (!view.find_collection(placement::adapters.placed)) defined.adapters.clear();
   if (!view.find_collection(placement::services.placed)) defined.services.clear();
   std::vector<record::Action> all = rest_everything(view, std::move(defined));
-  // A plan of format 1 creates no collections, and writes only to those that exist.
+  // A restore plan of format 1 (release 0.6.0) creates no collections, and writes only to those
+  // that exist.
   std::erase_if(all, [&view](const record::Action& action) {
     return action.kind == record::ActionKind::declare || !view.find_collection(action.collection);
   });

@@ -10,7 +10,9 @@ namespace mainstay::backup {
 
 namespace {
 
-// The clock of the operator's machine may be less accurate than the clocks of the nodes.
+// The tolerance for the clock of the machine that runs the restore, which may be less accurate than
+// the clocks of the nodes. A log entry may be dated this much later than that machine's current
+// time.
 constexpr std::chrono::minutes operator_clock_error_max{5};
 
 std::uint64_t unix_millis_of(WallTime time) {

@@ -130,10 +130,11 @@ Result<Rebuild> Rebuild::prepare(Storage& storage, std::vector<SecretKey> keys,
     rebuild.moment_.entry = found - 1;
   }
   TRY(rebuild.choose());
-  // This loop applies to a restore of the latest state after a backup could not be decrypted. The
-  // keys were then changed at some point, so the end of the log is encrypted for other keys too. A
-  // binary search finds the first segment that the given keys cannot decrypt. That segment is
-  // dropped here, so that a dry run shows the real restore point.
+  // Finds how much of the log the given keys can decrypt. This is needed if the latest state is
+  // requested and a backup could not be decrypted. The keys were then changed at some point, so the
+  // end of the log is encrypted for other keys too. A binary search finds the first segment that
+  // cannot be decrypted. That segment is dropped here, so that a dry run shows the real restore
+  // point.
   while (rebuild.damage_ && rebuild.damage_->code == Errc::unauthorized && !rebuild.moment_.at &&
          !rebuild.moment_.entry) {
     const std::vector<SegmentName>& segments = rebuild.plan_.segments;

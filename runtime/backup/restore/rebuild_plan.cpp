@@ -101,8 +101,9 @@ class Planner {
   std::vector<Stretch> stretches_;
 };
 
-// Prefers the backup that leads to the most up-to-date log, compared by term and then by index as
-// in a Raft election. Among backups that lead to the same log end, it prefers the latest.
+// Chooses the backup and the segments for a restore to `moment`. It prefers the backup that leads
+// to the most up-to-date log, compared by term and then by index as in a Raft election. Among
+// backups that lead to the same log end, it prefers the latest.
 Result<Plan> Planner::plan(const Moment& moment) const {
   // `to` is the last entry that the files must cover. For a time, it is the first entry known to be
   // too late, so a usable backup must end before it.

@@ -17,7 +17,8 @@ namespace mainstay::backup {
 
 namespace {
 
-// The time in a backup's name is in whole seconds, and may come from another node's clock.
+// How much later than the time in a backup's name its last write may be dated. That time is in
+// whole seconds, and may come from another node's clock.
 constexpr Millis backup_time_tolerance{2'000};
 
 // A point in the repository's history that is known from a file name.
@@ -56,7 +57,9 @@ bool time_stood_still(const std::vector<Landmark>& landmarks, const LogPoint& po
   });
 }
 
-// Compares the disk with a landmark. The disk's log must reach at least to the landmark's entry.
+// Compares the disk with a landmark, which is a point in the repository's history that a file name
+// reveals. The disk's log must reach at least to the landmark's entry.
+//
 // The first test that gives an answer decides. The tests compare the terms, then the times of the
 // last write up to that entry, and finally look for a commit with the landmark's time.
 // `time_is_unique` is false if other landmarks have the same time, so that such a commit proves
@@ -79,7 +82,8 @@ Result<Continuity::Kind> compare_at(const Landmark& landmark, bool time_is_uniqu
   // The node has itself archived this entry in the repository, so the repository's entry is its
   // own.
   if (disk.archived >= point.entry) return Kind::proven;
-  // An inexact landmark gives only an upper bound for the time, which cannot prove a divergence.
+  // An inexact landmark has the time of a backup, not of a write. That is only an upper bound for
+  // the time of the last write, and cannot prove a divergence.
   if (!landmark.is_exact)
     return entry.write_term == point.term && written <= landmark.latest_write() ? Kind::proven
                                                                                 : Kind::unproven;

@@ -75,8 +75,9 @@ class LateArrivals {
   // missing.
   void report(UndoneLog& log) const {
     if (!pairing_.is_paired()) return;
-    // A primary normally lags a little behind its peer, which needs no notice. On a standby any lag
-    // is reported, because its peer makes most of the writes.
+    // `usual_lag` is how far the received writes of the other region may lag without a notice. A
+    // primary normally lags a little. On a standby any lag is reported, because the other region
+    // makes most of the writes.
     const std::uint64_t usual_lag = is_standby_ ? 0 : pairing_.times.lease_ms;
     if (count_ != 0)
       (was_delayed_ ? log.peer_loss : log.peer_notice) = fmt::format(

@@ -45,7 +45,7 @@ Result<UrlParts> s3_endpoint_of(const StorageOptions& options) {
                     "s3." + options.region + ".amazonaws.com" +
                         (options.region.starts_with("cn-") ? ".cn" : ""),
                     ""};
-  // The value is not shown, because it may contain a password.
+  // The error below does not quote the endpoint, because it may contain a password.
   const auto parts = http_url_parts(options.endpoint);
   if (parts && trimmed(parts->path, "/").empty()) return *parts;
   return wrong_s3_setting(
@@ -53,7 +53,8 @@ Result<UrlParts> s3_endpoint_of(const StorageOptions& options) {
       "without a user name or a path");
 }
 
-// Alibaba OSS rejects path-style requests, and so does Tencent COS for buckets created since 2024.
+// Returns true if the server needs the bucket in the host name instead of the path. That applies to
+// Alibaba OSS, and to Tencent COS for buckets created since 2024.
 bool requires_virtual_host(std::string_view host) {
   return host.ends_with(".aliyuncs.com") || host.ends_with(".myqcloud.com");
 }

@@ -19,7 +19,8 @@ struct S3Profile {
   S3Credentials credentials = {};
 };
 
-// Credentials are ASCII, so dropping the byte order mark and the zero bytes also decodes UTF-16.
+// Returns the file's text without its byte order mark and its zero bytes. Credentials are ASCII, so
+// this also decodes UTF-16.
 std::string without_encoding_marks(std::string text) {
   const auto is_mark = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
   text.erase(text.begin(), std::find_if_not(text.begin(), text.end(), is_mark));
