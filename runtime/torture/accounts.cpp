@@ -127,7 +127,8 @@ std::string AccountBook::difference(std::size_t account, const json::Value& acto
   const std::int64_t last = last_number(account);
   const std::lock_guard guard{mutex_};
   const std::int64_t calls = std::ssize(numbers_.at(account));
-  // The numbers are unique, so they have no gap if the highest number equals their count.
+  // The account's acknowledged call numbers are unique, so they have no gap if the highest number
+  // equals their count.
   if (last != calls) return fmt::format("{} calls got numbers up to {}", calls, last);
   for (const auto& [field, expected] : {std::pair{"/calls", calls}, std::pair{"/ticks", calls},
                                         std::pair{"/balance", balances_.at(account)}}) {
@@ -159,8 +160,8 @@ void AccountBook::compare(Courier& courier, const std::atomic<bool>& interrupted
   }
 }
 
-// The definition raises the time limit of a turn (`turn_within`), so that a frozen node or a busy
-// machine does not make a turn fail.
+// Writes the definition of the account actor kind. It raises the time limit of one handler run
+// (`turn_within`), so that a frozen node or a busy machine does not make a handler fail.
 Result<void> define_accounts(const std::filesystem::path& services,
                              const std::filesystem::path& tool) {
   std::error_code error;

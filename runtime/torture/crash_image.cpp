@@ -216,8 +216,9 @@ Result<void> CrashImages::see_file(const RecordHeader& header, const std::string
   }
   TRY(sys::File::open(content(header.file), sys::File::Mode::create));
   live_names_[name] = header.file;
-  // A new file's name is made durable at once. Its path may lead through a directory whose rename
-  // is not durable yet. The image has the file under this path even if it loses that rename.
+  // The name of a newly created file is made durable at once. Its path may lead through a directory
+  // whose rename is not durable yet. A crash image has the file under this path even if the image
+  // loses that rename.
   names_[name] = header.file;
   // For this operation, `header.offset` holds the size of the file.
   return resize(content(header.file), header.offset);

@@ -1,12 +1,12 @@
-// The fault "crash images". It records a node's disk writes, and notes which log entries the node
-// has acknowledged at each point. Such a note is called a "promise". The fault then builds data
-// directories ("images") as power failures would have left them, and opens each with the real
-// store. No acknowledged data may be missing.
+// The part of the class Nemesis (nemesis.hpp) that injects the fault "crash images". It records a
+// node's disk writes, and notes which log entries the node has acknowledged at each point. Such a
+// note is called a "promise". The fault then builds data directories ("images") as power failures
+// would have left them, and opens each with the real store. No acknowledged data may be missing.
 //
-// `lab_` starts and kills the nodes, and CrashImages builds the images from the recording. A
-// "position" is a number of recorded disk operations. Opened holds the last log index, the term and
-// the vote that the store found in an image. view() returns a node's cluster status, and
-// supervise() restarts nodes that have exited.
+// `lab_` starts and kills the nodes, `evidence_` collects the violations, and CrashImages builds
+// the images from the recording. A "position" is a number of recorded disk operations. Opened holds
+// the last log index, the term and the vote that the store found in an image. view() returns a
+// node's cluster status, and supervise() restarts nodes that have exited.
 //
 // `struck` is the record of the injected fault. Setting its field `left_out` marks the fault as
 // skipped, and gives the reason.
@@ -112,7 +112,8 @@ std::vector<Nemesis::Promise> Nemesis::watch_promises(std::uint32_t node, Millis
         if (number_at(member, "id") != node) continue;
         promise.index = std::min(number_at(member, "match"), number_at(*seen, "commit"));
       }
-      // A leader may commit entries before its own log has them, so it promises only its term.
+      // A leader may commit entries before its own log has them. If the recorded node is the
+      // leader, only its term is therefore required to be durable.
       if (other == node) promise.index = 0;
       if (promise.index > 0 || other == node) promise.term = number_at(*seen, "term");
       // `recorded` counts the node's recorded disk operations. It is read after the response, so it
@@ -125,8 +126,10 @@ std::vector<Nemesis::Promise> Nemesis::watch_promises(std::uint32_t node, Millis
   return promises;
 }
 
-// Reports a violation if the image could not be opened, lacks the `promised` entry or term, or has
-// lost the term or vote of `before`. `where` describes the image in messages.
+// Checks one simulated power failure. Reports a violation if the resulting data directory could not
+// be `opened`, or lacks the log entry or term that the node had acknowledged (`promised`). It also
+// reports a loss of the term or vote that was durable at an earlier point (`before`). `where`
+// describes the failure in messages.
 void Nemesis::judge_image(const std::string& where, const Result<Opened>& opened,
                           const Promise& promised, const Opened& before) {
   if (!opened) {
@@ -149,9 +152,10 @@ void Nemesis::judge_image(const std::string& where, const Result<Opened>& opened
             where, opened->term, opened->vote, before.term, before.vote));
 }
 
-// Replays the recording up to several random positions. At each position, it builds one image
-// without any unsynced data and two with a random part of it. Each image must keep all promises
-// made up to that position.
+// Simulates power failures at several random positions in the recording of the node's disk writes.
+// At each position, it builds one data directory (an "image") without any unsynced data and two
+// with a random part of it. Each image must have everything that the node had acknowledged up to
+// that position, as listed in `promises`.
 void Nemesis::check_images(InjectedFault& struck, const std::vector<Promise>& promises,
                            const fs::path& base, const fs::path& recording) {
   const fs::path work = options_.directory / "images";

@@ -1,5 +1,8 @@
 // A client of the torture test that reads the change feed. It checks that it sees each change
 // exactly once and in order, whichever node responds.
+//
+// The load calls a Worker's step() repeatedly, and its finish() once at the end. `courier_` sends
+// the requests, and evidence_.wrong() reports a violation.
 #include <unordered_map>
 
 #include <fmt/format.h>

@@ -28,7 +28,7 @@ constexpr const char* cluster_name = "torture";
 constexpr std::uint16_t api_port = 7400, peer_port = 7401;  // The same on every simulated host.
 // The size of the small disk. It is a tmpfs, which uses memory only as it fills.
 constexpr std::uint64_t small_disk_bytes = 2ULL << 30U;
-// The free space that a "full" disk still has.
+// The free space that the small disk still has when the test makes it "full".
 constexpr std::uint64_t small_disk_rest = 64ULL << 10U;
 // The nodes' setting `storage.free_min`.
 constexpr std::uint64_t free_bytes_min = 16ULL << 20U;

@@ -95,7 +95,7 @@ void Load::stop() {
 }
 
 void ClusterLoad::check() {
-  // Check the remaining linearizability history.
+  // Checks the linearizability of the calls that were not yet checked during the run.
   registers_.judge_rest();
   Courier& courier = *couriers_.front();
   // This last write gives a revision that is later than all writes of the load.

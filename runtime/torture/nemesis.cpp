@@ -339,8 +339,9 @@ void Nemesis::kill_all(InjectedFault& struck) {
 void Nemesis::drain(std::uint32_t node, InjectedFault& struck) {
   Process* process = lab_.process(node);
   if (process == nullptr) return;
-  // The node's stored cluster version is read before the node stops. If it is 1 and the node exits
-  // cleanly, the node leaves `later_data_`, and may restart with the other release.
+  // `later_data_` lists the nodes whose data may be too new for the earlier release. The node's
+  // stored cluster version is read before the node stops. If it is 1 and the node exits cleanly,
+  // the node leaves that set, and may restart with the earlier release.
   const auto seen = later_data_.contains(node) ? view(node) : std::nullopt;
   const auto began = sys::monotonic_now();
   process->signal(SIGTERM);
@@ -502,9 +503,10 @@ SyncFailure fail_next_sync(Process& process, Control& control, Millis within) {
   control.sync_error = EIO;
   SyncFailure failure;
   failure.code = process.wait(within);
-  // The hook resets the field when it makes a sync fail.
+  // The hook, a library that is preloaded into the node, resets `sync_error` to 0 when it makes a
+  // sync fail.
   failure.met = control.sync_error.exchange(0) == 0;
-  // The sync may have failed only a moment ago.
+  // The sync may have failed only a moment ago, so the process gets more time to exit.
   if (!failure.code && failure.met) failure.code = process.wait(within);
   return failure;
 }

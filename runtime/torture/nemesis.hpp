@@ -159,10 +159,13 @@ class Nemesis {
   // Returns true if all nodes run this cluster version and store no data of a later one.
   bool all_have(std::uint64_t version);
 
-  // Crash images (crash_images.cpp).
-  // A log index and a term that a node has acknowledged, and that must therefore survive a crash.
+  // Crash images (crash_images.cpp) are data directories as a power failure could have left them.
+  //
+  // A Promise is a log index and a term that a node has acknowledged, and that must therefore
+  // survive a crash.
   struct Promise {
-    std::uint64_t position = 0;  // The position in the recording from which this must hold.
+    // The number of recorded disk operations from which this must hold.
+    std::uint64_t position = 0;
     std::uint64_t index = 0, term = 0;
   };
   void crash_images(InjectedFault& struck);
@@ -176,7 +179,8 @@ class Nemesis {
   // Faults that shift clocks by days or years (time_faults.cpp).
   void clock_jump(InjectedFault& struck);
   void skip_time(InjectedFault& struck);
-  // Removes any clock error, so that each node's clock is ahead by exactly `skipped_`.
+  // Removes any injected clock error. Each node's clock is then ahead of this machine's by exactly
+  // the simulated time that has passed (`skipped_`).
   void set_true_clocks();
   // For the duration `time`, checks the timestamps of new writes. It then checks the retries of
   // earlier writes.

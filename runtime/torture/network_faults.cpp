@@ -1,6 +1,10 @@
-// The part of Nemesis that injects network faults between nodes, such as partitions, packet loss
-// and delays. A Link holds the faults of one direction between two hosts. Nodes are numbered from
-// 1, and the hosts of the simulated network from 0.
+// The part of the class Nemesis (nemesis.hpp) that injects network faults between nodes, such as
+// partitions, packet loss and delays. lab_.network() is the simulated network, and a Link holds the
+// faults of one direction between two of its hosts. Nodes are numbered from 1, and the hosts from
+// 0.
+//
+// `struck` is the record of the fault that is being injected, and `struck.node` is its target.
+// idle() waits, and meanwhile restarts any node that exits.
 #include "runtime/sys/clock.hpp"
 #include "runtime/torture/nemesis.hpp"
 

@@ -5,8 +5,16 @@
 #include "runtime/torture/worker.hpp"
 
 // Implements Numbered (see worker.hpp), which generates the sequentially numbered names that a
-// client writes. It compares them with the names that the cluster lists, to find lost and
-// unexpected writes.
+// client of the torture test writes. Its Comparison checks them against the names that the cluster
+// lists, to find lost and unexpected writes. The members are:
+//
+//   tried_    the number of the last generated name
+//   dropped_  the numbers of the writes that were not applied
+//   doubted_  the numbers of the writes whose outcome is unknown
+//   made_     in a Comparison, the generator of the names
+//   next_     in a Comparison, the number that the list should have next
+//   missing_  the names of lost writes
+//   foreign_  the listed names that should not exist
 namespace mainstay::torture {
 
 std::string Numbered::name(std::uint64_t number) const {

@@ -1,5 +1,10 @@
-// The fault "overload", in which a bulk writer sends every node more writes than the cluster can
-// apply. The checks of the ordinary load show whether other clients are still served.
+// The part of the class Nemesis (nemesis.hpp) that injects the fault "overload". A bulk writer
+// sends every node more writes than the cluster can apply. The checks of the ordinary load show
+// whether other clients are still served.
+//
+// `struck` is the record of the fault, and `lab_` runs the nodes. view() returns a node's cluster
+// status, and evidence_.wrong() reports a violation. `options_.judges_timing` is false on a busy
+// machine, where the checks that depend on timing are skipped.
 #include <atomic>
 
 #include <fmt/format.h>
@@ -64,6 +69,8 @@ void Nemesis::overload(InjectedFault& struck) {
   FloodTally tally;
   http::Client client;
   std::uint32_t sent = 0, added = 0;
+  // `added` grows by one for each node in every step, and `tally.written` by one for each
+  // successful batch. Their sum is the number of batches that should have been sent.
   for (const auto until = sys::monotonic_now() + struck.fault.lasts;
        sys::monotonic_now() < until && !interrupted_; idle(flood_step))
     for (added += lab_.nodes(); sent < added + tally.written; ++sent)

@@ -162,7 +162,8 @@ class PacketSwitch::Core {
     return idle_ms_max;
   }
 
-  // If the device's queue is full, the packet is lost, as with a real network card.
+  // Delivers the packet to host `to`. If the queue of its device is full, the packet is lost, as
+  // with a real network card.
   void write(std::size_t to, std::string_view packet) {
     if (::write(ports_[to].device, packet.data(), packet.size()) < 0) ++unwritten_;
   }

@@ -1,5 +1,9 @@
-// The part of Nemesis that sets up a pair of regions. It runs the same `mainstay` commands that the
-// manual gives to operators.
+// The part of the class Nemesis (nemesis.hpp) that sets up a pair of regions, named north and
+// south. It runs the same `mainstay` commands that the manual gives to operators.
+//
+// `lab_` runs the nodes, `options_.tool` is the path of the `mainstay` program, and
+// `options_.regions` is the clients' access to both regions. insist() repeats a command until it
+// succeeds or times out.
 #include <algorithm>
 #include <system_error>
 

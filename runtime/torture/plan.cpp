@@ -170,7 +170,8 @@ std::uint32_t draw_others(const Fault& fault, std::uint32_t nodes, Random& rando
     case Ends::nobody:
       return 0;
     case Ends::one:
-      // If the target is the leader (0), its node is not known yet, so all bits are kept.
+      // `fault.node` is 0 if the fault targets the leader. That node is not known yet, so the bits
+      // of all nodes are kept.
       return fault.node == 0 ? drawn : drawn & (1U << (fault.node - 1));
     case Ends::everybody:
       return drawn;
@@ -210,8 +211,8 @@ std::vector<FaultKind> kinds_drawn(bool versions) {
   std::vector<FaultKind> kinds;
   for (std::size_t i = 0; i < fault_kinds; ++i) {
     const auto kind = static_cast<FaultKind>(i);
-    // An exercise omits the faults that earlier releases do not survive. An ordinary run omits the
-    // faults that change the cluster version.
+    // An upgrade exercise (`versions`) omits the faults that earlier releases do not survive. An
+    // ordinary run omits the faults that change the cluster version.
     const bool is_left_out = versions ? needs_one_release(kind) : need_of(kind) == Need::version;
     if (!is_left_out && !is_site_fault(kind) && kind != FaultKind::other_release &&
         kind != FaultKind::replace)
@@ -310,8 +311,9 @@ std::vector<Fault> make_plan(const PlanOptions& options) {
     fault.lasts = draw_length(fault.kind, random);
     if (has_direction(fault.kind)) fault.deaf = random.between(0, 1) == 1;
     if (options.two_programs) fault.others = draw_others(fault, options.nodes, programs);
-    // `kill_all` is too rare to reach every combination of releases by chance. The counter `mix`
-    // therefore steps through all bit masks in turn.
+    // `fault.others` is the bit mask of the nodes that restart with the other release. `kill_all`
+    // is too rare to reach every combination of releases by chance. The counter `mix` therefore
+    // steps through all bit masks in turn.
     if (options.two_programs && fault.kind == FaultKind::kill_all)
       fault.others = static_cast<std::uint32_t>(mix++ % (1U << options.nodes));
     fault.at = at;

@@ -39,12 +39,14 @@ enum class FaultKind : std::uint8_t {
   clock_step,    // Shifts a node's wall clock.
   membership,    // Removes a follower from the cluster, and adds it again when the fault ends.
   crash_images,  // Records disk writes, and checks the disks that power failures would leave.
-  // Only an exercise uses the next three faults. It alternates between `finalize` and `downgrade`.
+  // Only `mainstay upgrade exercise` uses the next three faults. It alternates between `finalize`
+  // and `downgrade`.
   finalize,   // Moves all nodes to the later release, and raises the cluster version.
   downgrade,  // Lowers the cluster version to 1, and moves nodes to the other release.
   // Drains a node and restarts it with the other release. It is never chosen at random.
   other_release,
-  // An exercise does not use the next five faults, because earlier releases do not survive them.
+  // `mainstay upgrade exercise` does not use the next five faults, because earlier releases do not
+  // survive them.
   clock_jump,  // Sets the clocks of a minority wrong by days or years.
   long_stop,   // Stops all nodes while days of simulated time pass.
   long_idle,   // Pauses all clients while days of simulated time pass.
@@ -65,8 +67,8 @@ enum class FaultKind : std::uint8_t {
   hand_over,      // Makes the primary hand its write rights (homes) over to its peer.
   take_over,      // Cuts off and kills the primary, which returns after its peer has taken over.
 };
-// The number of all kinds, of the kinds that a single-site run chooses at random, and of the kinds
-// that an exercise chooses at random.
+// The number of all kinds of fault, of the kinds that a single-site run chooses at random, and of
+// the kinds that `mainstay upgrade exercise` chooses at random.
 inline constexpr std::size_t fault_kinds = 38, drawn_kinds = 24, exercise_kinds = 21;
 std::string_view to_string(FaultKind kind);
 // Returns the kinds of fault that are chosen at random in a run, or in an exercise if `versions` is

@@ -26,8 +26,8 @@ bool Recovery::is_complete(const std::vector<json::Value>& views) {
   const auto follows = [&leader](const json::Value& view) {
     return json::number_at(view, "term") == json::number_at(*leader, "term");
   };
-  // Without such a leader, or while a node is in another term, the wait starts again with a new
-  // target.
+  // If no leader replicates to all members, or a node is in another term than the leader, the
+  // cluster has not recovered. A later call then takes a fresh commit index as the target.
   if (leader == views.end() || !std::ranges::all_of(views, follows)) {
     target_index_.reset();
     return false;

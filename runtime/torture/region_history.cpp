@@ -180,8 +180,8 @@ void RegionHistory::judge_homes(const RegionContents& contents) const {
                       fmt::format("the writes {} and {} both raised the counter to {}, without a "
                                   "take-over between them",
                                   earlier->second, id, write.count));
-    // True if the write's region failed at the end of that era, so that the write may not have been
-    // replicated in time.
+    // An era is the period between two take-overs. `left_behind` is true if the write's region
+    // failed at the end of the write's era, so that the write may not have been replicated in time.
     const bool left_behind = write.era < lost_.size() && lost_[write.era] == write.region;
     if (losers.contains(id) && !left_behind)
       evidence_.wrong(check::homes,

@@ -47,7 +47,8 @@ void RegionPair::set_down(std::uint32_t region, bool down) {
 Answer RegionPair::ask(std::uint32_t region, const Ask& request, bool counted) {
   const std::uint64_t before = changes_.at(region);
   Answer answer = courier(region).ask_quietly(request, region_patience);
-  // An even count that has not changed means that the region was up during the whole request.
+  // `changes_` counts how often the region went down or came up. An even count that has not changed
+  // means that the region was up during the whole request.
   if (counted && before % 2 == 0 && changes_.at(region) == before)
     courier(region).count(request, answer);
   return answer;

@@ -33,7 +33,8 @@ class RegisterClient final : public Worker {
     const std::size_t record = random_.between(0, registers_count - 1);
     const auto begun =
         history_.begin(timeline_.since_begin(sys::system_clock().monotonic()), record);
-    // Each window has its own records, so the known versions no longer apply.
+    // The test switches to fresh records in each time window, so the versions that this client has
+    // seen no longer apply.
     if (begun.window != window_) {
       window_ = begun.window;
       versions_.fill(0);

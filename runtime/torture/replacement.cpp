@@ -1,5 +1,9 @@
-// The step "replace" of a torture run. A follower loses its disk after the old log entries were
-// discarded. It must then receive a snapshot while the clients keep writing.
+// The part of the class Nemesis (nemesis.hpp) that runs the step "replace" of a torture run. A
+// follower loses its disk after the old log entries were discarded. It must then receive a snapshot
+// while the clients keep writing.
+//
+// `lab_` starts and kills the nodes, `courier_` sends requests, and evidence_.wrong() reports a
+// violation. `struck` is the record of the fault. Every wait ends early if `interrupted_` is set.
 #include <system_error>
 
 #include <fmt/format.h>
@@ -52,7 +56,8 @@ void Nemesis::replace(InjectedFault& struck) {
   const std::uint32_t leading = leader(replaced_within);
   // The target is the node after the leader.
   std::uint32_t node = leading % lab_.nodes() + 1;
-  // The small disk is skipped, because its mount point cannot be removed.
+  // One node's data directory is a small tmpfs for the "disk full" fault. That node is skipped,
+  // because its mount point cannot be removed.
   if (node == lab_.small_disk()) node = node % lab_.nodes() + 1;
   struck.node = node;
   lab_.kill(node);

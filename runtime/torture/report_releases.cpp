@@ -23,8 +23,8 @@ double millis_of(Micros time) {
   return static_cast<double>(time.count()) / 1000;
 }
 
-// Formats a time without responses. Times below `gap_min` are not recorded, so only that limit is
-// shown.
+// Formats a time in which no request got a response. Times below `gap_min` are not recorded, so for
+// them only that limit is shown.
 std::string gap_text(Millis gap) {
   return gap < gap_min ? fmt::format("< {} ms", gap_min.count())
                        : fmt::format("{} ms", gap.count());

@@ -20,7 +20,8 @@ namespace mainstay::torture {
 
 namespace {
 
-// These timeouts only need to detect a site that is stuck, so they leave room for a busy machine.
+// The time limits of the checks on zones and regions. They only need to detect a site that is
+// stuck, so they leave room for a busy machine.
 constexpr Millis zones_serve_within{20'000};
 constexpr Millis preferred_within{120'000};
 constexpr Millis primary_within{60'000};
@@ -170,7 +171,8 @@ void Nemesis::take_over(InjectedFault& struck) {
   idle_until(struck.from + struck.fault.lasts);
 }
 
-// Records `region` as the new primary, and waits until it accepts a write to a home.
+// Records `region` as the primary, and waits until it accepts a write to a collection that only the
+// primary may write (a "home").
 void Nemesis::await_primary(InjectedFault& struck, std::uint32_t region) {
   primary_ = region;
   const bool moved = wait_until(primary_within, [&] {

@@ -1,10 +1,11 @@
-// The part of Nemesis that injects the faults "clock jump", "long stop" and "long idle". A clock
-// jump makes the clocks of some nodes wrong. The other two faults simulate the passing of days by
-// moving every node's clock forward, while the nodes are stopped or idle.
+// The part of the class Nemesis (nemesis.hpp) that injects the faults "clock jump", "long stop" and
+// "long idle". A clock jump makes the clocks of some nodes wrong. The other two faults simulate the
+// passing of days by moving every node's clock forward, while the nodes are stopped or idle.
 //
 // `skipped_` is the total time that has been skipped, so the "true" time is this machine's clock
-// plus `skipped_`. The probe (TimeProbe) makes test writes, and checks that they carry the true
-// time.
+// plus `skipped_`. `probe_` makes test writes, and checks that they carry the true time.
+// lab_.control(node) is the shared memory through which the test sets a node's clock. `struck` is
+// the record of the fault, and `struck.fault.amount` is the shift in milliseconds.
 #include <fmt/format.h>
 
 #include "runtime/sys/clock.hpp"

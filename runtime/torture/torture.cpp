@@ -320,9 +320,9 @@ class Torture {
     nemesis.idle_until(end);
   }
 
-  // Switches all nodes from the other release to this one, back, and forward again. It measures the
-  // speed before and after each switch. Returns false if a node did not recover, and then switches
-  // no further node.
+  // Switches all nodes from the earlier release (`other_daemon`) to the later one (`daemon`), back,
+  // and forward again. It measures the speed before and after each switch. Returns false if a node
+  // did not recover, and then switches no further node.
   bool go_over_and_back(Nemesis& nemesis, const Timeline& timeline) {
     measure_speed(nemesis, timeline);
     for (const bool other : {false, true, false}) {
@@ -332,8 +332,9 @@ class Torture {
     return !interrupted_;
   }
 
-  // Raises the cluster version, lowers it again, and then switches the releases back and forward.
-  // The other release cannot start while the version is raised.
+  // Raises the cluster version and lowers it again. It then switches all nodes back to the earlier
+  // release and forward again. The earlier release cannot start while the version is raised.
+  // Returns false if the nodes did not recover from a step.
   bool finalize_and_downgrade(Nemesis& nemesis, const Timeline& timeline) {
     if (!take_step(nemesis, timeline, {FaultKind::finalize})) return false;
     if (!nemesis.struck().back().happened()) return true;
@@ -365,8 +366,8 @@ class Torture {
     return take_step(nemesis, timeline, step);
   }
 
-  // Runs one step at once. Returns false if the nodes did not recover afterwards, or if the run was
-  // interrupted.
+  // Runs one action outside the random fault plan at once, such as restarting a node with another
+  // release. Returns false if the nodes did not recover afterwards, or if the run was interrupted.
   bool take_step(Nemesis& nemesis, const Timeline& timeline, Fault step) {
     step.at = now_in(timeline);
     step.lasts = Millis{500};
@@ -455,8 +456,9 @@ class Torture {
     return {*lab_, courier, evidence_, timeline, interrupted_, wanted};
   }
 
-  // Checks that every node has loaded the hook library. A ready node has synced its files, and the
-  // hook counts each sync, so the count cannot be 0.
+  // Checks that every node has loaded the preloaded library that injects disk and clock faults (the
+  // hook). A ready node has synced its files, and the hook counts each sync, so the count cannot be
+  // 0.
   Result<void> check_hook_is_loaded() const {
     for (std::uint32_t node = 1; node <= options_.nodes; ++node)
       if (const Control* control = lab_->control(node); control != nullptr && control->syncs == 0)

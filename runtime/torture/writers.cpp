@@ -131,7 +131,8 @@ class SetWriter final : public NumberedWriter {
     compare("/v1/collections/torture-set/records", "records", "key");
   }
 
-  // Skips a name, so that its row is expected but never written.
+  // Simulates a lost write, to prove that the test can fail. It skips a name, so that the row with
+  // that name is expected but never written.
   void plant_lost_write() override { made_.next(); }
 };
 

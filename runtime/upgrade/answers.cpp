@@ -45,10 +45,10 @@ const Parts& parts_in(const Answers& answers, const std::string& read) {
 
 }  // namespace
 
-// The draw starts with all retained revisions, which are those above `floor`. When a cluster is
-// restored from a backup, its revision numbers skip a large range, so the drawn revision may have
-// no commit. The draw is then repeated in the newer half of the range. `newest` is the size of the
-// range.
+// Picks a commit from the retained revisions, which are those above `floor`, with the random number
+// `chance`. When a cluster is restored from a backup, its revision numbers skip a large range, so
+// the drawn revision may have no commit. The draw is then repeated in the newer half of the range.
+// `newest` is the size of the range.
 record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance) {
   const record::Counters counters = view.counters();
   for (std::uint64_t newest = counters.revision - counters.floor; newest > 0; newest /= 2)
@@ -80,7 +80,8 @@ std::vector<ShadowRead> shadow_reads(const record::StateReader& view, record::Re
                    revision - 1),
        salt},
       {"operation", "/v1/operations/" + percent_encode(commit->operation), salt}};
-  // If the record is deleted, a list would show other records, which may come and go.
+  // The "list" read is added only if the record exists. For a deleted record, the list would show
+  // other records, which may come and go between the reads.
   if (const auto newest = view.find_record(change.collection, change.key);
       newest && !newest->tombstone)
     reads.push_back({"list", fmt::format("{}?level=local&limit=1&prefix={}", records, key), salt});

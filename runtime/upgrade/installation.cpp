@@ -140,8 +140,9 @@ Result<std::string> Installation::rehearse(const std::string& release, Millis mo
 
 Result<void> Installation::choose(const std::string& release) {
   return change([&](Choice& choice) {
-    // If this abandons a trial, the records that the trial wrote must be rebuilt, starting from the
-    // last log entry before the trial. end_trial() clears `recompute`, so it is set afterwards.
+    // Choosing another release while this one is on trial abandons the trial. The records that the
+    // trial wrote must then be rebuilt, starting from the last log entry before the trial.
+    // `recompute` holds the index of that entry. end_trial() clears it, so it is set afterwards.
     const bool goes_back = choice.trial == release_ && release != release_;
     const std::uint64_t recompute = goes_back ? choice.applied : choice.recompute;
     choice.settled = release;

@@ -21,9 +21,9 @@ using json::Value;
 // Selects a field of a Window, either `read_us` or `write_us`.
 using Figure = std::uint64_t Window::*;
 
-// An upgrade makes up to 24 tests: three nodes, reads and writes, and four comparisons each. The
-// significance level of 2% is divided among them, which keeps false rollbacks below one in fifty
-// upgrades.
+// The p-value below which a node counts as slower. An upgrade makes up to 24 tests: three nodes,
+// reads and writes, and four comparisons each. The significance level of 2% is divided among them,
+// which keeps false rollbacks below one in fifty upgrades.
 constexpr double slower_chance = 0.02 / 24;
 constexpr double as_good_chance = 0.05;
 // Two processes of the same release may differ by this factor, so a smaller slowdown is ignored.
@@ -70,7 +70,8 @@ Series series_of(const std::vector<Window>& node, const std::vector<std::vector<
     const auto value = window.leads ? std::nullopt : relative_latency(window, others, figure);
     if (value) (window.release == release ? series.after : series.before).push_back(*value);
   }
-  // Only complete groups of windows count, so that the test is repeated once per group.
+  // Only complete groups of `windows_needed` measurements count, so that the statistical test is
+  // repeated only once per group.
   series.after.resize(series.after.size() / windows_needed * windows_needed);
   if (series.before.empty() || series.after.empty()) return series;
   series.times = std::exp(median(series.after) - median(series.before));

@@ -23,7 +23,8 @@ namespace {
 constexpr const char* first_rolling_release = "0.5.1";
 // The time that each node has to report whether the new release would start.
 constexpr Millis answer_max{30'000};
-// If the latency comparison is inconclusive, a node is monitored for up to this many times `watch`.
+// A node is normally monitored for the period `Plan::watch` after its switch. If the latency
+// comparison is inconclusive, it is monitored for up to this many such periods.
 constexpr int watch_periods_max = 4;
 // The time limit for one node's switch. It exceeds the time limit of a trial (releases.hpp), and
 // the time that a node needs to rebuild its records.
@@ -192,7 +193,8 @@ std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t no
                     upgrade_node_text(node) +
                         " timed out during its rehearsal (a trial run of the new release)");
   }
-  // Measures the nodes with the old release for one period, as a baseline.
+  // If latencies are compared, the plan waits for one `watch` period, so that the nodes are
+  // measured with the old release as a baseline.
   if (plan.window() != Millis{} && !waits_for_snapshot(plan) && !is_over(plan, plan.watch, now))
     return std::nullopt;
   if (version_needed_by(plan.to, facts)) return in_state(plan, State::lowering, now, "");
@@ -300,8 +302,8 @@ std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t 
     if (!has_recovered(facts) && !is_over(plan, step_max, now)) return std::nullopt;
     return in_state(plan, State::ended, now, plan.why, plan.cause);
   }
-  // This wait is limited, because the release that is being rolled back may be the reason why other
-  // nodes do not serve.
+  // The next node rolls back only when it is safe to stop. That wait ends after `step_max`, because
+  // the release that is being rolled back may be the reason why other nodes do not serve.
   if (!can_stop_safely(plan, facts, plan.order[plan.moved - 1]) && !is_over(plan, step_max, now))
     return std::nullopt;
   Plan further = in_state(plan, State::returning, now, plan.why, plan.cause);
@@ -441,8 +443,9 @@ Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint
                     (unfinalized_version(std::nullopt, facts)
                          ? ". To raise the cluster version, run `mainstay upgrade finalize`"
                          : ""));
-  // A downgrade gets no rehearsal or shadow reads. The older release has already served here, and
-  // need not support what a later one added.
+  // A downgrade gets neither a rehearsal (a trial run on a copy of the data) nor shadow reads (a
+  // comparison of both releases' responses). The older release has already served here, and need
+  // not support what a later one added.
   const bool is_later = is_older(plan.from, to) && !version_needed_by(to, facts);
   plan.rehearse = is_later && !wish.skip_rehearsal;
   plan.shadow_reads = is_later && !wish.skip_shadow_reads;

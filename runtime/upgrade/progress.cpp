@@ -89,8 +89,9 @@ std::optional<ReleaseFigures> figures_of(const Host& host, const std::string& re
                         median_figure(windows, &Window::memory_kib), windows.size()};
 }
 
-// A rollback waits only a limited time for a node that cannot roll back. That node may therefore
-// still run the new release after the plan has ended, so an ended plan is checked too.
+// Returns one message for each node that cannot roll back. A rollback waits only a limited time for
+// such a node. The node may therefore still run the new release after the plan has ended, so an
+// ended plan is checked too.
 std::vector<CodedText> blocked_rollbacks(const Plan& plan, const std::vector<Host>& hosts) {
   std::vector<CodedText> blocked;
   for (const Host& host : hosts)

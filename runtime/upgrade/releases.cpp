@@ -107,7 +107,8 @@ std::string next_start(Choice& choice, const std::vector<std::string>& installed
                        const std::string& boot) {
   if (!choice.trial.empty() && !contains(installed, choice.trial))
     take_back(choice, "the release is not installed on this host");
-  // The boot ID has changed, so the last run ended with a reboot and does not count.
+  // The boot ID has changed, so the trial's last run ended with a reboot of the host. That start
+  // does not count as a failure of the release.
   if (!choice.trial.empty() && choice.starts > 0 && choice.boot != boot) choice.starts -= 1;
   // The trial was started before, but never became ready.
   if (!choice.trial.empty() && choice.starts > 0 && !choice.ready)

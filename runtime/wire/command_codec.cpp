@@ -326,7 +326,8 @@ std::string seal_with_steps(const record::Batch& batch) {
   record::Batch lowered = batch;
   for (record::Command& command : lowered.commands) {
     if (!has_ranges_or_steps(command)) continue;
-    // One action is enough to name a record for the impossible condition.
+    // The rejected command keeps only its first action, which names the record for the impossible
+    // condition.
     command.actions.resize(1);
     command.checks = {{command.actions[0].collection, command.actions[0].key, never}};
   }
@@ -338,7 +339,7 @@ Result<record::Batch> read_batch(schema::SteppedBatch::Reader in, const Bytes& m
   batch.origin = NodeId{in.getOrigin()};
   batch.origin_boot = BootId{in.getOriginBoot()};
   batch.sequence = in.getSequence();
-  // The seal's format field holds the batch's cluster version.
+  // The format field of the checksum header (the seal) holds the batch's cluster version.
   batch.version = format_of(message.view());
   TRY_ASSIGN(batch.commands,
              read_list<record::Command>(
@@ -380,7 +381,8 @@ std::string encode(const record::Batch& batch) {
   std::string sealed = std::ranges::any_of(batch.commands, record::has_ranges_or_steps)
                            ? seal_with_steps(batch)
                            : seal_without_steps(batch);
-  // The seal was written with the default format. Write it again with the batch's cluster version.
+  // The checksum header (the seal) was written with the default value in its format field. Write it
+  // again with the batch's cluster version in that field.
   if (batch.version != seal_format) close_seal(SealKind::batch, sealed, batch.version);
   return sealed;
 }

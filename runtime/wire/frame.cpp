@@ -18,9 +18,10 @@ Errc known_refusal(capnp::Text::Reader name) {
 }
 
 // --- The estimated size of each body, in Cap'n Proto words of 8 bytes ---
+//
 // words_below() returns the size of a nested value. An added 1 is the tag word of a list, and an
-// added 4 is room for the name of an error code. An estimate that is too low only costs a second
-// pass.
+// added 4 is room for the name of an error code. An estimate that is too low only makes the encoder
+// run a second time, with a larger buffer.
 
 std::size_t body_words(const Hello& hello) {
   return words_of<schema::Hello> + text_words(hello.release) + text_words(hello.peer_address) +

@@ -21,8 +21,8 @@ static_assert(limits::record_value_bytes_max + 2 * record::author_bytes_max < ro
 constexpr std::size_t change_bytes_max =
     64 + limits::collection_name_bytes_max + limits::record_key_bytes_max;
 static_assert(limits::transaction_actions_max * change_bytes_max < row_bytes_max);
-// A dropped index keeps its state until its rows are deleted, so there can be more states than
-// declared indexes.
+// The limit for the number of index states in a collection's row. A dropped index keeps its state
+// until its rows are deleted, so there can be more states than declared indexes.
 constexpr std::size_t collection_indexes_max = 16 * limits::indexes_max;
 
 // Decodes a row from a copy of its bytes. The copy is aligned, and outlives the database page.
@@ -77,8 +77,9 @@ void write_stored_version(Builder out, const record::Record& row) {
 
 // --- Outcomes of operations ---
 
-// Parses a stored error code. An unknown code is an error, because this release could not repeat
-// the original response.
+// Parses the stored error code of a rejected write. An empty name means that the write was not
+// rejected. An unknown code is an error, because this release could not give a retry of the write
+// its original response.
 Result<std::optional<Errc>> read_refusal(capnp::Text::Reader name) {
   if (name.size() == 0) return std::optional<Errc>{};
   const std::optional<Errc> code = errc_of({name.begin(), name.size()});

@@ -287,7 +287,8 @@ NumberFormat NumberFormat::built_in(std::uint64_t id) {
   const auto in = [id](std::uint64_t first, std::uint64_t last) {
     return id >= first && id <= last;
   };
-  // IDs 9 and 10 are percentages. The next two groups have 0 and 2 decimal places.
+  // IDs 9 and 10 are percentages. The IDs in the two lines after them are numbers with 0 and with 2
+  // decimal places.
   if (in(9, 10)) return {.display = {.is_scaled = true}};
   if (id == 1 || id == 3 || in(37, 38)) return {.display = {0}};
   if (id == 2 || id == 4 || in(39, 40)) return {.display = {2}};

@@ -146,7 +146,8 @@ class StringsPart final : public XmlStream {
     rich_.end(name);
     return name == "si" ? strings_.add(std::exchange(text_, {})) : Result<void>{};
   }
-  // An overlong text is cut off here. The row that uses it is rejected later.
+  // An overlong string stops growing once it exceeds `row_text_bytes_max`. A row that uses it is
+  // rejected when its sheet is read.
   Result<void> on_text(std::string_view text) override {
     if (rich_.is_in_text() && text_.size() <= row_text_bytes_max) text_ += text;
     return {};
@@ -213,8 +214,8 @@ Result<std::shared_ptr<SharedParts>> SharedParts::read(Bytes bytes,
   TRY(WorkbookPart(links, *parts).parse_all(package, workbook));
   if (const std::string styles = links.part_of_type("styles"); !styles.empty())
     TRY(StylesPart(parts->formats).parse_all(package, styles));
-  // Some programs refer to this part although it is missing, because they store all texts in the
-  // cells.
+  // Some programs refer to a file of shared strings although it is missing from the archive,
+  // because they store all texts in the cells.
   if (const std::string strings = links.part_of_type("sharedStrings"); package.has(strings))
     TRY(StringsPart(parts->strings).parse_all(package, strings));
   return parts;

@@ -82,7 +82,7 @@ Result<bool> may_have_merged_ranges(Package& package, const std::string& part) {
   while (true) {
     TRY_ASSIGN(const std::string piece, read());
     if (piece.empty()) return false;
-    // The end of the previous piece is kept, because the name may span two pieces.
+    // The end of the previous piece is kept, because the word "mergeCell" may span two pieces.
     text.erase(0, text.size() - std::min(text.size(), element.size()));
     text += piece;
     if (text.find(element) != text.npos || text.find('\0') != text.npos) return true;
@@ -207,7 +207,8 @@ class StoredRows final : public XmlStream {
     return row_bytes_ > row_text_bytes_max ? row_too_long(row_) : Result<void>{};
   }
 
-  // A row or cell without a reference directly follows the previous one.
+  // Handles the start tag of a row. A row without a number (attribute `r`) directly follows the
+  // previous row. start_cell() treats a cell without a reference in the same way.
   Result<void> start_row(const Attributes& attributes) {
     const std::uint64_t number = attributes.number("r").value_or(row_ + 1);
     if (number <= row_) return damaged(fmt::format("row {} follows row {}", number, row_));

@@ -108,8 +108,8 @@ Result<void> Workbook::select_best() {
       const std::string& message = opened.error().message;
       if (!has_rows || !lacks_header(opened.error()))
         return fail(opened.error().code, fmt::format("sheet '{}': {}", sheet.name, message));
-      // Keep an error for the case that no sheet matches. Missing columns say more than an empty
-      // sheet.
+      // `no_header` is the error to report if no sheet matches. An error about missing columns is
+      // preferred to one about an empty sheet (`not_found`), because it says more.
       if (!no_header || no_header->code == Errc::not_found) no_header = opened.error();
       continue;
     }

@@ -32,8 +32,8 @@ void inspect_online(client::Session& session, const Run& run, Millis interval,
   evidence.nodes = doctor::nodes_seen(before, query_cluster(session, run.status_wait(), true));
 }
 
-// Fetches a node's own findings. The leader is preferred, because its copy of the stored state is
-// the most recent.
+// Fetches the findings of the checks that a node runs on the cluster's stored state. The leader is
+// preferred, because its copy of that state is the most recent.
 Result<std::vector<doctor::Problem>> ask_for_findings(client::Session& session, const Run& run,
                                                       const doctor::Evidence& evidence) {
   const cluster::ClusterView* leader = doctor::leader_view(evidence);
@@ -54,8 +54,8 @@ Result<std::vector<doctor::Problem>> ask_for_findings(client::Session& session, 
 std::vector<doctor::Problem> inspect_stored_state(client::Session& session, Run& run,
                                                   doctor::Evidence& evidence) {
   const doctor::Fetch fetch = [&run](const std::string& target) { return run.get(target); };
-  // The advice for a node that is down depends on whether an upgrade is in progress. A failure to
-  // read that is ignored, because the default advice is still valid.
+  // Reads whether an upgrade is in progress, because the advice for a node that is down depends on
+  // that. A failed read is ignored, because the default advice is still valid.
   static_cast<void>(doctor::collect_upgrade(fetch, evidence));
   if (auto findings = ask_for_findings(session, run, evidence)) return *std::move(findings);
   doctor::collect_stored_state(fetch, evidence);

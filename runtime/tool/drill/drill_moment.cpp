@@ -57,8 +57,9 @@ Result<int> drill_moment(const Run& run, const DrillOptions& options) {
     const auto done = practise_moment(run, options, *source, scratch);
     if (!done) return end_drill(run, options, "moment", at, done.error());
     const json::Value moment = backup::figures_of(*done, run.world.clock.monotonic() - began);
-    // Even a successful restore fails the drill if a backup file is corrupted, if some writes
-    // cannot be restored, or if the latest data belongs to a later cluster.
+    // Even a successful restore fails the drill if a backup file is corrupted (`damage`), if some
+    // writes cannot be restored (`hole`), or if the latest data belongs to a later cluster
+    // (`successor`).
     std::string problem = source->damage->empty() ? done->damage : *source->damage;
     if (problem.empty()) problem = loss_text(*source, source->rebuild.plan().hole);
     if (problem.empty()) problem = source->successor;

@@ -27,9 +27,11 @@ namespace mainstay::tool {
 
 namespace {
 
-// A test collection to which only the holder of the default home may write.
+// A test collection with the conflict rule `home_region`. Only the region that holds the default
+// home (the right to write) may write to it.
 constexpr const char* home_probes = "drill-home-probes";
-// If the tool is killed, the link resumes by itself after this time.
+// The body of the request that pauses replication between the regions. If the tool is killed,
+// replication resumes by itself after these 60 seconds.
 constexpr const char* drill_pause_body = R"({"seconds":60})";
 
 struct RegionDrillOptions {
@@ -180,8 +182,9 @@ class RegionDrill {
     return await_duties(primary_);
   }
 
-  // Waits until all of `duties_` work in the region `side`. After a move, only heartbeats since the
-  // start of that move count, because older ones came from the other region.
+  // Waits until all adapters and services in `duties_` work in the region `side`. After a hand-over
+  // has moved them there, only heartbeats since the start of that hand-over count, because older
+  // heartbeats came from the other region.
   Result<void> await_duties(const Side& side) const {
     std::string obstacle;
     const auto all_work = [&](const RegionStatus&) {
@@ -230,7 +233,8 @@ class RegionDrill {
     return text_of(probe, "region");
   }
 
-  // Waits until `to` accepts writes to the default home, and checks that `from` rejects them.
+  // Confirms a hand-over. Waits until the region `to` is the primary, and checks that it accepts a
+  // write that only the primary may make. The region `from` must reject the same write.
   Result<void> confirm_move(const Side& from, const Side& to) const {
     TRY(pair_.wait_for(to, "become the primary",
                        [](const RegionStatus& now) { return now.is_primary && now.has_lease; }));
@@ -323,8 +327,8 @@ class RegionDrill {
                        "/v1/conflicts/" + http::percent_encode(id) + "/drop", "{}");
   }
 
-  // After a failed step, the test records may be missing or unreachable, so errors are then
-  // ignored.
+  // Deletes the test records. If an earlier step of the drill has failed, the records may be
+  // missing or unreachable, so errors are then ignored.
   void remove_probes() {
     const bool has_passed = drilled_.problem.empty();
     for (const char* collection : {probes, home_probes}) {
@@ -380,7 +384,8 @@ Result<int> drill_region(Run& run, RegionDrillOptions options) {
     const std::string problem = drill.run().problem;
     if (is_ended()) print_notice(run, problem);
   }
-  // The comparison takes longest, so it comes after the homes have returned.
+  // Comparing the regions' data is the slowest step, so it runs only after the original primary has
+  // got its write rights back.
   if (drill.drilled().problem.empty()) drill.compare();
   return end_drill(run, options.common, "region", began, drill.drilled(),
                    region_drill_text(drill.drilled().figures));

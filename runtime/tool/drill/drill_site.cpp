@@ -206,6 +206,7 @@ class Site {
   std::unique_ptr<client::Session> session_with(std::vector<config::Endpoint> endpoints) const {
     client::Options options{std::move(endpoints), token_};
     options.pause_max = ask_every;
+    // The session pauses between retries through pause(), so that Ctrl-C can interrupt it.
     return std::make_unique<client::Session>(std::move(options), run_.world.clock,
                                              [this](Millis time) { pause(time); });
   }
@@ -230,6 +231,7 @@ class Site {
       pause(ask_every);
     }
   }
+  // Sleeps for `time`, and then throws Ended if a signal has interrupted the drill.
   void pause(Millis time) const {
     run_.world.pause(time);
     stop_if_ended();

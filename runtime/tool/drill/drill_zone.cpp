@@ -32,8 +32,9 @@ namespace {
 constexpr std::uint32_t zone_drill_seconds_min = 5;
 constexpr Millis zone_write_every{50};
 constexpr Millis zone_attempt_max{1'000};
-// The drill waits this long before it asks the isolated nodes to end the isolation early. Otherwise
-// that request could reach a node before the message that starts the isolation.
+// When the drill is interrupted, it waits this long before it asks the isolated nodes to end the
+// isolation early. Otherwise that request could reach a node before the message that starts the
+// isolation.
 constexpr Millis zone_start_arrives_within{1'000};
 constexpr Millis zone_end_attempt_max{5'000};
 constexpr Millis zone_rejoin_max{120'000};
@@ -61,6 +62,7 @@ Result<json::Value> ask_for_isolation(Run& run, const ZoneDrillOptions& options,
   return object_of(reply);
 }
 
+// Runs one drill. The caller calls start() and then finish().
 class ZoneDrill {
  public:
   ZoneDrill(Run& run, const ZoneDrillOptions& options, client::Session& session)
@@ -80,7 +82,8 @@ class ZoneDrill {
         if (const auto endpoint = config::parse_endpoint(node.address))
           survivors_.push_back(*endpoint);
     }
-    // Behind a load balancer, the tool may be unable to reach single nodes.
+    // If no node outside the zone has responded, the session's endpoints are used. Behind a load
+    // balancer, the tool may be unable to reach single nodes.
     if (survivors_.empty()) survivors_ = session_.endpoints();
     auto started = [this]() -> Result<void> {
       while (written_ < writes_before_isolation) TRY(write_next());
@@ -233,6 +236,8 @@ class ZoneDrill {
                             options_.zone, zone_rejoin_max.count() / 1000));
   }
 
+  // Checks that the cluster holds every acknowledged test record with the right value. Sets
+  // `stored_` and `lost_`.
   Result<void> verify_writes() {
     std::set<std::string> missing = acknowledged_;
     const auto listed = each_item(run_, collection_target(probes) + "/records?prefix=" + prefix_,

@@ -28,7 +28,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// This limit applies separately to accepted messages and to rejected messages.
+// The number of example messages that one check prints. The limit applies separately to accepted
+// messages and to rejected messages.
 constexpr std::size_t shown_messages_max = 3;
 constexpr std::size_t fetched_messages_max = 20;
 
@@ -36,7 +37,7 @@ struct AdapterCheckOptions {
   std::string file, sample, type;
 };
 
-// The values are the exit codes.
+// The result of one check. The value of the worst result is the command's exit code.
 enum class CheckResult : std::uint8_t { ok = 0, warning = 1, error = 7 };
 
 // Returns true if the settings configure this message type in one of the named arrays of TOML
@@ -60,8 +61,10 @@ class AdapterCheck {
   bool check_connection();  // Returns false if the connection has failed.
   // Checks the database tables that the adapter reads and writes.
   void check_tables();
+  // Tries the mappings on the first messages that wait in the external system.
   void check_waiting_messages();
   Result<void> check_sample(const AdapterCheckOptions& options);
+  // Reports the outbound operations that new exports would send for the current records.
   void check_exports();
   // Prints the report, and returns the exit code of the worst result.
   int finish() const;

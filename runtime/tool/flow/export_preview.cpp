@@ -22,7 +22,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// The limit applies to each collection separately.
+// The copying of a collection stops when its values reach this size. The limit applies to each
+// collection separately.
 constexpr std::size_t copied_bytes_max = 128 * limits::mib;
 
 // An in-memory copy of some of the cluster's collections. Commits change only the copy.
@@ -66,9 +67,9 @@ class ClusterCopy final : public cluster::Port {
 Result<void> ClusterCopy::load(const std::string& collection) {
   if (loaded_.contains(collection)) return {};
   auto& keys = loaded_[collection];
-  // The copy needs a declaration before it accepts writes. That declaration has only indexes, and
-  // only if this is one of the hub's standard collections. All other settings are left out, so that
-  // even the copy of a ledger accepts the plain writes below.
+  // The copy must declare the collection before it accepts writes. The declaration is empty, except
+  // that one of the hub's standard collections gets its indexes. All other settings are left out,
+  // so that even the copy of a ledger accepts the plain writes below.
   json::Array indexes;
   for (const integration::DeclaredCollection& standard : integration::canonical_collections())
     if (standard.name == collection)

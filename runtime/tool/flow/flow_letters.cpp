@@ -71,10 +71,10 @@ Result<int> change_letter_group(Run& run, const std::string& adapter, const std:
                   http::percent_encode(group), verb);
   TRY_ASSIGN(const json::Value plan, post_json(run, target + "?dry_run=true", ""));
   if (run.plan) return print_planned_action(run, plan);
-  // One request may change only part of the group, so it is repeated until none remains. Each
-  // request passes the revision that the dry run reported, and affects only dead letters that have
-  // not changed since that revision. A replayed letter that fails again is thus not selected a
-  // second time, and the loop ends.
+  // One request may change only part of the group, so the request is repeated until no dead letter
+  // remains. Each request passes the revision that the dry run reported, and affects only dead
+  // letters that have not changed since that revision. A replayed letter that fails again is thus
+  // not selected a second time, and the loop ends.
   const std::string body = fmt::format(R"({{"revision":{}}})", number_at(plan, "revision"));
   std::uint64_t changed = 0;
   for (bool has_more = true; has_more;) {

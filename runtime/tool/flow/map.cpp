@@ -88,8 +88,9 @@ struct Trial {
 Trial try_document(const Mapping& mapping, const json::Value& document,
                    integration::MapContext context, bool strict, FoundPaths& paths) {
   Trial trial{daemon::try_mapping(mapping, document, std::move(context))};
-  // A mapping skips the documents that it is not meant for, and those may have any fields. `paths`
-  // is therefore updated only if the mapping rejects the document or produces something.
+  // `paths` records which of the mapping's input fields occur in any sample document. A mapping
+  // skips the documents that it is not meant for, and those may have any fields. `paths` is
+  // therefore updated only if the mapping rejects the document or produces something.
   if (trial.outcome.find("refused") != nullptr || !items_at(trial.outcome, "records").empty() ||
       !items_at(trial.outcome, "effects").empty())
     integration::note_paths(mapping, document, paths);

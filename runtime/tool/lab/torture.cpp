@@ -30,9 +30,10 @@ namespace fs = std::filesystem;
 
 constexpr int not_passed = 1;
 
-// The nodes keep the outcome of each write for two days, so their data grows throughout a run. One
-// of the test cluster's disks is in memory, so that growth uses up memory. A longer run is
-// therefore split over several clusters that run one after another.
+// The maximum time for which one test cluster runs. The nodes keep the outcome of each write for
+// two days, so their data grows throughout a run. One of the test cluster's disks is in memory, so
+// that growth uses up memory. A longer run is therefore split over several clusters that run one
+// after another.
 constexpr double one_cluster_minutes_max = 20;
 constexpr Millis cleans_up_within{90'000};
 constexpr std::uint64_t verdict_bytes_max = 64ULL << 20U;
@@ -99,10 +100,10 @@ std::vector<torture::TortureOptions> clusters_of(const torture::TortureOptions& 
   return clusters;
 }
 
-// Runs one cluster of a split run in a child process, because a run changes the state of its
-// process. The child is another `mainstay torture` with this cluster's options. Returns the verdict
-// from the child's torture.json. The child's output goes to a .txt file next to the cluster's
-// directory.
+// Runs one of the clusters into which a long test is split, and returns its verdict (the content of
+// torture.json). Running a test changes the state of the process, so the cluster runs in a child
+// process, which is another `mainstay torture`. The child's output goes to a .txt file next to the
+// cluster's directory.
 Result<json::Value> run_apart(const torture::TortureOptions& one) {
   const fs::path output_file = one.directory.string() + ".txt";
   torture::Command command;

@@ -216,8 +216,8 @@ class Export {
     if (has_decimals_) print_decimal_point_notice(run_);
     if (!options_.csv && !options_.columns.empty())
       print_notice(run_, "--columns has no effect, because the format is not CSV");
-    // A resumed file does not record when or from which collection its first part was written. The
-    // tool cannot check whether that part is still current, so it warns the user.
+    // A file that --resume continues does not say when or from which collection its first part was
+    // exported. The tool cannot check whether that part is still current, so it warns the user.
     if (held.records != 0)
       print_notice(
           run_,
@@ -263,8 +263,9 @@ class Export {
   }
 
   // Makes an extra pass over all records before a CSV export. With `finds_columns`, it adds a
-  // column for each field. With --spreadsheet, it also shows each column's values to its
-  // SheetColumn, which decides from them which cells need an apostrophe.
+  // column for each field. With --spreadsheet, it also passes each value to the formatter of its
+  // column (a SheetColumn). The formatter decides from these values which cells need a leading
+  // apostrophe, which stops a spreadsheet from converting them.
   Result<void> survey(bool finds_columns) {
     if (!finds_columns && !options_.spreadsheet) return {};
     const auto add = [&](const std::string& name, const json::Value& member) {

@@ -30,7 +30,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// Half of the request size limit, which leaves room for the JSON around the writes.
+// The maximum size of the writes in one batch. It is half of the request size limit, which leaves
+// room for the JSON around the writes.
 constexpr std::size_t batch_bytes_max = limits::http_body_bytes_max / 2;
 
 struct ImportCommand {
@@ -111,7 +112,8 @@ class Import {
       } else if (!item->is_skipped) {
         TRY(add(std::move(*item)));
       }
-      // The position must not move past a held-back entry, which is not written yet.
+      // The entries in `held_` are not written until the end of the file. The position from which
+      // an interrupted import resumes must not move past them.
       if (held_.empty()) go_to(source_.position());
     }
     return send_all();
@@ -251,7 +253,8 @@ Result<int> check_repeated_import(Run& run, const ImportCommand& options,
   if (before.refused != 0) print_notice(run, "to try the refused lines again, use --restart");
   if (!options.source.ledger) TRY(reject_changed(run, options, review, before.ended));
   review.print_notices();
-  // Ledger entries never change, so no revision needs to be saved.
+  // For records, the current revision is saved as `ended`, so that the next repetition looks for
+  // changes after it. Ledger entries never change, so a ledger needs no such revision.
   if (options.source.ledger) return print_tally(run, options, tally);
   TRY_ASSIGN(before.ended, newest_revision(run));
   if (const auto kept = position_file.write(before, options.source.collection); !kept)
@@ -336,7 +339,8 @@ Result<int> import_file(Run& run, ImportCommand options) {
   ImportReview review{run, options.source, collection};
   // To resume, the lines of the earlier run are read again and compared with the stored records.
   if (from.items != 0) {
-    // `pass` tells the review about each skipped item, so that it can note the differing ones.
+    // `pass` is called for each line that the earlier run imported. It lets the review note the
+    // lines that differ from their stored records.
     const auto pass = [&](ImportItem& item) -> Result<void> {
       TRY(review.look_up(item));
       source.fit_to_stored(item);
@@ -356,7 +360,8 @@ Result<int> import_file(Run& run, ImportCommand options) {
       return check_repeated_import(run, options, position_file, review, from, source.skipped());
   }
   TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));
-  // An interrupted import keeps its starting revision. Otherwise this is a new import.
+  // `began` is the cluster's revision at the start of the import. An interrupted import keeps its
+  // value, and any other import starts at the current revision.
   if (from.began == 0 || from.ended != 0) from.began = newest;
   from.ended = 0;
   return Import{run, options, std::move(source), review, position_file, from, newest}.all();

@@ -1,6 +1,6 @@
-// The part of ImportSource that converts the cells of a table to JSON values, starting at
-// read_cells(). A table is a CSV file or a sheet of an Excel workbook. Only a workbook says which
-// cells are numbers (is_number_cell()) and how it displays them (display_of()).
+// The part of the class ImportSource (import_source.hpp) that converts the cells of a table to JSON
+// values, starting at read_cells(). A table is a CSV file or a sheet of an Excel workbook. Only a
+// workbook says which cells are numbers (is_number_cell()) and how it displays them (display_of()).
 //
 // The file has three kinds of functions:
 //
@@ -8,6 +8,17 @@
 //   check_…, note…   change no value, but add a "note", which is a warning for the user about a
 //                    cell that a spreadsheet may have damaged
 //   fit_to_stored()  restores the types of fields from the stored record, using keep_type()
+//
+// They use these members:
+//
+//   options_         the command's options, and the declaration of the collection
+//   reader_          the table that is being read
+//   position_        the progress in the file; `lines` is the number of the current line
+//   displays_        the number format of each cell of the current row of a workbook
+//   notes_           the notes, by topic
+//   code_columns_    the workbook columns in which a code was seen
+//   unused_columns_  the columns that are not imported
+//   has_text_cells_  true if the file comes from `mainstay export --spreadsheet`
 //
 // A note can be conditional, because later rows may confirm or refute a suspicion. notices()
 // decides at the end which notes are shown.
@@ -116,6 +127,8 @@ Result<json::Value> ImportSource::value_of_cell(const std::string& column,
   return is_number_cell(column) ? json::parse(field) : typed(column, field);
 }
 
+// Adds the warning `notice` under `topic`. If the topic already has a warning, only `line` is added
+// to that warning, unless `line` is 0.
 ImportSource::Note& ImportSource::note(const std::string& topic, std::string notice,
                                        std::uint64_t line) {
   const auto [at, is_new] = notes_.try_emplace(topic, Note{std::move(notice)});
@@ -128,6 +141,8 @@ ImportSource::Note& ImportSource::note(const std::string& topic, std::string not
   return one;
 }
 
+// Adds a warning about the cell `field`. `what` describes the problem. If `line` is 0, the current
+// line is named.
 ImportSource::Note& ImportSource::note_cell(const std::string& column, const std::string& field,
                                             const std::string& what, std::uint64_t line) {
   if (line == 0) line = position_.lines;
@@ -170,6 +185,8 @@ Result<void> ImportSource::read_quantity(const std::string& column, json::Value&
   return {};
 }
 
+// Returns true if the column holds codes, such as item numbers. That is the key column, a column
+// whose name suggests codes, or any column of a ledger except `data` and the posting time.
 bool ImportSource::is_code(const std::string& column) const {
   return column == options_.key || names_code(column) ||
          (options_.ledger && column != "data" && column != options_.time_column);
@@ -197,6 +214,8 @@ void ImportSource::check_codes(const json::Value& value, bool has_dimensions) {
   }
 }
 
+// Warns about the date cells of a workbook row, which may be converted codes or may hide a time of
+// day.
 void ImportSource::check_dates(const text::TableRow& row) {
   for (const std::size_t at : row.dates) {
     const std::string& title = std::get<text::Table>(reader_).columns()[at];
@@ -424,6 +443,8 @@ bool ImportSource::keep_type(const std::string& column, json::Value& cell,
   return true;
 }
 
+// Gives the fields of a table row the types that they have in the stored record with the same key,
+// and restores the key field.
 void ImportSource::fit_to_stored(ImportItem& item) {
   const json::Value* stored = item.stored.find("value");
   if (stored == nullptr || !is_table()) return;
@@ -431,10 +452,11 @@ void ImportSource::fit_to_stored(ImportItem& item) {
   const json::Value given = value;
   if (!value.is(json::Type::object)) {
     keep_type("value", value, stored);
-    // In a table with only the columns "key" and "value", each cell holds a record's whole value,
-    // so an object is left unchanged. In any other table, each field of the object is adjusted.
   } else if (options_.key != "key" || std::get<text::Table>(reader_).columns().size() != 2 ||
              !std::get<text::Table>(reader_).column("value")) {
+    // Each field of the object is adjusted. The condition above excludes a table with only the
+    // columns "key" and "value". There, each cell holds a record's whole value, so an object is
+    // left unchanged.
     for (auto& [column, cell] : std::exchange(value.members(), {}))
       if (keep_type(column, cell, stored->find(column)))
         value.members().emplace_back(std::move(column), std::move(cell));

@@ -1,7 +1,10 @@
-// The part of ImportSource that opens the file and chooses its reader. The file is an Excel
-// workbook, a text table such as CSV, or a sequence of JSON documents. Unless the user names the
-// format, the file's extension and its `beginning` decide. The beginning is the first piece that is
-// read. A pipe cannot be read twice, so that piece is kept and passed on to the reader.
+// The part of the class ImportSource (import_source.hpp) that opens the file of `mainstay import`
+// and chooses its reader, `reader_`. The file is an Excel workbook, a text table such as CSV, or a
+// sequence of JSON documents. Unless the user names the format, the file's extension and its
+// `beginning` decide. The beginning is the first piece that is read. A pipe cannot be read twice,
+// so that piece is kept and passed on to the reader.
+//
+// ImportSource::note() adds a warning for the user under a topic.
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
@@ -21,7 +24,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// Leaves room for a value of the maximum size that is pretty-printed.
+// The maximum size of one JSON document in the file. It leaves room for a record value of the
+// maximum size that is pretty-printed.
 constexpr std::size_t document_bytes_max = 4 * limits::record_value_bytes_max;
 
 Result<std::shared_ptr<std::istream>> open_file(const std::string& path) {
@@ -65,7 +69,9 @@ bool is_workbook(const ImportOptions& options, std::string_view beginning) {
          (ending == ".xlsx" && (beginning.empty() || beginning.starts_with("\xD0\xCF")));
 }
 
-// A ZIP archive is read from its end, so the content of a pipe must be stored first.
+// Returns random access to the bytes of a workbook. A workbook is a ZIP archive, which is read from
+// its end, so the content of a pipe must be stored first. `piece` is the part that was already
+// read.
 Result<workbook::Bytes> workbook_bytes(const ImportOptions& options, std::string piece,
                                        const text::Source::Read& read) {
   std::error_code error;
@@ -83,6 +89,8 @@ Result<workbook::Bytes> workbook_bytes(const ImportOptions& options, std::string
                          }};
 }
 
+// Returns the settings for reading a table. The key column and the columns of --as-json and
+// --columns must exist.
 text::TableForm imported_table_form(const ImportOptions& options) {
   text::TableForm form = options.table;
   form.required = {options.key};
@@ -111,6 +119,7 @@ Result<std::string> check_encoding(const ImportOptions& options, std::string_vie
 
 }  // namespace
 
+// Opens the file, or `in` if its name is "-", and creates the reader for its format.
 Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in) {
   if (options.ledger && options.key == "key") options.key = "id";
   std::shared_ptr<std::istream> stream{&in, [](std::istream*) {}};
@@ -162,6 +171,8 @@ Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in)
   return noted(std::move(result));
 }
 
+// Opens one sheet of an Excel workbook as a table. `workbook_bytes_` counts the bytes that are read
+// afterwards, for the progress display.
 Result<ImportSource> ImportSource::open_workbook(ImportOptions options, std::string beginning,
                                                  const text::Source::Read& read) {
   TRY_ASSIGN(workbook::Bytes bytes, workbook_bytes(options, std::move(beginning), read));
@@ -183,6 +194,8 @@ Result<ImportSource> ImportSource::open_workbook(ImportOptions options, std::str
   return source;
 }
 
+// Creates the source for the table `opened`. It finds the columns that are not imported, and
+// enables the detection of totals rows (`report_`) unless --keep-totals is set.
 Result<ImportSource> ImportSource::of_table(ImportOptions options, Result<text::Table> opened) {
   if (!opened) {
     const bool no_key = opened.error().message.starts_with("there is no column '" + options.key);
@@ -191,7 +204,8 @@ Result<ImportSource> ImportSource::of_table(ImportOptions options, Result<text::
                     (no_key ? ". Use --key to name the column that contains the keys" : ""));
   }
   ImportSource result{std::move(options), std::move(*opened)};
-  // Names may be given in another letter case than the file has.
+  // The user may give a column name in another letter case than the file has. as_written() returns
+  // the file's spelling.
   const auto& table = std::get<text::Table>(result.reader_);
   const auto as_written = [&](const std::string& name) {
     return table.columns()[*table.column(name)];

@@ -134,7 +134,8 @@ void ImportReview::compare(const ImportItem& item, const std::string& field,
   if (has_both && *after == *before) return;
   const bool becomes_text = has_both && after->is(json::Type::string) &&
                             !before->is(json::Type::string) && !before->is(json::Type::null);
-  // A field that becomes text and also changes its value is reported under both headings.
+  // A field that becomes text is reported as `retypes`. It is also reported as `changes`, unless
+  // the text spells the old value, as "12" does for 12.
   const bool is_same = becomes_text && after->text() == json::to_text(*before);
   const auto add = [&](Effect effect) {
     std::pair topic{field, effect};

@@ -39,6 +39,8 @@ std::string at_line(std::uint64_t line) {
   return "line " + std::to_string(line) + ": ";
 }
 
+// Returns a warning if the row has a date that is written as text in a local format. In a CSV file,
+// only indexed columns are checked. Returns "" if there is no such date.
 std::string text_date_notice(const text::Table& table, const text::TableRow& row,
                              const ImportOptions& options) {
   const auto date = std::ranges::find_if(row.fields, [&](const std::string& field) {
@@ -183,6 +185,8 @@ Result<json::Value> ImportSource::typed(const std::string& column, const std::st
   return json::Value::number(with_point ? *with_point : *with_comma);
 }
 
+// Converts a table row to a JSON object, and parses the cells of the --as-json columns. Fails for a
+// totals row, and for a key that a spreadsheet has shortened.
 Result<json::Value> ImportSource::object_of(text::TableRow row) const {
   const std::string location = at_line(row.line);
   const auto& table = std::get<text::Table>(reader_);
@@ -297,7 +301,8 @@ Result<std::optional<ImportSource::Line>> ImportSource::read_line() {
     displays_ = row->displays;
     line.number = row->line;
     is_number_ = row->is_number;
-    // If the key cell is merged too, the rows are one record, so no quantity is duplicated.
+    // A merged cell repeats its number in each of its rows, which would duplicate an amount. If the
+    // key cell is merged too, the rows are one record, so nothing is duplicated.
     if (!repeats_merged_cell(table, *row, options_.key)) {
       line.repeats_quantity = options_.ledger && repeats_merged_cell(table, *row, "quantity");
       for (const std::size_t at : row->merged)
@@ -338,6 +343,7 @@ Result<bool> ImportSource::has_more() {
   return ahead_.has_value();
 }
 
+// Sets the item's key, write and idempotency key from the line. An error rejects only this line.
 Result<void> ImportSource::fill(ImportItem& item, const Line& line) {
   const std::string& found = line.text;
   auto object = json::parse(found);
@@ -352,7 +358,9 @@ Result<void> ImportSource::fill(ImportItem& item, const Line& line) {
     item.key = key->text();
   if (item.key.empty() && line.verdict.doubt.empty())
     return fail(Errc::invalid_argument, "the key field '" + key_name + "' is missing or empty");
-  // Release 0.5 imported such a row. Rejecting it after hashing keeps its saved positions valid.
+  // Release 0.5 imported a row that consists of totals as a record. The row is rejected only here,
+  // after its line was added to the position's hash, so that the positions which that release saved
+  // stay valid.
   if (!options_.keep_totals && is_table() &&
       text::is_full_totals_row(labelled_fields(*object, key_name)))
     return fail(Errc::invalid_argument,

@@ -107,7 +107,8 @@ class ImportSource {
     std::string text;   // The content as JSON text, also for a row of a table.
     std::string fault;  // See ImportItem::fault.
     // The remaining fields do not affect `text`. The saved position contains a hash of `text`,
-    // which must stay the same between releases.
+    // which must stay the same between releases. `verdict` says whether the row is a record, or a
+    // total or remark. The `ignored_…` fields describe remarks in cells beside the table.
     text::RowVerdict verdict = {};
     std::string ignored_fault = {};
     std::vector<std::string> ignored_columns = {};

@@ -155,7 +155,7 @@ Result<void> ImportWriter::send(const Items& items, Round round) {
     // that write.
     if (items.size() == 1) {
       Error why = std::move(outcomes).error();
-      // Removes the position within the request.
+      // Removes the position of the write within the request from the node's error message.
       why.message.erase(0, offset_after(why.message, "/operations/0: "));
       refused_.emplace_back(items[0], std::move(why));
       return {};

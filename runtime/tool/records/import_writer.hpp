@@ -43,8 +43,8 @@ class ImportWriter {
         changes_{run, options.collection} {}
 
   // Writes a batch. On success, every item is written, was already stored, or was rejected and
-  // skipped. No key may occur twice, because a batch does not guarantee any order. Fails if a
-  // rejected line stops the import, or if the cluster cannot accept writes at the moment.
+  // skipped. No record key may occur twice, because a batch does not guarantee any order. Fails if
+  // a rejected line stops the import, or if the cluster cannot accept writes at the moment.
   Result<void> write(const std::vector<ImportItem>& items);
   // Handles a rejected line. With `keep_going`, it reports and counts the line. Otherwise, it
   // returns `why` as an error, followed by `others`, which describes the state of the other lines.
@@ -63,8 +63,9 @@ class ImportWriter {
     // Resends lines that were rejected, or that an earlier import wrote and that have changed
     // since. The key also depends on `Begin::first`, so earlier imports have not used it.
     again,
-    // Resends lines whose outcome in `again` may stem from an interrupted run of this import. The
-    // key depends on `Begin::again` instead.
+    // Resends lines whose outcome in the round `again` may be a stored outcome from an interrupted
+    // run of this import. The idempotency key depends on `Begin::again`, the revision at which this
+    // run began.
     anew,
   };
   using Items = std::vector<const ImportItem*>;
@@ -91,7 +92,7 @@ class ImportWriter {
   const bool keep_going_;
   // Reads the collection's change feed, to find out whether a record has changed since a write.
   Changes changes_;
-  // The items for the next round.
+  // The items that must be sent again with a different idempotency key, in the next Round.
   Items again_;
   // The hashes of the existing keys that this run overwrites.
   std::unordered_set<std::uint64_t> replaced_;

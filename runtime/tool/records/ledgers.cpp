@@ -64,8 +64,9 @@ Result<json::Array> collect(Run& run, const std::string& member, const std::stri
     warning = print_page_warning(run, reply, warning);
     TRY_ASSIGN(const json::Value page, object_of(reply));
     const json::Array& more = items_at(page, member);
-    // If `limit` is exactly `list_records_max`, a node may ignore it and return all totals at once.
-    // It obeys any lower limit, so the request is repeated with the maximum minus one.
+    // If `limit` is exactly `list_records_max`, a node may ignore it and return all totals of a
+    // --by query at once. It obeys any lower limit, so the request is repeated with the maximum
+    // minus one.
     if (more.size() > wanted - items.size() && page_max == limits::list_records_max) {
       --page_max;
       continue;

@@ -84,7 +84,8 @@ class RecordLines {
   std::vector<Row> rows_;
 };
 
-// Sends a trial request, and returns the node's warning about the index bounds, or "".
+// Sends a trial request with the index bounds (--value, --from and --to). Returns the node's
+// warning about these bounds, or "".
 Result<std::string> bounds_warning(Run& run, ListOptions options) {
   if (options.value.empty() && options.from.empty() && options.to.empty()) return std::string{};
   options.where.clear();

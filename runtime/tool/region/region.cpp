@@ -148,7 +148,8 @@ Result<int> export_unsent(Run& run, const RegionOptions& options) {
   }));
   print_notice(run, "exported " + count_text(count, "record") +
                         " that the other region has not acknowledged");
-  // The first page is requested again to read a flag that each_item() does not pass on.
+  // Reads the flag `may_lack_deletions`. each_item() passes on only the records, so the first page
+  // is requested again.
   TRY_ASSIGN(const json::Value page, run.get(target));
   if (flag_at(page, "may_lack_deletions"))
     print_notice(run,

@@ -33,12 +33,14 @@ namespace mainstay::tool {
 namespace {
 
 constexpr int recheck_rounds_max = 8;
-// A round is "quiet" for a candidate if the item has not changed in either region since it was last
-// read. A difference is reported after this many quiet rounds in a row. One is not enough, because
-// a short-lived item could have been created and be about to be deleted.
+// An item that differs between the regions is read again in several rounds. A round is "quiet" if
+// the item has not changed in either region since it was last read. A difference is reported after
+// this many quiet rounds in a row. One is not enough, because a short-lived item could have been
+// created and be about to be deleted.
 constexpr int quiet_rounds_needed = 2;
-// Rechecking takes two requests for each item, so it proceeds in batches. It stops after the batch
-// in which the number of differences reaches `listed_differences_max`.
+// The items that differ are read again in batches of this size, because each item takes two
+// requests. The comparison stops after the batch in which the number of confirmed differences
+// reaches `listed_differences_max`.
 constexpr std::size_t recheck_batch_size = 2'000;
 constexpr std::size_t listed_differences_max = 1'000;
 
@@ -252,7 +254,8 @@ class RegionComparer {
   }
 
  private:
-  // Runs phase 1. It compares the declarations, and then the contents of each collection.
+  // Lists all items in both regions, and adds the items that differ to `candidates_`. It compares
+  // the declarations, and then the contents of each collection.
   Result<void> list_all(const std::vector<std::string>& wanted) {
     std::array<DeclaredCollections, 2> declared;
     std::map<std::string, ItemStates> declarations;
@@ -285,8 +288,8 @@ class RegionComparer {
     return list_both(listed_balances, collection);
   }
 
-  // Reads the two regions' lists alternately, so that only about one page of unmatched items is
-  // kept in memory.
+  // Compares one list of the two regions, and adds the items that differ to `candidates_`. The two
+  // lists are read alternately, so that only about one page of unmatched items is kept in memory.
   Result<void> list_both(const ListedKind& kind, const std::string& collection) {
     std::map<std::string, ItemStates> unmatched;
     // The paging cursor of each region. It is "" before the first page, and nullopt after the last.

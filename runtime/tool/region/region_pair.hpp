@@ -45,7 +45,8 @@ class RegionPair {
   // Waits until each region has merged all writes that the other region had committed at the time
   // of the call.
   Result<void> catch_up() const;
-  // After this call, a deferred signal (see held_signals.hpp) does not interrupt a wait.
+  // After this call, a signal such as Ctrl-C that HeldSignals has deferred does not interrupt
+  // wait_for().
   void ignore_signals() { stops_on_signal_ = false; }
 
  private:

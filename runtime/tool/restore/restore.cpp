@@ -100,8 +100,9 @@ Result<backup::Rebuilt> read_records(const Run& run, const config::Config& confi
   return rebuild.run([&] { return store::RowImport::begin(options, run.world.random); });
 }
 
-// Returns the writes that pause the adapters and services. All nodes of a plan must make the same
-// writes, so a plan's list of definitions is used instead of the files on this host.
+// Returns the writes that pause the adapters and services. `plan` is the plan file with which
+// several nodes restore the same state, or null. All these nodes must make the same writes, so the
+// plan's list of definitions is used instead of the files on this host.
 std::vector<record::Action> pause_actions(const Run& run, const config::Config& config,
                                           const record::StateReader& view,
                                           const RestorePlan* plan) {
@@ -139,7 +140,9 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   TRY_ASSIGN(const auto keys, backup::read_key_file(options.selection.identity));
   const ClusterId origin = source.rebuild.plan().set.cluster;
   backup::Clusters later = successors_of(*source.repository, origin);
-  // `later` could grow between the restores of two nodes, which would then write different rows.
+  // `later` lists the clusters that earlier restores created from this one. That list could grow
+  // between the restores of two nodes, which would then write different rows. It is therefore used
+  // only for a single node.
   if (!is_single_node && !later.empty()) {
     later.clear();
     print_notice(run,
@@ -148,7 +151,8 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   }
   backup::UndoneLog log = backup::read_undone_log(*source.repository, keys, origin, restored,
                                                   source.moment, last, later);
-  // All nodes of a plan must read the same log, so a temporary error fails the restore.
+  // All nodes that share a plan file must read the same log, so a temporary error fails the
+  // restore.
   if (log.error && log.error->code == Errc::unavailable) return Failure{*log.error};
   if (log.error)
     print_notice(
@@ -173,7 +177,9 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
                  "has started, run `mainstay token revoke {0}`",
                  id));
   std::vector<record::Action> rows;
-  // The rows are added only for newer backups, so that release 0.7.0 restores the same state.
+  // The rows that list the outbound operations sent after the restore point are returned only for a
+  // backup of cluster version 5 or later. Release 0.7.0 thus restores the same state from an older
+  // backup.
   constexpr std::uint32_t data_format_of_version_5 = 6;
   if (source.rebuild.manifest().data_format >= data_format_of_version_5)
     for (auto& [key, row] : log.operations) rows.push_back(std::move(row));
@@ -201,10 +207,12 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   const backup::Position offered =
       plan != nullptr ? plan->offered : backup::archived_position(*source.repository, origin);
   TRY_ASSIGN(const backup::Rebuilt rebuilt, read_records(run, config, source.rebuild));
-  // A drill, which is a trial restore with null `options`, replaces no data and has no
-  // --accept-loss. It therefore ignores the warning that the backup may come from a clone.
+  // `source.rival` is the warning that the backup may come from a clone of the cluster. A drill,
+  // which is a trial restore with null `options`, replaces no data and has no --accept-loss. It
+  // therefore ignores that warning.
   if (options == nullptr) source.rival.clear();
-  // The loss is checked again, because a corrupted file is detected only when it is read.
+  // `loss` describes the writes that the new cluster lacks. It is determined again after the
+  // import, because a corrupted file is detected only when it is read.
   std::string loss = cluster_loss(source, rebuilt.hole);
   if (plan != nullptr) TRY(check_loss_is_planned(*plan, missing_since_plan(*plan, source)));
   if (plan != nullptr) TRY(check_loss_is_planned(*plan, loss));
@@ -233,7 +241,8 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
     std::vector<record::Action> actions = pause_actions(run, config, view, plan);
     // A plan file of format 1 gets only the writes that pause the adapters and services.
     if (plan != nullptr && plan->format == 1) return actions;
-    // The rows are added only if their collection exists, or if one of `actions` declares it.
+    // The rows in `undone` are added only if their collection exists, or if one of `actions`
+    // declares it.
     if (!undone.empty() &&
         (view.find_collection(undone[0].collection) ||
          std::ranges::count(actions, undone[0].collection, &record::Action::key) != 0))
@@ -350,10 +359,10 @@ Result<std::string> planned_loss(const Run& run, const RestorePlan& plan,
   return plan.loss;
 }
 
-// Runs `restore cluster`. It checks the plan file, the data directory and the expected loss before
-// it writes anything. A dry run prints its preview before the loss is checked, so that the user
-// sees the preview even if the restore would be refused. The founder is the plan's node with the
-// lowest ID.
+// Runs `restore cluster`. It checks the plan file, the data directory and the expected data loss
+// before it writes anything. A dry run prints its preview before the loss is checked, so that the
+// user sees the preview even if the restore would be refused. The "founder" in the calls below is
+// the plan's node with the lowest ID, which creates the cluster.
 Result<int> run_restore(const Run& run, RestoreOptions options) {
   TRY_ASSIGN(const config::Config config, configuration_of(run, options.configuration));
   std::optional<RestorePlan> plan;
@@ -383,7 +392,8 @@ Result<int> run_restore(const Run& run, RestoreOptions options) {
   return report_restored(run, config, source, restored, plan.has_value());
 }
 
-// A plan needs only the node IDs, so it can be written on a machine that is not a node.
+// Returns the configuration for `restore plan`. A plan needs only the node IDs. With --nodes, the
+// configuration is built from these IDs, so the command can run on a machine that is not a node.
 Result<config::Config> configuration_for_plan(const Run& run, const RestoreOptions& options) {
   if (options.nodes.empty()) return configuration_of(run, options.configuration);
   config::Config config;

@@ -211,7 +211,8 @@ Result<OverwrittenWrites> OverwrittenWrites::find(Run& run, const std::string& c
   if (moment.at) {
     found.at_ = *moment.at;
   } else {
-    // Conflicts are ordered by time, so use the time just before the first commit that is undone.
+    // The restore point is an idempotency key, but conflicts are ordered by time. The time just
+    // before the first commit that the restore undoes is used instead.
     TRY_ASSIGN(const std::uint64_t revision, revision_at(run, moment));
     const auto undone = next_commit(run, revision).value_or(std::nullopt);
     if (!undone) return found;
@@ -242,7 +243,8 @@ Result<std::optional<json::Value>> OverwrittenWrites::correct(
   if (newest == newest_.end()) return in_history;
   const Loser& loser = newest->second;
   TRY_ASSIGN(const VersionByTime own, version_at(run, collection_, key, at_));
-  // The local history has a later version from before the restore point, so that version counts.
+  // The local history has a version that was written after the losing write and by the restore
+  // point. That version is the value to restore.
   if (own.written > loser.written) return in_history;
   TRY_ASSIGN(const json::Value conflict, run.get("/v1/conflicts/" + loser.conflict));
   const json::Value* lost = json::find(conflict, "/loser");

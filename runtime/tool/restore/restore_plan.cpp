@@ -118,8 +118,9 @@ Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
   if (files.end.entry > plan.archive_end)
     return fmt::format("the plan ends with entry {}, but the repository now has entries up to {}",
                        plan.archive_end, files.end.entry);
-  // The archive has not grown. Writes may still exist after a gap in the log, or in a later cluster
-  // that was restored from this one. A plan that already accepts a loss skips that check.
+  // The archived log has not grown since the plan was made. Writes may still exist after a gap in
+  // the log, or in a later cluster that was restored from this one. A plan that already accepts a
+  // loss is not checked for such writes.
   if (!plan.loss.empty()) return std::string{};
   return files.hole ? loss_text(latest, files.hole) : latest.successor;
 }

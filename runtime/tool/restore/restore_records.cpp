@@ -146,7 +146,8 @@ Result<backup::Moment> wanted_moment(const Run& run, const RecordsOptions& optio
 // send messages and write other records. A restore takes back only the state, so those other
 // effects would remain. The command therefore refuses such a restore unless --state-only is given.
 
-// Returns the `check` argument of check_undone_turns(), which has one of three forms:
+// Returns the argument `check` of check_undone_turns(), which tests whether an actor's handler did
+// more than change its state after the restore point. The result has one of three forms:
 //
 //   null                            No check is needed, because the collection is not an actor
 //                                   kind or because --state-only is given.
@@ -186,8 +187,9 @@ Result<void> check_undone_turns(Run& run, const std::string& kind, const std::st
           " had timers, messages or other writes. To restore the state alone, add --state-only");
 }
 
-// Returns the record's current value, or its last value if it is deleted. Without --state-only, it
-// fails if an actor of a deleted kind wrote that last value, because its turns cannot be checked.
+// Returns the value that the restore undoes. That is the record's current value, or its last value
+// if it is deleted. Without --state-only, the function fails if an actor of a deleted kind wrote
+// that last value, because the side effects of that actor's handler cannot be checked.
 Result<json::Value> undone_value(Run& run, const RecordsOptions& options,
                                  const RecordToRestore& record, const json::Value& check) {
   if (record.version != 0) return json::parse(record.now);
@@ -303,6 +305,7 @@ Result<int> restore_record(Run& run, const RecordsOptions& options) {
 
 // --- Restoring a collection ---
 
+// Finds the earlier values of the changed records in the history that the running cluster keeps.
 Result<Past> past_by_history(Run& run, const RecordsOptions& options,
                              const backup::Moment& moment) {
   TRY_ASSIGN(const std::uint64_t revision, revision_at(run, moment));
@@ -324,6 +327,7 @@ Result<Past> past_by_history(Run& run, const RecordsOptions& options,
   return past;
 }
 
+// Finds the earlier values of the changed records by comparing the whole collection with a backup.
 Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
   // The hash of each current record. A key that the backup lacks remains here, and is a new record.
   std::map<std::string, Hash128, std::less<>> now;
@@ -350,7 +354,8 @@ Result<Past> past_by_backup(Run& run, const RecordsOptions& options) {
   TRY(inspect_backup(run, options.source, options.scratch, [&](const record::StateReader& view) {
     warn_of_late_peer(run, options, view);
     view.scan_records(options.collection, "", "", visit);
-    // A named cluster may be the other region, which has its own revisions.
+    // The backup's revision is used only without --cluster. A cluster that the user names may be
+    // the other region, which has its own revisions.
     if (options.source.selection.cluster.empty()) past.revision = view.counters().revision;
   }));
   TRY(read);

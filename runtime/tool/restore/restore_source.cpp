@@ -219,7 +219,8 @@ Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreS
   TRY_ASSIGN(chosen.sets, find_sets(repository, source.selection, &closed));
   const auto all = backup::survey_clusters(repository);
   if (!source.selection.cluster.empty()) {
-    // The other clusters are only a hint, so their problems do not stop a restore.
+    // The user has named a cluster. The other clusters in the repository are needed only for a
+    // notice, so a failure to survey them does not stop the restore.
     if (all)
       note_later_clusters(repository, *all, chosen);
     else
@@ -238,11 +239,12 @@ Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreS
     return std::ranges::count(chosen.sets, one.cluster, &SetName::cluster) == 0;
   });
   const ClusterSeen* latest = backup::find_default(clusters);
-  // The first related cluster, which is the running one, is preferred to the default.
+  // `source.related` starts with the running cluster. That cluster is preferred to the default.
   for (const ClusterSeen& one : clusters)
     if (!source.related.empty() && one.cluster == source.related.front()) latest = &one;
-  // The user must choose if there is no default. An unreadable cluster may be the right one, so it
-  // forces a choice too, unless the related clusters are known.
+  // The user must choose a cluster if there is no default. A cluster with an unreadable folder
+  // (`closed`) may be the right one, so it forces a choice too, unless the caller has limited the
+  // candidates with `source.related`.
   if (latest == nullptr || (!closed.empty() && source.related.empty())) {
     std::string choices = clusters_text(clusters);
     for (const ClusterId cluster : closed) choices += ", " + to_string(cluster) + " (not readable)";
@@ -282,8 +284,8 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   TRY_ASSIGN(ChosenCluster chosen, choose_cluster(*repository, source));
   if (!chosen.notice.empty()) print_notice(run, chosen.notice);
   std::vector<SetName>& sets = chosen.sets;
-  // If a clone was denied the use of the repository, `common` is the last entry that both had
-  // archived.
+  // A clone is a second cluster with the same ID, for example from a copied disk. If such a cluster
+  // was denied the use of the repository, `common` is the last log entry that both had archived.
   const auto common =
       backup::read_refusal(*repository, sets.front().cluster).value_or(std::nullopt);
   if (common) print_notice(run, refused_cluster_text(*common));
@@ -297,8 +299,8 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   // True if the user gave no restore point. If the user has named a backup, that backup is then
   // restored alone, without later log entries.
   const bool is_set_alone = moment_text(asked).empty();
-  // True if the user asks for the latest data, or for a time after a successor took over. This
-  // cluster's backups lack the successor's writes.
+  // True if the user asks for the latest data, or for a time after a cluster that was restored from
+  // this one had taken over. The chosen cluster's backups lack the writes of that successor.
   const bool misses_successor = chosen.succeeded_at && source.selection.set.empty() &&
                                 (is_set_alone || (asked.at && *asked.at > *chosen.succeeded_at));
   if (!source.selection.set.empty() && is_set_alone) moment.entry = sets.front().entry;
@@ -317,8 +319,8 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   TRY_ASSIGN(backup::Rebuild rebuild,
              backup::Rebuild::prepare(*repository, std::move(keys), std::move(sets),
                                       std::move(moment), std::move(watcher)));
-  // Entries after `common` may come from the clone, unless the user has chosen a log with
-  // --history.
+  // Two clusters with this ID have the same log only up to the entry `common`. Later entries may
+  // come from the wrong one, unless the user has chosen a log with --history.
   const bool may_be_clone =
       common && source.history == 0 && last_entry.value_or(rebuild.plan().end.entry) > *common;
   return OpenedSource{std::move(repository),

@@ -63,7 +63,8 @@ Result<void> WriteBack::send() {
   return records.empty() ? Result<void>{} : write(records);
 }
 
-// If the transaction is rejected as invalid, this bisects it to find the invalid records.
+// Writes the records in one transaction. If the transaction is rejected as invalid, this bisects it
+// to find and skip the invalid records.
 Result<void> WriteBack::write(std::span<const RecordToRestore> records) {
   const auto reply = send_write(run_, {http::Method::post, "/v1/transactions",
                                        transaction_of(collection_, records), "application/json"});

@@ -152,7 +152,7 @@ std::uint32_t number_of(int fd, off_t size_before_call = -1) {
     if (known[i].inode == status.st_ino && known[i].device == status.st_dev) return known[i].number;
   char path[PATH_MAX];
   const bool ours = path_of(fd, path);
-  // When the table is full, it is cleared. Each file then gets a new ID on its next use.
+  // When the table `known` is full, it is cleared. Each file then gets a new ID on its next use.
   if (known_count == files_max) known_count = 0;
   known[known_count++] = {status.st_dev, status.st_ino, ours ? next_file : 0};
   if (!ours) return 0;
@@ -161,8 +161,8 @@ std::uint32_t number_of(int fd, off_t size_before_call = -1) {
   return next_file++;
 }
 
-// Removes a file from the table before it is unlinked, because another file may reuse its inode.
-// The caller must hold the lock.
+// Removes a file from the table `known` before it is unlinked, because another file may reuse its
+// inode. The caller must hold the lock.
 void forget(const char* path) {
   struct stat status {};
   if (::lstat(path, &status) != 0) return;
