@@ -12,8 +12,8 @@ namespace {
 // This many bytes cost about as much as one additional write.
 constexpr std::size_t bytes_per_write = 2 * limits::kib;
 static_assert(2 * bytes_per_write * WritePace::burst_work_max <= limits::gateway_buffer_bytes_max);
-// On a saturated host, a write can take several times WritePace::log_time after it leaves its
-// queue.
+// Under overload, expire() drops a queued write up to this long before its deadline. On a saturated
+// host, a write can still take several times WritePace::log_time after it leaves its queue.
 constexpr Millis finishing_time{500};
 
 // Returns the cost of a write in WritePace's unit, which is one small write.
@@ -49,6 +49,9 @@ void WriteQueues::release(MonotonicTime now) {
       send(pace, std::move(writes.front()), now);
 }
 
+// Passes a write to `operations_`, and charges its work to the window of `pace`. When the write
+// completes, its slot goes to `applied_` on success, and to `abandoned_` if the outcome is unknown.
+// After any other error, the slot is freed at once.
 void WriteQueues::send(WritePace& pace, QueuedWrite write, MonotonicTime now) {
   const Slot slot{&pace, work_of(write), now};
   pace.sent(slot.work, now);

@@ -16,7 +16,7 @@ namespace mainstay::requests {
 
 struct QueuedWrite {
   record::Command command;
-  std::size_t bytes = 0;  // Its size, plus the cost of its schema checks expressed in bytes.
+  std::size_t bytes = 0;  // The command's size, plus the cost of its schema checks in bytes.
   MonotonicTime added;
   MonotonicTime deadline;
   OutcomeHandler done;  // It is called exactly once, and must not call the queues.
@@ -52,12 +52,14 @@ class WriteQueues {
     WritePace pace;
     std::deque<QueuedWrite> writes = {};
   };
-  // The share of its class's window that one sent write occupies.
+  // The room that one sent write occupies in its class's window. The window limits how much work of
+  // a class may be sent but not yet applied. WritePace maintains it.
   struct Slot {
     WritePace* pace = nullptr;
     std::size_t work = 0;
     MonotonicTime sent_at;
-    // For an abandoned write, an upper bound (exclusive) on its batch's sequence number.
+    // Set if the client has timed out. The sequence number of the write's batch is below this
+    // value.
     std::uint64_t sequence_end = 0;
   };
   void send(WritePace& pace, QueuedWrite write, MonotonicTime now);

@@ -157,7 +157,8 @@ bool ChangeTrackers::begin(Index applied) {
   return !receivers_.empty();
 }
 
-// An unreadable row gets a wrong hash, which the backup detects when it checks the state hash.
+// If the old value cannot be decoded, the note gets a zero hash. The backup detects that wrong hash
+// when it checks the state hash.
 void ChangeTrackers::note(std::uint8_t table, std::string_view key, std::string_view old) {
   rows_ += static_cast<char>(table);
   append_little(rows_, static_cast<std::uint16_t>(key.size()));

@@ -82,7 +82,8 @@ class ChangeTrackers {
   std::mutex mutex_;  // guards inboxes_
   std::vector<std::weak_ptr<ChangeInbox>> inboxes_;
 
-  // The state of the current flush.
+  // The state of the current flush: the inboxes of the running trackers, the last log entry before
+  // the flush, and the encoded notes about its rows.
   std::vector<std::shared_ptr<ChangeInbox>> receivers_;
   consensus::Index before_ = 0;
   std::string rows_;

@@ -110,9 +110,9 @@ Result<void> move_to_evidence(const path& directory, Incarnation incarnation,
   return sys::remove_durably(directory / snapshots_name);
 }
 
-// An installation has three steps. The snapshot is staged in records.next/, the log is reset to
-// start at it, and switch_records() renames records/ away and records.next/ into its place.
-// `way_out` is the standard advice for corrupted data.
+// A snapshot installation has three steps. The snapshot is staged in records.next/, the log is
+// reset to start at it, and switch_records() renames records/ away and records.next/ into its
+// place. This function finds out from the directories at which step a crash occurred.
 Result<void> settle_records(const RecordStoreOptions& options, Index log_start) {
   const path& directory = options.data_directory;
   const bool staged = present(directory / next_records_name);

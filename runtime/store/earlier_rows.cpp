@@ -58,9 +58,9 @@ Result<void> EarlierRows::update(const std::string& position) {
   return status_;
 }
 
-// Moves the notes to `rows_`. Only the first note of a row after `moment_` is kept, because it has
-// the value that the copy needs. Rows that the copy has passed, or that sort after the table's last
-// row, are not needed.
+// Moves the old row values that the flusher has queued in `notes_` to `rows_`. Only a row's first
+// note after the start of the copy (`moment_`) is kept, because it has the value that the copy
+// needs. Rows that the copy has passed, or that sort after the table's last row, are not needed.
 void EarlierRows::take_notes() {
   std::vector<Note> notes;
   {

@@ -29,11 +29,12 @@ namespace {
 // adjacent free pages.
 constexpr std::size_t flush_piece_rows = 320;
 constexpr std::size_t flush_piece_bytes = limits::mib;
-// The worst case for a flush. The smallest row takes about 64 bytes in memory, and can cost a page
-// of 4 KiB on the disk.
+// The most disk space that a flush can need for each byte of a memory table. The smallest row takes
+// about 64 bytes in memory, and can cost a page of 4 KiB on the disk.
 constexpr std::uint64_t disk_bytes_per_table_byte = 64;
-// A table that gains `busy_keys_per_tick` keys in each tick stays active for up to
-// `active_ticks_max` ticks.
+// tick() normally requests a flush of the active table at once. If the table gains at least
+// `busy_keys_per_tick` keys in each tick, that flush is postponed for up to `active_ticks_max`
+// ticks.
 constexpr std::size_t busy_keys_per_tick = 128, active_ticks_max = 5;
 // If a flush makes no progress for this many ticks, the applier is blocked. This is how the replica
 // detects a failed disk.
@@ -175,8 +176,9 @@ Result<MemoryRows> Flusher::rows_over(const lmdb::Txn& txn) {
   return published_;
 }
 
-// The limit is slightly more than two full tables (17/8), so that a single view holding two tables
-// does not slow down the other views.
+// Adds up the flushed tables that read views still keep in memory. The limit is slightly more than
+// two full tables (17/8), so that a single view holding two tables does not slow down the other
+// views.
 bool Flusher::may_pin() {
   const Guard guard{mutex_};
   std::size_t pinned = 0;

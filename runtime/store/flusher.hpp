@@ -140,7 +140,7 @@ class Flusher {
   bool follows_full_table_ = false;
   // The largest table that the free disk space allows.
   std::size_t fitting_bytes_ = small_table_bytes;
-  std::size_t active_ticks_ = 0;  // The age of the active table.
+  std::size_t active_ticks_ = 0;  // The number of ticks since the active table was begun.
   std::size_t keys_at_tick_ = 0;  // The active table's key count at the last tick.
 
   // The last step that was published, frozen, flushed, and included in a checkpoint.
@@ -154,7 +154,8 @@ class Flusher {
   std::size_t rows_flushed_ = 0;
   std::size_t stalled_ticks_ = 0;  // The ticks since the last piece was written.
   std::size_t holders_ = 0;        // The number of callers in between_flushes().
-  // Both are set only during with_whole_commits().
+  // with_whole_commits() sets these flags while it runs. The first limits a memory table to
+  // `small_table_bytes`. The second makes each flush a single LMDB commit.
   bool keeps_tables_small_ = false, commits_whole_ = false;
 
   record::Counters flushed_;        // The counters as of the last complete flush.

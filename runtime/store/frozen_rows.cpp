@@ -19,14 +19,14 @@ Error copy_cancelled() {
 
 }  // namespace
 
-// --- the applier ---
+// --- called by the thread that applies log entries ---
 
 void RecordStore::Impl::cancel_copies() {
   const std::lock_guard guard{mutex};
   for (const auto& copy : copies) copy->cancel(copy_cancelled());
 }
 
-// --- the reader ---
+// --- called by the thread that reads the copy ---
 
 FrozenRows::FrozenRows(RecordStore::Impl& store, std::size_t memory_bytes)
     : store_{store}, earlier_{std::make_shared<EarlierRows>(store.options, memory_bytes)} {}

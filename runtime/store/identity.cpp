@@ -121,9 +121,10 @@ Result<std::optional<IdentityFile>> read_identity(const std::filesystem::path& d
     if (!text && text.error().code == Errc::not_found) continue;
     auto file = text ? parse_identity(*text) : Result<IdentityFile>{Failure{text.error()}};
     if (!file && file.error().code == Errc::wrong_version) return Failure{file.error()};
-    if (!file) damage = file.error();
-    // The first intact file is used, unless only the second belongs to `node`.
+    if (!file)
+      damage = file.error();
     else if (!found || (found->identity.node != node && file->identity.node == node))
+      // The first intact file is used, unless only the second belongs to `node`.
       found = *std::move(file);
   }
   if (damage && !found) return Failure{*damage};

@@ -19,7 +19,8 @@ constexpr std::size_t padded(std::size_t bytes) {
   return (bytes + alignment - 1) / alignment * alignment;
 }
 
-// A mark has this value in the field where a frame has its body's size.
+// A mark is a bare header that follows the last frame and confirms that this frame is durable. It
+// has this value in the field where a frame has its body's size.
 constexpr std::uint32_t mark_size = UINT32_MAX;
 
 void append_header(std::string& out, std::uint32_t size, const Journal::Position& at) {
@@ -98,6 +99,8 @@ Result<Journal::Position> Journal::read(Position from, const Replay& replay) con
   return Position{at.generation + 1, at.sequence};
 }
 
+// Replays the frames of the generation `at.generation`, and advances `at.sequence` past them. Fails
+// with `corrupt` if a frame that was once durable is missing or unreadable.
 Result<void> Journal::read_generation(Position& at, const Replay& replay) const {
   const std::size_t which = at.generation % files_.size();
   const auto damaged = [&](std::size_t offset, const char* why) {
@@ -147,7 +150,8 @@ Result<void> Journal::append(std::string_view body) {
   SealedFile& to = file();
   TRY(to.append(frame_));
   if (!MUTANT(log_write_not_synced)) TRY(to.sync());
-  // Write the mark. put() does not advance the position, so the next frame overwrites it.
+  // Write the mark, a bare header that records that this frame is durable. put() does not advance
+  // the position, so the next frame overwrites the mark.
   frame_.clear();
   append_header(frame_, mark_size, at_);
   close_header(frame_);

@@ -1,4 +1,13 @@
-// Creates and opens the log store of one Raft group. The log has two LMDB tables:
+// Creates and opens the log store of one Raft group. The file defines methods of LogStore::Impl
+// (log_store_impl.hpp), and uses these members:
+//
+//   env, log, meta  the LMDB environment and its two tables
+//   journal         the write-ahead journal
+//   cache           the log's bounds, terms and recent entries in memory
+//   position        the log's bounds as the writer thread sees them
+//   settled         the last index that is committed to the tables
+//
+// The tables contain:
 //
 //   "log"    key := index:u64 in native byte order (MDB_INTEGERKEY), no gaps from start.index + 1
 //            value := a record as defined in log_format.hpp
@@ -94,6 +103,7 @@ Result<void> LogStore::Impl::open(const LogStoreOptions& options, unsigned table
   return txn.commit();
 }
 
+// Writes the "meta" rows of an empty log, and makes them durable with the first checkpoint.
 Result<void> LogStore::Impl::create(const Ownership& owner) {
   TRY_ASSIGN(Txn txn, Txn::begin(env.env(), Txn::Kind::write));
   TRY(put_format(txn, meta));

@@ -1,6 +1,11 @@
 // The read side of LogStore::Impl (log_store_impl.hpp). These functions read log records from LMDB
 // and verify them. Each record has a chain hash, which covers the record and the chain hash of its
-// predecessor. `LogStart` describes the position just before the first record.
+// predecessor. `LogStart` describes the position just before the first record. A `Walk` holds the
+// progress of a scan: the index, chain hash and term of the last verified record, and whether the
+// scan has reached the end. The functions use these members:
+//
+//   env, log, meta  the LMDB environment, its table of records and its table of metadata
+//   cache           the in-memory summary of the log, guarded by `mutex`
 #include <fmt/format.h>
 
 #include "runtime/store/log_store_impl.hpp"
@@ -89,6 +94,8 @@ Result<void> LogStore::Impl::verify(const GoOn& go_on) const {
   return {};
 }
 
+// Reads and verifies the entries in [low, high), up to `bytes_max` bytes but at least one entry.
+// Returns an empty vector if compaction has removed `low`.
 Result<std::vector<Entry>> LogStore::Impl::read(Index low, Index high,
                                                 std::size_t bytes_max) const {
   TRY_ASSIGN(const Txn txn, Txn::begin(env.env(), Txn::Kind::read));
@@ -121,6 +128,7 @@ Result<Entry> LogStore::Impl::entry_at(const Txn& txn, Index index) const {
   return decode_log_record(record, header);
 }
 
+// Returns all entries in the log that change the membership, oldest first.
 Result<std::vector<Entry>> LogStore::Impl::read_memberships() const {
   std::deque<Index> indexes;
   {

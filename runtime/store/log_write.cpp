@@ -7,7 +7,15 @@
 //   settle()  commits the shared transaction, without a disk flush
 //
 // A checkpoint makes the LMDB tables durable, so that the journal's earlier frames are no longer
-// needed. The map is LMDB's memory map, which limits the size of the log.
+// needed. The map is LMDB's memory map, which limits the size of the log. The functions use these
+// members:
+//
+//   env, log, meta    the LMDB environment, its table of records and its table of metadata
+//   gathering         the shared transaction, which holds `gathered_bytes` of writes
+//   position          the log's bounds, including the writes in that transaction
+//   settled           the last index that is committed to the tables
+//   journal_left_out  the bytes to leave unused in the first journal file, which differ by
+//                     node so that the nodes take their checkpoints at different times
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -135,6 +143,7 @@ void LogStore::Impl::absorb(const std::vector<const Persist*>& persists) {
   for (const Persist* persist : persists) absorb(*persist);
 }
 
+// Makes all writes durable in the tables, and continues the journal in its other file.
 Result<void> LogStore::Impl::checkpoint() {
   TRY(settle());
   const Journal::Position next = journal.next();
@@ -189,6 +198,7 @@ Result<void> LogStore::Impl::stage_restart(Txn& txn, LogPosition& at,
   return {};
 }
 
+// Erases the entries from index `from` onwards, and moves the end of the log `at` back.
 Result<void> LogStore::Impl::stage_truncation(Txn& txn, LogPosition& at, Index from) const {
   if (from <= at.start)
     return fail(
@@ -244,6 +254,8 @@ void LogStore::Impl::absorb(const Persist& persist) {
   if (persist.hard_state) hard_state = *persist.hard_state;
 }
 
+// Removes entries from the start of the log, up to and including `to`, and returns the new first
+// index. It stops earlier at the limit on entries or bytes for one call.
 Result<Index> LogStore::Impl::compact(Index to) {
   TRY(settle());
   LogStart start = cache.start();  // No lock is needed, because only this thread changes the start.

@@ -1,7 +1,8 @@
-// Besides the marker file, this file detects whether installing a received snapshot would undo a
-// write. It compares this node's state (`own`) with the snapshot's state (`later`). An operation is
-// a client's write, stored under its idempotency key. `Counters::floor` is the revision up to which
-// commits have expired.
+// Reads and writes the marker file lost-writes.txt. This file also defines
+// RecordStore::staged_lacks_writes(), which detects whether installing a received snapshot would
+// undo a write. It compares this node's state (`own`) with the snapshot's state (`later`). An
+// operation is a client's write, stored under its idempotency key. `Counters::floor` is the
+// revision up to which commits have expired.
 #include "runtime/store/lost_writes.hpp"
 
 #include <algorithm>
@@ -100,6 +101,7 @@ std::string lost_writes_advice(const std::string& directory) {
       directory);
 }
 
+// Returns true if the received snapshot in records.next/ lacks a write that this node has applied.
 Result<bool> RecordStore::staged_lacks_writes() const {
   if (MUTANT(snapshot_undoes_writes)) return false;
   CopiedRecords staged;

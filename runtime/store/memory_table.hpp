@@ -103,7 +103,9 @@ class MemoryTable {
   std::vector<Node::Link> buckets_;
   std::array<List, tables> lists_;
   std::vector<std::unique_ptr<char[]>> blocks_;
-  std::span<char> for_nodes_, for_values_;  // Separate blocks let a search touch less memory.
+  // The unused rest of the current memory block for nodes and for values. Separate blocks let a
+  // search touch less memory.
+  std::span<char> for_nodes_, for_values_;
   std::size_t bytes_;
   std::size_t keys_ = 0;
   Moment moment_ = 0;

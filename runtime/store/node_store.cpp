@@ -159,7 +159,8 @@ Result<void> NodeStore::Impl::open_parts() {
   ClusterId formed;
   TRY_ASSIGN(log, open_log_store(log_options(), &formed));
   const bool forming =
-      // The ids differ if a crash interrupted form(), which updates the log first.
+      // The log's cluster id differs from the identity file's if a crash interrupted form(), which
+      // updates the log first.
       formed != file.identity.cluster;
   file.identity.cluster = formed;
   TRY(settle_records(record_options(), log->first_index() - 1));

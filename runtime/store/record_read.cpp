@@ -54,6 +54,8 @@ class ScrubViews final : public Scrub::Views {
 
 }  // namespace
 
+// Begins a read transaction, reusing an idle one if possible. It waits up to `patience` for a
+// running snapshot installation. Fails with `busy` after that time, or if too many reads are open.
 Result<MDB_txn*> RecordStore::Impl::begin_read(std::optional<Millis> patience) {
   MDB_txn* txn = nullptr;
   {
@@ -98,7 +100,7 @@ Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection, s
                                                   LookupMode mode) {
   const bool glances = mode == LookupMode::glance;
   TRY_ASSIGN(MDB_txn* const txn, begin_read(glances ? std::optional{Millis{0}} : std::nullopt));
-  // The last argument excludes this short view from take_longest_view().
+  // `false` keeps this short view out of the view durations that take_longest_view() reports.
   View view{*this, txn, options.fatal, false};
   if (!MUTANT(lookup_ignores_memory)) TRY(view.add_memory_rows());
   record::Lookup found{std::nullopt, view.state().counters().revision};
@@ -112,6 +114,7 @@ Result<record::Lookup> RecordStore::Impl::look_up(std::string_view collection, s
   return found;
 }
 
+// Ends a read, and keeps its transaction for reuse. `txn` is null if the read failed to begin.
 void RecordStore::Impl::end_read(MDB_txn* txn) {
   if (txn != nullptr) mdb_txn_reset(txn);
   const std::lock_guard guard{mutex};
@@ -125,6 +128,7 @@ void RecordStore::Impl::end_read(MDB_txn* txn) {
   changed.notify_all();
 }
 
+// Records the start time of a view in `views_began`. forget_view() removes it when the view ends.
 std::multiset<MonotonicTime>::iterator RecordStore::Impl::note_view() {
   const MonotonicTime now = sys::system_clock().monotonic();
   const std::lock_guard guard{mutex};
@@ -138,6 +142,7 @@ void RecordStore::Impl::forget_view(std::multiset<MonotonicTime>::iterator began
   views_began.erase(began);
 }
 
+// Returns the longest time that a view has been open since the previous call, including open views.
 Micros RecordStore::Impl::take_longest_view() {
   const MonotonicTime now = sys::system_clock().monotonic();
   const std::lock_guard guard{mutex};
@@ -152,9 +157,10 @@ void RecordStore::Impl::drop_idle() {
   idle.clear();
 }
 
-// If open views already pin too many memory tables, the view waits for a flush and then reads only
-// LMDB. Such a view pins no memory table, so slow readers neither block the applier nor exhaust the
-// node's memory.
+// Opens a view of the records. Normally, the view keeps (pins) the tables of unflushed rows in
+// memory. If open views already pin too many of them, the call waits for a flush, and the view then
+// reads only LMDB. Slow readers therefore neither block the thread that applies entries nor exhaust
+// the node's memory.
 Result<std::unique_ptr<ReadView>> RecordStore::read() const {
   std::unique_ptr<View> view;
   const auto open = [this, &view]() -> Result<void> {

@@ -73,6 +73,8 @@ Result<void> RecordStore::Impl::adopt(const SnapshotMeta& snapshot) const {
   return staged.checkpoint({});
 }
 
+// Renames the directory `staged` to records/, and deletes the previous records. The call can be
+// repeated after a crash at any step.
 Result<void> switch_records(const std::filesystem::path& data_directory,
                             const std::filesystem::path& staged) {
   const auto current = data_directory / records_name;
@@ -103,6 +105,7 @@ Result<void> RecordStore::Impl::wait_for_views() {
   return {};
 }
 
+// Replaces the records with the staged snapshot in records.next/, and reopens the store.
 Result<void> RecordStore::Impl::install(const SnapshotMeta& snapshot) {
   TRY_ASSIGN(const Index staged, applied_of(options, next_records_name));
   if (staged != snapshot.index)
@@ -228,6 +231,7 @@ Result<void> RecordStore::drop_staged(Index applied) {
   return sys::remove_durably(next);
 }
 
+// Verifies the fully received snapshot file, and makes it a record store in records.next/.
 Result<void> RecordStore::finish_staging(const SnapshotMeta& snapshot) {
   const auto next = impl_->options.data_directory / next_records_name;
   std::error_code error;

@@ -130,8 +130,8 @@ void RecordStore::Impl::fit_memory_tables() {
                              options.log_map_bytes}));
 }
 
-// Errors are ignored because the store works without the page loader. The code that needs the file
-// reports them.
+// Starts the thread that keeps the data file in memory, unless it is running. Errors are ignored,
+// because the store also works without that thread, and the code that needs the file reports them.
 void RecordStore::Impl::start_page_loader() {
   if (page_loader || !options.background) return;
   const auto mapping = env.env().mapping();
@@ -346,8 +346,8 @@ Result<void> RecordStore::sync_in_background() {
   if (impl_->failed) return earlier_write_failed();
   // Without background threads, the checkpoint is taken on this thread, if one is needed.
   if (!impl_->options.background) return impl_->applied == impl_->durable ? flush() : sync();
-  // The loader starts here because only a serving node calls this method. A tool that opens the
-  // store does not.
+  // The thread that loads the data file into memory is started here, because only a serving node
+  // calls this method. A tool that opens the store does not.
   impl_->start_page_loader();
   impl_->fit_memory_tables();
   return impl_->flusher.tick();

@@ -84,7 +84,7 @@ struct RecordStore::Impl {
   // it.
   std::optional<sys::PageLoader> page_loader;
   RecordTables tables;
-  // Record which rows the flushes change, for differential backups.
+  // The trackers that record which rows the flushes change, for differential backups.
   ChangeTrackers trackers;
   // The integrity check of all rows.
   Scrub scrub;

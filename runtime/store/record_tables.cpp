@@ -340,7 +340,8 @@ Revision TableRows<I>::first_by_key(std::string_view collection, std::string_vie
                                     Revision from) const {
   const TableKey first =
       history_key(collection, key, std::max(from, history_front(collection, key)));
-  // `own` is the key without its revision, which all of this record's versions kept by key share.
+  // `own` is the history key without its revision. It is the prefix of all old versions that are
+  // stored under this record's key.
   const std::string_view own = first.view().substr(0, first.view().size() - sizeof(Revision));
   const auto row = first_row(Table::history, first.view(), own);
   if (!row) return 0;
@@ -368,8 +369,8 @@ std::optional<Record> TableRows<I>::version_before(Revision revision, std::strin
                                                    std::string_view key) const {
   if (auto in_order = superseded_by(revision, collection, key)) return in_order;
   if (revision <= history_front(collection, key)) return std::nullopt;
-  // Otherwise, take the record's latest version below `revision` that is kept by key. `own` is the
-  // key prefix that all such versions share.
+  // Otherwise, take the latest old version below `revision` that is stored under the record's key.
+  // `own` is the key prefix that all such versions share.
   const TableKey wanted = history_key(collection, key, revision - 1);
   const std::string_view own = wanted.view().substr(0, wanted.view().size() - sizeof(Revision));
   const auto row = last_row(Table::history, wanted.view(), own);
@@ -377,9 +378,10 @@ std::optional<Record> TableRows<I>::version_before(Revision revision, std::strin
   return need(wire::decode_record(row->value, row->key));
 }
 
-// Visits the record's old versions up to the revision `at_most`, newest first. It starts at the
-// first version after `at_most` that is kept by key, or else at the current version. From there,
-// the revision of each version is used to find the version before it.
+// Visits the record's old versions up to the revision `at_most`, newest first. Some versions can be
+// found only through the revision that replaced them, so the scan needs a later version to start
+// from. That is the first version after `at_most` that is stored under the record's key, or else
+// the current version. The revision of each version then leads to the version before it.
 template <class I>
 void TableRows<I>::scan_history(std::string_view collection, std::string_view key, Revision at_most,
                                 const record::StateReader::HistoryVisitor& visit) const {
@@ -392,9 +394,10 @@ void TableRows<I>::scan_history(std::string_view collection, std::string_view ke
 }
 
 // Returns the location of the record's oldest version. If `before` is not 0, only versions below
-// that revision count. The search starts at the oldest version that is kept by key. If there is
-// none, it starts at `before`, or else at the current version. It then steps back through the
-// versions that are kept in order, until no older one exists.
+// that revision count. The search starts at the oldest version that is stored under the record's
+// key. If there is none, it starts at `before`, or else at the current version. It then steps back
+// through the versions that are stored under the revision that replaced them, until no older one
+// exists.
 template <class I>
 record::OldVersion TableRows<I>::oldest_version(std::string_view collection, std::string_view key,
                                                 Revision before) const {

@@ -143,9 +143,10 @@ class TableRows : public Interface {
   const RecordTables& tables_;
   const FatalHandler& fatal_;
   const MemoryRows* memory_ = nullptr;
-  // Maps a record's key in the `records` table to a revision below which the record has no version
-  // kept by key. Expiry repeatedly removes the oldest version. Without this bound, each search
-  // would have to step over all versions erased so far.
+  // A cache of lower bounds for searches in the `history` table. For a record's key, it holds a
+  // revision below which the record has no old version stored under that key. Expiry repeatedly
+  // removes the oldest version. Without this bound, each search would have to step over all
+  // versions erased so far.
   mutable std::map<std::string, record::Revision, std::less<>> history_fronts_;
 
  private:
@@ -165,14 +166,15 @@ class TableRows : public Interface {
   bool begins_with(Table table, const Row& row, std::string_view prefix) const;
   // Returns the record's entry in `history_fronts_`, or 0 if it has none.
   record::Revision history_front(std::string_view collection, std::string_view key) const;
-  // Returns the lowest revision >= `from` among the record's versions that are kept by key, or 0 if
-  // there is none.
+  // Returns the lowest revision >= `from` among the record's old versions that the `history` table
+  // stores under the record's key, or 0 if there is none.
   record::Revision first_by_key(std::string_view collection, std::string_view key,
                                 record::Revision from) const;
   // Returns the record's current revision, or UINT64_MAX if the record does not exist.
   record::Revision newest_revision(std::string_view collection, std::string_view key) const;
-  // Both functions return the version that was replaced at `revision`. superseded_by() finds only
-  // versions that are kept in order. version_before() also finds versions that are kept by key.
+  // Both functions return the version that was replaced at `revision`. superseded_by() finds it
+  // only if its history row is stored under `revision`. version_before() also finds a row that is
+  // stored under the record's key.
   std::optional<record::Record> superseded_by(record::Revision revision,
                                               std::string_view collection,
                                               std::string_view key) const;
@@ -209,7 +211,8 @@ class TableWriter final : public TableRows<record::StateWriter> {
   void write_late_rows();
   // Replaces a row of `records` or `history` with its converted form, and updates the state hash.
   void replace_version(Table table, std::string_view key, const record::Record& record);
-  // If this row of `history` is kept in order, moves it so that it is kept by key.
+  // If this row of `history` is stored under the revision that replaced the version, moves it so
+  // that it is stored under the record's key and the version's own revision.
   void keep_by_key(std::string_view key, const record::Record& record);
 
   record::Counters counters() const override { return counters_; }

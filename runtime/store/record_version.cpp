@@ -19,7 +19,7 @@ using record::Record;
 namespace {
 
 constexpr const char* converting_name = "converting";
-// The size of the fields before the next key.
+// The size of the fixed fields of the row "converting": two versions and the table number.
 constexpr std::size_t converting_bytes_min = 9;
 
 struct VersionedRow {
@@ -89,7 +89,9 @@ RecordVersion begin_conversion(const RecordVersion& from, ClusterVersion to,
   const ClusterVersion before =
       from.newest() > to ? from.newest() : std::min(from.before, from.in_force);
   if (record::forms_differ(forms, before, to)) return {to, before, Table::records, ""};
-  // Only the history rows must move. Their keys start with `in_order_mark`.
+  // The records keep their format, but the target version cannot find history rows that are stored
+  // under the revision that replaced them. Only these rows, whose keys start with `in_order_mark`,
+  // are converted.
   if (to < record::history_in_order_version && before >= record::history_in_order_version)
     return {to, before, Table::history, {in_order_mark}};
   return {to, to, Table::records, ""};

@@ -91,16 +91,17 @@ struct RowImport::Impl {
   Identity identity;
   std::optional<sys::LockFile> lock;
   bool writes = false;  // True if the destructor must remove the written files.
-  // The store gets no checkpoint until finish(), because the data of an interrupted import is
-  // useless anyway. Until the first checkpoint, LMDB can also reuse the pages that replayed entries
-  // free.
+  // The record store that is being filled. It gets no checkpoint until finish(), because the data
+  // of an interrupted import is useless anyway. Until the first checkpoint, LMDB can also reuse the
+  // pages that replayed entries free.
   std::unique_ptr<RecordStore::Impl> records;
   std::optional<RowAppender> appender;  // The appender exists until end_rows().
   std::uint8_t last_table = 0;
   std::string last_key;
   // The state hash of the rows added so far.
   Hash128 sum{};
-  // The command that join_as() has prepared.
+  // The command that makes the restored cluster the second region of a pair. join_as() sets it, and
+  // finish() applies it.
   std::optional<record::Command> joining;
 
   ~Impl();
@@ -168,8 +169,9 @@ Result<void> RowImport::Impl::end_rows(const Counters& counters, std::uint32_t f
                 fmt::format("the restored data differs from the backup: the restored rows have the "
                             "state hash {}, but the backup has the state hash {}",
                             hex_of(sum), hex_of(counters.hash)));
-  // Formats and cluster versions advance together, and format_of(1) is the format of version 1.
-  // Setting `before` to the same version means that no conversion is in progress.
+  // Derive the cluster version from the backup's data format. Both numbers advance together, and
+  // format_of(1) is the format of version 1. Setting `before` to the same version means that no
+  // conversion of rows is in progress.
   records->version.in_force = records->version.before = format - format_of(1) + 1;
   TRY(appender->finish());
   appender.reset();

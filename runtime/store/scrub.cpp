@@ -98,6 +98,7 @@ Result<void> Scrub::commit(Txn& txn, RowChanges* noted) {
   if (noted == nullptr) {
     missed_ = true;
   } else if (pending_.size() + noted->size() > limits::scrub_changes_max) {
+    // Too many changes are waiting for the scrubbing thread, so the scrub is made to fail.
     abandoned_ = true;
     pending_.clear();
   } else {

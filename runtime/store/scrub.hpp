@@ -87,7 +87,8 @@ class Scrub {
   std::atomic<bool> running_{false};  // Written only under the mutex.
 
   std::mutex mutex_;  // Guards the next three members, and is held during each commit.
-  // True if a transaction was committed without recording its changes.
+  // True if a transaction was committed without recording its changes. The scrub must then start
+  // again.
   bool missed_ = false;
   bool abandoned_ = false;
   RowChanges pending_;  // The changes since the current piece's transaction began.

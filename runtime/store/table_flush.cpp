@@ -25,7 +25,8 @@ Result<std::size_t> TableFlush::write_piece(std::size_t rows_max, std::size_t by
   RowChanges changes;
   RowChanges* const for_scrub = store_.scrub.running() ? &changes : nullptr;
   TRY_ASSIGN(lmdb::Txn txn, lmdb::Txn::begin(store_.env.env(), lmdb::Txn::Kind::write));
-  // The first piece determines which trackers and copies are told about this flush.
+  // The first piece determines which change trackers (for differential backups) and which running
+  // copies of the records receive the previous row values from this flush.
   if (rows_written_ == 0) {
     TRY(enter_table(txn, 0));
     is_tracked_ = store_.trackers.begin(before_.applied_index);
@@ -46,7 +47,8 @@ Result<std::size_t> TableFlush::write_piece(std::size_t rows_max, std::size_t by
     copies_.clear();
   }
   const std::size_t commit = mdb_txn_id(txn.get());
-  // The commit goes through the scrub, so that a running scrub receives `changes` together with it.
+  // The commit goes through the scrub (the integrity check), so that a running scrub receives the
+  // hash differences in `changes` atomically with the commit.
   TRY(store_.scrub.commit(txn, for_scrub));
   return commit;
 }

@@ -56,7 +56,8 @@ class TableFlush {
   const RecordVersion version_;
   // The running copies of the records that receive previous values from this flush.
   std::vector<std::shared_ptr<EarlierRows>> copies_;
-  // True if a change tracker receives them too.
+  // True if a change tracker, which lists changed rows for a differential backup, also needs the
+  // previous values.
   bool is_tracked_ = false;
   // The number of the current `Table`, and its next row to write.
   std::size_t table_ = 0;

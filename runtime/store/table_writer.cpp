@@ -129,13 +129,14 @@ void TableWriter::put_history(std::string_view collection, std::string_view key,
   const TableKey table_key = old_version_key({record.revision, superseded_by}, collection, key);
   put_row(Table::history, table_key.view(), wire::encode(record, table_key.view()));
   if (superseded_by != 0) return;
-  // `history_fronts_` caches, for each record, a lower bound for the revisions of its versions that
-  // are kept by key. The bound is lowered if the added version is older.
+  // `history_fronts_` caches, for each record, a lower bound for the revisions of the old versions
+  // that are stored under the record's key. The bound is lowered if the added version is older.
   const auto front = history_fronts_.find(row_key(collection, key).view());
   if (front != history_fronts_.end()) front->second = std::min(front->second, record.revision);
 }
 
-// If the history row with this key is kept in order, moves it so that it is kept by key.
+// If this history row is stored under the revision that replaced the version, moves it so that it
+// is stored under the record's key and the version's own revision.
 void TableWriter::keep_by_key(std::string_view key, const Record& record) {
   const auto name = HistoryKey::of(key);
   if (!name || !name->in_order) return;

@@ -38,7 +38,8 @@ class Watermark {
   // be on the disk itself, because a large value needs consecutive free pages.
   bool update(std::uint64_t disk_free, const StoreUsage& log, const StoreUsage& records) {
     const std::uint64_t bound = low_ ? resume_ : min_;
-    const std::uint64_t percent = low_ ? 70 : 80;  // This limits the used share of the memory map.
+    // The share of each memory map that may be used. It is lower while space is low (hysteresis).
+    const std::uint64_t percent = low_ ? 70 : 80;
     low_ = left(disk_free, log, records) < bound || disk_free < disk_floor(bound) ||
            filled(log, percent) || filled(records, percent);
     return low_;

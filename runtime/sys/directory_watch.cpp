@@ -53,10 +53,11 @@ void DirectoryWatch::follow_writers(std::uint32_t events, const std::string& nam
   if ((events & IN_OPEN) != 0) {
     ++open_[name].descriptors;
   } else if (const auto file = open_.find(name); file != open_.end()) {
-    if ((events & IN_MODIFY) != 0) file->second.is_changed = true;
-    // The file is forgotten when a writer closes it, or when it is moved or deleted. If a reader
-    // closes it, it is forgotten only if that was its last open descriptor.
+    if ((events & IN_MODIFY) != 0)
+      file->second.is_changed = true;
     else if ((events & IN_CLOSE_NOWRITE) == 0 || --file->second.descriptors == 0)
+      // A writer has closed the file, it was moved or deleted, or a reader has closed its last open
+      // descriptor.
       open_.erase(file);
   }
 }

@@ -44,8 +44,9 @@ void PageLoader::run() {
     note_growth();
     const bool has_more = load_next_piece();
     if (!has_more) split_next_piece();
-    // Loading continues without a pause, and splitting pauses after each piece. If neither has work
-    // left, the thread sleeps until the next sample of the file's size.
+    // Loading continues without a pause. Splitting, which caches appended data again as single
+    // pages, pauses after each piece. If neither has work left, the thread sleeps until the next
+    // sample of the file's size.
     Millis pause = has_more ? Millis{0} : growth_check_interval;
     if (!has_more && loaded_ <= split_until_) pause = std::max(pause, options_.flushed_after);
     std::unique_lock guard{mutex_};

@@ -52,7 +52,8 @@ class PageLoader {
   const File file_;
   const std::span<const char> mapping_;
   const Options options_;
-  // The file's size when the loader started. Only data that is appended later is split.
+  // The file's size when the loader started. Only data that is appended later is split, that is,
+  // dropped from the page cache and read again as single pages.
   const std::uint64_t first_size_;
   // The data before this offset has been loaded.
   std::uint64_t loaded_ = 0;

@@ -21,8 +21,8 @@ namespace mainstay::sys {
 namespace {
 
 constexpr int watch_pause_ms = 50;
-// The watcher stays alive for this many pauses after it has sent the notification. systemd ignores
-// a notification if the sender exits before systemd can identify it.
+// The background process that notifies systemd stays alive for this many pauses afterwards. systemd
+// ignores a notification if the sender exits before systemd can identify it.
 constexpr int linger_pauses = 200;
 
 std::string notify_socket() {
@@ -105,7 +105,8 @@ Result<void> notify_started() {
 Result<void> notify_started_when_listening(std::uint16_t port) {
   if (notify_socket().empty()) return {};
   const Path process = "/proc/" + std::to_string(::getpid());
-  // The watcher is a grandchild, because the executed program would not reap a child.
+  // The process that waits for the port is a grandchild, because the program that this process
+  // executes next would not reap a child.
   const ::pid_t child = ::fork();
   if (child == 0) {
     const ::pid_t watcher = ::fork();

@@ -66,7 +66,8 @@ bool tie_to_parent(::pid_t parent) {
   // separate session as much processor time as all of the caller's processes together.
   ::setpgid(0, 0);
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  errno = ESRCH;  // The parent may have ended before the signal was set.
+  // This is the error to report if the parent ended before the parent-death signal was set.
+  errno = ESRCH;
   return ::getppid() == parent;
 }
 
@@ -86,7 +87,8 @@ bool replace_descriptors(const Launch& launch) {
   return true;
 }
 
-// Returns false with errno set if a step fails.
+// Applies the options to the child process before exec. Returns false with errno set if a step
+// fails.
 bool prepare_child(const Launch& launch) {
   const SpawnOptions& options = launch.options;
   reset_signal_handlers(!options.is_user_program);

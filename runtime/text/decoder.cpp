@@ -35,7 +35,8 @@ constexpr std::array marks{
     Mark{"\x84\x31\x95\x33", "gb18030"},   Mark{utf8_mark, "utf-8"},
     Mark{"\xFF\xFE", "utf-16le"},          Mark{"\xFE\xFF", "utf-16be"}};
 
-constexpr std::size_t beginning_bytes = 5;  // This is the length of the longest mark or signature.
+// The number of bytes needed to recognize any byte-order mark or file signature.
+constexpr std::size_t beginning_bytes = 5;
 
 // The first bytes of a file format that is not text, and its description for the error message.
 struct Signature {
@@ -135,8 +136,9 @@ bool can_be(const Charset& charset, std::string_view bytes, bool last) {
   if (windows_byte(bytes, charset) != std::string_view::npos) return false;
   std::string text;
   Converter converter{"UTF-8", charset.reading};
-  // The encoding is accepted so that the decoder reports the missing iconv module. Falling back to
-  // another encoding could produce the wrong text.
+  // This host lacks the iconv module for the encoding. The encoding is accepted anyway, so that the
+  // decoder reports the missing module. Falling back to another encoding could produce the wrong
+  // text.
   if (!converter.is_open()) return true;
   const Converter::Stop stop = converter.convert(bytes, text);
   return stop == Converter::Stop::end || (stop == Converter::Stop::cut && !last);

@@ -79,10 +79,10 @@ Result<bool> Documents::to_next() {
                       ": the JSON array is not closed. The file may be truncated");
     if (!any) return false;
     const char c = text_[at_];
-    if (array && !closed_ && c == ']') closed_ = true;
-    // Whitespace is skipped, and so are the commas inside the array. Any other character starts a
-    // value.
+    if (array && !closed_ && c == ']')
+      closed_ = true;
     else if (!is_space(c) && (c != ',' || !array || closed_))
+      // This character is neither whitespace nor a comma inside the array, so it starts a value.
       break;
     pass(c);
   }

@@ -173,8 +173,9 @@ std::uint64_t ReportRows::records_summed(const Fields& fields, bool in_any_colum
   for (const Sums& start : starts_)
     // `mark` selects the decimal point (0) or the decimal comma (1).
     for (const std::size_t mark : {0U, 1U}) {
-      // `any` is true if some amount equals its column's sum since `start`. `all` stays true while
-      // no amount contradicts that. It starts as false if no record follows `start`.
+      // `any` is true if some amount in this row equals its column's sum over the records since the
+      // point `start`. `all` stays true while no amount contradicts that. It starts as false if no
+      // record follows `start`.
       bool any = false, all = start.records != sums_.records;
       for (std::size_t i = 0; all && i < previous_.size(); ++i) {
         const auto amount = amount_in(fields[i]);
@@ -229,12 +230,15 @@ RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) con
   if (!group) return {};
   const std::uint64_t summed = records_summed(fields);
   const bool gap = has_gap(fields), stands_out = gap || label == 0;
-  // The label must name the group of the record above. A label without a group must stand out
-  // instead, by a gap in the row or by being in the first column.
+  // `gap` means that the row lacks a field that all earlier records have. `group` is the rest of
+  // the label, such as "A" in "Subtotal A", and must match a field of the record above. A label
+  // without a group must stand out instead, by a gap or by being in the first column.
   const bool is_named = group->empty() ? stands_out : names_group(*group);
-  // The label also counts in two other cases. It has a clear word, and either a gap or no group. Or
-  // the file has had totals before and the row has a gap, although a label such as "Total Care"
-  // must then match more than one record.
+  // The label also marks a total in two other cases:
+  //
+  //   - It has a clear word such as "subtotal", and the row has a gap or the label has no group.
+  //   - The file has had totals before, and the row has a gap. A label such as "Total Care"
+  //     must then match the sum of more than one record.
   const bool is_labelled = is_named || (is_clear && (gap || group->empty())) ||
                            (has_subtotals_ && gap && (summed > 1 || !text.starts_with("total ")));
   // Any record can repeat the amount of the single record above, so matching sums need a further
@@ -245,8 +249,9 @@ RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) con
       has_subtotals_ || has_subtotal_word ||
       (group->empty() ? summed > 1 && (gap || is_clear) : gap || (summed > 1 && stands_out));
   if (summed != 0 && is_labelled && is_confirmed) return {true};
-  // If the amounts are sums, a modest sign from the label is enough for a doubt. If they are not,
-  // the label must also stand out.
+  // The row is not skipped, but may get a warning (a doubt). If its amounts are sums of the records
+  // above, a weak sign from the label is enough for that. Otherwise, the label must also stand out,
+  // by an empty field in the row or by being in the first column.
   const bool is_suspect =
       summed != 0
           ? is_clear || is_named || (stands_out && (summed > 1 || has_subtotals_))
@@ -289,8 +294,9 @@ RowVerdict ReportRows::judge_signature(const Fields& fields, bool is_set_apart) 
   // The row is skipped if it has only labels and their values, at least one signature word, and
   // either a second such word or a layout that differs from the records.
   if (values == 0 && signatures != 0 && (gap || lacks_amounts || signatures > 1)) return {true};
-  // A doubt requires that the row lacks the records' amounts, or has a gap and follows an empty
-  // line. A row with unlabelled values also needs a signature word.
+  // The row gets a warning (a doubt) only if it lacks the records' amounts, or if it follows an
+  // empty line and lacks a field that all records have. A row with unlabelled values also needs a
+  // word such as "approved by".
   if ((!lacks_amounts && !(gap && is_set_apart)) || (values != 0 && signatures == 0)) return {};
   return {false, "looks like a signature line or a note ('" + fields[*first] +
                      "'), but it could also be a record"};
@@ -320,10 +326,12 @@ void ReportRows::add_record(Fields fields) {
   }
 }
 
-// Adds a row that may be a record or a total. A later total can treat the row in three ways, and
-// each must match one of `starts_`. If it includes the row, an existing start matches. If it omits
-// all suspected rows, the start `suspected_` subtracts them. If it covers only the records after
-// the row, the start `sums_` matches.
+// Adds a row that may be either a record or a total. A later total is recognized if it equals the
+// running sums minus one of `starts_`. It can treat this row in three ways:
+//
+//   - It includes the row. An existing start then matches.
+//   - It omits all such doubtful rows. The start `suspected_`, their sum, then matches.
+//   - It covers only the records after the row. The start `sums_` then matches.
 void ReportRows::add_suspected_sum(const Fields& fields) {
   sums_.add(fields);
   suspected_.add(fields);

@@ -77,10 +77,10 @@ class ReportRows {
   //   Total 35      35                  matches 35 - 0
   Sums sums_;       // The sums of all records so far.
   Sums suspected_;  // The sums of the records that resemble a total.
-  // The running sums at each point where a total's range may start, which is the header or a recent
-  // row of totals.
+  // The earlier values of `sums_` at each point where a total's range may start. Such a point is
+  // the header or a recent row of totals.
   std::deque<Sums> starts_;
-  Fields previous_;  // The last value in each column.
+  Fields previous_;  // The last non-empty value of each column among the records so far.
   // True for each column that was empty in some record.
   std::vector<bool> was_empty_;
   // The last line of the previous row.

@@ -82,7 +82,8 @@ class RowScanner {
     return true;
   }
 
-  // An unclosed quote may have swallowed later rows, so only the first line is discarded.
+  // Ends a row that has invalid quoting. An unclosed quote may have swallowed later rows, so only
+  // the first line is discarded.
   ScannedRow broken() {
     row_.fields.clear();
     at_ = std::min(text_.find_first_of("\r\n"), text_.size());

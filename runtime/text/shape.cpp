@@ -140,9 +140,9 @@ Result<const Reading*> best_of(const std::vector<Reading>& readings, const Table
   const auto rank = [headless](const Reading& r) {
     const bool table = r.width > 1 && !r.rows.empty();
     const bool even = headless ? r.even == r.rows.size() : r.is_even();
-    // The criteria, from most to least important, are: the rows have several columns, the reading
-    // is also even, the header comes early, and many rows have the right width. An earlier header
-    // ranks higher, because it leaves fewer rows that must be titles.
+    // The criteria, from most to least important, are: the rows have several columns, all rows also
+    // have the same number of fields, the header comes early, and many rows have the right number
+    // of fields. An earlier header ranks higher, because it leaves fewer rows that must be titles.
     return std::array<std::int64_t, 4>{table, table && even,
                                        headless ? 0 : -static_cast<std::int64_t>(r.header),
                                        even ? 0 : static_cast<std::int64_t>(r.even)};
@@ -156,7 +156,8 @@ Result<const Reading*> best_of(const std::vector<Reading>& readings, const Table
       other = &reading;
     }
   }
-  // A tie matters only between even readings with several columns.
+  // A tie between two separators is an error only if each gives several columns and the same number
+  // of fields in all rows.
   const bool table = rank(*best)[1] != 0;
   if (other != nullptr && table)
     return fail(Errc::invalid_argument,
@@ -167,8 +168,8 @@ Result<const Reading*> best_of(const std::vector<Reading>& readings, const Table
   return best;
 }
 
-// The table seems to have one column. Fails if some separator splits all rows except the first into
-// the same number of fields, because the first row is then probably a title.
+// Checks a table that seems to have only one column. Fails if some separator splits all rows except
+// the first into the same number of fields, because the first row is then probably a title.
 Result<void> check_title(const std::vector<Reading>& readings) {
   for (const Reading& reading : readings) {
     const auto& rows = reading.rows;

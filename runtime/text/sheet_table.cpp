@@ -1,5 +1,8 @@
 // The part of Table (table.hpp) that reads a workbook's sheet. `form` holds the caller's reading
-// options, including the "known" names, which are the columns that it requires or expects.
+// options, including the "known" names, which are the columns that it requires or expects. `sheet_`
+// holds the row source (`rows`), the rows that were read ahead (`ahead`), and the columns of merged
+// notes beside the header (`boxes`). `notes_` lists the table columns that hold only a note,
+// judging by the rows up to `notes_end_`.
 //
 // detect_sheet_layout() finds the header among the first rows in three steps:
 //
@@ -84,8 +87,8 @@ bool continues_header(const SheetRow& upper, const SheetRow& lower, const TableF
   if (std::none_of(cells.begin(), cells.end(), is_tall)) return false;
   if (std::any_of(cells.begin(), cells.end(), is_listed)) return true;
   if (std::any_of(upper.cells.begin(), upper.cells.end(), is_listed)) return false;
-  // Without known names, a vertically merged cell counts only if the next column on its right is
-  // filled too.
+  // Neither row has a column name that the caller requires or expects. A vertically merged cell
+  // then counts only if the next column on its right is filled too.
   for (std::size_t i = 0; i + 1 < cells.size(); ++i)
     if (is_tall(cells[i]) && cells[i + 1].column == cells[i].column + 1) return true;
   return cells.size() > upper.cells.size() && std::none_of(cells.begin(), cells.end(), is_number);
@@ -243,8 +246,9 @@ Result<std::optional<TableRow>> Table::read_sheet() {
       if (row.fault.empty() && fault.empty())
         fault = fmt::format("line {}: {} {}", row.line, cell_location(*cells, cell), cell.fault);
       if (is_ignored && has_name) row.ignored.push_back(at);
-      // The caller has not listed this column, but the file adapter's mapping may still read it.
-      // The adapter rejects the text "#VALUE!", so the faulty cell cannot pass as a value.
+      // The fault is ignored because the caller has not listed this column. The file adapter's
+      // mapping may still read the column, so the cell gets the text "#VALUE!", which that adapter
+      // rejects.
       if (is_ignored) cell.text = "#VALUE!";
     }
     if (!has_name) continue;

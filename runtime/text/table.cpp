@@ -125,8 +125,8 @@ std::optional<std::size_t> Table::column(std::string_view name) const {
   return column_of(form_.columns, name);
 }
 
-// Reads until the buffer has at least doubled, so that the total cost of rescanning a long row
-// stays below twice its length.
+// Drops the consumed text, and reads until the buffer has at least doubled. The total cost of
+// rescanning a long row therefore stays below twice its length.
 Result<void> Table::read_more() {
   text_.erase(0, std::exchange(at_, 0));
   const std::size_t enough = std::max(read_ahead_bytes, 2 * text_.size());
@@ -182,8 +182,8 @@ Result<void> Table::detect_layout() {
   return {};
 }
 
-// A fast path, because a file may contain millions of empty lines. A CR at the end of the buffer is
-// not consumed, because an LF may follow.
+// Skips empty lines without parsing them, because a file may contain millions of them. A CR at the
+// end of the buffer is not consumed, because an LF may follow.
 void Table::pass_empty_lines() {
   while (at_ + 1 < text_.size() && (text_[at_] == '\n' || text_[at_] == '\r')) {
     at_ += text_[at_] == '\r' && text_[at_ + 1] == '\n' ? 2 : 1;
@@ -276,8 +276,8 @@ bool Table::ignores_nameless(bool is_apart) const {
 
 void Table::mark_notes(TableRow& row) const {
   for (const std::size_t note : notes_)
-    // Only the lines up to `notes_end_` were examined for notes. A later value in such a column is
-    // therefore kept as data.
+    // The columns in `notes_` were found to hold only notes, but only the lines up to `notes_end_`
+    // were examined. A later value in such a column is therefore kept as data.
     if (note < row.fields.size() && (row.line <= notes_end_ || row.fields[note].empty()))
       row.ignored.push_back(note);
   if (row.ignored.empty() && row.ignored_fault.empty()) return;

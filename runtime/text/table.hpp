@@ -58,10 +58,10 @@ struct TableRow {
   std::string text = {};
   // True for each field that is a number. Only a sheet distinguishes numbers from text.
   std::vector<bool> is_number = {};
-  // The next three members are for TableForm::ignores_unused.
-  // The indexes of the fields that hold a note or an ignored error.
+  // This member and the next two are for TableForm::ignores_unused. `ignored` lists the indexes of
+  // the fields that hold a note or an ignored error.
   std::vector<std::size_t> ignored = {};
-  std::string ignored_fault = {};  // The fault that the row would have without that option.
+  std::string ignored_fault = {};  // The fault that the row would have without `ignores_unused`.
   // True if all fields except the ignored ones are empty, or if the row repeats a title or header
   // row.
   bool is_note = false;

@@ -63,9 +63,9 @@ BIO* make_socket_bio(int socket) {
   return bio;
 }
 
-// OpenSSL uses this thread's error queue to distinguish "try again" from a failure, so errors left
-// by another connection would break this one. Peeking first is much cheaper than always clearing
-// the queue.
+// Clears this thread's OpenSSL error queue. OpenSSL uses that queue to distinguish "try again" from
+// a failure, so errors left by another connection would break this one. Peeking first is much
+// cheaper than always clearing the queue.
 void forget_errors() {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }

@@ -1,5 +1,8 @@
 // Implements Context and ContextSource (stream.hpp), which load the certificates for mutual TLS
-// between nodes.
+// between nodes. A Context is an immutable OpenSSL context with this node's certificate, its key
+// and the CA. A ContextSource holds the current Context in `context_`, and reloads it from `files_`
+// when they change. `stamp_` identifies the state of the files at the last attempt, and `expected_`
+// is the cluster name and node ID that the certificate must have.
 #include <algorithm>
 
 #include "runtime/tls/certificates.hpp"
@@ -62,7 +65,8 @@ Result<std::unique_ptr<ContextSource>> ContextSource::open(Files files, Identity
   return source;
 }
 
-// Reloads the files first if they have changed.
+// Returns the current context, after reloading it if the files have changed. If the reload fails,
+// the previous context stays in use.
 std::shared_ptr<const Context> ContextSource::current() {
   const std::lock_guard lock{mutex_};
   const std::string now = stamp();

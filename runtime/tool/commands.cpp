@@ -135,8 +135,8 @@ Result<http::Reply> send_write(Run& run, Write write) {
   call.headers.emplace_back("Idempotency-Key", write.operation);
   if (!write.content_type.empty()) call.headers.emplace_back("Content-Type", write.content_type);
   if (!write.body.empty()) call.body = Bytes{std::move(write.body)};
-  // Only the first response contains a new token's secret. That attempt must not time out early, so
-  // only the overall deadline limits it.
+  // If this request creates an API token, only the first response contains the token's secret. That
+  // attempt must not time out early, so only the overall deadline limits it.
   auto reply = call.target == "/v1/tokens" ? run.ask(call, client::Repeat::always, Millis::max())
                                            : run.ask(call);
   if (!reply && reply.error().code == Errc::outcome_unknown)

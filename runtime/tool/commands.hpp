@@ -147,7 +147,7 @@ void add_bench_command(CLI::App& app, Run& run);
 void add_torture_command(CLI::App& app, Run& run);
 void add_doctor_command(CLI::App& app, Run& run);
 void add_debug_commands(CLI::App& app, Run& run);
-void add_flow_commands(CLI::App& app, Run& run);  // These belong to the integration hub.
+void add_flow_commands(CLI::App& app, Run& run);  // This adds commands of the integration hub.
 void add_service_commands(CLI::App& app, Run& run);
 void add_metrics_commands(CLI::App& app, Run& run);
 void add_sla_command(CLI::App& app, Run& run);
@@ -157,7 +157,7 @@ void add_retention_commands(CLI::App& app, Run& run);
 void add_region_commands(CLI::App& app, Run& run);
 void add_conflict_commands(CLI::App& app, Run& run);
 void add_upgrade_commands(CLI::App& app, Run& run);
-void add_map_commands(CLI::App& app, Run& run);   // These belong to the integration hub.
+void add_map_commands(CLI::App& app, Run& run);   // This adds commands of the integration hub.
 void add_help_commands(CLI::App& app, Run& run);  // help, version
 // Adds shell completion, and the generator of the command reference for the documentation.
 void add_completion_commands(CLI::App& app, Run& run);

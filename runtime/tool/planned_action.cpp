@@ -35,6 +35,7 @@ Result<int> print_action_preview(Run& run, const std::string& target, const std:
                                  const std::string& fallback) {
   const auto plan = post_json(run, target + "?dry_run=true", body);
   if (plan) return print_planned_action(run, *plan);
+  // A node that does not know the parameter `dry_run` cannot return a plan. That is not an error.
   if (!rejects_parameter(plan.error(), "dry_run")) TRY(fail_if_rejected(run, plan.error()));
   return print_plan(run, fallback);
 }

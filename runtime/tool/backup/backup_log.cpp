@@ -60,10 +60,9 @@ class LogVerifier {
     for (const SetName& orphan : listing.orphans)
       problem({Errc::corrupt, orphan.text() + ": the full backup that it is based on is missing"});
     if (exit_code_ == 0 && !archive.segments.empty()) print_intact_log(cluster, archive.segments);
-    // The repository normally has a small marker that names the log's last segment, so that the
-    // loss of the final segments can be detected. read_archive() puts that name into
-    // `archive.lost`, which has no other entries here. An empty list therefore means that the
-    // marker is missing.
+    // The repository normally has a small marker file that names the log's last segment, so that
+    // the loss of the final segments can be detected. Despite its name, `archive.lost` holds only
+    // the name from that marker here. An empty list therefore means that the marker is missing.
     if (archive.lost.empty() && !archive.segments.empty())
       print_notice(run_,
                    fmt::format("the repository does not record where the log of cluster {} "

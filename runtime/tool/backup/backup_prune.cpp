@@ -89,8 +89,9 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Storage& reposito
     print_notice(run,
                  "warning: '" + repository.text() +
                      "' contains no backups. If it is a share or a disk, check that it is mounted");
-  // The survey shows which clusters were replaced or retired. It is empty if it fails, and then no
-  // cluster loses all its backups. The loop below reports a folder that cannot be read.
+  // `lineage` shows which clusters were replaced or retired. It is empty if that cannot be
+  // determined, and then no cluster loses all its backups. The loop below reports a folder that
+  // cannot be read.
   const auto lineage = backup::survey_clusters(repository).value_or(backup::Clusters{});
   const WallTime now = end_of_window(run, repository, clusters);
   backup::Pruning all;

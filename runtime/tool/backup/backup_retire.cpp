@@ -41,7 +41,8 @@ Result<int> retire_cluster(const Run& run, const BackupSelection& selection) {
     sources.push_back(text(to_string(source)));
   }
   if (run.plan) return print_plan(run, "retire " + what);
-  // The retirement records the cluster's last log entry and revision, so that later writes end it.
+  // The retirement stores the cluster's last log entry and revision. If the cluster later backs up
+  // newer writes, it no longer counts as retired.
   TRY(backup::write_retirement(*repository, id, {own->end, own->mark ? own->mark->revision : 0}));
   return print(run,
                json::Value::object({{"cluster", text(selection.cluster)},

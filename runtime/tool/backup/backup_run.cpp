@@ -21,8 +21,8 @@ namespace backups = cluster::backups;
 // The polling interval grows between these limits, so that a short backup is noticed quickly and a
 // long one is polled rarely.
 constexpr Millis set_poll_min{50}, set_poll_max{500};
-// The wait fails if the service is down for longer than this. Moving a service to another node
-// takes less time.
+// `backup run --wait` fails if the backup service is down for longer than this. Moving a service to
+// another node takes less time.
 constexpr Millis down_max{15'000};
 
 struct RunOptions {

@@ -11,7 +11,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// Short words are allowed fewer edits, because they often resemble another word by chance.
+// Returns true if `word` may be a misspelling or an abbreviation of `known`. Short words are
+// allowed fewer edits, because they often resemble another word by chance.
 bool is_near(const std::string& word, const std::string& known) {
   const std::size_t edits_max = word.size() < 4 ? 1 : 2;
   return config::edit_distance(word, known) <= edits_max ||

@@ -28,7 +28,7 @@ constexpr std::pair<std::string_view, std::string_view> phrases[] = {
     {": At Most 1 required but received", " takes one value but received"},
 };
 
-// Newer versions of CLI11 write the range "1 to 1000" as "[1 - 1000]".
+// Rewrites a range such as "[1 - 1000]", which newer versions of CLI11 print, as "1 to 1000".
 std::string with_range_in_words(std::string text) {
   constexpr std::string_view start = " not in range [", dash = " - ";
   const std::size_t at = text.rfind(start), middle = text.find(dash, at);
@@ -37,7 +37,8 @@ std::string with_range_in_words(std::string text) {
   return text.replace(middle, dash.size(), " to ").erase(at + start.size() - 1, 1);
 }
 
-// CLI11 prints the limits of a range with six decimals: "0.100000 to 20.000000".
+// Removes trailing zeros from the numbers in `text`, because CLI11 prints the limits of a range
+// with six decimals, as in "0.100000 to 20.000000".
 std::string without_trailing_zeros(std::string text) {
   for (std::size_t point = text.find('.'); point != std::string::npos;
        point = text.find('.', point + 1)) {

@@ -178,8 +178,9 @@ void warn_if_none_is_ready(Run& run, NodeId drained) {
                    to_string(drained) + " --end");
 }
 
-// The request is sent to the drained node first, because that also works with release 0.5 and
-// without links between the nodes. If this host cannot reach it, another node forwards the request.
+// Ends a node's drain. The request is sent to the drained node first, because that also works with
+// release 0.5 and without links between the nodes. If this host cannot reach it, another node
+// forwards the request.
 Result<int> end_drain(Run& run, const ClusterOptions& options) {
   if (run.plan) return show_plan(run, RequestKind::end_drain, options);
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));

@@ -13,8 +13,8 @@ namespace {
 using cluster::ClusterView;
 using Endpoints = std::vector<config::Endpoint>;
 
-// A proxy in front of a node may also respond with 200, so a node is ready only if it returned a
-// view too.
+// Stores the response of /readyz in `node`. A proxy in front of a node may also respond with 200,
+// so the node counts as ready only if it has answered GET /v1/cluster too.
 void read_readiness(NodeStatus& node, const http::Reply& reply) {
   const auto body = object_of(reply);
   if (!body) return;

@@ -20,9 +20,9 @@ namespace mainstay::tool {
 namespace {
 
 constexpr const char* cluster_time_target = "/v1/cluster/time";
-// The polling lasts 12 seconds, because corrected clocks can take ten seconds to change the cluster
-// time. Nodes of release 0.5 report their clocks every five seconds, and the cluster time moves
-// back only after two reports.
+// Polling for a corrected cluster time lasts 12 seconds, because corrected clocks can take ten
+// seconds to change that time. Nodes of release 0.5 report their clocks every five seconds, and the
+// cluster time moves back only after two reports.
 constexpr int time_polls_max = 24;
 constexpr Millis time_poll_interval{500};
 // A reset is stored in the replicated records, where every node notices it within a second.

@@ -40,7 +40,8 @@ std::uint64_t boot_of(const NodeStatus& node) {
   return node.view ? node.view->boot.value : 0;
 }
 
-// Release 0.5.x has no boot ID, so only this metric shows that such a node has restarted.
+// Returns the node's uptime from its metrics. Release 0.5.x has no boot ID, so only this metric
+// shows that such a node has restarted.
 std::optional<double> uptime_seconds_of(const NodeStatus& node) {
   const doctor::Metrics metrics = doctor::parse_metrics(node.metrics);
   const auto at = metrics.find("mainstay_uptime_seconds");
@@ -54,7 +55,8 @@ std::string with_placeholder(std::string command, std::string_view name, const s
   return command;
 }
 
-// The host name comes from the cluster and goes to a shell, so it must be a plain name.
+// Returns the member's host name for the placeholder {host}. The name comes from the cluster and
+// goes to a shell, so any name with special characters is rejected.
 Result<std::string> host_for_shell(const cluster::MemberView& member) {
   constexpr std::string_view plain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.:_-";
@@ -107,7 +109,7 @@ Result<std::vector<RestartStep>> plan_restart(const ClusterStatus& seen,
     TRY_ASSIGN(RestartStep step, restart_step(seen, member, options));
     steps.push_back(std::move(step));
   }
-  // If the command is unchanged, it had no placeholder.
+  // If a step's command equals --command, that option has no {node} or {host} placeholder.
   if (steps.size() > 1 && steps[0].command == options.command)
     return fail(Errc::invalid_argument,
                 "--command must contain {node} or {host}, so that it restarts one node at a time");
@@ -117,8 +119,9 @@ Result<std::vector<RestartStep>> plan_restart(const ClusterStatus& seen,
   return steps;
 }
 
-// The command keeps the terminal, so that ssh and sudo can ask for a password. Its output goes to
-// standard error, because standard output carries the tool's result.
+// Runs the shell command that restarts one node. The command keeps the terminal, so that ssh and
+// sudo can ask for a password. Its output goes to standard error, because standard output carries
+// the tool's result.
 Result<void> run_restart_step(const RestartStep& step) {
   TRY_ASSIGN(const int child,
              sys::spawn({.words = {"/bin/sh", "-c", "exec >&2\n" + step.command}}));

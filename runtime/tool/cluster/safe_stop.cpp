@@ -27,7 +27,8 @@ namespace mainstay::tool {
 namespace {
 
 constexpr Millis safe_stop_poll_interval{250};
-// This is much longer than any election takes.
+// --accept-gap allows a stop once the cluster has had no leader for this long, which is much longer
+// than any election takes.
 constexpr Millis leaderless_max{30'000};
 // The tolerated lag in log entries. The nodes are queried at slightly different times, so their
 // indexes always differ under load.
@@ -41,13 +42,16 @@ const cluster::ClusterView* view_of_leader(const ClusterStatus& seen) {
                                                                              : nullptr;
 }
 
+// Returns true if the member is a voter that responds to the leader, has caught up and is not
+// draining. `leader` is the leader's description of the cluster.
 bool voter_takes_part(const ClusterStatus& seen, const cluster::ClusterView& leader,
                       const cluster::MemberView& member) {
   const NodeStatus* node = responding_node(seen, member.id);
   const cluster::ClusterView* own = node != nullptr && node->view ? &*node->view : nullptr;
   // The node's own response can rule it out. Another incarnation means that it has lost its data.
   if (own != nullptr && (!node->ready || own->incarnation != member.incarnation)) return false;
-  // A leader of release 0.6.0 or later reports the answer.
+  // Only a leader of release 0.6.0 or later sets `voters`. Such a leader also reports for each
+  // member whether it keeps up.
   if (leader.voters != 0) return member.takes_part;
   // Before release 0.6.0, the leader does not report whether a voter keeps up, and a node is ready
   // even if it lags far behind. The tool therefore compares log indexes. The last entry that the
@@ -197,7 +201,8 @@ cluster::StopSafety can_stop_safely(const ClusterStatus& seen, NodeId node) {
   const cluster::ClusterView* leader = view_of_leader(seen);
   if (leader == nullptr) {
     const NodeStatus* own = responding_node(seen, node);
-    // The tool cannot reach the leader, but the node's own view may hold the leader's report.
+    // The tool cannot reach the leader. If `voters` is set in the node's own response, that
+    // response includes the leader's report about the voters, so it is used instead.
     if (own != nullptr && own->view && own->view->voters != 0)
       return cluster::can_stop_safely(*own->view, node);
     return {cluster::StopSafetyReason::no_leader,

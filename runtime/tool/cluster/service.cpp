@@ -123,8 +123,8 @@ Result<int> list_service_letters(Run& run, const ServiceOptions& options) {
                               {"KEY", "key"}, {"VERSION", "version"}, {"ERROR", "error"}};
   if (!found.empty() && found.back().find("method") != nullptr)
     columns.insert(columns.end() - 1, {Column{"METHOD", "method"}, Column{"SENDER", "sender"}});
-  // A report whose key is "*" can carry a JSON array in its body. The table has no column for the
-  // body, so the user is pointed to --json.
+  // A report is a dead letter that only warns the operator. If its key is "*", it can carry a JSON
+  // array in its body. The table has no column for the body, so the user is pointed to --json.
   const auto has_list = [](const json::Value& one) {
     return text_of(one, "key") == "*" && text_of(one, "body").starts_with('[');
   };

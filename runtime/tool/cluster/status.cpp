@@ -67,8 +67,8 @@ std::string hashes_of(const NodeStatus& node) {
   return view.leader && is_compared ? "agree" : "-";
 }
 
-// A node that has just started becomes ready up to a second before it first compares its state
-// hash.
+// Returns true if the node is ready but has not compared its state hash with the other nodes yet. A
+// node that has just started can be in this state for up to a second.
 bool awaits_first_comparison(const NodeStatus& node) {
   return node.ready && node.view && node.view->leader && hashes_of(node) == "-";
 }
@@ -123,7 +123,7 @@ void add_zone_columns(const ClusterStatus& seen, std::vector<Row>& rows) {
   }
 }
 
-// The first digits of the id are enough to distinguish clusters.
+// Returns the first digits of the cluster's ID, which are enough to distinguish clusters.
 std::string cluster_name(const ClusterView& view) {
   constexpr std::size_t digits = 8;
   return view.formed ? to_string(view.cluster).substr(0, digits) : "(not formed yet)";
@@ -269,8 +269,8 @@ struct StatusOptions {
   std::string interval = "1s";
 };
 
-// A node with an expired certificate stays ready only until its connections to the other nodes
-// break.
+// Returns true if the node's peer certificate has expired. Such a node stays ready only until its
+// connections to the other nodes break.
 bool has_expired_certificate(const Run& run, const NodeStatus& node) {
   return node.view && node.view->peer_certificate_expires != 0 &&
          node.view->peer_certificate_expires <=

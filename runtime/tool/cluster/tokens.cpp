@@ -97,8 +97,8 @@ bool names_user(const std::string& name, const std::string& user) {
   return lower(name) == lower(user) || lower(name).ends_with(" (" + lower(user) + ")");
 }
 
-// Returns the subjects that have signed in under this name. The audit target of a sign-in has the
-// form "ID (ROLE, subject SUBJECT)".
+// Returns the subjects (stable OpenID Connect identifiers) of the people who have signed in under
+// this name. The audit target of a sign-in has the form "ID (ROLE, subject SUBJECT)".
 Result<std::set<std::string>> subjects_in_audit(Run& run, const std::string& user) {
   const std::string lead = ", subject ";
   std::set<std::string> subjects;
@@ -113,8 +113,9 @@ Result<std::set<std::string>> subjects_in_audit(Run& run, const std::string& use
   return subjects;
 }
 
-// Resolves `user`, which is a person's name or subject, to the subject. After the person's last
-// session has ended, only the audit log still links the name to the subject.
+// Resolves `user`, which is a person's name or subject, to the subject. A subject is the person's
+// stable OpenID Connect identifier. After the person's last session has ended, only the audit log
+// still links the name to the subject.
 Result<std::string> subject_of_user(Run& run, const json::Array& tokens, const std::string& user) {
   std::set<std::string> subjects;
   for (const json::Value& token : tokens) {
@@ -200,8 +201,9 @@ Result<int> bootstrap(Run& run) {
                    hash + "\"");
 }
 
-// Nodes before release 0.6.0 have no /v1/audit. They offer only the `_audit` collection, which
-// lists the oldest entry first.
+// Reads the audit entries from the `_audit` collection, and returns them newest first. Nodes before
+// release 0.6.0 have no /v1/audit, and offer only this collection, which lists the oldest entry
+// first.
 Result<json::Array> audit_from_collection(Run& run, const TokenOptions& options) {
   std::vector<json::Value> entries;
   const std::string target =

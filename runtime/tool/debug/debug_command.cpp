@@ -250,8 +250,8 @@ class Bundle {
   std::string missing_;
 };
 
-// A path that the user gave but that does not exist is probably a typing error, so it is reported
-// rather than skipped.
+// Fails if the path given with --config or --data does not exist. That is probably a typing error,
+// so it is reported rather than skipped.
 Result<void> check_named(const BundleOptions& options) {
   for (const std::string& path : {options.configuration, options.data}) {
     std::error_code error;

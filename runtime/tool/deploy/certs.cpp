@@ -52,8 +52,8 @@ int print_files(const Run& run, const std::vector<fs::path>& files) {
   return print(run, json::Value::object({{"files", json::Value::array(std::move(names))}}), lines);
 }
 
-// A certificate stops working when its CA expires. A difference of less than a day is ignored, so
-// that a certificate can be given the same lifetime as a new CA.
+// Warns if the CA expires before the new certificate, which then stops working too. A difference of
+// less than a day is ignored, so that a certificate can be given the same lifetime as a new CA.
 void warn_if_ca_expires_first(const Run& run, const CertsOptions& options) {
   const fs::path file = tls::authority_file(options.directory);
   const auto ca = tls::read_any_certificate(file);

@@ -91,7 +91,7 @@ Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
   // interrupted --restore or --join. A site with neither, and with no peer, appears to be new.
   const bool is_new = site.cluster.empty() && site.unfinished.empty() && site.peer.empty();
   if (is_new && !site.has_backups) return {};
-  // An empty list, unlike nullptr, makes the survey also test the cluster's own ports.
+  // Passing this empty list, unlike nullptr, makes survey() also test the cluster's own ports.
   const std::vector<std::string> no_others;
   TRY_ASSIGN(const HostSurveys hosts, own.survey(is_new ? &no_others : nullptr));
   if (!site.unfinished.empty() && !holds_cluster(hosts, site.restored) &&
@@ -212,8 +212,9 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
                           options.directory + " already holds the files of the cluster '" +
                           own.name() + "'");
   if (options.output.empty()) return update_site(run, own, site, settings.backup);
-  // With --output, the hosts are set up by a playbook, which takes no backup to confirm a new
-  // share. The hosts check the shares themselves, so the shares are recorded as checked here.
+  // With --output, an Ansible playbook sets up the hosts. It takes no backup to confirm a newly
+  // defined share (a backup directory that all hosts have mounted). The hosts check the shares
+  // themselves, so the shares are recorded as checked here.
   TRY_ASSIGN(const auto shares, new_shares_of(site, own.folder()));
   for (const SiteBackup& one : shares) site.shares.insert(one.storage.url);
   TRY(site.save());

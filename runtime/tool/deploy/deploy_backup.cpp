@@ -271,8 +271,8 @@ Result<std::vector<SiteBackup>> new_shares_of(const DeployedSite& site, const fs
   return shares;
 }
 
-// The directory is listed by a child process with a timeout, because a dead share may block
-// forever.
+// Lists the backup directory in a child process with a timeout, because access to a dead network
+// share may block forever.
 std::string share_mark_of(const SiteBackup& backup) {
   if (!backup.storage.url.starts_with('/')) return {};
   // The script prints the first file that matches SHARE/repository-*.json. $0 is the share's path.

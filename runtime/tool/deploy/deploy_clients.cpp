@@ -71,7 +71,8 @@ std::string save_context(const Run& run, const fs::path& folder) {
 Result<void> write_balancer_files(const DeployedSite& site) {
   const std::string_view example = balancer_example();
   std::string balancer = "# Written by mainstay deploy. Change only a copy of this file.\n";
-  // The example is used up to its first server line. The real servers follow.
+  // The example HAProxy configuration is copied up to its first server line. The real servers
+  // follow.
   balancer += example.substr(0, example.find("\n    server ") + 1);
   std::string authorities;
   for (const fs::path& folder : {site.peer, site.directory}) {

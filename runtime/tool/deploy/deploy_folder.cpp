@@ -185,7 +185,7 @@ std::vector<DefinitionDirectory> definition_directories(const fs::path& folder,
 
 }  // namespace
 
-// Follows symbolic links, because their targets do not exist on the host.
+// This function follows symbolic links, because their targets do not exist on the host.
 Result<void> copy_definitions(const fs::path& from, const fs::path& to) {
   TRY(sys::make_directory(to));
   std::error_code error;

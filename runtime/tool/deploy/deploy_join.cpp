@@ -167,9 +167,9 @@ class SiteJoin {
     return {};
   }
 
-  // Reads the peer's status, and inspects the hosts of the arbiter, the peer and this site,
-  // including the connections between them. `true` makes prepare() work on a temporary copy of a
-  // directory.
+  // Reads the status of the running region (the peer), and inspects the hosts of the arbiter, the
+  // peer and this site, including the connections between them. The argument `true` makes prepare()
+  // work on a temporary copy of a deployment directory.
   Result<void> inspect() {
     TRY_ASSIGN(backup_, backup_in(peer_.directory));
     // Without --backup, this site must already define a backup service. Only the error is used.
@@ -216,9 +216,10 @@ class SiteJoin {
     return holds_cluster(rebuild_.hosts, pair_.peer_cluster) && (!replaces || pair_.link == "up");
   }
 
-  // Checks that the peer's existing pairing may be ended. Ending it gives all homes to the peer.
-  // That is safe only if the formerly paired region is down and holds no home, because otherwise
-  // both regions could write to the same collections.
+  // Checks that the running region's (the peer's) existing pairing may be ended. Ending it gives
+  // the peer all homes, which are the exclusive rights to write to collections. That is safe only
+  // if the formerly paired region is down and holds no home, because otherwise both regions could
+  // write to the same collections.
   Result<void> check_old_pairing() const {
     // The peer is paired under this site's name, but no cluster has joined under that name yet.
     // Such a pairing is always safe to end.
@@ -308,8 +309,8 @@ class SiteJoin {
                                           {"--lease", "/lease/duration_ms"},
                                           {"--silence", "/lease/silence_ms"}})
         site_.times.push_back(fmt::format("{}={}ms", option, cell_of(json::find(status_, field))));
-      // Default lease and silence times are dropped, which leaves only --hold, because the defaults
-      // change when an arbiter is added or removed.
+      // If the lease and silence times are the defaults, only the first option (--hold) is kept,
+      // because those defaults change when an arbiter is added or removed.
       if (has_default_times(status_)) site_.times.resize(1);
       TRY(site_.save());
     }

@@ -36,8 +36,8 @@ std::string logins_with_data(const HostSurveys& hosts) {
   return logins;
 }
 
-// The hosts must have this tool's release, because the tool writes the data directory that their
-// node opens.
+// Fails if a host has another release than this tool. The releases must be equal, because the tool
+// writes the data directory that the host's node opens.
 Result<void> check_host_releases(const Run& run, const HostSurveys& hosts) {
   for (const HostSurvey& each : hosts)
     if (!each.release.empty() && each.release != run.version)
@@ -84,7 +84,8 @@ struct RepositoryReach {
   // A warning if the repository has later data of another cluster, and otherwise "".
   std::string successor;
 
-  // Log entry numbers are comparable only within one cluster, so times are compared otherwise.
+  // Returns true if this repository's data ends earlier than that of `other`. Log entry numbers are
+  // comparable only within one cluster, so times are compared otherwise.
   bool ends_before(const RepositoryReach& other) const {
     return plan.set.cluster == other.plan.set.cluster ? plan.end.entry < other.plan.end.entry
                                                       : plan.end.at < other.plan.end.at;

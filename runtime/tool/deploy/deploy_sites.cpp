@@ -47,7 +47,8 @@ Result<bool> update_configuration(const SiteOptions& options, const std::filesys
   return true;
 }
 
-// A host without a port gets the default port of the API.
+// Converts a value of --region-endpoints to HOST:PORT. A host without a port gets the default port
+// of the API.
 Result<std::string> region_endpoint_of(std::string given) {
   if (given.starts_with("https://")) given.erase(0, given.find("//") + 2);
   if (given.ends_with('/')) given.pop_back();

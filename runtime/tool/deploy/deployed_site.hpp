@@ -27,7 +27,8 @@ struct DeployedSite {
   // The backup repositories on shared mounts that a deployment has checked.
   std::set<std::string> shares = {};
 
-  // The next three members are set only while a join or a restore is unfinished.
+  // A `deploy --join` or `--restore` sets this member and the next two, and clears them when it
+  // finishes.
   std::string unfinished = {};  // The options of the unfinished command.
   std::string restored = {};    // The ID of the cluster that the command has restored.
   // The options for `mainstay region add`, such as "--hold=…", that give a new pair of regions the

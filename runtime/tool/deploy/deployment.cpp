@@ -186,7 +186,8 @@ void Deployment::print_warnings() const {
     print_notice(*run_,
                  "warning: auth.bootstrap_token_hash differs between the files node-N.toml, so a "
                  "node may accept a revoked admin token. Use the same value in all files, or none");
-  // A trial parcel shows which files a host would get.
+  // The files for one host are packed into a temporary directory, to find the paths that a
+  // definition names but that a new host would not get.
   const fs::path parcel = scratch_->path() / "carried";
   if (!pack(folder_, first.host, {}, true, parcel) ||
       !pack_definitions(definitions(), first.configuration, parcel))
@@ -297,7 +298,7 @@ Result<void> Deployment::inspect_hosts(NodeStart start, bool may_leave_out) {
   return {};
 }
 
-// The work has this order:
+// Applies the collected steps to the hosts, in this order:
 //
 //   1. New certificates go to the running nodes that will be restarted later.
 //   2. Hosts that need no start or restart are updated.
@@ -313,8 +314,9 @@ Result<void> Deployment::carry_out() {
   std::ranges::stable_sort(order, {}, [](const HostSteps* each) {
     return std::pair{restarts_ready_node(each->steps), repairs_node(each->steps)};
   });
-  // Step 1. A node that is stopped ("start the node") is skipped. `renewed` keeps the reported
-  // steps, which are added to each host's report below.
+  // First, send new certificates to the running nodes that will be restarted. A stopped node, whose
+  // step is "start the node", is skipped. `renewed` keeps the reported steps, which are added to
+  // each host's report below.
   std::map<NodeId, std::vector<std::string>> renewed;
   for (const HostSteps* each : order) {
     if (!starts_or_restarts(each->steps) ||
@@ -323,7 +325,7 @@ Result<void> Deployment::carry_out() {
       continue;
     TRY_ASSIGN(renewed[each->host.node], run_on(*each, DeployMode::apply, NodeStart::certificates));
   }
-  // Steps 2 to 4, in the sorted order.
+  // Then update each host, in the sorted order.
   for (HostSteps* each : order) {
     print_notice(*run_, "setting up " + each->host.login);
     if (restarts_ready_node(each->steps)) TRY(wait_until_old_leader_allows_stop(each->host.node));
@@ -346,7 +348,8 @@ bool Deployment::is_repair() const {
 Result<void> Deployment::roll_out(NodeStart start) {
   TRY(inspect_hosts(start));
   TRY(carry_out());
-  // The warnings are printed here, because a rebuild prints no report of these steps.
+  // The hosts' warnings are printed here, because --join and --restore print no report of these
+  // steps.
   for (const HostSteps& each : hosts_)
     for (const std::string& step : each.steps)
       if (step.starts_with("warning: ")) print_notice(*run_, each.host.login + ": " + step);
@@ -355,8 +358,9 @@ Result<void> Deployment::roll_out(NodeStart start) {
 
 // Writes an Ansible playbook, for administrators who do not let the tool use SSH directly.
 Result<int> Deployment::write_playbook() {
-  // The host script examines the share in `asked_share_` on every run, and fails if it is missing.
-  // The playbook must also work in later runs, when the share may be down, so no share is named.
+  // The host script examines the backup directory in `asked_share_` (from --backup) on every run,
+  // and fails if it is missing. The playbook must also work in later runs, when that network share
+  // may be down, so no directory is named.
   asked_share_.clear();
   std::string inventory = "[mainstay]\n";
   for (const HostSteps& each : hosts_) {
@@ -389,8 +393,8 @@ std::string Deployment::report() const {
   return text;
 }
 
-// If the nodes reject this machine's token or certificate, this prints the command for a manual
-// check.
+// If the nodes reject this machine's token or certificate, the function prints the command for a
+// manual check, and succeeds.
 Result<void> Deployment::wait_until_ready() const {
   TRY_ASSIGN(const SiteClient site, SiteClient::open(*run_, folder_));
   const ContextFlags& flags = site.run().flags;
