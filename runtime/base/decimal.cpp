@@ -63,7 +63,8 @@ Result<Decimal> Decimal::parse(std::string_view text) {
   if (scale > scale_max)
     return fail(Errc::invalid_argument, "the number has more than " + std::to_string(scale_max) +
                                             " digits behind the point");
-  // `number.digits` has no trailing zeros, so `zeros` of them must be appended to get the units.
+  // The result's integer value, `units`, is `number.digits` followed by `zeros` zeros. For "1.50",
+  // the digits are "15" and one zero follows, which gives 150 with the scale 2.
   const std::int64_t zeros = number.point + scale - static_cast<std::int64_t>(number.digits.size());
   if (number.is_zero()) return Decimal{0, static_cast<unsigned>(scale)};
   if (number.point + scale > digits_max) return no_room();

@@ -35,8 +35,10 @@ std::int64_t mantissa_scale(std::string_view digits, bool negative, std::size_t 
       return static_cast<std::int64_t>(whole.size() - i);
     mantissa = mantissa * 10 + digit_value(whole[i]);
   }
-  // `at_once` is the number of fraction digits that the parser's fast path stores unconditionally.
-  // After those, the parser stores digits only while the mantissa fits exactly into a double.
+  // `at_once` is the number of fraction digits that Boost's fast path stores unconditionally. That
+  // path needs more than 32 bytes of remaining text, fewer than 16 integer digits, and at most 18
+  // digits in total. After those digits, Boost stores more only while the mantissa fits exactly
+  // into a double.
   const std::size_t leading = whole == "0" ? 0 : whole.size();
   std::size_t at_once = std::min(fraction.size(), block);
   if (bytes_left <= 2 * block || leading >= block || leading + at_once > block_digits_max)
@@ -83,8 +85,8 @@ std::optional<std::size_t> exponent_overflow_at(std::string_view text, std::stri
     exponent = exponent * 10 + (number[at] - '0');
     if (exponent > exponent_limit) return begin + at;
   }
-  // If it overflows only after the correction for the mantissa, the error is at the end of the
-  // number.
+  // Boost adjusts the written exponent by mantissa_scale(), for example by -2 for "1.25". If only
+  // the adjusted exponent exceeds 32 bits, the error is at the end of the number.
   const std::size_t sign = number.starts_with('-') ? 1 : 0;
   const std::int64_t total =
       mantissa_scale(number.substr(sign, mark - sign), sign == 1, text.size() - begin - sign) +

@@ -18,7 +18,8 @@ inline constexpr std::size_t record_key_bytes_max = 400;
 inline constexpr std::size_t record_value_bytes_max = 1 * mib;
 inline constexpr std::size_t operation_id_bytes_max = 128;
 inline constexpr std::size_t list_records_max = 1000;
-// Record checks and balance checks together.
+// The most preconditions in one transaction, counting checks of records and of ledger balances
+// together.
 inline constexpr std::size_t transaction_checks_max = 256;
 inline constexpr std::size_t transaction_actions_max = 256;
 inline constexpr std::size_t batch_operations_max = 1000;  // Independent writes in one request.
@@ -48,7 +49,8 @@ inline constexpr std::size_t balance_key_bytes_max = 400;
 // --- replicated log ---
 inline constexpr std::size_t batch_commands_max = 1024;
 inline constexpr std::size_t batch_bytes_max = 2 * mib;
-// The entries in one AppendEntries message. A larger entry is sent alone.
+// The total size of the log entries in one Raft AppendEntries message. A larger entry is sent
+// alone.
 inline constexpr std::size_t append_bytes_max = 1 * mib;
 inline constexpr std::size_t inflight_appends_max = 256;     // The send window of one follower.
 inline constexpr std::size_t inflight_bytes_max = 16 * mib;  // The same window in bytes.
@@ -56,7 +58,8 @@ inline constexpr std::size_t uncommitted_bytes_max = 64 * mib;
 // The bytes written to the journal between two checkpoints of the log. A restart replays at most
 // twice this amount.
 inline constexpr std::size_t journal_bytes = 16 * mib;
-// The entries passed to the applier at once.
+// The total size of the committed log entries that are passed at once to the applier, which applies
+// them to the records.
 inline constexpr std::size_t apply_bytes_max = 4 * mib;
 inline constexpr std::size_t members_max = 16;
 inline constexpr std::size_t zone_name_bytes_max = 63;
@@ -70,17 +73,17 @@ inline constexpr std::size_t lmdb_key_bytes_max = 511;  // The limit in Debian's
 inline constexpr std::size_t log_tail_bytes_max = 32 * mib;
 // The number of terms whose log positions are kept in memory. Older terms are read from disk.
 inline constexpr std::size_t log_term_runs_max = 4096;
-// The entries removed from the front of the log in one commit.
+// The most entries that one commit removes from the front of the log during compaction.
 inline constexpr std::size_t compact_entries_max = 8192;
 inline constexpr std::size_t record_readers_max = 4096;  // The open read views of one node.
 inline constexpr std::size_t idle_readers_max = 64;  // Closed read views that are kept for reuse.
-// How long the installation of a snapshot waits for open views to close.
+// How long the installation of a snapshot waits for open read views of the records to close.
 inline constexpr std::uint32_t view_wait_ms_max = 5000;
 // How much a scrub (the background check for corruption) reads in one transaction. The amount is
 // limited because an open transaction prevents the reuse of pages that were freed after it began.
 inline constexpr std::size_t scrub_piece_bytes = 16 * mib;
-// If more rows than this are written while a scrub reads one piece, the scrub gives up until its
-// next run.
+// A scrub (the background check for corruption) reads the data in pieces. If more rows than this
+// are written while it reads one piece, it gives up until its next run.
 inline constexpr std::size_t scrub_changes_max = 262'144;
 inline constexpr std::size_t snapshot_id_bytes_max = 128;
 inline constexpr std::size_t identity_bytes_max = 64 * kib;  // The size of identity.json.
@@ -102,7 +105,7 @@ inline constexpr std::size_t address_bytes_max = 256;  // An address in the form
 // A release name such as "0.5.0", plus any suffix that a distribution adds.
 inline constexpr std::size_t release_bytes_max = 64;
 inline constexpr std::size_t frame_text_bytes_max = 4096;  // A human-readable error message.
-// The versions in one If-None-Match header.
+// The most record versions that one If-None-Match header may list.
 inline constexpr std::size_t condition_versions_max = 64;
 // A peer is disconnected if more than this is waiting to be sent to it.
 inline constexpr std::size_t link_output_bytes_max = 32 * mib;
@@ -113,7 +116,7 @@ inline constexpr std::size_t snapshot_chunks_in_flight_max = 4;
 inline constexpr std::size_t mapping_rules_max = 4096;  // Per mapping.
 inline constexpr std::size_t mapping_depth_max = 24;    // The nesting depth of rules.
 inline constexpr std::size_t mapping_table_rows_max = 10'000;
-// The records and outbound operations that one document produces.
+// The most records and outbound operations that a mapping may produce from one document.
 inline constexpr std::size_t mapping_outputs_max = 200;
 inline constexpr std::size_t mapping_steps_max = 1'000'000;
 inline constexpr std::size_t mapping_output_bytes_max = 4 * mib;
@@ -156,7 +159,8 @@ inline constexpr std::uint32_t token_recheck_ms_max = 2000;
 inline constexpr std::size_t denial_entries_max = 10;
 inline constexpr std::uint32_t denial_entry_ms = 60'000;
 
-// How long idempotency keys, the timeline, superseded versions and tombstones are kept.
+// How long the cluster keeps idempotency keys, the history of commits (the timeline), superseded
+// versions of records, and the tombstones of deleted records.
 inline constexpr std::uint64_t retention_window_ms = 48ULL * 3600 * 1000;
 // Applying a log entry may delete this many expired rows, or twice the number of rows that the
 // entry adds if that is more. Expired rows therefore do not pile up, however large the entries are.

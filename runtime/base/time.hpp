@@ -42,7 +42,8 @@ struct HlcStamp {
 // `last`.
 constexpr HlcStamp next_stamp(HlcStamp last, std::uint64_t wall_millis) {
   if (wall_millis > last.millis) return HlcStamp{wall_millis, 0};
-  // If the clock was once far ahead, the counter keeps growing for days and could overflow.
+  // A full counter carries over into the milliseconds. The counter can fill up if the clock was
+  // once far ahead, because it then keeps growing for days until the wall clock catches up.
   if (last.counter == UINT32_MAX) return HlcStamp{last.millis + 1, 0};
   return HlcStamp{last.millis, last.counter + 1};
 }

@@ -28,7 +28,8 @@ class LeaderRoute {
 
   // Records the Mainstay-Node and Mainstay-Leader headers of a response to a write.
   void identified(std::size_t endpoint, std::string_view node, std::string_view leader);
-  // Records that a successful response lacked these headers, as in release 0.5.
+  // Records that a successful response lacked the Mainstay-Node and Mainstay-Leader headers, as in
+  // release 0.5. The endpoint is then avoided for a while.
   void anonymous(std::size_t endpoint, MonotonicTime now);
   void failed(std::size_t endpoint, MonotonicTime now);
 

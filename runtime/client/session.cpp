@@ -196,8 +196,9 @@ Result<Answer> Session::seek(const http::Call& call, const Terms& terms) {
   auto answer = try_endpoints(call, terms, perhaps_done);
   if (answer && answer->reply.status == 401 && renew_token(used))
     answer = try_endpoints(call, terms, perhaps_done);
-  // An earlier attempt at this write may have been applied. The last result is reliable only if it
-  // is a success, or a rejection that was made after the idempotency key was looked up.
+  // `perhaps_done` means that an earlier attempt at this write may have been applied. In that case,
+  // the last result is reliable only if it is a success, or a rejection that the node made after it
+  // looked up the idempotency key. Any other result becomes `outcome_unknown`.
   if (!perhaps_done || call.method == http::Method::get) return answer;
   if (!answer) return fail(Errc::outcome_unknown, answer.error().message);
   const auto good = judge(options_.endpoints[answer->endpoint], answer->reply);

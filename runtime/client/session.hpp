@@ -114,7 +114,9 @@ class Session {
   bool is_definite(const Error& error) const;
   // Returns true if the call may be sent to the leader first (Options::leader_writes).
   bool may_route(const http::Call& call, const Terms& terms) const;
-  // Sets `perhaps_done` if the write may have been applied although no definite response arrived.
+  // Sends a write to the endpoint that is believed to be the leader. Returns nullopt if the caller
+  // should try the endpoints as usual. Sets `perhaps_done` if the write may have been applied
+  // although no definite response arrived.
   std::optional<Answer> try_leader(const http::Call& call, const Terms& terms, bool& perhaps_done);
   // Records in `route_` which node responded at this endpoint, and which node it named as the
   // leader.

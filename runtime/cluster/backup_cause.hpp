@@ -40,9 +40,12 @@ inline constexpr std::array<std::string_view, 10> cause_names{"none",
                                                               "late",
                                                               "stale"};
 
-// Returns the value for the field "problem_cause" of the service's row. `since` is when the problem
-// began. An older release that reports another problem updates "problem_since" but leaves
-// "problem_cause" unchanged. The code is therefore valid only while the two times are equal.
+// Returns the JSON that the backup service's status row stores as "problem_cause": the code of the
+// cause, and the time `since` at which the problem began.
+//
+// The row also has the field "problem_since". An older release that reports another problem updates
+// that field but leaves "problem_cause" unchanged. The code is therefore valid only while `since`
+// equals "problem_since".
 inline json::Value stored_cause(Cause cause, WallTime since) {
   const std::string_view name = cause_names.at(static_cast<std::size_t>(cause));
   return json::Value::object({{"code", json::Value::string(std::string{name})},

@@ -57,8 +57,9 @@ std::uint64_t unsaved_from(const record::StateReader& view, const std::string& s
   return saved == 0 ? 0 : saved + 1;
 }
 
-// A restored cluster inherits the rows of the cluster that was backed up. If the row's "cluster" is
-// not `cluster`, it therefore names the most recent ancestor.
+// A restored cluster inherits the rows of the cluster that was backed up. If the row's field
+// "cluster" differs from the argument `cluster`, that field therefore names the most recent
+// ancestor. The field "ancestors" lists the older ancestors.
 void add_ancestors(const Value& row, ClusterId cluster, std::vector<ClusterId>& found) {
   const auto add = [cluster, &found](const std::string& text) {
     const auto words = words_of_hex(text);

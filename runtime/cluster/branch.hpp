@@ -12,7 +12,7 @@ struct Branch {
   std::string supervisor;  // The name of its parent in the tree.
   std::string state;
   std::uint64_t restarts = 0;
-  // Why it last ended, or empty.
+  // The reason why this adapter, worker, actor or process last ended, or empty.
   std::string last_end = {};
   std::uint64_t pid = 0;  // It is 0 unless this is a running process.
 };

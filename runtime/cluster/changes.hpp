@@ -39,12 +39,14 @@ struct FeedPosition {
 
 // One batch from the change feed.
 struct Changes {
-  // The earlier changes are not available, so the consumer must read the current records instead.
+  // True if the changes after the requested position are not available. The consumer must then read
+  // the current records instead.
   bool from_start = false;
   // A batch has at most 100 changes, so that one command can hold an action for each.
   std::vector<Change> changes;
   FeedPosition up_to;  // The position after this batch, at which the next batch starts.
-  // The only change is a dead letter that an operator is retrying, so it is out of order.
+  // True if the batch holds only a dead letter (a change that the service failed to process
+  // earlier) that an operator is retrying. That change is out of order.
   bool is_retry = false;
 };
 

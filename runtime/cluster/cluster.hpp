@@ -41,8 +41,8 @@ struct Standing {
   NodeId self;
   NodeId leader;  // The current leader, or 0 if it is unknown.
   bool leads = false;
-  // This node. On the leader, the list also has the other members that responded recently and are
-  // not draining.
+  // The IDs of the nodes that are known to be active. The list always has this node. On the leader,
+  // it also has the other members that responded recently and are not draining.
   std::vector<NodeId> active;
   std::uint32_t cluster_version = 1;
   std::int64_t clock_difference_ms = 0;  // This node's clock minus the cluster time.

@@ -22,7 +22,8 @@
 namespace mainstay::cluster::dead_letters {
 
 inline constexpr const char* collection = "hub-service-letters";
-// A service with this many dead letters skips no further change.
+// The most dead letters of one service. At this limit, the service does not skip any further change
+// that it fails to process.
 inline constexpr std::size_t letters_max = 1'000;
 
 struct Letter {

@@ -181,7 +181,8 @@ std::string caller_for(std::string_view kind) {
   return std::string{record::encode_author({record::AuthorKind::actor, kind}).view()};
 }
 
-// The caller of a timer is always the actor itself, because nobody else can set its timers.
+// Adds the JSON field `caller` to `object`. A row whose name starts with 't' is a timer. Its caller
+// is always the actor itself, because nobody else can set the actor's timers.
 void add_caller(json::Value& object, std::string_view kind, const Row& row) {
   if (row.name.starts_with('t'))
     object.set("caller", caller_value({record::AuthorKind::actor, kind}));
@@ -201,16 +202,17 @@ Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis) 
 }
 
 Row dead_letter_of(Row message, std::uint64_t now_millis) {
-  // The swap remembers the message's position for a retry. If the message has failed before, the
-  // swap also restores its earlier dead-letter `queue`, so that the letter keeps its ID.
+  // `queue` is the row's position, and `former_queue` is its previous position. The swap saves the
+  // message's position, to which a retry returns it. If the message was a dead letter before, the
+  // swap also restores that letter's position, so that the letter keeps its ID.
   std::swap(message.queue, message.former_queue);
   if (!message.is(Lane::dead))
     message.queue = fmt::format("d/{:013}-{:010}", now_millis, crc32c(message.name));
   return message;
 }
 
-// The size limit for message bodies is not applied here, so that every valid reply can be
-// delivered.
+// Builds the message that carries the reply or the error back to the actor that sent `request`. The
+// size limit for message bodies is not applied here, so that every valid reply can be delivered.
 Answer answer_to(std::string_view kind, const Row& request, std::string_view reply,
                  const Order& order, std::uint64_t now_millis) {
   // The sender has the form KIND/KEY.
@@ -242,8 +244,8 @@ void rename(Answer& answer) {
       message_name(address.key, fmt::format("{}-{:x}", address.id, xxh3_128(answer.row.queue)[0]));
 }
 
-// The body is stored as a string, because it may be nested too deeply to be embedded as a JSON
-// value.
+// Returns the JSON text of the row's record. The body is stored as a string, because it may be
+// nested too deeply to be embedded as a JSON value.
 std::string to_text(const Row& row) {
   json::Value value = json::Value::object();
   record::set_if_any(value, "queue", row.queue);
@@ -436,9 +438,10 @@ record::Command retry(const record::StateReader& view, std::string_view kind, Ro
 // (former_sort_key()), and clears its error.
 record::Command retry_together(const record::StateReader& view, std::string_view kind,
                                std::vector<Row> letters) {
-  // The flags `is_overtaken` and `is_superseded` of a dead letter also apply to the earlier letters
-  // (mail_order.hpp). The retried letters stop being dead letters, so the actions in `marks` copy
-  // their flags to the nearest earlier letters that remain.
+  // A dead letter's flags `is_overtaken` and `is_superseded` record that the actor has since
+  // handled a later message. They also apply to the actor's earlier letters (mail_order.hpp). The
+  // retried letters stop being dead letters, so the actions in `marks` copy their flags to the
+  // nearest earlier letters that remain.
   record::Command command, marks = pass_on_mark(view, kind, letters);
   for (Row& letter : letters) {
     // A dead letter without a method only reports a problem, such as a gap in the change feed. It
@@ -454,8 +457,10 @@ record::Command retry_together(const record::StateReader& view, std::string_view
   return command;
 }
 
-// A client's call (a row with a `hash`) is replaced by a receipt with the error, because the client
-// may still retry the call. Any other row is deleted.
+// Builds the command that discards a dead letter or a waiting message. A client's call (a row with
+// a `hash`) is replaced by a receipt with the error, because the client may still retry the call.
+// Any other row is deleted. If an actor waits for an answer to that row (`reply_to`), the command
+// sends it the error.
 record::Command discard(const record::StateReader& view, std::string_view kind, const Row& letter) {
   const HlcStamp stamp = view.counters().stamp;
   Row ended = letter;

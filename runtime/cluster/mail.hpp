@@ -64,12 +64,13 @@ struct Row {
   record::Version version = 0;  // Only find() sets it.
   std::string caller = {};      // The author, encoded by record::encode_author(). Empty if unknown.
   std::string reply_to = {};    // The method of the sender that receives the answer.
-  // For a dead letter, the `queue` to which a retry returns it. For a retried message, the `queue`
-  // that it had as a dead letter, which preserves the letter's ID.
+  // The position (`queue`) that the row had in its other state. For a dead letter, this is the
+  // position to which a retry returns it. For a retried message, it is the position that it had as
+  // a dead letter, which preserves the letter's ID.
   std::string former_queue = {};
   std::uint64_t failed_millis = 0;
-  // In the receipt of a failed call, the hash of the actor's program at that time. A retry of the
-  // call runs again if the program has changed since.
+  // In the receipt of a call whose handler failed, the hash of the actor's program at that time. If
+  // the client retries the call and the program has changed since, the handler runs again.
   std::string crashed_code = {};
   // For a dead letter: the actor has since handled a later message or timer.
   bool is_overtaken = false;

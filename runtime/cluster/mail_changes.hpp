@@ -22,10 +22,12 @@ inline std::string discard_name(std::string_view key, std::string_view sender) {
   return call_name(key, "discarded-" + hex_of(xxh3_128(sender)));
 }
 
-// Builds the command that discards a dead letter of an actor that continues to exist. If the letter
-// is a followed change, the command also stores a receipt of the discarding. The actor may later be
-// told that this record was deleted although it never handled the record, and the receipt lets that
-// case be reported.
+// Builds the command that discards a dead letter of an actor that continues to exist.
+//
+// If the letter is a change to a followed record and is not superseded by a later change, the
+// command also stores a receipt, named by discard_name(). The actor has then missed that change. If
+// the record is deleted later, the actor is told about the deletion of a record that it may never
+// have handled. The receipt allows that case to be detected and reported.
 inline record::Command discard_and_note(const record::StateReader& view, std::string_view kind,
                                         const Row& letter) {
   record::Command command = discard(view, kind, letter);

@@ -25,9 +25,10 @@ namespace mainstay::cluster::mail {
 
 namespace {
 
-// Returns the text that identifies the row's line, or "" if the row has no such line. The text
-// consists of the actor's key and, for a sender line, the sender. Each key in LetterLines::names_
-// starts with it.
+// A "line" is the sequence of one actor's dead letters, either all of them (Line::actor) or those
+// from one sender (Line::sender). Returns the text that identifies the row's line, or "" if the row
+// has no such line. The text consists of the actor's key and, for a sender line, the sender. Each
+// key in LetterLines::names_ starts with it.
 //
 // A letter without a method only reports a problem, and is in no line. Timers and messages from
 // clients have no sender line.
@@ -61,11 +62,13 @@ Retry judge_record(const record::StateReader& view, std::string_view kind, const
     // The record's history cannot be compared. The letter may itself report the deletion of the
     // record, whose tombstone has expired, so it is not known to be outdated.
     return Retry::overtaken;
-  // The letter is outdated if the record was written again after the change was queued. Release
-  // 0.7.0 may have queued two writes to the record together, without marking the first as
-  // superseded. The revisions do not reveal that case. For letters of that release, which have no
-  // `former_queue`, the time of the record's last write is therefore also compared with the time of
-  // the letter's change.
+  // The letter is outdated if the record was written again after the change was queued, which the
+  // revisions show.
+  //
+  // Letters of release 0.7.0, which have no `former_queue`, need a second test. That release may
+  // have queued two writes to the record together without marking the first as superseded, and the
+  // revisions do not reveal that case. Such a letter is also outdated if the record's last write is
+  // later than the time of the letter's change.
   const bool is_outdated = current->revision > routed->created_revision ||
                            (letter.former_queue.empty() &&
                             record::read_time_state(view).time_of(*current) > letter.sent_millis);
@@ -115,9 +118,9 @@ std::string sort_key_among_changes(const record::TimeState& times, std::string_v
   constexpr std::size_t count_digits = 11;
   std::string sort_key =
       message_queue(address_of(name).key, {times.time_of(stored), stored.revision, after_changes});
-  // The `queue` is kept for timers and followed changes. It is also kept for a row that was
-  // rewritten after its creation, such as a retried message, which got its position from its dead
-  // letter.
+  // A row keeps its own position (`queue`) if it is a timer or a followed change. It also keeps
+  // that position if it was rewritten after its creation. For example, a retried message already
+  // got its position from its dead letter.
   if (!is_sent(name) || stored.revision != stored.created_revision ||
       queue.size() != sort_key.size())
     return std::string{queue};
@@ -186,10 +189,14 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
     if (auto letter = find(view, kind, std::string{name})) letters.push_back(*std::move(letter));
     return true;
   });
-  // Each line is walked from its latest letter to its earliest, because a mark also applies to the
-  // earlier letters. `verdicts` holds the result so far for each line. `own` points to the entry
-  // for the current letter's line, and `is_last` is true for the line's latest letter. A letter
-  // gets the worse of the results from its two lines.
+  // The outer loop makes two passes. The first groups the letters by actor, and the second by actor
+  // and sender. Each such group is a "line". A line is walked from its latest letter to its
+  // earliest, because the flags `is_overtaken` and `is_superseded` also apply to the earlier
+  // letters.
+  //
+  // `verdicts` holds the result so far for each line, and `own` points to the entry for the current
+  // letter's line. `is_last` is true for the line's latest letter. A letter gets the worse of its
+  // results from the two passes.
   for (const Line line : {Line::actor, Line::sender}) {
     std::ranges::sort(letters, std::greater{}, [line](const Row& one) {
       return sort_key_in_line(line, one, former_sort_key(one));
@@ -198,7 +205,8 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
     for (const Row& letter : letters) {
       const auto [own, is_last] = verdicts.emplace(line_of_message(line, letter), Retry::in_order);
       if (own->first.empty()) continue;
-      // Release 0.7.0 sets no marks, so its letters are never known to be in order.
+      // A letter without `former_queue` was stored by release 0.7.0. That release does not set
+      // `is_overtaken`, so its letters are never known to be in order.
       if (line == Line::actor && (letter.is_overtaken || letter.former_queue.empty()))
         own->second = Retry::overtaken;
       if (line == Line::sender && is_last) own->second = judge_record(view, kind, letter);
@@ -212,15 +220,16 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
 record::Command pass_on_mark(const record::StateReader& view, std::string_view kind,
                              const std::vector<Row>& letters) {
   record::Command command;
-  // A letter that is marked as superseded is always marked as overtaken too, so this tests for both
-  // marks.
+  // There is nothing to pass on unless a letter has the flag `is_overtaken` or `is_superseded`. A
+  // superseded letter is always overtaken too, so one test covers both flags.
   if (std::ranges::none_of(letters, &Row::is_overtaken)) return command;
   LetterLines lines;
   lines.update(view, kind);
   const json::Value yes = json::Value::boolean(true);
   std::map<std::string, json::Value> patches;
-  // In each line, the marks go to the nearest earlier letter that is not itself among `letters`.
-  // The callback returns true to continue the search.
+  // Each letter passes its flags to the nearest earlier letter of the same actor (Line::actor), and
+  // to that of the same actor and sender (Line::sender). Letters that are themselves among
+  // `letters` are skipped. The callback returns true to continue the search.
   for (const Row& letter : letters)
     for (const Line line : {Line::actor, Line::sender})
       lines.each_before(line, letter, former_sort_key(letter), [&](const std::string& name) {

@@ -98,8 +98,9 @@ enum class Retry : std::uint8_t {
 // Classifies the retry of each dead letter, assuming that all letters are retried. The result is
 // keyed by the letter's name.
 std::map<std::string, Retry> judge_retries(const record::StateReader& view, std::string_view kind);
-// Returns the actions that move the marks of `letters` to the preceding letters in their lines. Add
-// them to the command that retries or discards `letters`.
+// Returns the actions that copy the flags Row::is_overtaken and Row::is_superseded from `letters`
+// to the nearest earlier dead letters that remain. The flags also apply to those earlier letters,
+// and would otherwise be lost. Add the actions to the command that retries or discards `letters`.
 record::Command pass_on_mark(const record::StateReader& view, std::string_view kind,
                              const std::vector<Row>& letters);
 

@@ -176,7 +176,8 @@ std::string_view to_string(Exposure::State state) {
   return names.at(static_cast<std::size_t>(state));
 }
 
-// A safe service ranks first, then the later restorable time, and then the better state.
+// Ranks two backup services by how well they protect the cluster. A service in the state `safe`
+// ranks first. Next, the later restorable time wins, and then the better state.
 bool Exposure::is_better_than(const Exposure& other) const {
   if ((state == State::safe) != (other.state == State::safe)) return state == State::safe;
   if (restorable_until != other.restorable_until) return restorable_until > other.restorable_until;
@@ -254,7 +255,8 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   if (fault != Cause::none) return judged(State::failing, fault);
   if (is_late) return judged(State::behind, Cause::late);
   if (saved.revision == 0) return judged(State::behind, Cause::not_confirmed);
-  // A service sends no reports while there are no writes, so the restorable time is the present.
+  // A service sends no reports while there are no writes. If no commit is unsaved, its backups
+  // therefore restore the present state, even if its last report is old.
   if (saved.unsaved_commits == 0) exposure.restorable_until = now;
   return judged(State::safe, Cause::none);
 }

@@ -92,7 +92,8 @@ struct Exposure {
   State state = State::no_backup;
   Cause cause = Cause::none;
   std::optional<Millis> report_age;  // An idle service reports once an hour.
-  // The cause has lasted for a minute, or needs an operator to fix it.
+  // True if the service has a problem that has lasted for a minute, or that only an operator can
+  // fix.
   bool needs_attention = false;
   std::string service;
   std::optional<WallTime> restorable_until;

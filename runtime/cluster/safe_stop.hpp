@@ -35,8 +35,9 @@ constexpr std::uint64_t quorum_of(std::uint64_t voters) {
 }
 
 // Decides whether a voter is safe to stop. `others_taking_part` counts the other voters that
-// respond, have caught up and are not draining. `space_needed` is as in MemberView. `members`
-// includes the learners, which are about to become voters.
+// respond, have caught up and are not draining. `space_needed` is true if the other voters with
+// enough free disk space are too few for a quorum. `members` counts the voters and the learners,
+// which are about to become voters.
 StopSafety can_stop_voter_safely(NodeId node, std::uint64_t voters,
                                  std::uint64_t others_taking_part, bool space_needed,
                                  std::size_t members);

@@ -12,9 +12,11 @@ namespace mainstay::cluster::service_levels {
 
 namespace {
 
-// The caller's clock may be less accurate than the clocks of the nodes.
+// The tolerance for comparing the current time with recorded times. It is needed because the
+// caller's clock may be less accurate than the clocks of the nodes.
 constexpr std::chrono::minutes clock_error_max{5};
-// This exceeds `clock_error_max` plus the one minute by which the measurements normally lag.
+// A report is marked as stale if its measurements end more than this long before they should. The
+// value exceeds `clock_error_max` plus the one minute by which the measurements normally lag.
 constexpr std::chrono::minutes report_stale_after{10};
 
 bool overlaps(const Span& a, const Span& b) {

@@ -20,8 +20,9 @@ struct Invocation {
   // The text to print if `run` is false. It goes to standard error if `exit_code` is not 0.
   std::string output;
   int exit_code = 0;
-  // Set even if the configuration is rejected, because another release may accept it. Empty if the
-  // command line does not start a node, or the configuration file cannot be read.
+  // The node's data directory. It is set even if the configuration is rejected, because another
+  // release may accept that configuration. It is empty if the command line does not start a node,
+  // or if the configuration file cannot be read.
   std::string data_directory;
   std::string file;  // The configuration file, or "" if there is none.
 };

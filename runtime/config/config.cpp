@@ -89,8 +89,8 @@ void check_peers(const Config& config, Findings& findings) {
         "the certificate files with `mainstay certs`");
 }
 
-// The allowed characters are limited, because the name appears unescaped in the URI of
-// certificates.
+// Returns true for a valid name of a cluster or zone. The allowed characters are limited, because
+// the cluster's name appears unescaped in a URI in each node's certificate.
 bool is_cluster_name(const std::string& name) {
   constexpr std::string_view allowed_characters =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._";

@@ -142,7 +142,8 @@ Result<std::vector<FileSetting>> read_toml(const std::string& file_name, const s
       settings.push_back({section_name, "", position(file_name, content.source()), ""});
       continue;
     }
-    // A misspelt empty section would otherwise go unnoticed.
+    // An empty section with an unknown name is passed on by name, so that the caller reports it. A
+    // misspelled section without keys would otherwise go unnoticed.
     if (table->empty() && !is_section(section_name))
       settings.push_back({section_name, "", position(file_name, content.source()), ""});
     for (auto&& [key, node] : *table) {

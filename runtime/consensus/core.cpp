@@ -186,8 +186,9 @@ void Core::Impl::stored(const PersistMark& mark) {
   advance_commit();
 }
 
-// `applying` holds the last index and the size of each emitted batch that is not applied yet.
-// Removing the applied batches lets can_apply() release more entries.
+// Records that the state machine has applied the entries up to `index`. `applying` holds the last
+// index and the size of each batch that a Ready has given to the state machine and that is not
+// applied yet. Removing the applied batches lets can_apply() release more entries.
 void Core::Impl::applied(Index index) {
   ASSERT_MSG(index <= emitted, "applied more than was committed");
   applied_to = std::max(applied_to, index);

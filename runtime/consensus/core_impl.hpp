@@ -290,8 +290,8 @@ struct Core::Impl {
   // Ticks since the leader's last check_quorum() test.
   std::uint32_t quorum_elapsed = 0;
   // The next three fields tell a stall of the leader's own disk from a stall of all disks. While
-  // the leader's disk is slow, another voter proves that its disk works by storing the entry
-  // `stall_mark`.
+  // the leader's disk is slow, another voter proves that its disk works by storing the log entry at
+  // the index `stall_mark`. The leader then counts as "outpaced" for a short time.
   Index stall_mark = 0;
   std::uint64_t outpaced_until = 0;  // The tick at which the last such proof expires.
   std::uint32_t outpaced_ticks = 0;  // How long such a proof has been valid without interruption.
@@ -345,8 +345,8 @@ struct Core::Impl {
   std::uint64_t conflict_began = 0;       // The tick at which the conflict was found.
   std::uint32_t conflict_heartbeats = 0;  // Heartbeats received from the ignored leader since then.
 
-  // The value of `commit` when this node began to follow its current leader. A lower read index
-  // from that leader is rejected.
+  // The value of `commit` when this node began to follow its current leader. If that leader reports
+  // a lower read index, it has lost committed entries, and the read is rejected.
   Index read_floor = 0;
 
   // --- Set by the owner of the core ---

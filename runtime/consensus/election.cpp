@@ -166,7 +166,9 @@ void Core::Impl::check_election() {
     else
       become_leader();
   } else if (result == VoteResult::lost) {
-    // A lost quick pre-vote keeps its short timeout, which become_follower() would otherwise reset.
+    // A "quick" pre-vote runs with a timeout of only a few ticks, after the connection to the
+    // leader has closed. If this node loses it, the node keeps that short timeout and retries soon.
+    // become_follower() would otherwise reset the timeout.
     const bool again_soon = role == CoreRole::pre_candidate && timer_is_quick;
     const auto timeout = election_timeout;
     become_follower(term, NodeId{});
@@ -183,8 +185,9 @@ void Core::Impl::on_vote_reply(const Message& message) {
   check_election();
 }
 
-// A rejection carries the voter's real term. If that term was higher than ours, step() has already
-// adopted it.
+// Counts a reply to this node's pre-vote. A granted pre-vote carries the term that this node asked
+// for (term + 1). A rejection carries the voter's real term. If that term was higher than this
+// node's, step() has already adopted it.
 void Core::Impl::on_pre_vote_reply(const Message& message) {
   if (role != CoreRole::pre_candidate) return;
   if (!message.reject && message.term != term + 1) return;
@@ -343,8 +346,9 @@ bool Core::Impl::is_from_second_leader(const Message& message) const {
 void Core::Impl::hear_leader(const Message& message) {
   if (role != CoreRole::follower || leader != message.from) {
     become_follower(term, message.from);
-    // A leader that later reports a lower read index has lost committed entries, and its reads are
-    // rejected.
+    // `read_floor` remembers the commit index at which this node began to follow this leader. If
+    // the leader later reports a lower index for a linearizable read, it has lost committed
+    // entries, and the read is rejected.
     read_floor = commit;
   }
   leader_incarnation = message.from_incarnation;
@@ -374,8 +378,9 @@ void Core::Impl::become_leader() {
   sync_progress();
   progress.at(options.id).acknowledge(log.stored());
   if (MUTANT(S2_commit_old_term)) {
-    // This mutant imitates a bug in another Raft implementation, which also omitted the no-op
-    // entry.
+    // This is a planted bug for mutation testing, which a normal build omits. The leader appends no
+    // no-op entry, and advance_commit() commits entries of earlier terms by counting replicas. A
+    // later leader could overwrite such entries (Raft paper, figure 8).
     term_start = log.last();
     return;
   }

@@ -6,11 +6,13 @@ namespace mainstay::consensus {
 
 namespace {
 
-// Space reserved at the end of a half, so that the random numbers drawn during an input fit into
-// the same half as the input.
+// The space that is reserved at the end of each half of the ring buffer. The random numbers that
+// the core draws while it handles an input are recorded after that input, and must fit into the
+// same half.
 constexpr std::size_t room_for_draws = 1024;
 
-// Terms never decrease along a log, so a binary search finds the end of each run.
+// Describes the log as runs of consecutive entries that have the same term. Terms never decrease
+// along a log, so a binary search finds the end of each run.
 std::vector<Checkpoint::TermRun> term_runs(const LogReader& log, const Status& status) {
   std::vector<Checkpoint::TermRun> runs;
   const Index durable = std::min(log.last_index(), status.last);
@@ -42,7 +44,8 @@ InputRing::InputRing(std::size_t half_bytes) : half_bytes_{half_bytes} {
   for (Half& half : halves_) half.bytes = std::make_unique_for_overwrite<char[]>(half_bytes);
 }
 
-// `used` is updated last, so that a concurrent dump sees only complete inputs.
+// Appends the input to the newer half of the ring. The half's size, `used`, is updated last, so
+// that a concurrent dump sees only complete inputs.
 bool InputRing::add(const Input& input) {
   Half& half = halves_[newer_];
   if (half.used == 0) return false;

@@ -13,8 +13,10 @@ namespace mainstay::consensus {
 
 // --- Identity ---
 
-// A node that lost its disk has a new incarnation, and must not respond to messages for its former
-// incarnation. The check does not use the membership, because a new member has none yet.
+// Returns true if the message names this node's ID and incarnation (the random ID of its data
+// directory). A node that lost its disk has a new incarnation, and must not respond to messages for
+// its former incarnation. The check does not use the member list, because a joining node has none
+// yet.
 bool Core::Impl::is_addressed_to_us(const Message& message) const {
   if (MUTANT(lost_disk_rejoins_under_old_id)) return message.to == options.id;
   return message.to == options.id && message.to_incarnation == options.incarnation;

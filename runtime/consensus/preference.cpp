@@ -10,8 +10,9 @@
 
 namespace mainstay::consensus {
 
-// A node that could not become the leader reports a reach of 0, because a failed transfer would
-// delay proposals.
+// Returns this node's merit as a leader. A node that could not become the leader reports that it
+// reaches 0 voters. It is then never chosen as the target of a leadership transfer, which would
+// fail and delay proposals.
 Merit Core::Impl::own_merit() const {
   const bool can_lead =
       !quarantined && !conflict && persists.oldest_age(now) < options.disk_stall_ticks;
@@ -25,9 +26,10 @@ bool Core::Impl::has_labelled_member() const {
          std::ranges::any_of(progress, [](const auto& one) { return one.second.merit.labelled; });
 }
 
-// Returns true if the member may be considered as a better leader. Either it or the leader must be
-// labelled. A member that is draining, or that is low on disk space while the leader is healthy, is
-// excluded, because it would transfer the leadership back at once.
+// Returns true if the member may be considered as a better leader. Either it or the leader must
+// have a zone or a priority other than the default (`labelled`). A member that is draining, or that
+// is low on disk space while the leader is healthy, is excluded, because it would transfer the
+// leadership back at once.
 bool Core::Impl::may_be_preferred(NodeId id, const Progress& member) const {
   if (id == options.id || member.merit.reach == 0) return false;
   if (!member.merit.labelled && !own_merit().labelled) return false;
@@ -42,10 +44,10 @@ bool Core::Impl::is_ready_to_lead(const Progress& member) const {
          member.applied + options.promote_lag_entries >= commit;
 }
 
-// Counts for how many ticks each voter has had a higher merit than the leader. A voter is due after
-// `reach_delay_ticks` if it reaches more voters, and otherwise after `failback_ticks`. Among the
-// due voters, the highest merit wins. Ties prefer a voter that was not the target of the last
-// failed transfer, and then the longest log.
+// Transfers the leadership to a voter that has had a higher merit than the leader for long enough.
+// A voter is due after `reach_delay_ticks` if it reaches more voters, and otherwise after
+// `failback_ticks`. Among the due voters, the highest merit wins. Ties prefer a voter that was not
+// the target of the last failed transfer, and then the longest log.
 void Core::Impl::tick_preference() {
   const auto own = rank_of({reach, options.priority});
   const auto order = [this](NodeId id) {

@@ -79,8 +79,8 @@ class Progress {
   // Whether the member can send and receive a snapshot as a stream of database rows instead of a
   // file. Unknown until it replies to a heartbeat.
   std::optional<bool> streams_rows;
-  // Failed snapshot downloads. After each failure, the leader names another source for the row
-  // stream.
+  // The member's failed snapshot downloads. After each failure, the leader names another node as
+  // the source from which the member streams the database rows.
   std::uint32_t failed_pulls = 0;
   Merit merit;  // The member's suitability as a leader, as it last reported it.
   // For how many ticks the member has been able to reach more voters than the leader can.

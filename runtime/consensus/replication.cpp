@@ -53,8 +53,9 @@ Index Core::Impl::append_own(Entry entry) {
   const MembershipPtr membership = entry.membership;
   uncommitted.emplace_back(entry.index, bytes);
   uncommitted_bytes += bytes;
-  // Newly proposed bytes do not count against the catch-up limit below, so that a lagging member
-  // can always gain on the end of the log.
+  // `catch_up_bytes` counts the bytes that were sent to a lagging member in this tick, and is
+  // limited by `catch_up_bytes_per_tick`. Subtracting the proposed bytes raises the allowance by
+  // the growth of the log, so that the member can always gain on the end of the log.
   for (auto& [id, member] : progress) member.catch_up_bytes -= static_cast<std::int64_t>(bytes);
   log.append(std::move(entry));
   if (membership) {
@@ -125,7 +126,8 @@ bool Core::Impl::send_append(NodeId id, Progress& member, Append kind) {
   append.log_term = *previous_term;
   append.commit = commit;
   append.context = rounds.newest();
-  // In an append, the field `reject` marks a notice, which needs no acknowledgement.
+  // An append reuses the field `reject` to mark a "notice", which only announces the commit index
+  // and needs no acknowledgement.
   append.reject = kind == Append::notice;
   append.entries = std::move(entries);
   if (member.state() == ProgressState::probe) describe_last_write(append);
@@ -224,7 +226,8 @@ void Core::Impl::truncate_log(Index from) {
   log.truncate(from);
   persists.truncated(from);
   memberships.truncate(from);
-  // The waiting acknowledgements are from an older term, and their entries may never be written.
+  // The acknowledgements that are queued until the next disk write are from an older term. They are
+  // dropped, because the entries that they cover may never be written.
   forget_waiting_acks();
 }
 

@@ -10,9 +10,10 @@ namespace mainstay::consensus {
 
 namespace {
 
-// A placeholder is marked as a voter with `auto_promote`, a flag that has a meaning only for
-// learners. A real voter could have it too, so restored_fingerprint() also requires that all
-// members share one incarnation.
+// Returns true if the member has the marks of a placeholder, which stands for a restored node until
+// the cluster forms. A placeholder is a voter with `auto_promote`, a flag that has a meaning only
+// for learners. A real voter could have that flag too, so restored_fingerprint() also requires that
+// all members share one incarnation.
 bool is_placeholder(const Member& member) {
   return member.role == MemberRole::voter && member.auto_promote;
 }

@@ -49,9 +49,11 @@ LastWrite find_last_write(const UnstableLog& log, Index up_to) {
   return {index};
 }
 
-// Returns true if log compaction prevents a comparison of the last writes. `own` is this node's
-// last write. Either the search for it ran into this node's compacted entries, or the leader's
-// search (`hint_term`, `hint_index`) stopped without a result before it reached that write.
+// Returns true if this node cannot tell whether the leader has its last write (`own`), because one
+// of the logs does not reach back far enough. There are two cases:
+//
+//   - This node's search for its last write ran into compacted entries.
+//   - The leader's search found no write, and stopped at `hint_index`, at or after `own`.
 bool is_compacted(const LastWrite& own, const UnstableLog& log, const Message& append) {
   if (!own.found()) return own.index > 0 && own.index < log.first();
   return append.hint_term == write_not_found && own.index <= append.hint_index;
@@ -121,6 +123,9 @@ Index Core::Impl::compare_entries(const Message& append) const {
   return 0;
 }
 
+// Compares an append with this node's log, and returns true if nothing contradicts it. Otherwise it
+// records a conflict or rejects the append. `may_differ_earlier` is true if the difference was
+// found at or before the entry that precedes the appended entries.
 bool Core::Impl::check_append(const Message& append) {
   Index differs = compare_term(append.index, append.log_term);
   if (differs == 0) differs = compare_last_write(append);
@@ -166,7 +171,8 @@ bool Core::Impl::check_heartbeat(const Message& heartbeat) {
   return false;
 }
 
-// Any mismatch with a snapshot counts as missing writes, because the leader has discarded the
+// Returns false, and records a conflict, if the term of the offered snapshot contradicts this
+// node's log. Any such mismatch counts as missing writes, because the leader has discarded the
 // entries that would show whether writes are affected.
 bool Core::Impl::check_snapshot(const SnapshotMeta& snapshot) {
   const Index differs = compare_term(snapshot.index, snapshot.term);
@@ -206,9 +212,10 @@ void Core::Impl::watch_conflicting_leader(const Message& message) {
       now - conflict_began >= ticks && conflict_heartbeats * options.heartbeat_ticks >= ticks;
 }
 
-// A rolled-back node votes as if it still had the entries that it lost. A node with any other
-// conflict refuses to elect the conflicting leader again, until that candidate's log has entries
-// from a later term.
+// Returns true if this node's conflict, if it has one, allows a vote for the candidate. If this
+// node's own disk was rolled back, it votes as if it still had the entries that it lost. With any
+// other conflict, it refuses to elect the conflicting leader again, until that candidate's log has
+// entries from a later term.
 bool Core::Impl::conflict_allows_vote(const Message& request) const {
   if (!conflict) return true;
   if (request.term <= conflict->term) return false;

@@ -142,11 +142,13 @@ void Core::Impl::on_snapshot(const Message& message) {
   const bool is_rows = is_row_stream(snapshot.id);
   if (is_rows) offered_commit = message.commit;
   if (is_rows && pulling && is_row_stream(pulling->id)) {
-    // A running row stream continues even if the leader changes. `rows_staged` means that the rows
-    // have arrived, but were ahead of the leader's commit index. If this offer shows that the
-    // leader has caught up, they are installed. Otherwise the leader may be unable to commit that
-    // far without this node, so the node reports a failure and fetches older rows from another
-    // source.
+    // This node is already fetching the snapshot as a stream of database rows. That download
+    // continues even if the leader changes.
+    //
+    // `rows_staged` means that the rows have arrived, but were ahead of the leader's commit index.
+    // If this offer shows that the leader has caught up, they are installed. Otherwise the leader
+    // may be unable to commit that far without this node. The node then reports a failure, and
+    // fetches older rows from another source.
     if (rows_staged) snapshot_received(SnapshotMeta{*pulling}, pulling->index <= offered_commit);
     return;
   }
@@ -190,8 +192,9 @@ void Core::Impl::snapshot_received(const SnapshotMeta& snapshot, bool ok) {
   if (ok || leader == source) send_after_stored(std::move(reply));
 }
 
-// Until the Persist is stored, the node ignores appends and applies nothing, because its log is
-// about to be replaced.
+// Starts to replace this node's log and state with a downloaded snapshot. The next Ready asks the
+// caller for the disk write that makes the switch. Until that write is durable, the node ignores
+// appends and applies nothing.
 void Core::Impl::begin_installing(const SnapshotMeta& snapshot) {
   ASSERT(role != CoreRole::leader && !installing && snapshot.index > commit);
   // A node must not campaign while it installs a snapshot.

@@ -108,7 +108,8 @@ bool Core::Impl::hand_over(Fitness least, bool must_be_near) {
 // writes needlessly. A voter that has been silent for long is assumed to have none, because every
 // write then depends on the other voters, whose disks must not fill up.
 bool Core::Impl::majority_disk_low() const {
-  // About ten seconds, which is longer than a restart.
+  // A voter counts as silent after it has missed this many quorum checks. That is about ten
+  // seconds, which is longer than a restart.
   constexpr std::uint32_t silent_checks_max = 50;
   return role == CoreRole::leader && !has_quorum(voter_sets(), [this](NodeId id) {
            if (id == options.id) return !disk_low;

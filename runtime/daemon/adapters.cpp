@@ -193,9 +193,10 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
   TRY_ASSIGN(
       AdapterDefinition definition,
       read_definition(file, source, [this](const std::string& name) { return files_.read(name); }));
-  // `definition.hash` covers the definition and its mappings. The content hash also covers the
-  // library and the EDI guides, which are files that the settings of an EDI adapter name.
-  // `named_files` collects the text of the mappings and guides for that hash.
+  // `definition.hash` covers the definition and its mappings. A second hash,
+  // `definition.content_hash`, also covers the library and the EDI guides, which are files that the
+  // settings of an EDI adapter name. `named_files` collects the text of the mappings and guides for
+  // that second hash.
   std::map<std::string, std::string> named_files = source.mappings;
   for (const json::Value& guide : json::items_at(definition.settings, "guides"))
     if (definition.kind == "edi" && guide.is(json::Type::string))

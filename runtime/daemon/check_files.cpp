@@ -115,8 +115,8 @@ std::vector<std::string> check_as_node(const config::Config& config, const std::
     require(*path, R_OK, share + *path + " && chmod g+r");
   for (const std::string* path : {&config.services_directory, &config.adapters_directory})
     require(*path, R_OK | X_OK, share + *path + " && chmod -R u+X,g+rX");
-  // Without a systemd unit that refers to it, the file may be a draft that the node will never
-  // read.
+  // The configuration file is checked only if a systemd unit refers to it. Otherwise it may be a
+  // draft that the node will never read.
   if (unit) require(file, R_OK, share + file + " && chmod g+r");
   require(config.data_directory, R_OK | W_OK | X_OK, "chown -R " + user.name() + ":");
   if (std::string obstacle = unit ? sys::data_directory_obstacle(*unit, config.data_directory) : "";

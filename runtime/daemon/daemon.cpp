@@ -71,7 +71,8 @@ constexpr Millis quiet_before_stop{200};
 // flight then still have drain.timeout to finish.
 constexpr Millis clients_leave_max{1000};
 constexpr Millis actors_stop_max{5000};
-// Extra time before the watchdog exits, after all other timeouts have passed.
+// A watchdog thread ends the process if the shutdown hangs. It waits this much longer than all the
+// other shutdown timeouts together.
 constexpr Millis last_resort{10'000};
 
 // Set if the process should restart as another release. The Installation object knows the installed
@@ -195,7 +196,8 @@ Result<http::ServerOptions> server_options(const config::Config& config, api::Ba
   options.tls_certificate = config.api_tls_certificate;
   options.tls_key = config.api_tls_key;
   options.threads = config.http_threads;
-  // The server "borrows" the network loop, and serves small (brief) requests on it.
+  // The HTTP server also runs on the thread that handles the connections between nodes
+  // (`borrowed`). It serves only the small requests there, for which api::is_brief() is true.
   if (serves_on_network_thread(config)) options.borrowed = {&network.context(), api::is_brief};
   options.connections_max = connections_max(config);
   options.idle_timeout = config.http_idle_timeout;
@@ -223,8 +225,9 @@ api::ApiOptions api_options(const config::Config& config, const metrics::NodeMet
 // once. If a switch to another release is pending, the first stop signal only cancels that switch.
 bool ends_at_once(const std::optional<int>& signal) {
   if (!signal || !asks_to_end(*signal) || asks_to_start_again(*signal)) return false;
-  // A null `successor` means that no switch was pending, or that an earlier signal has cancelled
-  // it.
+  // `successor` is set while a restart as another release is pending. Clearing it cancels that
+  // restart. If it was already null, no restart was pending or an earlier signal has cancelled it,
+  // and the process exits.
   return successor.exchange(nullptr) == nullptr;
 }
 

@@ -186,7 +186,9 @@ Result<std::vector<TriedMessage>> try_file(const OneAdapter& from, const std::st
     TRY(read_in_folder(from, any, reconcile.kind, name, content, keep));
     return tried;
   }
-  // Otherwise the file is inbound. If several tables could apply, their real patterns choose one.
+  // No reconciliation reads files with this mapping, so the file holds inbound messages. If only
+  // one [[settings.in]] table uses the mapping, the file may have any name. If several do, their
+  // configured file patterns choose the table.
   const Value any = with_any_name(settings, "in", "type", types);
   const Value* tables = any.find("in");
   const bool by_name = tables != nullptr && tables->is(Type::array) && tables->items().size() > 1;

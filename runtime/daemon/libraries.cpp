@@ -131,7 +131,8 @@ Result<std::string> Libraries::load_and_keep(const sys::Path& file, const Accept
   if (const auto known = rejected_.find(copy); known != rejected_.end())
     return Failure{known->second};
   auto kept = write_copy(copy, content);
-  // The original is loaded if the library finds other files through $ORIGIN, or if the data
+  // The original is loaded instead of the copy if the library finds other files relative to its own
+  // path ($ORIGIN). It is also loaded if the copy cannot be opened, for example because the data
   // directory does not allow executable code.
   const bool is_movable = content.find("$ORIGIN") == std::string::npos &&
                           content.find("${ORIGIN}") == std::string::npos;

@@ -41,8 +41,9 @@ class Libraries {
 
  private:
   sys::Path copies_of(const sys::Path& file) const;
-  // load_and_keep() tries step 1 above, and stores a copy if `keeps_` is set. load_kept() tries
-  // step 2. Both return the file name of the copy, or "" if there is none.
+  // load_and_keep() loads the installed file, and stores a copy of it if `keeps_` is set.
+  // load_kept() loads the last copy that this release accepted. Both return the file name of the
+  // copy, or "" if there is none.
   Result<std::string> load_and_keep(const sys::Path& file, const Accept& accept);
   Result<std::string> load_kept(const sys::Path& file, const Accept& accept) const;
 

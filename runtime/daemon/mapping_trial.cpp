@@ -74,9 +74,9 @@ Value document_of(const Mapped& mapped, const Mapping& mapping, const std::strin
 
 Value try_mapping(const Mapping& mapping, const Value& document, integration::MapContext context) {
   auto mapped = mapping.apply(document, context);
-  // Revisions number the successive outbound operations for one object. A mapping may produce a
-  // withdrawal, which cancels an earlier operation, only after the first revision. If there was no
-  // output, try again with revision 2.
+  // `context.revision` numbers the successive outbound operations for one object. A mapping may
+  // produce a withdrawal, which cancels an earlier operation, only from the second revision on. If
+  // the mapping produced no output, it is therefore applied again with revision 2.
   if (mapped && mapped->records.empty() && mapped->effects.empty()) {
     context.revision = "2";
     mapped = mapping.apply(document, context);

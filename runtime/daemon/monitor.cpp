@@ -43,8 +43,9 @@ void Monitor::observe_node() {
                    {view.fsync_ms, static_cast<double>(view.behind_leader), integration_delay()});
 }
 
-// Does nothing while this node's records are stale, because they would show past events as new and
-// every heartbeat as overdue.
+// Derives events and adapter metrics from the stored records. It does nothing while this node's
+// records are stale, because they would show past events as new, and every adapter heartbeat (test
+// message) as overdue.
 void Monitor::observe_records() {
   if (!backend_.check_current()) return;
   const auto view = backend_.view();

@@ -53,7 +53,9 @@ class WatchedKind {
   // restart the kind's actors.
   const KindDefinition& definition() {
     const auto current = program_->current();
-    // Nothing changes if this result was already seen, or if the first check has not ended yet.
+    // `current` is the latest result of the background check of the program, and `known_` is the
+    // result that the previous call saw. The definition stays the same if they are equal, or if the
+    // first check has not ended yet.
     if (std::exchange(known_, current) == current || current->definition.is(json::Type::null))
       return definition_;
     auto checked = service_host::parse_definition(definition_->name, current->definition);

@@ -119,7 +119,8 @@ class SampleRun {
     return lacks("reconciliation '" + sample_.reconcile + "'");
   }
 
-  // The file holds the record's value, and the file name without its extension is the key.
+  // Tests the adapter's export mappings on a sample record. The sample file holds the record's
+  // value, and the file name without its extension is the record's key.
   Result<void> read_record() {
     integration::RecordVersion version{
         sample_.exported, sample_.name.substr(0, sample_.name.rfind('.')), {}};

@@ -17,8 +17,9 @@ struct ChannelStatus {
   // The Unix time of the last delivery if it reached no receiver, and otherwise 0.
   std::uint64_t failed_ms = 0;
   bool sending = false;
-  // A hash that identifies the receiver. It is empty in release 0.7.0, and for a heartbeat channel,
-  // whose URL may differ between nodes.
+  // A hash that identifies the channel's receiver (its URL), so that the nodes can compare
+  // receivers. It is empty in release 0.7.0. It is also empty for a heartbeat channel, whose URL
+  // may differ between nodes.
   std::string receiver = {};
 };
 

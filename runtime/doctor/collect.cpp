@@ -89,8 +89,8 @@ void add_stopped(const char* type, const json::Value& row, Evidence& evidence) {
                    text_of(row, "detail")};
   if (work.detail.empty()) work.detail = text_of(row, "state");
   if (flag_at(row, "paused")) work.cause = Cause::paused;
-  // No node has a definition. "candidates" lists the nodes with a valid definition, and "mistakes"
-  // lists the nodes with an invalid one.
+  // The adapter or service counts as removed if no node has a definition file for it. "candidates"
+  // lists the nodes with a valid definition, and "mistakes" lists the nodes with an invalid one.
   if (items_at(row, "candidates").empty() && items_at(row, "mistakes").empty()) {
     // An item with a nonzero "epoch" has run before. If it is assigned to no node, an operator has
     // retired it with the `forget` command, and it is not reported.
@@ -102,7 +102,8 @@ void add_stopped(const char* type, const json::Value& row, Evidence& evidence) {
     evidence.stopped.push_back(std::move(work));
 }
 
-// A stuck or quarantined service is not recorded as stopped, because it has its own condition.
+// Reads the services, and adds those that are not running to `evidence.stopped`. A stuck or
+// quarantined service is not added, because the doctor has separate checks for these states.
 void collect_services(const Fetch& fetch, Evidence& evidence) {
   const auto noting_stops = [&evidence](const json::Value& row) {
     const std::string state = text_of(row, "state");
@@ -140,9 +141,12 @@ void collect_backups(const Fetch& fetch, Evidence& evidence) {
   const std::size_t failures = evidence.unseen.size();
   evidence.backups = read_list(fetch, "/v1/backups", "backups", backup_of, evidence.unseen);
   evidence.drills = read_list(fetch, "/v1/drills", "drills", drill_of, evidence.unseen);
-  // With an incomplete list, an existing service would appear to have been removed.
+  // Stop if the list of backup services or drills could not be read completely. The doctor compares
+  // these lists with the services that have ever run, so an existing service would appear to have
+  // been removed.
   if (evidence.unseen.size() != failures) return;
-  // Backup and drill services each keep a status record, so these keys name all that have ever run.
+  // Each backup or drill service keeps a status record under its name. names_in() returns the keys
+  // of these records, and thus the names of all such services that have ever run.
   const auto names_in = [&](const std::string& collection) {
     return read_list(
         fetch, "/v1/collections/" + collection + "/records", "records",
@@ -171,7 +175,8 @@ void collect_region(const Fetch& fetch, Evidence& evidence) {
                            text_of(problem, "text"), text_of(problem, "mend")};
     if (const json::Value* params = find(problem, "params", json::Type::object))
       seen.params = params->members();
-    // A later release may report problems that this one has no condition for.
+    // The problems come from a node, which may run a later release. A problem for which this
+    // release has no check (Condition) is listed as unchecked data.
     if (std::ranges::count(region_conditions(), seen.code, &Condition::name) == 0)
       evidence.unseen.push_back({path, seen.text});
     else
@@ -284,9 +289,12 @@ ServiceSeen service_of(const json::Value& service) {
   ServiceSeen seen{text_of(service, "service"),       text_of(service, "quarantine"),
                    text_of(service, "stuck"),         text_of(service, "last_rejection"),
                    number_at(service, "lag_seconds"), number_at(service, "dead_letters")};
-  // `content_at` holds the hash of each node's code and definition, which the doctor compares. It
-  // stays empty in three cases. A single shard of an actor kind has the same files as the kind. A
-  // backup service has its own check. The state "unknown" means that the data is stale.
+  // `content_at` holds the hash of the service's code and definition on each node, so that the
+  // doctor can compare the nodes. It stays empty in three cases:
+  //
+  //   - The item is one shard of an actor kind, and has the same files as the kind itself.
+  //   - The item is a backup service, whose definitions a separate check compares.
+  //   - The state is "unknown", which means that the responding node's data is stale.
   if (placement::definition_name(seen.name) != seen.name ||
       text_of(service, "kind") == cluster::backups::kind || text_of(service, "state") == "unknown")
     return seen;

@@ -53,8 +53,9 @@ void disk_forecast(const Evidence& evidence, Found& found) {
   }
 }
 
-// The next two conditions describe past events. They set "early_warning", so that they do not fail
-// a script that waits for a healthy cluster.
+// node_crashing() and node_repaired() report past events. They set the parameter "early_warning",
+// which keeps a finding from changing the doctor's exit code. A script that waits for a healthy
+// cluster thus does not fail.
 void node_crashing(const Evidence& evidence, Found& found) {
   for (const auto& [node, status] : alert_statuses(evidence))
     if (status.crashes >= crashes_min)

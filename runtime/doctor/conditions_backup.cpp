@@ -77,8 +77,8 @@ void backup_diverged(const Evidence& evidence, Found& found) {
                 {{"service", backup.name}, {"detail", backup.problem}});
 }
 
-// A rival is another cluster in the same repository that continues the same history, so that a
-// restore cannot choose between the two.
+// Reports each "rival" of this cluster. A rival is another cluster in the same backup repository
+// that continues the same history, so that a restore cannot choose between the two.
 void backup_rivals(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups)
     for (const std::string& rival : backup.rivals)
@@ -201,8 +201,9 @@ void drill_gone(const Evidence& evidence, Found& found) {
   if (evidence.reported) add_gone(evidence.reported->drills, evidence.drills, "drill", found);
 }
 
-// `strict` is set by the option --strict. `reported` names the backup and drill services that have
-// ever run, and is unset if the doctor could not read the services completely.
+// Reports that the cluster has never had a backup service, but only with the option --strict.
+// `reported` names the backup and drill services that have ever run, and is unset if the doctor
+// could not read the services completely.
 void backup_none(const Evidence& evidence, Found& found) {
   if (evidence.strict && evidence.reported && evidence.reported->backups.empty() &&
       evidence.backups.empty())

@@ -79,9 +79,9 @@ bool has_lost_majority(const Evidence& evidence) {
   return static_cast<std::uint64_t>(intact) < cluster::quorum_of(voters_of(*view));
 }
 
-// Returns true if the voter is running, but the leader reported in both samples that it does not
-// take part. A voter takes part if it responds, has caught up and is not draining. Returns false
-// for a draining voter, because forgotten_drain() reports that case.
+// Returns true if the voter is running, but the leader did not count it as a working voter
+// (`takes_part`) in either of the doctor's two samples. A working voter responds, has caught up and
+// is not draining. Returns false for a draining voter, because forgotten_drain() reports that case.
 bool is_lagging(const Evidence& evidence, const MemberView& member) {
   const ClusterView* leader = leader_view(evidence);
   if (leader == nullptr || !member.voter || !is_up(evidence, member)) return false;
@@ -416,7 +416,8 @@ void stuck_peer(const Evidence& evidence, Found& found) {
     if (!member.voter || member.id == leader->self) continue;
     const NodeSeen* node = find_node(evidence, member.id);
     const bool answers = node != nullptr && node->view;
-    // The checks lost-writes and log-conflict report these nodes.
+    // Skip a node that holds writes that the cluster has lost, or whose log contradicts the
+    // leader's. The checks lost-writes and log-conflict report such nodes.
     if (answers && (!node->view->lost_writes.empty() || node->view->log_conflict)) continue;
     if (!member.connected && answers)
       found.add(node_name(member.id),

@@ -35,9 +35,10 @@ constexpr std::int64_t effect_seconds_max = 600;
 constexpr std::int64_t verification_seconds_max = 24 * 3600;
 // A reconciliation that has missed this many scheduled runs is reported as overdue.
 constexpr std::uint64_t runs_missed_max = 3;
-// A path with an error is reported when its last heartbeat is this old. Normally a path is reported
-// only after three missed heartbeats. That could take hours, during which the adapter's state would
-// already be "failing".
+// A path of an adapter (its source, export or a delivery worker) is normally reported after it has
+// missed three heartbeats, which are periodic test messages. That could take hours, during which
+// the adapter's state would already be "failing". A path with an error is therefore reported as
+// soon as its last heartbeat is this old.
 constexpr std::uint64_t failing_path_age_ms_max = 60'000;
 
 std::int64_t seconds_since(const Evidence& evidence, std::int64_t unix_seconds) {
@@ -265,9 +266,10 @@ void doubtful_documents(const Evidence& evidence, Found& found) {
   }
 }
 
-// After a restore or a take-over, an adapter verifies its state against the external system. With
-// `NeedsOperator`, this reports at once the verifications that cannot finish without an operator.
-// Without it, this reports the other verifications if they take too long.
+// Reports adapters that are still verifying their state against the external system, which they do
+// after a restore or a take-over. The template gives two checks. If `NeedsOperator` is true, it
+// reports at once the verifications that cannot finish without an operator. If it is false, it
+// reports the other verifications once they take too long.
 template <bool NeedsOperator>
 void adapter_verifying(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {

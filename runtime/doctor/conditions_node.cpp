@@ -124,8 +124,8 @@ void slow_disk(const Evidence& evidence, Found& found) {
     // Any disk has an occasional slow flush, so only two slow samples in a row or a slow mean are
     // reported.
     const double steady = node.before ? std::min(node.view->fsync_ms, node.before->fsync_ms) : 0;
-    // The message omits `worst` if it is below the mean. This can happen because `worst` covers
-    // only two seconds, and may miss the writes that raised the mean.
+    // `worst` is the slowest write in the two sampled seconds, while `mean` covers a longer period.
+    // `worst` can thus be below the mean, and the message then omits it.
     const std::string up_to = worst < mean ? "" : fmt::format(" and up to {:.0f} ms", worst);
     if (std::max(mean, steady) > fsync_ms_max)
       found.add(name_of(node),
@@ -279,7 +279,8 @@ void queue_saturated(const Evidence& evidence, Found& found) {
     const bool full =
         waiting > queue_share_max * static_cast<double>(limits::gateway_requests_max) ||
         bytes > queue_share_max * static_cast<double>(limits::gateway_buffer_bytes_max);
-    // After a minute, the condition lasting-overload reports the rejections instead.
+    // When the overload has lasted for a minute, the check lasting-overload reports the rejected
+    // requests, and this check leaves them out.
     const bool is_lasting = sample(node.metrics, "mainstay_overload_seconds") >= 60;
     if (full || (refused > 0 && !is_lasting))
       found.add(name_of(node),
@@ -367,7 +368,8 @@ void apply_lag(const Evidence& evidence, Found& found) {
 // Reports nodes whose timer ticks are often late, which shows a lack of CPU time.
 void starved_host(const Evidence& evidence, Found& found) {
   for (const NodeSeen& node : evidence.nodes) {
-    // Ticks that come too late are merged into the next one, so `ticks` does not include them.
+    // `ticks` counts the timer ticks that ran. `late` counts the ticks that were missed and merged
+    // into the next one. The total is therefore `ticks` + `late`.
     const double ticks = growth(node, "mainstay_tick_lateness_seconds_count");
     const double late = growth(node, "mainstay_ticks_late_total");
     if (ticks >= 20 && late / ticks > late_ticks_share_max)

@@ -105,8 +105,8 @@ void upgrade_waits(const Evidence& evidence, Found& found) {
             {{"release", plan.to}, {"detail", question}});
 }
 
-// The cluster version determines which formats and features the nodes may write. Finalizing an
-// upgrade raises it.
+// Reports that all nodes support a newer cluster version than the cluster uses. The cluster version
+// determines which formats and features the nodes may write. Finalizing an upgrade raises it.
 void version_not_finalized(const Evidence& evidence, Found& found) {
   const ClusterView* view = newest_view(evidence);
   if (view == nullptr) return;

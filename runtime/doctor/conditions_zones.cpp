@@ -105,7 +105,8 @@ void zone_link_down(const Evidence& evidence, Found& found) {
 }
 
 void zone_link_slow(const Evidence& evidence, Found& found) {
-  // The minimum over all nodes, because the shortest timeout starts the election.
+  // `election_ms` is the shortest raft.election_min of any node, because the node with the shortest
+  // timeout starts an election first.
   std::uint64_t election_ms = 0;
   for (const NodeSeen& node : evidence.nodes)
     if (node.view && node.view->election_min_ms != 0 &&
@@ -116,7 +117,7 @@ void zone_link_slow(const Evidence& evidence, Found& found) {
     const std::uint64_t needed_ms = (link.rtt_us * round_trips_per_election_timeout + 999) / 1000;
     if (needed_ms <= election_ms) continue;
     const double rtt_ms = static_cast<double>(link.rtt_us) / 1000;
-    // Advise the next multiple of 100 ms.
+    // The advice rounds the needed election timeout up to the next multiple of 100 ms.
     const std::uint64_t advised_ms = (needed_ms / 100 + 1) * 100;
     found.add(link_name(link),
               fmt::format("the round-trip time is {:.1f} ms, and raft.election_min is {} ms",

@@ -107,9 +107,9 @@ Severity severity_named(std::string_view name) {
   return Severity::warning;
 }
 
-// Returns true if only a node can evaluate this condition, and the command-line tool cannot. The
-// tool evaluates the groups listed here, except for index-not-ready, which needs the stored
-// collections. A condition that this release does not know is left to the node.
+// Returns true if only a node can run the check with this name, and the command-line tool cannot.
+// The tool runs the groups of checks listed below. The exception is index-not-ready, which needs
+// the stored collections. A check that this release does not know is left to the node.
 bool is_judged_by_node(std::string_view code) {
   if (code == "index-not-ready") return true;
   for (const auto part : {rollback_conditions(), cluster_conditions(), setup_conditions(),
@@ -158,8 +158,8 @@ Diagnosis diagnose(const Survey& survey, const Evidence& evidence) {
   for (const SurveyedNode& node : survey.nodes)
     if (auto gap = unchecked_of(survey, node)) diagnosis.unchecked.push_back(*std::move(gap));
   for (const Unseen& unseen : evidence.unseen) diagnosis.unchecked.push_back(unchecked_of(unseen));
-  // A short interruption of a backup is not a finding, but the cluster is not known to be healthy
-  // while it lasts.
+  // With `strict`, a backup that has been interrupted only briefly is listed as unchecked. It is
+  // not a finding yet, but the cluster is not known to be healthy while the interruption lasts.
   for (const BackupSeen& backup : evidence.backups)
     if (const auto exposure = exposure_of(backup, evidence.now);
         evidence.strict && !exposure.needs_attention &&

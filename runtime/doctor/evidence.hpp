@@ -78,8 +78,9 @@ struct PathSeen {
   bool overdue = false;
   bool left_alone = false;  // The path's circuit breaker is open.
   std::string trouble;      // The current problem with the external system, if any.
-  // Unread files for the path "source". For other paths, files that the external system has not
-  // collected.
+  // The number of files that have been waiting for too long. For the path "source", these are
+  // inbound files that the adapter has not read. For other paths, they are outbound files that the
+  // external system has not collected.
   std::uint64_t overdue_files = 0;
   std::string oldest_file = {};
 };

@@ -100,9 +100,9 @@ std::optional<std::uint64_t> Survey::lag_of(const SurveyedNode& node) const {
 cluster::StopSafety Survey::can_stop(const SurveyedNode& node) const {
   const ClusterView* view = leader();
   if (view == nullptr) view = node.view();
-  // Only the leader's view or the view of `node` itself can show that stopping is safe. If neither
-  // is available, the observer's view is passed, so that the result explains why no leader has
-  // reported.
+  // Only the leader's view or the view of `node` itself can show that stopping `node` is safe. If
+  // neither is available, the view of the node that made this survey (`observer`) is used. The
+  // result is then negative, and explains why no leader has reported.
   if (view == nullptr && own().leader != observer) view = &own();
   return cluster::can_stop_safely(view == nullptr ? ClusterView{} : *view, node.member.id);
 }

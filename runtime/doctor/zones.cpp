@@ -31,9 +31,9 @@ bool is_seen_running(const Evidence& evidence, NodeId id) {
   });
 }
 
-// The leader sets `takes_part` for a voter that responds, has caught up and is not draining. The
-// voter is ready if neither the leader nor the voter itself says otherwise, and at least one of
-// them confirms it.
+// Returns true if the voter is ready. There are two sources: the voter's own readiness, and the
+// leader's flag `takes_part`, which means that the voter responds, has caught up and is not
+// draining. The voter is ready if at least one source confirms it and neither denies it.
 bool is_ready_voter(const Evidence& evidence, NodeId id) {
   const NodeSeen* node = find_node(evidence, id);
   const ClusterView* leader = leader_view(evidence);

@@ -47,9 +47,9 @@ void ClusterWatch::watch_leader(const cluster::ClusterView& view) {
             {"previous", Value::number(leader_.value)},
             {"term", Value::number(view.term)}},
            fmt::format("Node {} became the leader", leader));
-  // The first leader that this node sees, or the same leader after a loss of contact, is reported
-  // as found. It is not a change, because that node may have been the leader for a long time.
   else if (!leader_ || reported_leaderless_)
+    // This is the first leader that this node sees, or the same leader after a loss of contact. It
+    // is not reported as a change, because that node may have been the leader for a long time.
     report("leader_found", Severity::info,
            {{"node", Value::number(leader)}, {"term", Value::number(view.term)}},
            fmt::format("Node {} is the leader", leader));
@@ -81,8 +81,9 @@ void ClusterWatch::watch_membership(const cluster::ClusterView& view) {
 void ClusterWatch::watch_member(const cluster::MemberView& member, std::optional<bool> draining) {
   Member& known = members_.at(member.id);
   if (member.connected) {
-    // `reachable` starts unset. The first connection to a member is not reported. A member that
-    // never connects is reported after `first_contact_within`.
+    // `reachable` is unset until the member has connected or has been reported as unreachable. A
+    // connection is reported only after such a report, so the first connection is normally no
+    // event.
     if (std::exchange(known.reachable, true) == false)
       report_node("node_reachable", Severity::info, member.id, "is reachable again");
   } else if (known.reachable.has_value() || now_ - known.first_seen >= first_contact_within) {
@@ -103,8 +104,8 @@ void ClusterWatch::watch_member(const cluster::MemberView& member, std::optional
                      member.release));
 }
 
-// Reports nothing while this node is catching up, because it then passes through versions that the
-// cluster had long ago.
+// Reports a change of the cluster version. It reports nothing while this node is catching up,
+// because the node then passes through versions that the cluster had long ago.
 void ClusterWatch::watch_version(const cluster::ClusterView& view) {
   if (!view.leader || view.applied == 0 || view.behind_leader != 0) return;
   const std::uint32_t before = std::exchange(version_, view.cluster_version);

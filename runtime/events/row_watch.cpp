@@ -131,8 +131,9 @@ void RowWatch::watch_workers(const record::StateReader& view, const placement::T
   });
   const bool have_changed = have_letters_changed(view, letters_collection(tables));
   for (auto& [name, worker] : workers) {
-    // Reuse the previous count if the collection of dead letters is unchanged. A kind of durable
-    // actor, which has its own mail collection, is always counted again.
+    // Counting dead letters is costly, so the previous count is reused if their collection is
+    // unchanged. A kind of durable actor also keeps dead letters in its own mail collection, and is
+    // therefore always counted again.
     if (!have_changed && !view.find_collection(cluster::mail::collection_of(name))) {
       watch_letters(tables, name, worker, worker.letters);
     } else if (holds_adapters(tables)) {
@@ -258,15 +259,17 @@ void RowWatch::watch_upgrade(const upgrade::Plan& plan) {
   const std::optional<upgrade::Plan> known = std::exchange(upgrade_, plan);
   const WallTime since{Millis{plan.since}};
   const bool is_new = !known || known->number != plan.number;
-  // `checking` is the first state of an upgrade. An upgrade that is already further along in the
-  // first view is not reported as started.
+  // A new upgrade is reported as started. The exception is an upgrade that is already past its
+  // first state (`checking`) at the first call to observe(), because it began before this node was
+  // watching.
   const bool is_at_first_step = plan.state == upgrade::State::checking;
   if (is_new && (is_at_first_step || !is_first_))
     found_.push_back(upgrade_event(plan, since, "upgrade_started", "started"));
   if (!is_at_first_step && (is_new || known->state != plan.state || known->moved != plan.moved))
     found_.push_back(upgrade_step(plan, since));
   const bool goes_forward = plan.is_open() && plan.state != upgrade::State::returning;
-  // Report a change of `paused`. A new upgrade counts as previously not paused.
+  // Report that the upgrade was paused or resumed. For a new upgrade, the previous state counts as
+  // not paused.
   if (!is_first_ && goes_forward && plan.paused != (!is_new && known->paused))
     found_.push_back(upgrade_event(plan, now_, plan.paused ? "upgrade_paused" : "upgrade_resumed",
                                    plan.paused ? "was paused" : "was resumed"));

@@ -18,8 +18,9 @@ constexpr std::size_t connections_max = 32;  // The limit on concurrent agent ch
 constexpr Millis connection_time{1'000};
 constexpr Millis agent_accept_pause{100};
 
-// Above these values, the weight is reduced in proportion. For example, a lag of 4,000 entries
-// halves it. `lag_fine` is about the work of two heartbeat intervals. A suitable disk never needs
+// If a node's lag in log entries or its disk write time exceeds these values, its load balancer
+// weight is reduced in proportion. For example, a lag of 4,000 entries halves the weight.
+// `lag_fine` is about the work of two heartbeat intervals. A suitable disk never needs
 // `disk_write_fine_ms` for a write.
 constexpr double lag_fine = 2'000;
 constexpr double disk_write_fine_ms = 20;

@@ -14,16 +14,17 @@ namespace mainstay::http {
 namespace {
 
 constexpr std::uint64_t brief_body_bytes_max = 16 * limits::kib;
-// A connection moves only after this many brief requests in a row. Each move costs system calls and
-// a wake-up, so a client with mixed requests stays on its HTTP thread.
+// A connection moves to the node's network thread only after this many small ("brief") requests in
+// a row. Each move costs system calls and a wake-up, so a client with mixed requests stays on its
+// HTTP thread.
 constexpr unsigned brief_in_a_row_min = 4;
 
 }  // namespace
 
 // Returns the thread that should serve the request whose header has just been read.
 IoThread& Connection::choose_thread() {
-  // A connection that has served a stream (`pulls_ > 0`) stays home, because the stream's source
-  // may still call it on that thread.
+  // A connection that has served a streamed response (`pulls_ > 0`) stays on its own HTTP thread
+  // (`home_`), because the stream's source may still call it on that thread.
   if (!borrowed_ || pulls_ > 0 || shared_.stopping) return *home_;
   const auto body_bytes = reader_->body_bytes();
   const bool is_brief = body_bytes && *body_bytes <= brief_body_bytes_max &&
@@ -68,6 +69,8 @@ void Connection::join_round(Request request) {
   borrowed_->rounds().add_request({shared_from_this(), std::move(handle)}, idle_since_);
 }
 
+// Runs `work` on the thread on which the handler ran. On the borrowed loop, `work` is queued with
+// the other clients' work, but does not wait for a batch.
 void Connection::resume(std::function<void()> work) {
   if (!is_away()) return post(std::move(work));
   borrowed_->dispatch([self = shared_from_this(), work = std::move(work)]() mutable {

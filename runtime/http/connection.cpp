@@ -450,8 +450,9 @@ void Connection::write(std::string_view tail, void (Connection::*then)(error_cod
   auto go_on = [self = shared_from_this(), then](error_code error) {
     if (self->state_ != State::closed) (*self.*then)(error);
   };
-  // If another piece or a pipelined request follows, the write completes through the event loop.
-  // Otherwise one connection could monopolize the thread and overflow its stack by recursion.
+  // If another piece of a stream or a pipelined request follows, the write must complete through
+  // the event loop. Calling `go_on` directly would start the next write at once, so one connection
+  // could monopolize the thread and overflow its stack by recursion.
   if (state_ == State::streaming || buffer_.size() > 0)
     transport_.write(parts, std::move(go_on));
   else if (transport_.write_at_once(parts, go_on))
@@ -487,10 +488,11 @@ void Connection::write_head(const Response& response, Framing framing) {
 void Connection::on_sent(error_code error) {
   body_ = Bytes{};
   body_lease_.release();
-  if (error) close();
-  // If the response promised keep-alive, the connection stays open even if a drain has begun since.
-  // The client's next request may already be in transit.
+  if (error)
+    close();
   else if (keep_alive_)
+    // The response promised keep-alive, so the connection stays open even if a drain has begun
+    // since. The client's next request may already be in transit.
     begin_request();
   else
     linger();
@@ -498,7 +500,9 @@ void Connection::on_sent(error_code error) {
 
 void Connection::linger() {
   error_code error;
-  // A stopping server does not linger if the client has sent nothing more.
+  // Lingering means discarding further input for a while, so that the kernel does not reset the
+  // connection before the client has read the response. A stopping server skips this if the client
+  // has sent nothing more.
   const bool unread = buffer_.size() > 0 || transport_.socket().available(error) > 0;
   if (shared_.stopping && !unread) {
     close();

@@ -268,7 +268,8 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   std::shared_ptr<BodySource> source_;            // Set while streaming.
   std::uint64_t pulls_ = 0;  // The number of pieces requested from sources so far.
   std::size_t lingered_bytes_ = 0;
-  // The number of consecutive brief requests, which decides about a move to the borrowed loop.
+  // The number of consecutive small ("brief") requests. After a few of them, the connection may
+  // move to the borrowed loop (`borrowed_`).
   unsigned brief_in_a_row_ = 0;
   State state_ = State::idle;
   bool refuse_;

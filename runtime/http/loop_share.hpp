@@ -34,10 +34,10 @@ class LoopShare {
   // Returns true if the clients may use the loop. Any thread may call this.
   bool is_open(MonotonicTime now) const { return now >= open_from_.load(); }
 
-  // Records that work for clients stalled the loop, for example in a disk read. The owner is then
-  // due the same amount of time. If the owner is due more than `ahead_max`, the loop closes to
-  // clients. For example, a single stall of 30 ms closes it for one second. Call this only on the
-  // loop.
+  // Records that work for HTTP clients stalled the loop from `from` to `to`, for example in a disk
+  // read. The component that owns the loop is then due the same amount of time. If it is due more
+  // than `ahead_max`, the loop closes to clients. For example, a single stall of 30 ms closes it
+  // for one second. Call this only on the loop.
   void spend(MonotonicTime from, MonotonicTime to) {
     even_at_ = std::max(even_at_, from) + 2 * (to - from);
     if (even_at_ - to > ahead_max) open_from_ = std::max(to + pause, even_at_);

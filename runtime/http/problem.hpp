@@ -19,7 +19,8 @@ struct ProblemDetails {
   // Additional fields in order, each as a name and a value in JSON text.
   std::vector<std::pair<std::string, std::string>> members = {};
   int status = 0;  // 0 selects the usual status for the error code.
-  // -1 selects one second if retry_soon() is true, and otherwise no header.
+  // The value of the Retry-After header. -1 selects one second if retry_soon() is true for the
+  // error code, and otherwise omits the header.
   int retry_after_seconds = -1;
 };
 

@@ -42,8 +42,8 @@ class RoundPace {
       counted_since_ = now;
     }
     const MonotonicTime due = last_round_ + period;
-    // The connection was already idle when the last round began, and the wait is short in
-    // comparison.
+    // The request may wait for the next batch (round) only if its connection was already idle when
+    // the last round began, and if the wait is short compared with that idle time.
     const bool is_patient =
         idle_since < last_round_ && (due - now) * idle_per_wait <= now - idle_since;
     return is_patient && now < due && now < busy_until_ && now >= rests_until_ ? due : now;

@@ -10,8 +10,9 @@ namespace mainstay::http {
 
 namespace {
 
-// The passes of the event loop that its owner gets between two slices. It needs one pass to poll
-// its sockets, one to read a message and one to act on it.
+// Between two slices of client work, the event loop makes this many passes for the component that
+// owns it. That component needs one pass to poll its sockets, one to read a message and one to act
+// on it.
 constexpr int passes_for_owner = 3;
 
 }  // namespace

@@ -76,8 +76,9 @@ class Rounds : public std::enable_shared_from_this<Rounds> {
   std::vector<Job> gathered_;  // The requests that wait for the next round.
   // The jobs that wait for a slice.
   std::deque<Job> ready_;
-  std::int64_t faults_ = 0;              // The count of major page faults at the last charge.
-  MonotonicTime::duration uncharged_{};  // The total time of the slices since the last charge.
+  // The count of major page faults when charge() last checked for a stall.
+  std::int64_t faults_ = 0;
+  MonotonicTime::duration uncharged_{};  // The total time of the slices since that check.
   bool is_running_ = false;              // A slice is posted or running.
   bool is_closed_ = false;
 };

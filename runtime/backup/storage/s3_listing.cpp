@@ -172,13 +172,14 @@ void S3VersionListing::consider(const std::string& name, Version version, bool i
   const auto before = chosen_.find(name);
   const bool is_first = before == chosen_.end();
   // A delete marker or a second version shows that the object was deleted or overwritten.
+  // `last_replaced_at_` keeps the latest time at which that happened to any object.
   if (version.is_delete_marker || !is_first) {
     const WallTime at =
         is_first ? version.written_at : std::max(version.written_at, before->second.written_at);
     last_replaced_at_ = std::max(last_replaced_at_.value_or(at), at);
   }
-  // With `as_of_`, versions written after that time are ignored. Without it, delete markers are
-  // ignored.
+  // With `as_of_`, the listing shows the bucket at that time, so later versions are ignored.
+  // Without it, the listing shows each object's first version, so delete markers are ignored.
   if (as_of_ ? version.written_at > *as_of_ : version.is_delete_marker) return;
   if (!is_first) {
     const WallTime other = before->second.written_at;

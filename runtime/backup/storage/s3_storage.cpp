@@ -148,13 +148,15 @@ Result<void> S3Storage::put(const std::string& name, std::string_view content) {
     request.headers["content-md5"] = base64(sum) + "==";
   auto done = client_->retries().run([&] { return put_once(name, request); });
   if (done || done.error().code != Errc::already_exists) return done;
-  // The existing object may be our own upload, even after a single attempt, because libcurl repeats
-  // a request by itself when a reused connection breaks.
+  // The object already exists. It may be this call's own upload, even after a single attempt,
+  // because libcurl repeats a request by itself when a reused connection breaks. The write
+  // therefore succeeds if the stored content equals `content`.
   return settle_repeated_write(get(name, content.size()), content, done.error());
 }
 
-// Requests everything from the last expected byte on, so an object of the right size returns
-// exactly one byte (status 206). Unlike a listing, this needs only the permission that get() needs.
+// Checks the object's size without downloading it. The GET requests everything from the last
+// expected byte on, so an object of the right size returns exactly one byte (status 206). Unlike a
+// listing, this needs only the permission that get() needs.
 Result<bool> S3Storage::has_size(const std::string& name, std::size_t bytes) {
   if (reads_versions_) return Storage::has_size(name, bytes);
   const std::string what = "cannot read '" + name + "' in '" + url_ + "'";
@@ -165,7 +167,8 @@ Result<bool> S3Storage::has_size(const std::string& name, std::size_t bytes) {
   // A server may ignore the range and send the whole object.
   if (response) return response->body.size() == (response->status == 206 ? 1 : bytes);
   const Errc code = response.error().code;
-  // `corrupt` means that the object ends before the range, and `too_large` that it is much longer.
+  // For this range request, the error `corrupt` means that the object is shorter than `bytes`, and
+  // `too_large` means that it is much longer.
   if (code == Errc::corrupt || code == Errc::too_large) return false;
   return Failure{response.error()};
 }

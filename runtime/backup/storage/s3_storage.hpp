@@ -43,6 +43,7 @@ class S3Storage final : public Storage {
   // Lists all versions on first use, so that every later call sees the same repository.
   Result<const S3VersionListing*> versions();
   Result<void> check_writable() const;
+  // Makes one attempt to create the object. Fails with `already_exists` instead of overwriting it.
   Result<void> put_once(const std::string& name, S3Request request);
 
   const std::string url_;

@@ -76,7 +76,8 @@ Result<void> SftpStorage::put_once(const std::string& name, std::string_view con
   // Another process may have removed the folder since it was cached.
   if (!done && done.error().code == Errc::not_found) made_.clear();
   if (!done) return done;
-  // libcurl ignores an error on closing the file, which is where NFS reports an exceeded quota.
+  // The stored size is checked, because libcurl ignores an error on closing the file. A server that
+  // stores on NFS reports an exceeded quota only at that point.
   TRY_ASSIGN(const std::uint64_t stored, sftp_.size(name));
   if (stored == content.size()) return {};
   TRY(sftp_.remove(name));
@@ -97,6 +98,8 @@ Result<void> SftpStorage::put(const std::string& name, std::string_view content)
   const Error& error = done.error();
   if (is_temporary(error) && abandoned_parts_.size() < abandoned_parts_max)
     abandoned_parts_.push_back(part);
+  // An earlier attempt whose response was lost may have written the file. The write succeeds if the
+  // stored content equals `content`.
   if (error.code == Errc::already_exists)
     return settle_repeated_write(get(name, content.size()), content, error);
   // `not_found` means that either the repository or the file's folder is missing.

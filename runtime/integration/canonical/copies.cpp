@@ -106,9 +106,9 @@ class OriginalSearch {
   }
 
   // Returns the record from which an outbound operation was created. The operation's field "source"
-  // has the record's key and collection. The collection is normally in the field "collection", but
-  // it is in "in" if the purge has shrunk the row to save space. Only one of the two is set, so
-  // they are concatenated.
+  // has the record's key and collection. The collection's name is normally in "source.collection".
+  // It is in "source.in" if the hub's purge of old data has shrunk the operation's row to save
+  // space. Only one of the two is set, so they are concatenated.
   std::optional<Fact> source_of(const Value& operation) const {
     const Value* source = operation.find("source");
     if (source == nullptr || text_of(*source, "collection") + text_of(*source, "in") != collection_)
@@ -181,9 +181,9 @@ std::optional<Fact> original_of(const record::StateReader& view, std::string_vie
 }
 
 bool may_be_copy(std::string_view stored) {
-  // A copy of a shipment has the field `copy_of` or `reference` in `extension`, so both names are
-  // searched from that field onward. The text "xtension" matches the field name "extension". If it
-  // is missing, `at` is npos and both searches fail.
+  // A copy of a shipment has the field `copy_of` or `reference` inside its field `extension`. The
+  // code finds that field by the end of its name ("xtension" and the closing quote), and searches
+  // for both names from there. If it is missing, `at` is npos and both searches fail.
   const std::size_t at = stored.find("xtension\"");
   return stored.find("copy_of\"", at) != stored.npos ||
          stored.find("\"reference\"", at) != stored.npos;

@@ -93,8 +93,8 @@ Result<void> add_shipped(const Value& ordered, const Value& line, WallTime at, I
   return add_amount(shipped.amounts, std::move(amount));
 }
 
-// Returns true if a clerk entered `later` again in a second system, without a link. This requires
-// the same number and quantities as an earlier shipment. A partial match is only reported.
+// Returns true if the shipment `later` repeats an earlier shipment of another system, with the same
+// number and quantities. A clerk has then entered it twice. A partial match only adds a warning.
 bool is_entered_again(const Value& order, const Fact& later, const Facts& shipments,
                       ItemUnits& units, Uncounted& uncounted) {
   const std::string system = system_prefix(later.key);
@@ -222,9 +222,9 @@ Result<ProductionFact> production_of(const Fact& report, ReportedStep step) {
   return fact;
 }
 
-// Warns if one counting session of a machine counter covers several lots. If the lot is part of the
-// key, the counter has one record per lot. These records do not show whether the counter restarted
-// at 0 for each lot or kept counting.
+// Warns if a machine's cumulative counter reports several lots in one counting session. If the lot
+// is part of the report's key, there is one report per lot. These reports do not show whether the
+// counter restarted at 0 for each lot or kept counting.
 class CounterLots {
  public:
   void add(const Fact& report, const ProductionFact& fact) {
@@ -249,12 +249,12 @@ class CounterLots {
   std::string further_;
 };
 
-// Warns about reports of good parts that may describe the same parts twice. The reports may also be
-// correct, so they still count. There are two causes:
+// Warns about production reports that may describe the same good parts twice. The reports may also
+// be correct, so they still count. There are two causes:
 //
-//   1. A sheet reports parts that a machine's counter may have counted too.
-//   2. A report counts as output although it may belong to an earlier step, whose parts the last
-//      step reports again.
+//   1. A non-cumulative report ("sheet") has parts that a machine's counter may also have counted.
+//   2. A report counts as output although it may belong to an earlier production step, whose
+//      parts the last step reports again.
 class RepeatedParts {
  public:
   void add(const Fact& report, ReportedStep step) {
@@ -291,7 +291,8 @@ class RepeatedParts {
   }
 
  private:
-  // A counter names its machine by a full Sparkplug path. An MES uses only the path's end.
+  // Returns whether the machine has a cumulative report. Such a report names its machine by a full
+  // Sparkplug path, while an MES uses only the path's end.
   bool has_counter(const std::string& machine) const {
     return std::ranges::any_of(counters_, [&machine, end = "/" + machine](const auto& one) {
       return one.first == machine || one.first.ends_with(end);
@@ -301,8 +302,8 @@ class RepeatedParts {
   // The key of the first report of each machine. `counters_` has the cumulative reports, and
   // `sheets_` the others.
   std::map<std::string, std::string> counters_, sheets_;
-  // `sources_` has "machine/segment" for each unplaced report, and "/" for all other reports.
-  // `segments_` has the segments that the reports name.
+  // `sources_` has "machine/segment" for each report that matches no step ("unplaced"), and "/" for
+  // all other reports. `segments_` has the segments that the reports name.
   std::set<std::string> sources_, segments_;
   // The keys of the first unplaced report, and of the first report whose step is `shared`.
   std::string unplaced_, shared_;
@@ -456,7 +457,8 @@ void forget_lines(Value& order) {
 bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& uncounted) {
   const ProductionSteps steps{order};
   ReportGroups groups;
-  // A counter's values are cumulative, so they must stay in one group to count only once.
+  // The period of conversion factors for each machine and session. A session's cumulative reports
+  // all use the period of the first, so that they stay in one group and count only once.
   std::map<std::pair<std::string, std::string>, WallTime> periods;
   RepeatedParts repeated;
   CounterLots lots;

@@ -54,7 +54,8 @@ class LotReleases {
         latest = std::max(latest, time_of(text_of(result.value, "time")).value_or(WallTime::max()));
       }
     }
-    // Carry the latest time back to the earlier runs, so that cover() needs only the next run.
+    // For each run, store the latest release time of that run and all later runs. cover() then
+    // needs to look only at the first released run after a result.
     for (auto& [test, runs] : times_) {
       WallTime latest{};
       for (auto run = runs.rbegin(); run != runs.rend(); ++run)
@@ -62,8 +63,9 @@ class LotReleases {
     }
   }
 
-  // Returns whether a release in a later run covers the result. The item "" finds the releases
-  // that name no item.
+  // Returns true if a later run of the same test was released, so that this result counts as
+  // released too. A result without an item is covered by a release of any item. A result with an
+  // item is covered by a release of that item, or by a release that names no item ("").
   bool cover(const Value& result) const {
     const std::string item = text_of(result, "item");
     return item.empty() ? cover(result, Item{}) : cover(result, item) || cover(result, "");

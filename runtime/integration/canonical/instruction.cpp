@@ -258,8 +258,8 @@ class InstructionBuilder {
     document.take_fields(share.header);
   }
 
-  // Builds the share of the order `number`. A namesake is the receiver's own order that has the
-  // customer's order number, but another customer code.
+  // Builds the part of the document that belongs to the order `number`. A namesake is the
+  // receiver's own order that has the customer's order number, but another customer code.
   Share share_of(const std::string& number) const {
     RelatedOrder related{view_, collection_, record_, number, receiver_.name};
     if (related.has_namesake() && is_wanted_for_party(share_of(number, related)))
@@ -267,9 +267,10 @@ class InstructionBuilder {
     return share_of(number, related);
   }
 
-  // Returns whether the receiver's filter accepts the share only because of its party. The filter
-  // must reject the share once the party is an impossible code (a line break). Such a filter lists
-  // the ERP's code of this customer, so the customer is the receiver and owns the namesake.
+  // Returns whether the receiver's filter accepts this order only because of its party, which the
+  // code tests with an impossible party (a line break). Such a filter lists the customer's ERP
+  // code, so that customer is the receiver, and the receiver's order with the same number is the
+  // same order.
   bool is_wanted_for_party(const Share& share) const {
     Assembly offered{record_.value};
     set_order_header(offered, share);
@@ -303,7 +304,7 @@ class InstructionBuilder {
     return share;
   }
 
-  // A document may name no order at all. Its order fields then block only mappings that name them.
+  // Returns when an unknown order field blocks a mapping. Without an order, it must name the field.
   static Need need_of_order(const std::string& number) {
     return number.empty() ? Need::by_name : Need::always;
   }
@@ -445,7 +446,7 @@ class InstructionBuilder {
     whole_.append("lines", std::move(line));
   }
 
-  // Adds the share's totals to `order_lines`, and the share itself to `orders`.
+  // Adds one order's line totals to the document's `order_lines`, and the order itself to `orders`.
   void add_share(Share& share, const std::string& suffix) {
     use_items_of(share);
     for (auto& [line, amounts] : share.totals) {
@@ -482,7 +483,8 @@ class InstructionBuilder {
     std::erase_if(shares, [](const auto& one) { return !one.second.is_wanted; });
     if (shares.empty()) return false;
     set_order_header(whole_, shares.begin()->second);
-    // If no share has a total, the instruction is defective. Otherwise empty shares are left out.
+    // If no order has a shipped or received quantity, that is a defect. Otherwise such orders are
+    // omitted.
     const bool is_empty =
         std::ranges::all_of(shares, [](const auto& one) { return one.second.totals.empty(); });
     if (is_empty) defect_ = fmt::format("a line has no field '{}'", moved_);

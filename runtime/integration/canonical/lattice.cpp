@@ -70,7 +70,7 @@ bool goes_back(std::string_view collection, std::string_view before, std::string
     const auto end = order.statuses.end();
     const auto was = std::find(order.statuses.begin(), end, before);
     if (order.collection == collection)
-      // The status goes back if `now` is listed ahead of `before`.
+      // The status goes back if `now` is listed earlier than `before`.
       return was != end && std::find(order.statuses.begin(), was, now) != was;
   }
   return false;

@@ -88,8 +88,8 @@ std::string in_ascii_capitals(std::string_view text) {
       // offset from the space.
       c = static_cast<char>(' ' + (text[1] & 1) * 64 + (text[2] & 63));
       text.remove_prefix(2);
-      // U+3000, which the next branch tests for, is the full-width space.
     } else if (text.starts_with("\u3000")) {
+      // U+3000 is the full-width space.
       c = ' ';
       text.remove_prefix(2);
     }

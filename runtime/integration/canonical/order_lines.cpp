@@ -34,8 +34,9 @@ void apply_responses(Value& order, const Facts& responses) {
     const std::string unit = text_of(*at->second, "unit");
     if (!unit.empty() && unit != text_of(line, "unit")) continue;
     const Value* ordered = at->second->find("ordered");
-    // If the order has no revisions, a different ordered quantity may mean that the order has
-    // changed since the response.
+    // Without revision numbers, a response cannot be tied to a version of the order. If it states
+    // another ordered quantity than the order line has, the order may have changed since, so the
+    // response is ignored for this line.
     if (ordered != nullptr && order.find("revision") == nullptr &&
         amount_in(*at->second, "ordered").value_or(Decimal{}) !=
             amount_in(line, "quantity").value_or(Decimal{}))

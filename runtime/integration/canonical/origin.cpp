@@ -37,8 +37,10 @@ Decimal corrections_of_count(const Value& report) {
 std::strong_ordering compare_with_stored(const MappedRecord& mapped, const Value& stored) {
   const Decimal corrected = corrections_of_count(mapped.value);
   Decimal known = corrections_of_count(stored);
-  // `extension.corrected` restarts from zero after an older release or mapping has run. If it has
-  // fallen although the report's time is later, the stored value is therefore ignored.
+  // `corrected` and `known` are the total corrections (`extension.corrected`) of the incoming and
+  // the stored report. That total restarts from zero after an older release or mapping has run. If
+  // it has fallen although the incoming report's time is later, the stored total is therefore
+  // ignored.
   if (corrected < known && time_of(text_of(mapped.value, "time")).value_or(WallTime{}) >
                                time_of(text_of(stored, "time")).value_or(WallTime{}))
     known = {};

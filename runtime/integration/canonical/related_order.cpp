@@ -210,17 +210,19 @@ void RelatedOrder::choose(const record::StateReader& view, Facts candidates) {
     absence_ = fmt::format("several orders have the number '{}'", number_);
 }
 
-// Looks for a second record of the same order, `other`, and makes it `own_` if it belongs to the
-// receiver. It tries the original of `named_`, then the copy of `named_`, and then an order whose
-// number is the customer's reference.
+// Looks for a second record (`other`) of the order that the document names (`named_`). If that
+// record belongs to the receiving system, it becomes `own_`. The function tries the original from
+// which `named_` was copied, then a copy of `named_`, and then an order whose number is the
+// customer's reference.
 void RelatedOrder::find_own(const record::StateReader& view) {
   auto other = named_ ? original_of(view, "orders", named_->key, named_->value) : std::nullopt;
   if (other) customer_number_ = text_of(other->value, "order");
   if (named_ && !other) other = copy_of_order(view, named_->key, named_->value);
   if (!other) {
     // The hub has not copied the order, but someone may have entered it in the ERP directly. Look
-    // for other orders whose number is `reference_`. A single such order of the same customer is
-    // the second record. Failing that, a single such order of the receiver is kept as `namesake_`.
+    // for other orders whose number is the customer's reference (`reference_`). If exactly one of
+    // them has the same customer, it is the second record. Otherwise, if exactly one belongs to the
+    // receiver, it is kept as `namesake_`, which the caller may adopt later.
     const std::string customer = named_ ? text_of(named_->value, "customer") : stated_party_;
     Facts referred = records_of_order(view, "orders", reference_);
     std::erase_if(referred, [this](const Fact& one) { return named_ && one.key == named_->key; });
@@ -343,10 +345,13 @@ bool is_extra_line(const Value& order, const Value& document, const Value& line,
   if (item.empty() || !text_of(line, "order_line").empty() ||
       !lines_with_item(order, item).empty() || !units.is_own_item(item, {item}))
     return false;
-  // The document must have another line (`other`) whose item is in the order. A further test
-  // applies if the number of `line` occurs in the order. A sender that never sets `order_line` uses
-  // the field `line` for the order line's number, so `line` could then be an ordered line. It
-  // counts as extra only if `other` shows that the sender does set `order_line`.
+  // `line` is an addition only if the document has another line (`other`) whose item is in the
+  // order.
+  //
+  // A further test applies if the order has a line with the same number as `line`
+  // (`has_ordered_number`). A sender that never sets the field `order_line` puts the order line's
+  // number in the field `line`, so `line` could be that ordered line. It then counts as an addition
+  // only if `other` shows that the sender does set `order_line`.
   const bool has_ordered_number =
       std::ranges::any_of(items_at(order, "lines"), [&line](const Value& one) {
         return is_same_line_number(text_of(one, "line"), text_of(line, "line"));

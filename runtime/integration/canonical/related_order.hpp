@@ -38,8 +38,8 @@ class RelatedOrder {
   // below gives the rules.
   bool is_extra(const json::Value& document, const json::Value& line) const;
 
-  // Returns whether the receiver has a namesake of the order. That is an order whose number is the
-  // customer's order number, but whose customer code is different.
+  // Returns whether the receiver has a "namesake" of the order. That is the receiver's order with
+  // the number that the customer gave this order, but with a different customer code.
   bool has_namesake() const { return namesake_.has_value(); }
   // Treats the namesake as the receiver's own record of the order. party() does not change.
   void adopt_namesake();
@@ -52,8 +52,9 @@ class RelatedOrder {
   const std::string& customer_number() const { return customer_number_; }
 
  private:
-  // The constructor's steps. choose() sets `named_`, find_own() sets `own_` or `namesake_`, and
-  // find_request() sets `request_`.
+  // The constructor's steps. choose() finds the order that the document refers to (`named_`).
+  // find_own() finds the receiver's record of it (`own_` or `namesake_`). find_request() finds the
+  // shipping request of a shipment that has no order (`request_`).
   void choose(const record::StateReader& view, Facts candidates);
   void find_own(const record::StateReader& view);
   void find_request(const record::StateReader& view, const Fact& document);
