@@ -180,8 +180,8 @@ class InterchangeReader {
     } else {
       made.control = s.text(1);
       made.set = part(s, 2, 0);
-      // Element 2 of UNH is, for example, ORDERS:D:96A:UN. The parts after the set form the
-      // version.
+      // Element 2 of UNH is, for example, ORDERS:D:96A:UN. Its first component is the message type
+      // (`set`), and the remaining components, D:96A:UN, form the version.
       for (std::size_t i = 1; i < 4 && !part(s, 2, i).empty(); ++i)
         made.version += (i > 1 ? ":" : "") + part(s, 2, i);
     }
@@ -318,7 +318,7 @@ Result<std::string> write_x12(const Envelope& e, const std::string& set,
   Lines lines{e};
   TRY_ASSIGN(const std::string head, isa(e));
   lines.raw(head);
-  // The group reuses the control number of the interchange, without leading zeros.
+  // The group header GS reuses the control number of the interchange, without leading zeros.
   const std::string group = std::to_string(std::stoul(e.control));
   TRY(lines.add(segment_of("GS", {group_id, e.group_sender.empty() ? e.sender.id : e.group_sender,
                                   e.group_receiver.empty() ? e.receiver.id : e.group_receiver,

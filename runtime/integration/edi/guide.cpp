@@ -159,6 +159,8 @@ Result<Value> read_segment(const SegmentRule& rule, const Segment& segment, char
   return object;
 }
 
+// Converts the segments of one transaction to JSON, in order. `at_` is the index of the next
+// segment.
 class DocumentReader {
  public:
   DocumentReader(const std::vector<Segment>& segments, char decimal)
@@ -171,7 +173,7 @@ class DocumentReader {
     while (at_ < segments_.size()) {
       const Segment& segment = segments_[at_];
       const SegmentRule* rule = find(rules, segment.tag);
-      // `full` means that the segment may occur only once, and this loop already has it.
+      // `full` means that the segment may occur only once, and that `object` already contains it.
       const bool full = rule != nullptr && !rule->many && object.find(rule->name) != nullptr;
       if (rule == nullptr || full) {
         if (belongs_outside(segment.tag)) break;
@@ -341,7 +343,8 @@ class DocumentWriter {
     return fail(Errc::invalid_argument, where + ": expected a string or a number");
   }
 
-  // Converts a value that has no named parts. It is either a scalar or {"components": [...]}.
+  // Converts a JSON value to the components of an element for which the guide names no components.
+  // The value is either a scalar or {"components": [...]}.
   static Result<Components> components_of(const Value& value, const std::string& where) {
     Components components;
     const Value* parts = value.is(Type::object) ? value.find("components") : nullptr;
@@ -371,7 +374,8 @@ class DocumentWriter {
       TRY_ASSIGN(std::string text, text_of(value.find(name), below(where, name)));
       components.push_back(std::move(text));
     }
-    // Up to ten more components may follow the named ones, as "part_<n>".
+    // The object may have up to ten more components than the guide names. Their fields are called
+    // "part_<n>", where n is the 1-based position in the element.
     for (std::size_t i = names.size(); i < names.size() + 10; ++i) {
       TRY_ASSIGN(std::string text, text_of(value.find(part_name(i)), where));
       components.push_back(std::move(text));

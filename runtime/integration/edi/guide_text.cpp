@@ -83,7 +83,7 @@ Result<ElementRule> element_of(const Line& line, std::string word) {
   }
   rule.required = word.ends_with('!');
   if (rule.required) word.pop_back();
-  // A digit after ']' is the maximum number of groups.
+  // A digit after ']', as in "ids[a,b]2", limits how often the group of elements may repeat.
   if (word.size() > 2 && word[word.size() - 2] == ']' && word.back() >= '1' && word.back() <= '9') {
     rule.groups_max = static_cast<std::size_t>(word.back() - '0');
     word.pop_back();
@@ -207,7 +207,8 @@ Result<std::vector<Guide>> parse_guides(std::string_view text) {
                                "(marked with * or +)");
       guide.list = list->tag;
     }
-    // Wrap the top-level segments in a dummy rule, so that they are checked like a loop.
+    // check_names() rejects duplicate names and tags among the children of a rule. The top-level
+    // segments become the children of a dummy rule, so that they get the same check.
     SegmentRule whole;
     whole.inner = guide.segments;
     TRY(check_names(line, whole));

@@ -57,7 +57,8 @@ class Parents {
     parents_.push_back(found);
     return found;
   }
-  // Returns the parent of a level for which of() has already been called.
+  // Returns the index of the parent of the level `at`, for which of() must already have been
+  // called.
   std::optional<std::size_t> known(std::size_t at) const { return parents_[at]; }
 
  private:
@@ -70,6 +71,7 @@ class Parents {
   }
 
   const json::Array& levels_;
+  // Maps the `id` of each level seen so far to its index in `levels_`.
   std::map<std::string, std::size_t> ids_;
   std::vector<std::optional<std::size_t>> parents_;
 };

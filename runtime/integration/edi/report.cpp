@@ -55,6 +55,8 @@ std::vector<Item> items_of(const Guide& guide, const SegmentRule& list,
   return items;
 }
 
+// Builds the text of one part of a split report, by copying byte ranges of the original file
+// `text`.
 class PartWriter {
  public:
   PartWriter(Standard standard, std::string_view text, const Delimiters& delimiters,
@@ -69,7 +71,8 @@ class PartWriter {
   std::string write(const std::vector<Item>& items, std::size_t first, std::size_t last) const {
     const std::vector<Segment>& all = transaction_.segments;
     std::string out{text_.substr(transaction_.begin, all.front().begin - transaction_.begin)};
-    // The segment count includes the header and the trailer.
+    // `count` becomes the segment count in the trailer. It starts at 2, because it includes the
+    // transaction's header and trailer.
     std::size_t count = 2;
     const auto add = [&](std::size_t begin, std::size_t end) {
       if (begin == end) return;

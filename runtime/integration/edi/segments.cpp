@@ -41,8 +41,12 @@ Result<Delimiters> delimiters_of_isa(std::string_view text, std::size_t at) {
   if (text.size() - at < isa_bytes)
     return wrong(at, "the input is truncated. It contains only a part of the " +
                          std::to_string(isa_bytes) + "-byte ISA segment that starts");
-  // ISA has a fixed layout. The offsets are: 3 element separator, 104 component separator, 82
-  // repetition separator (element 11, or ISA11), and 105 segment terminator.
+  // The X12 header ISA has a fixed layout, so its delimiters are at these byte offsets:
+  //
+  //     3  element separator
+  //    82  repetition separator (element 11, or ISA11)
+  //   104  component separator
+  //   105  segment terminator
   Delimiters d{text[at + 3], text[at + 104], text[at + 82], '\0', text[at + 105]};
   // Before version 00402, ISA11 holds the standards identifier 'U' instead of a repetition
   // separator.

@@ -16,7 +16,8 @@
 
 namespace mainstay::integration {
 
-// The retention of finished commands. It and the two limits below apply to each adapter separately.
+// How long a finished command is kept (14 days). This retention and the two limits below apply to
+// each adapter separately.
 inline constexpr Millis commands_kept{14LL * 24 * 3600 * 1000};
 inline constexpr std::size_t commands_finished_max = 1'000;
 inline constexpr std::size_t commands_open_max = 100;  // The limit on unfinished operator commands.

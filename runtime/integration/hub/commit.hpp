@@ -18,9 +18,10 @@ inline constexpr std::size_t commit_actions_max = 240;
 inline constexpr std::size_t commit_bytes_max = 768 * limits::kib;
 std::size_t bytes_of(const record::Action& action);
 
-// Commits the actions, or returns Step::ended if the adapter's epoch has ended. If `author` is
-// empty, the port records the adapter as the author. Errors: those of the port, and internal if the
-// store rejects the write.
+// Commits the actions in one transaction. Returns Step::ended if the adapter's epoch has ended, for
+// example because the adapter has moved to another node. If `author` is empty, the port records the
+// adapter as the author. Errors: those of Port::commit(), and internal if the store rejects the
+// write.
 Result<Step> commit_actions(cluster::Port& port, const AdapterEpoch& epoch,
                             std::vector<record::Action> actions,
                             std::vector<record::RecordCheck> checks = {}, Bytes author = {});

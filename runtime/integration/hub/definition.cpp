@@ -99,6 +99,8 @@ class Parser {
     return {};
   }
 
+  // Reads and parses the mapping file `file`, and adds its text to the input of the definition's
+  // hash. `where` names the setting for error messages.
   Result<std::shared_ptr<const Mapping>> mapping(const std::string& where,
                                                  const std::string& file) {
     auto text = read_(file);
@@ -124,8 +126,8 @@ class Parser {
                   "adapter '" + out_.name +
                       "'.units: expected a unit code for each symbol, such as kg = \"KGM\"");
     out_.units = value;
-    // The units are added to the hash a second time, in the order of the file, because that order
-    // affects the mappings.
+    // `hashed_`, the input of the definition's hash, already contains the units. They are appended
+    // again in the order of the file, because that order affects the mappings.
     hashed_ += json::to_text(value);
     return {};
   }
@@ -211,7 +213,8 @@ class Parser {
     if (!is_mapped && !unmapped_.insert(out.collection).second)
       in.problem("mapping", "is required for the second export of a collection");
     TRY(in.finish());
-    // An export without a mapping file sends the whole instruction.
+    // An export without a mapping file sends the whole instruction, which is the record as prepared
+    // for the receiver, with an action and net quantities.
     out.mapping = whole_instruction_mapping(out.collection, out_.units);
     if (is_mapped) {
       TRY_ASSIGN(out.mapping, mapping(where + ".mapping", file));

@@ -184,7 +184,9 @@ void keep_shipped_at(const record::StateReader& view, std::string_view key, Valu
 // Followers.
 enum class FillCause : std::uint8_t { fresh_change, catch_up, new_mapping };
 
-// Returns whether the record is exempt from recomputation, by the rules given in Followers.
+// Returns whether the record is exempt from recomputation. A fresh change always recomputes it. The
+// other causes skip a closed record, and a catch-up also skips a record that already has derived
+// fields.
 bool is_left_alone(const record::Record& record, FillCause cause) {
   if (cause == FillCause::fresh_change) return false;
   const Value value = json::parse(record.value.view()).value_or(Value{});
@@ -205,8 +207,8 @@ Result<Followers::Records> with_open_letters(cluster::Port& port, const AdapterE
   return records;
 }
 
-// Returns the order or lot numbers that this version refers to. The mapped value is true if the
-// number occurs only in the list at `listed`.
+// Returns the order or lot numbers that this version has in its field `by`, or in the list at the
+// JSON pointer `listed`. A number maps to true if it occurs only in that list.
 std::map<std::string, bool> subjects_in(const record::Record& version, const char* by,
                                         const char* listed) {
   std::map<std::string, bool> subjects;
@@ -264,8 +266,8 @@ void refer_to_block(const record::StateReader& view, const std::string& lot, std
                                   : Value{});
 }
 
-// Adds the records that are derived from the facts about `subject`. Orders must already exist,
-// whereas a missing lot status is created.
+// Adds to `records` the records that are derived from the facts about `subject`, which is an order
+// or lot number. Orders must already exist, whereas a missing lot status is created.
 void add_records_of(const record::StateReader& view, const Derivation& derivation,
                     const std::string& subject, record::Revision revision,
                     Followers::Records& records) {
@@ -330,8 +332,9 @@ std::optional<Action> letter_about(const record::StateReader& view, const Adapte
   return put_action(hub::letters, name, to_value(letter));
 }
 
-// Returns the write that brings a record up to date, or nothing if it is up to date or cannot be
-// updated. `record` is null if none is stored. `fresh` is the content to start from in that case.
+// Returns the write that brings a record's derived fields or a row of `hub-references` up to date.
+// Returns nothing if it is up to date or cannot be updated. `follower` holds its collection and
+// key, and the content to start from if nothing is stored. `record` is the stored version, or null.
 std::optional<Action> correction(const record::StateReader& view, const AdapterEpoch& epoch,
                                  const Followers::Records::value_type& follower,
                                  const record::Record* record, Uncounted& uncounted) {
@@ -526,11 +529,14 @@ void add_followers(const record::StateReader& view, std::string_view collection,
   for (const Derivation& derivation : derivations) {
     if (collection != derivation.collection && collection != derivation.facts) continue;
     if (!wanted(derivation.collection)) continue;
-    // Select the list in Followers that corresponds to the cause of the change.
+    // Choose the list by the cause of the change: `untouched` for an old change that affects
+    // orders, `remapped` for a shipment that was only converted with another mapping, and `records`
+    // otherwise.
     Followers::Records& records = derivation.has_number && is_old ? followers.untouched
                                   : is_remapped                   ? followers.remapped
                                                                   : followers.records;
-    // The changed record has derived fields itself. Without `has_number`, it is a lot status.
+    // The changed record is not a fact, but has derived fields itself. It is an order or a
+    // production order if `has_number` is set, and a lot status otherwise.
     if (collection == derivation.collection) {
       if (derivation.has_number && !is_old && is_only_reread(view, collection, key, record))
         continue;

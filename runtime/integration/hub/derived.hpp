@@ -71,8 +71,9 @@ struct Followers {
   // newer mapping. They are updated unless they are closed. Their uncountable facts cause no dead
   // letter.
   Records remapped;
-  // Whether to recompute the records that have a dead letter, because their facts may have become
-  // countable.
+  // Whether to also recompute the records that have a dead letter because some of their facts (the
+  // records from which their derived fields are computed) could not be counted. Those facts may
+  // have become countable.
   bool retries_letters = false;
 };
 

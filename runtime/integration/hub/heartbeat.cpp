@@ -17,7 +17,8 @@ using json::Value;
 namespace {
 
 constexpr std::int64_t missed_max = 3;
-// Allows for a slow call or commit.
+// The time that a heartbeat may be late in addition to `missed_max` intervals, before it counts as
+// overdue. It allows for a slow call or commit.
 constexpr Millis grace{10'000};
 
 std::vector<std::string> names_of(const AdapterDefinition& definition) {
@@ -157,7 +158,8 @@ std::vector<PathRow> stored_paths(const record::StateReader& view, const std::st
   const auto exporter = std::ranges::find(rows, export_path, &PathRow::path);
   for (PathRow& row : rows)
     // A delivery worker with the same `sent` time as the exporter has handled the newest heartbeat
-    // that the exporter has passed on.
+    // that the exporter has passed on. It is only waiting for the exporter, so it inherits the
+    // exporter's time of progress.
     if (exporter != rows.end() && row.path != source_path && row.sent == exporter->sent &&
         row.trouble.empty())
       row.progressed = std::max(row.progressed, exporter->progressed);

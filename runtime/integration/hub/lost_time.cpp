@@ -71,8 +71,9 @@ bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& 
     const auto stored = view.find_record(hub::effects, key).value_or(record::Record{});
     const auto before = effect_row(json::parse(stored.value.view()).value_or(json::Value{}));
     if (!before) return false;
-    // This earlier number was really sent. The operation's own number can have been used in the
-    // lost period only if that sending preceded `first_restore`.
+    // The operation with this earlier number was really sent. If that happened after
+    // `first_restore`, the number of `effect` cannot have been used in the period that this restore
+    // lost.
     if (before->attempt > 0 && before->state == EffectState::acknowledged &&
         before->content != other_content)
       return stored.revision < first_restore;

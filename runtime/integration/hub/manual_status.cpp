@@ -55,8 +55,8 @@ bool agree_in(const Value& one, const Value& other, FieldNames names) {
 struct FieldWriter {
   // Empty if the write names no author, as before cluster version 4.
   std::optional<StatusOwner> owner;
-  // Whether that write changed the fields, or created the record. Both are false if the history has
-  // expired.
+  // `has_edited` means that the write changed the fields of an existing record. `has_created` means
+  // that it created the record. Both are false if the history has expired.
   bool has_edited = false, has_created = false;
 };
 
@@ -102,9 +102,9 @@ StatusOwner owner_of_status(const record::StateReader& view, std::string_view ke
                : StatusOwner::other;
   if (is_by_hub_or_adapter) return StatusOwner::hub;
   if (writer.owner && writer.has_edited) return StatusOwner::other;
-  // The record was imported, or its author or history is unknown. The hub owns the status only if
-  // the result that the record cites explains it.
-  // This initial value applies if the cited result is not found, because it may have been deleted.
+  // The record was imported, or its author or history is unknown. The hub then owns the status only
+  // if the quality result named in the field `result` matches the stored `reason`. If that result
+  // is not found, it may have been deleted, so the hub owns the status unless the author is known.
   bool is_explained = !writer.owner;
   for (const Fact& result : results) {
     if (!agree_in(result.value, stored, {"result"})) continue;
@@ -240,11 +240,12 @@ bool is_calculated_status(const record::StateReader& view, std::string_view key,
          owner_of_status(view, key, results, *stored) == StatusOwner::hub;
 }
 
-// The steps are:
+// Chooses between the status that the lot's owner has set and the status that the quality results
+// imply. The steps are:
 //
 //   1. Determine the owner, and `given`, which is the record with the owner's status.
 //   2. Replace `lot` with the record that the quality results imply.
-//   3. If the owner's status prevails (see the table at the top), put `given` back.
+//   3. Put `given` back, unless the hub is the owner or only the results block the lot.
 //   4. Extend the status to all items that share the lot number.
 Uncounted settle_lot_status(const record::StateReader& view, std::string_view key,
                             const Facts& results, Value& lot) {
@@ -264,8 +265,8 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
     uncounted.push_back(
         "the manual release was undone, because a quality result blocks the lot. To release it, "
         "set that result's disposition to released");
-  // A status that the hub does not own is kept, unless the results block a lot that it does not
-  // block. The results can still make a block more severe.
+  // If an external system or a person has set the status (`given`), that status is kept, except
+  // when only the quality results block the lot. The results can still make a block more severe.
   if (owner != StatusOwner::hub && (blocks_lot(given) || !blocks_lot(lot))) {
     if (blocks_lot(given) && severity_of_lot(lot) == LotStatus::released)
       uncounted.push_back(

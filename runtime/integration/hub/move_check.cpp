@@ -148,7 +148,8 @@ void MoveCheck::keep_up(const record::StateReader& view, WallTime now) {
       return true;
     });
   revision_ = counters.revision;
-  // Unless all moves are read, `earliest_` only has to cover moves that are not committed yet.
+  // `earliest_` maps each item, lot and location to its earliest ordinary move. Unless `reads_all_`
+  // is set, it only has to cover moves that are not committed yet, so it is cleared here.
   if (!reads_all_) earliest_ = {};
 }
 

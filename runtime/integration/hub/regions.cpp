@@ -34,8 +34,8 @@ SourceOrder order_of(const placement::RegionRole& role, const record::Record& re
 bool covers(const record::StateReader& view, const EffectRow& effect,
             const record::Record& version) {
   if (effect.source_revision >= version.revision) return true;
-  // The region 0 means that the operation or the version predates the pairing. The comparison of
-  // revisions above is then conclusive.
+  // A region number of 0 means that the operation or the version is from before the cluster was
+  // paired with another region. The comparison of revisions above is then conclusive.
   if (effect.source_region == 0 || version.origin_region == 0) return false;
   const auto order = std::tie(version.stamp, version.origin_region) <=>
                      std::tie(effect.source_stamp, effect.source_region);
@@ -102,8 +102,9 @@ record::Action put_export_position(const std::string& adapter, const ExportPosit
   return put_action(hub::positions, export_position_key(adapter), value);
 }
 
-// An export whose mapping was only replaced does not count as added. Release 0.6 stores no mapping
-// names, so the last [[export]] tables of a collection are then taken to be the added ones.
+// Compares the definition's exports with those that were saved with the export position. An export
+// whose mapping was only replaced does not count as added. Release 0.6 stores no mapping names, so
+// the last [[export]] tables of a collection are then taken to be the added ones.
 std::vector<const ExportDefinition*> added_exports(const record::StateReader& view,
                                                    const AdapterDefinition& definition) {
   const auto row = find_value(view, hub::positions, export_position_key(definition.name));

@@ -110,7 +110,8 @@ Result<EffectRow> effect_row(const Value& value) {
   const Value source_value = in.any("source");
   RowReader source{source_value, "a source"};
   row.source_collection = source.text("collection");
-  // An old row whose document was dropped to save space has the field "in" instead.
+  // When an old row is compacted by dropping its document, the source collection is stored in the
+  // field "in" instead of "collection".
   if (row.source_collection.empty()) row.source_collection = source.text("in");
   row.source_key = source.text("key");
   row.source_version = source.number("version");

@@ -91,7 +91,8 @@ std::string resyncs_finished_at(const CommandRow& verification) {
   return text_of(verification.progress, "swept");
 }
 
-// `side` is "source" for the inbound position, or "feed" for the exporter's position.
+// Returns whether the adapter has stored a position. `side` is "source" for its position in the
+// external system, or "feed" for its exporter's position in the change feed.
 bool has_position(const record::StateReader& view, std::string_view adapter, const char* side) {
   return find_value(view, hub::positions, std::string{adapter} + "/" + side).has_value();
 }
@@ -158,9 +159,9 @@ std::optional<DueVerification> due_verification(const record::StateReader& view,
     due.row = *stored;
     due.row.state = "running";
   } else {
-    // The row does not know this take-over yet. Once the peer has acknowledged the take-over, no
-    // more of its rows can arrive. An adapter without a position has then never run, and needs no
-    // resync.
+    // The stored row does not name this take-over yet, so the adapter normally needs a full resync.
+    // The exception is an adapter without a stored position after the lost region has acknowledged
+    // the take-over. No more of that region's rows can arrive then, so the adapter has never run.
     due.needs_sweep = !take_over->is_acknowledged || has_position(view, adapter, "source") ||
                       has_position(view, adapter, "feed");
     // A verification after a restore stays open, because the adapter may have run since the backup.
@@ -301,11 +302,11 @@ std::vector<Action> prepare_adapter(const record::StateReader& view,
   std::vector<Action> actions = path_changes(view, definition, now);
   if (const auto noted = note_take_over(view, definition, now); !noted.empty())
     actions.insert(actions.end(), noted.begin(), noted.end());
-  // The take-over has already produced a complete resync request.
+  // If the actions already request the full resync because of a take-over, nothing is left to add.
   if (std::ranges::count(actions, definition.name + "/" + sweep_id, &Action::key) != 0)
     return actions;
-  // The restore wrote an incomplete resync request in two cases, which are handled here:
-  // - It wrote none for a source that was added after the backup (`is_new`).
+  // A restore leaves the request for the full resync incomplete in two cases, which are fixed here:
+  // - It wrote no request for a source that was added after the backup (`is_new`).
   // - It wrote no arguments, because the restore tools of all releases must produce identical rows.
   const auto verification = verification_of(view, definition.name);
   const auto sweep = open_row(view, definition.name, sweep_id);
@@ -428,8 +429,8 @@ bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow&
   if (take_over && precedes(effect.source_order(), *take_over)) return true;
   if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
     return novelty == Novelty::repeated;
-  // The origin of the change is unknown. It may be a repeat if it was made before the resyncs
-  // finished.
+  // It is unknown whether the lost cluster or region also had the change. The operation may be a
+  // repeat if it was created before the full resyncs finished.
   return resyncs_finished_at(*verification).empty() ||
          effect.created <= resyncs_finished_at(*verification);
 }
@@ -444,7 +445,8 @@ bool is_news(const record::StateReader& view, const EffectRow& effect) {
       take_over && effect.source_region != 0 && effect.source_region != take_over->region &&
       precedes(effect.source_order(), *take_over))
     return false;
-  // The origin of the change is unknown. It counts as fresh only after all resyncs have finished.
+  // It is unknown whether the lost cluster or region also had the change. The operation counts as
+  // fresh only if all full resyncs had finished before it was created.
   const auto verification = verification_of(view, effect.adapter);
   if (!verification) return still_to_sweep(view).empty();
   return !resyncs_finished_at(*verification).empty() &&

@@ -32,7 +32,8 @@ std::string old_id_prefix(const std::string& adapter, const RawMessage& message)
   return old_rows_key(adapter, message.type) + "/" + hex_of(xxh3_128(message.id)).substr(0, 16);
 }
 
-// The key includes the content, because an old row can be changed and become pending again.
+// Returns the key under which a source row is listed as predating the adapter's first start. The
+// key includes the content, because such a row can be changed and become pending again.
 std::string old_row_key(const std::string& adapter, const RawMessage& message) {
   return old_id_prefix(adapter, message) +
          hex_of(xxh3_128(message.version.empty() ? message.body : message.version)).substr(0, 16);
@@ -49,9 +50,9 @@ bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& de
                     const std::string& type) {
   const auto row = find_value(view, hub::states, old_rows_key(definition.name, type));
   if (row) return !json::flag_at(*row, "complete");
-  // No row requests a list, but releases before cluster version 5 wrote no such row when an
-  // operator set a position. A list is therefore needed for every source that marks or keeps its
-  // processed rows.
+  // `hub-states` has no entry that requests a list of the type's old rows. However, releases before
+  // cluster version 5 wrote no such entry when an operator set a position. A list is therefore
+  // needed for every source that marks or keeps its processed rows.
   return marks_rows(definition, type) ||
          (definition.kind == "postgres" && !consumes_messages(definition, type));
 }
@@ -87,8 +88,9 @@ std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const 
     if (precedes_beginning(view, definition.name, message))
       return was_never_read(view, definition, message);
     bool may_be_old = lacks_old_rows(view, definition, message.type);
-    // Without a list, and without evidence that the adapter ever ran ("unstarted"), a row that is
-    // marked as done is assumed to be old.
+    // The list of rows that predate the adapter's first start is incomplete, and nothing shows that
+    // the adapter ever ran ("unstarted"). A row that is marked as done is then assumed to predate
+    // the first start, and is skipped.
     if (may_be_old && json::flag_at(sweep.arguments, "unstarted") &&
         marks_rows(definition, message.type) && was_never_read(view, definition, message)) {
       notices.push_back(
@@ -97,7 +99,8 @@ std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const 
            "the adapter read it in the lost time, import it with `mainstay flow backfill`"});
       return true;
     }
-    // The row may also be old if its ID is listed with other content.
+    // The row may also predate the adapter's first start if the list of such rows has its ID with
+    // other content.
     scan_rows(view, hub::states, old_id_prefix(definition.name, message),
               [&may_be_old](std::string_view, const Value&) { return may_be_old = true; });
     if (may_be_old && was_never_read(view, definition, message))

@@ -49,7 +49,7 @@ bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& de
 // Returns whether the hub has no trace of having received this message.
 bool was_never_read(const record::StateReader& view, const AdapterDefinition& definition,
                     const RawMessage& message);
-// Returns whether the message is on the list.
+// Returns whether the message is on the list of rows that the hub was never meant to import.
 bool precedes_beginning(const record::StateReader& view, const std::string& adapter,
                         const RawMessage& message);
 

@@ -16,9 +16,9 @@ struct DriftEffect {
   bool parks = false;
   std::vector<std::string> missing;  // The relevant fields that are missing from the message.
 };
-// `known` is the structure of the earlier messages, and `compared` is the result of comparing
-// `document` with it. A field is relevant unless the mapping explicitly drops it and never reads
-// it.
+// Returns how a change in the structure of `document` affects its mapping. `known` is the structure
+// of the earlier messages, and `compared` is the result of comparing `document` with it. A field is
+// relevant unless the mapping explicitly drops it and never reads it.
 DriftEffect effect_of_drift(const Mapping& mapping, const Fingerprint& known,
                             const json::Value& document, const Compared& compared);
 

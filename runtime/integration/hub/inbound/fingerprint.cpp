@@ -138,6 +138,7 @@ class FingerprintUpdate {
     return std::move(compared_);
   }
 
+  // Returns whether run() would find no drift and leave the fingerprint unchanged.
   bool changes_nothing() const {
     if (known_.documents_ < limits::fingerprint_documents) return false;
     for (const auto& [pointer, seen] : shape_.fields) {
@@ -161,6 +162,8 @@ class FingerprintUpdate {
     return parents == shape_.objects.end() || parents->second == times;
   }
 
+  // Checks whether a field of the document was added or has another type, and updates its entry in
+  // the next fingerprint.
   void check_seen_field(const std::string& pointer, const Shape::Seen& seen) {
     auto& fields = compared_.next.fields_;
     const auto at = fields.find(pointer);
@@ -200,6 +203,8 @@ class FingerprintUpdate {
     field.types = both;
   }
 
+  // Checks whether a known field is missing from the document. If so, the field becomes optional in
+  // the next fingerprint.
   void check_known_field(const std::string& pointer, const Field& field) {
     const auto seen = shape_.fields.find(pointer);
     if (everywhere(pointer, seen == shape_.fields.end() ? 0 : seen->second.times)) return;

@@ -53,8 +53,9 @@ InboxSlot read_slot(const record::StateReader& view, const std::string& key) {
   return slot;
 }
 
-// Returns the slot under the short key if the message owns that key, or if neither key is in use.
-// Otherwise returns the slot under the long key.
+// Finds the inbox row that the message has or would get. The short key consists of its ID and
+// version. It is used if its row has the message's type and topic, or if neither key is in use.
+// Otherwise the long key is used, which adds a hash of the type and topic.
 InboxSlot slot_of(const record::StateReader& view, const InboxRow& message) {
   InboxSlot first = read_slot(view, inbox_key(message.adapter, message.id, message.version));
   if (first.row && is_of_channel(*first.row, message)) return first;
@@ -84,7 +85,8 @@ bool is_last_state(const record::StateReader& view, const Value& last, const Inb
   return slot.row || !slot.sibling;
 }
 
-// Whether a release that had no state versions received this state.
+// Returns whether an earlier release already received this content of the item. That release did
+// not yet use "=<content hash>" as the version, so the inbox row has another key.
 bool is_state_of_earlier_release(const record::StateReader& view, const InboxRow& message,
                                  const InboxSlot& slot) {
   // That release used the source's own tag, such as an ETag, as the version. Without a tag, it used

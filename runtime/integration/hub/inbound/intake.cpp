@@ -299,7 +299,8 @@ void Intake::add_shapes(const Group& group, std::vector<Action>& with) const {
   for (const auto& [type, shape] : group.shapes) {
     const auto known = shapes_.find(type);
     if (known != shapes_.end() && known->second == shape) continue;
-    // The document count alone causes a write only once, when it reaches its limit.
+    // A fingerprint is written if it is the type's first or its fields have changed. A higher count
+    // of documents seen causes a write only once, when the count reaches its limit.
     const bool learned = known == shapes_.end() || known->second->fields() != shape->fields() ||
                          (shape->documents() == limits::fingerprint_documents &&
                           known->second->documents() < limits::fingerprint_documents);
@@ -374,10 +375,13 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
     plan.notice(notice_of_left_receipts(view, system, receipt, names));
 }
 
-// 1. Look the message up in the inbox, and then in the digests of expired inbox rows.
-// 2. Drop a duplicate, and park a message that reuses an ID and version for other content.
-// 3. Park it if the store has rejected it or it must wait. Otherwise plan its records.
-// 4. Add its inbox row, even if it was parked, so that it counts as received.
+// Decides whether one message is a duplicate, is accepted or becomes a dead letter (is "parked"),
+// and computes its writes:
+//
+//   1. Look the message up in the inbox, and then in the digests of expired inbox rows.
+//   2. Drop a duplicate, and park a message that reuses an ID and version for other content.
+//   3. Park it if the store has rejected it or it must wait. Otherwise plan its records.
+//   4. Add its inbox row, even if it was parked, so that it counts as received.
 Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
                           const Shapes& shapes) {
   const RawMessage& message = incoming.message;
@@ -402,7 +406,8 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
   // A retried dead letter skips the duplicate check, because it is always in the inbox.
   if (!incoming.letter && !MUTANT(inbox_not_asked)) {
     if (known.is_same && incoming.asked_for) find_letter(plan.inbox, incoming);
-    // A repair does not bring back a body that an operator has replaced.
+    // A message that is read to repair a record is applied again although it is a duplicate, unless
+    // an operator has replaced its body.
     if (known.is_same && incoming.repairs && !known.is_other && !known.is_replaced) {
       plan.was_read = true;
     } else if (known.is_same && !incoming.letter) {
@@ -466,7 +471,8 @@ void Intake::count(const Group& group) {
     for (const auto& [key, letter] : plan.letters) letters_.take(key, letter);
     if (!refused_.empty()) refused_.erase(identity_hash(plan.inbox));
   }
-  // Only one line is logged per commit, to keep the log readable. The trace shows every remark.
+  // Of the remarks that are warnings, only the first is logged per commit, to keep the log
+  // readable. `mainstay flow trace` shows every remark.
   const auto warns = [](const Plan& plan) { return plan.warns; };
   const auto first = std::find_if(group.plans.begin(), group.plans.end(), warns);
   if (first == group.plans.end()) return;
@@ -510,13 +516,14 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
   group.shapes = shapes_;
   awaits_peer_ = record::read_pairing(*view).awaits_return();
   for (; at < messages.size() && group.plans.size() < group_max_ && group.parts.empty(); ++at) {
-    // The message depends on dead letters that this group has not committed yet.
+    // This group writes a dead letter with the message's ordering key. The message waits for the
+    // next group, because its plan depends on that dead letter.
     if (group.with_letters.contains(subject_of(messages[at].message))) break;
     Bytes author;
     if (const auto& letter = messages[at].letter; letter && letter->state == LetterState::replay)
       author = author_of_replay(view->find_record(hub::letters, messages[at].letter_key),
                                 epoch_.adapter);
-    // A commit has one author.
+    // A commit has only one author, so a message with another author starts the next group.
     if (!group.plans.empty() && author != group.command.author) break;
     group.command.author = std::move(author);
     Plan one = plan(*view, messages[at], group.shapes);
@@ -532,7 +539,8 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
   return {};
 }
 
-// Each round commits the messages from `next` to `at`. After a rejection, `next` stays unchanged.
+// Plans and commits the messages in groups. Each round commits the messages from the index `next`
+// up to `at`. After a rejection, `next` stays unchanged, so these messages are planned again.
 Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> with) {
   // The ordering key is stored in rows and indexes. An overlong key is shortened, since it only has
   // to stay unique.

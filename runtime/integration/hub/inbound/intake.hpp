@@ -142,9 +142,15 @@ class Intake {
   void add_shapes(const Group& group, std::vector<record::Action>& with) const;
   // Attaches the message's existing dead letter to `incoming`, if its stored body is truncated.
   void find_letter(const InboxRow& message, Incoming& incoming) const;
-  // The next functions may turn `plan` into a dead letter. An admits_*() function returns true if
-  // the update may proceed. A meets_*() function returns true if a special case applies and has
-  // been handled.
+  // These functions check special cases of one record update, and may turn `plan` into a dead
+  // letter. An admits_*() function returns true if the update may proceed. A meets_*() function
+  // returns true if its case applies and has been handled. The cases are:
+  //
+  //   late         The update appears older than the stored record.
+  //   purge        The record was archived and removed.
+  //   reread       The message may have been read before, and could undo a later change.
+  //   other_topic  A message with the same ID from another topic wrote the record.
+  //   reuse        The sender has reused the message's ID for another document.
   bool admits_late(const record::StateReader& view, const LateUpdate& update, Plan& plan);
   static bool meets_purge(const record::StateReader& view, const Incoming& incoming,
                           const MappedRecord& mapped, Plan& plan);

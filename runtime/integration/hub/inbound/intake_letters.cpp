@@ -23,9 +23,10 @@ using json::Value;
 
 namespace {
 
-// Returns whether the message originally arrived after the dead letter's message. The resync after
-// a restore reads old files in their original order (`recovers`), but fresh files arrive in
-// between. A recovered message is therefore later only if the dead letter is not from a fresh file.
+// Returns whether the message originally arrived after the dead letter's message. After a restore,
+// a resync reads old files again in their original order, and sets `incoming.recovers`. Fresh files
+// arrive in between. A message from that resync is therefore later only if the dead letter is not
+// from a fresh file.
 bool arrived_after(const record::StateReader& view, const Incoming& incoming,
                    const LetterRow& letter) {
   const RawMessage& message = incoming.message;

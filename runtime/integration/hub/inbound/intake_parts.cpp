@@ -15,7 +15,9 @@ namespace {
 
 // A message with up to this many records is stored atomically.
 constexpr std::size_t atomic_records_max = 200;
-// Both limits leave room for the message's inbox row, dead letter and notices.
+// `message_bytes_max` limits the writes of one message in a commit, and `last_part_actions_max`
+// limits the last commit of a split message. Both leave room for the message's inbox row, dead
+// letter and notices.
 constexpr std::size_t message_bytes_max = limits::record_value_bytes_max - 16 * limits::kib;
 constexpr std::size_t last_part_actions_max = 100;
 
@@ -73,9 +75,10 @@ void Intake::fit_into_commits(const record::StateReader& view, const Incoming& i
                             bytes, message_bytes_max),
                 plan);
   if (!is_long) return;
-  // The lower limit leaves room for the inbox row and for the records' version checks.
+  // The size of the inbox row is subtracted, because the last commit must also hold that row.
   plan.split(commit_bytes_max - std::min(inbox_bytes, commit_bytes_max));
-  // No part is written if a later one would be rejected.
+  // A dry run tests all commits first, so that no records are written if a later commit would be
+  // rejected.
   if (const record::Outcome outcome = record::dry_run_in_turn(view, plan.commits());
       outcome.refused)
     reject(incoming, {*outcome.refused, outcome.detail}, plan);

@@ -38,8 +38,9 @@ struct Intake::Plan {
   // The ordering keys whose dead letters about skipped updates this message makes obsolete. Such a
   // dead letter has "<collection>:<key>" as its ordering key, so that it blocks no message.
   std::set<std::string> outdated;
-  // Set if the message has skipped an update that might be current after all. They are the ordering
-  // key and the reason of the dead letter that reports the skip.
+  // These two are set if the message has skipped an update that might be current after all. A dead
+  // letter then reports the skip. `disputed_subject` is its ordering key, and `dispute` is its
+  // reason.
   std::string disputed_subject, dispute;
   // Whether the message has fields that no mapping rule covers.
   bool unmapped = false;

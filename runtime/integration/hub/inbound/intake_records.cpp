@@ -217,8 +217,9 @@ bool Intake::admits_late(const record::StateReader& view, const LateUpdate& upda
 }
 
 // Returns whether an update is applied although its message may have been read before. `result` is
-// the record as it would be afterwards. If a replay would overwrite a later change, the dead letter
-// asks for confirmation, and stores the current revision for that.
+// the record as it would be afterwards. If a replay would overwrite a later change, the message
+// stays a dead letter, which stores the current revision. A second replay then confirms that
+// changes up to that revision may be overwritten.
 bool Intake::admits_reread(const record::StateReader& view, const Incoming& incoming,
                            const MappedRecord& mapped, const Value& result, Plan& plan) {
   LateDecision decision =
@@ -500,8 +501,9 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   // sequence.
   const bool changes = !stored || is_late || without_origin(value) != without_origin(*stored) ||
                        moves_on(mapped, *stored);
-  // An unchanged record counts as success. A clash with another topic that would change the record
-  // has made the message a dead letter.
+  // Stop if nothing changes, and return true. Also stop if a message with the same ID from another
+  // topic wrote the record and this update would change it. The message has then become a dead
+  // letter, so the result is false.
   if (meets_other_topic(incoming, mapped, changes, plan) || !changes) return !changes;
   if (!admits_reread(view, incoming, mapped, value, plan)) return plan.end != Plan::End::parked;
   if (mapped.operation == Operation::post && stored) {

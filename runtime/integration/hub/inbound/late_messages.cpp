@@ -55,8 +55,9 @@ std::string record_name(const MappedRecord& mapped) {
   return fmt::format("the record '{}' in '{}'", mapped.key, mapped.collection);
 }
 
-// Describes the sequence that blocks the update. A dead letter of release 0.6.0 has no barrier
-// code, and is matched by this text.
+// Returns the words that describe the sequence that blocks the update, for a dead letter's reason.
+// Release 0.6.0 stored no barrier_code() in a dead letter, so decide_late() looks for these words
+// in its reason instead.
 std::string barrier_of(const LateUpdate& update) {
   return update.stored ? "the stored sequence " + quoted_value(sequence_of(*update.stored))
                        : "the sequence at which the record was deleted";
@@ -252,8 +253,9 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
                          !incoming.asked_for}
           : decide_by_series(view, update);
   if (incoming.letter || (incoming.asked_for && !update.is_current)) return decision;
-  // The skip is disputed if the update would change the record and there is a reason to think that
-  // it is current: the repeated hour, a poll of the current state, or a backdated correction.
+  // Decide whether an operator should review the skipped update. That is the case if it would
+  // change the record and may be current: its time is in the hour that repeats when daylight saving
+  // time ends, a poll has read it as the current state, or it may be a backdated correction.
   decision.is_disputed =
       update.stored &&
       (may_repeat || ((update.is_current || may_be_backdated(update.mapped, *update.stored)) &&

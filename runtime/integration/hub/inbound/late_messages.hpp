@@ -44,7 +44,8 @@ struct LateDecision {
   Outcome outcome = Outcome::skip;
   std::string reason;  // The explanation for the operator.
   bool warns = false;  // Whether the reason is also logged.
-  // The write that updates the count of consecutive late updates for this record.
+  // The write that updates the count of consecutive late updates for this record. That count
+  // detects a sender whose counter has restarted.
   std::optional<record::Action> note = std::nullopt;
   bool is_disputed = false;  // Whether the skipped update might be current after all.
 };

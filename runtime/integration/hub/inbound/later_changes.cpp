@@ -46,8 +46,8 @@ std::optional<Arrival> arrival_of(const record::StateReader& view, const std::st
   if (const auto letter = view.find_record(hub::letters, plain_letter_key(name)))
     examine("", *letter);
   if (!arrival)
-    // A version that is a content hash begins with "=", and the dead letter's key ends in
-    // "@<version>".
+    // Look for a dead letter whose version is a content hash. Its key contains "<id>@=", because
+    // such a version begins with "=".
     view.scan_records(hub::letters, letter_key(adapter, "in", name.id + "@="), "", examine);
   if (const auto row = view.find_record(hub::inbox, inbox_key(adapter, name.id, name.version));
       row && !arrival)
@@ -82,8 +82,8 @@ class LaterChanges {
     return false;
   }
 
-  // The inbox is searched too, because a later message that repeats the stored content adds no
-  // version to the history.
+  // Returns whether the inbox has a later message that names the same record. The history alone is
+  // not enough, because a later message that repeats the stored content adds no version to it.
   bool are_in_inbox() const {
     const InboxRow& message = update_.message;
     const Value name = Value::object({{"collection", Value::string(update_.mapped.collection)},
@@ -154,9 +154,11 @@ std::optional<bool> was_recovered(const record::StateReader& view, const std::st
 
 bool overwrites_later_change(const record::StateReader& view, const RereadUpdate& update) {
   using Operation = MappedRecord::Operation;
-  // A dead letter of the class `behind` only waited for an earlier one, so it is still in order,
-  // unless a resync recovered it. For the class `sequence`, the operator already knows that the
-  // message appears older. A ledger entry (post) overwrites nothing.
+  // Three cases need no confirmation from the operator:
+  // - A dead letter of the class `behind` only waited for an earlier one, so it is still in order,
+  //   unless the resync after a restore or take-over has read its message again.
+  // - With the class `sequence`, the operator already knows that the message appears older.
+  // - A ledger entry (post) overwrites nothing.
   const std::string& kind = update.incoming.letter->kind;
   const InboxRow& own = update.message;
   const bool is_lost =

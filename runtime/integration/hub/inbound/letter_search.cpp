@@ -72,8 +72,8 @@ Result<Step> LetterSearch::finish(const std::map<std::string, Error>& failures) 
     if (!awaits_replay(*view, missing.key())) return Step::worked;
   }
   const LetterRow& letter = missing.mapped();
-  // `lead` and the text after it are cut from the old reason, so that repeated attempts do not pile
-  // up.
+  // An earlier failed search may already have appended `lead` and its cause to the dead letter's
+  // reason. That part is replaced, so that the reason does not grow with each attempt.
   const std::string lead = ". The replay could not read the complete message: ";
   const auto failure = failures.find(letter.type);
   json::Value patch = letter_patch(LetterState::parked, time_text(parts_.port.wall()));

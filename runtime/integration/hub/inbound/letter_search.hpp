@@ -11,9 +11,9 @@ class LetterSearch final : public Review {
  public:
   using Review::Review;
 
-  // Runs one step. Other Review tasks wait for the next regular fetch before they process the
-  // messages that they have found. This search does not have to, because no fetch returns these
-  // messages. Passing a different counter value each time skips that wait.
+  // Runs one step of the search. Review::step() normally waits until its argument, a count of
+  // regular fetches, has changed before it processes the messages found. This search need not wait,
+  // because no fetch returns these messages. It therefore passes a different value each time.
   Result<Step> proceed() { return step(++steps_); }
 
  private:

@@ -116,8 +116,8 @@ bool has_later_version(const record::StateReader& view, const InboxRow& message,
   if (is_lower_version(source_version(message.version), version)) return true;
   const auto own = view.find_record(hub::inbox, inbox_key_of(view, message));
   const bool has_row = own && !own->tombstone;
-  // The version is a content hash. The item has gone back if the hub has received this content
-  // before, but not as the item's last state.
+  // The version is a content hash. The source has returned to an earlier state if the hub has
+  // received this content before, but not as the item's last state.
   if (is_state_version(message.version)) return has_row && !is_known;
   const auto other = view.find_record(hub::inbox, inbox_key(message.adapter, message.id, version));
   if (other && !other->tombstone) return is_known && (!has_row || own->revision < other->revision);
@@ -160,7 +160,8 @@ Millis LookBack::interval() const {
   return parts_.definition.source->look_back.value_or(look_back_default);
 }
 
-// The pause leaves at least four fifths of the time for regular polling.
+// Returns the pause between two pages of the look-back. It is at least four times as long as the
+// last page took, which leaves four fifths of the time for regular polling.
 Millis LookBack::pause_after(Millis page_took) const {
   return std::max(4 * page_took, std::min(interval() / 100, Millis{1'000}));
 }
@@ -199,7 +200,8 @@ std::deque<Range> LookBack::begin(const record::StateReader& view) {
   run_.began = view.counters().revision;
   run_.systems = {adapter};
   std::deque<Range> all = ranges();
-  // Wait until the hub has listed the rows that it was never meant to import.
+  // The look-back is postponed until the hub has listed the rows that it was never meant to import,
+  // such as rows from before the adapter's first start.
   for (const Range& range : all)
     if (lacks_old_rows(view, parts_.definition, range.type)) return {};
   for (const Range& range : all) {
@@ -314,7 +316,7 @@ Value LookBack::origin_of_unseen(const std::string& collection, std::string_view
   const Value value = json::parse(stored.value.view()).value_or(Value{});
   Value origin = origin_or_that_of_data(value);
   const std::string status = text_of(value, "status");
-  // External systems archive finished orders.
+  // A finished order is not reported as vanished, because external systems archive such orders.
   const bool is_finished =
       status == "cancelled" || status == "closed" || status == "completed" || status == "aborted";
   if (!run_.systems.contains(text_of(origin, "system")) || is_finished ||

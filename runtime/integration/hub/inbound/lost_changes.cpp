@@ -59,7 +59,8 @@ ActionGroups plan_return(const record::StateReader& view, const placement::TakeO
   bool only_repeats = conflicts.back().loser.region != take_over.region;
   for (std::optional version{current}; version && version->record.stamp > take_over.stamp;
        version = version_before(view, *version)) {
-    // No message wrote this version. Only an update of derived fields is harmless.
+    // This version lacks the mark of a write by a message. If a client wrote it, the record has a
+    // real change and is not restored. An update of derived fields does not prevent that.
     if (!version->record.value.view().ends_with(unshared_write_mark)) {
       only_repeats = only_repeats && author_of(view, *version) == Author::derivation;
       continue;
@@ -79,8 +80,9 @@ ActionGroups plan_return(const record::StateReader& view, const placement::TakeO
     groups.push_back({conflicts.back().loser.deleted
                           ? record::remove_action(current.collection, current.key)
                           : record::put_action(current.collection, current.key, losers.back())});
-  // Drop all conflicts if the record had only repeats. Otherwise drop those whose losing value
-  // equals a value that a message wrote.
+  // If messages that both regions had read made all changes since the take-over, every conflict of
+  // the record is dropped. Otherwise a conflict is dropped only if its losing value equals a value
+  // that a message wrote.
   for (std::size_t i = 0; i < conflicts.size(); ++i) {
     const auto is_loser = [&](const Value& written) { return is_same(losers[i], written); };
     if (!only_repeats && std::none_of(messages.begin(), messages.end(), is_loser)) continue;
@@ -121,7 +123,8 @@ Result<Step> restore_record(cluster::Port& port, const AdapterEpoch& epoch,
     }
     command.actions = std::move(actions);
     TRY_ASSIGN(const record::Outcome outcome, port.commit(command));
-    // The conflicts remain for the next attempt or for an operator.
+    // After a rejected commit, the replication conflicts remain for the next attempt or for an
+    // operator.
     if (outcome.refused) return is_over(outcome, command) ? Step::ended : Step::idle;
     if (writes)
       log_info("adapter", "{}: restored the other region's later change to the record '{}' in '{}'",

@@ -199,9 +199,10 @@ ActionGroups watch_overlaps(const record::StateReader& view, const AdapterDefini
   if (!take_over) return {};
   const std::string key = "%overlaps/" + definition.name;
   const auto due = find_value(view, hub::states, key);
-  // There is work in two cases. Before the peer has acknowledged the take-over, the missing row is
-  // created. After that, all of the peer's readings have arrived, and an existing row triggers the
-  // comparison.
+  // The row `key` marks that the machines' readings around the take-over must still be compared. It
+  // is created before the peer region has acknowledged the take-over. After that acknowledgement,
+  // all of the peer's readings have arrived, so the comparison runs and removes the row. The other
+  // two combinations need no work.
   if (due.has_value() != take_over->is_acknowledged) return {};
   if (!due) {
     const Value since = Value::number(record::read_pairing(view).position_millis);

@@ -67,8 +67,9 @@ std::set<std::string> topics_in_digests(const record::StateReader& view, const I
   // For a message without a version, the key has the body's hash in place of the version.
   scan_rows(view, hub::states, message.version.empty() ? object : id_prefix(message),
             [&](std::string_view key, const Value& row) {
-              // The parts after the object are: 0 version, 1 ID, 2 body. Parts 0 and 2 are equal if
-              // the message had no version.
+              // Returns one of the equally long hashes that follow the object's hash in the key: 0
+              // is the version, 1 the ID and 2 the body. Parts 0 and 2 are equal if the message had
+              // no version.
               const auto part = [&](std::size_t n) {
                 return key.substr(object.size() + n * id.size(), id.size());
               };
@@ -80,7 +81,8 @@ std::set<std::string> topics_in_digests(const record::StateReader& view, const I
   return topics;
 }
 
-// Dead letters never expire, so they also prove the receipt of messages that have no digest.
+// Returns whether this message, with this body, has a dead letter in any state. Dead letters never
+// expire, so they prove that a message was received even if no other trace of it remains.
 bool has_dead_letter(const record::StateReader& view, const InboxRow& message,
                      const std::string& body) {
   const std::string row_key = inbox_key(message.adapter, message.id, message.version);
@@ -241,10 +243,11 @@ std::vector<Action> save_memory(const record::StateReader& view, const std::stri
   return {put_action(hub::states, memory_key(adapter), row)};
 }
 
-// Normally the age is the time since the position was saved, plus a margin of half of `inbox_kept`.
-// If the inbox is empty, all its rows have expired, so the adapter ran idle for `inbox_kept` after
-// its last read. The margin is then subtracted instead. For example, with a position from 20 days
-// ago and a margin of 7 days, the age is 27 days, or 13 days with an empty inbox.
+// The age is normally the time since the source's position was saved, plus a safety margin of half
+// of the setting `inbox_kept`. If the inbox is empty, all its rows have expired, so the adapter ran
+// idle for `inbox_kept` after its last read. The margin is then subtracted instead. For example,
+// with a position from 20 days ago and a margin of 7 days, the age is 27 days, or 13 days with an
+// empty inbox.
 Millis age_of_read_files(const record::StateReader& view, const AdapterDefinition& definition,
                          WallTime now) {
   const Millis margin = definition.source->inbox_kept / 2;

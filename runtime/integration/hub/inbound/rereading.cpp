@@ -152,7 +152,8 @@ bool was_exported(const record::StateReader& view, const RereadUpdate& update) {
   return found;
 }
 
-// Only numbers and times have an order.
+// Compares two message versions. Different versions are unordered unless both are numbers or both
+// are times.
 std::partial_ordering compare_versions(const std::string& a, const std::string& b) {
   if (a.empty()) return std::partial_ordering::unordered;
   if (a == b) return std::partial_ordering::equivalent;
@@ -193,9 +194,10 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
   // The record has only one version, from another message. Had this message been read, there would
   // be a second one.
   const bool is_untouched = is_first_write && !origin.is(json::Type::null);
-  // A message from the lost period wrote the record, and the resync reads messages in their
-  // original order. This message is therefore from that period too, and is too recent to have been
-  // forgotten.
+  // `follows_lost` means that the resync after a restore or take-over reads this message, and that
+  // a message from the lost period wrote the record. The resync keeps the original order, so this
+  // message is from that period too. It is then too recent for an earlier release to have forgotten
+  // it.
   const bool follows_lost =
       incoming.recovers && author_of(view, *current) == Author::recovered_message;
   return order > 0 || is_untouched || follows_lost ? apply_reread() : park_reread(update);
@@ -249,8 +251,8 @@ LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& 
   if (incoming.letter) return decide_replayed(view, update);
   const bool may_be_known =
       update.was_read || incoming.may_be_forgotten || incoming.is_of_read_file;
-  // During a recovery, ordinary fetches from the restored position also return lost messages, mixed
-  // with fresh ones.
+  // While the resync after a restore or take-over is running, ordinary fetches from the restored
+  // position also return messages whose import was lost, mixed with fresh ones.
   const bool may_be_lost =
       incoming.recovers || (!incoming.is_new && is_recovering(view, update.message.adapter));
   if (!may_be_known && !may_be_lost) return apply_reread();

@@ -8,7 +8,9 @@ namespace {
 
 constexpr std::size_t review_held_max = 2'000;
 constexpr std::size_t review_held_bytes_max = 8 * limits::mib;
-constexpr unsigned review_retries_max = 6;  // The pauses add up to a minute.
+// How often a page is retried after a transient error. The pauses double from 1 second, and add up
+// to about a minute.
+constexpr unsigned review_retries_max = 6;
 
 }  // namespace
 
@@ -29,7 +31,8 @@ bool Review::needs_fetch() const {
 }
 
 Result<Step> Review::step(std::uint64_t catch_ups) {
-  // The source has caught up since the last page was read, so the held messages can be processed.
+  // A regular fetch has left nothing to read since the last page of old messages was read, so the
+  // messages that were held back can be processed.
   if (!held_.empty() && catch_ups != read_at_) {
     held_bytes_ = 0;
     TRY_ASSIGN(const Step settled, settle(std::exchange(held_, {})));

@@ -146,7 +146,9 @@ Result<Step> Source::learn_archive() {
   return remember({.has_gaps = age.has_value(), .knows_archive = true});
 }
 
-// `command` is the backfill that has read the messages, or null.
+// Wraps each message in an Incoming, which records how it was read, for example on an operator's
+// request or after a restore. `command` is the backfill that has read the messages, or null for a
+// regular fetch.
 Result<std::vector<Incoming>> Source::incoming_of(std::vector<RawMessage> messages,
                                                   const CommandRow* command) {
   if (messages.empty()) return std::vector<Incoming>{};
@@ -304,11 +306,11 @@ void Source::acknowledge() {
   unacknowledged_ = std::move(trouble);
 }
 
-// The steps are:
+// Fetches one page of fresh messages and commits it. The steps are:
 //
 //   1. Fetch a page. An adapter may skip a part that it cannot read, and name it in `unreadable`.
 //   2. Collect the writes that accompany the messages in `with`: the position, the heartbeat
-//      row and the Memory row.
+//      row, and `memory_`, which states how completely the hub knows the past messages.
 //   3. Commit the messages and these writes, and only then update the members.
 //   4. Acknowledge the position, and schedule the next fetch.
 Result<Step> Source::fetch() {
@@ -453,8 +455,8 @@ Result<Step> Source::trim() {
       trim.trimmed_to = has_reached_end ? std::string{} : last;
     }
     if (actions.empty()) return Step::idle;
-    // The Memory row is saved in the same commit, so that the missing inbox rows are not taken for
-    // ones that an earlier release expired without digests.
+    // `memory_` is stored in the same commit. Without that row, memory_of() would conclude from the
+    // missing inbox rows that an earlier release had expired them without keeping a trace.
     for (Action& action : save_memory(*view, epoch_.adapter, memory_))
       actions.push_back(std::move(action));
   }

@@ -60,8 +60,9 @@ void note_kept_rows(const record::StateReader& view, const std::vector<RawMessag
   }
 }
 
-// Returns a notice for each table in which the recovery found no such row. The rows of the lost
-// period may have been deleted there.
+// Returns a notice for each table in which the resync found no row that the hub had read before the
+// restore or take-over. The external system may have deleted the rows of the lost period from such
+// a table.
 std::vector<Notice> notices_of_cleared_rows(const AdapterDefinition& definition,
                                             const CommandRow& sweep) {
   const Value* kept = json::find(sweep.progress, "/kept");

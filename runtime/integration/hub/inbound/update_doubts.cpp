@@ -208,8 +208,9 @@ std::string doubt_of_lines(const RecordUpdate& update) {
   return "";
 }
 
-// An original order is recognized by having both a status and lines. A cancelled order needs no
-// check here, because a late message can never move its status backwards.
+// Checks whether a repeated original EDI order would undo later changes. An original order is
+// recognized by having both a status and lines. A cancelled order needs no check here, because a
+// late message can never move its status backwards.
 std::string doubt_of_original(const RecordUpdate& update, const std::string& mapping) {
   const MappedRecord& mapped = update.mapped;
   if (update.definition.kind != "edi" || mapped.collection != "orders" ||
@@ -342,7 +343,8 @@ std::optional<Notice> notice_of_skipped_count(const RecordUpdate& update) {
   const Value& report = update.mapped.value;
   if (update.mapped.collection != "production_reports" || !flag_at(report, "cumulative"))
     return std::nullopt;
-  // A drop by less than this factor (1.1) is a correction.
+  // A count that has dropped by less than this factor (1.1) is taken to be a correction, and not a
+  // restart of the counter.
   constexpr Decimal correction_max{11, 1};
   const Decimal good = amount_or_zero(report, "good");
   if (good <= Decimal{} ||

@@ -39,8 +39,8 @@ Result<LetterRow> whole_letter(const record::StateReader& view, const LetterName
           name.adapter + " --type " + row.type);
 }
 
-// The body of an outbound dead letter becomes the operation's document again, so it must be JSON
-// and meet the same size limit.
+// Checks the edited body of an outbound dead letter. It becomes the operation's document again, so
+// it must be JSON and meet the size limit of an operation.
 Result<void> check_document(const std::string& body) {
   const auto document = json::parse(body);
   if (!document)
@@ -62,8 +62,8 @@ Result<void> check_document(const std::string& body) {
 constexpr const char* rest_of_posting = "rest_of_posting";
 constexpr std::size_t discarded_steps_max = 50;  // The most steps that one command discards.
 
-// Adds the writes that take a step out of the delivery queue, give it the state `state` and store
-// its result.
+// Adds the writes that take `step`, one outbound operation of a series, out of the delivery queue.
+// They also give it the state `state` and store its result.
 void stop_step(const record::StateReader& view, record::Command& command, EffectRow step,
                EffectState state, Value patch, const std::string& now) {
   patch.set("state", Value::string(std::string{to_string(state)}));

@@ -35,6 +35,7 @@ class LetterCounter {
   };
   struct Adapter {
     explicit Adapter(const std::string& name);
+    // Adds, updates or removes the entry in `letters` for one changed dead letter.
     void take(std::string_view key, const json::Value& row);
 
     RowFeed feed;

@@ -18,7 +18,8 @@ bool is_word_character(char c) {
   return is_alphanumeric(c) || c == '-' || c == '_';
 }
 
-// The separators in "1.5" and "12:30" do not end a word.
+// Returns the end of the word that starts at `at`. A separator between two digits, as in "1.5" or
+// "12:30", does not end a word.
 std::size_t end_of_word(std::string_view text, std::size_t at) {
   const auto joins_digits = [text](std::size_t i) {
     return (text[i] == '.' || text[i] == ',' || text[i] == ':') && i > 0 && i + 1 < text.size() &&

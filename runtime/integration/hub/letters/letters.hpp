@@ -84,8 +84,8 @@ struct LetterRow {
   LetterState state = LetterState::parked;
   bool edited = false;
   std::uint64_t revision = 1;  // Counts the edits of the body.
-  // Identifies the stored state that blocks the message, for example the record's sequence value
-  // for the class `sequence`.
+  // Identifies the stored state that blocks the message. For the class `sequence`, it is a hash of
+  // the sender's counter or timestamp in the stored record.
   std::string barrier = {};
 
   bool has_whole_body() const { return body_hash.empty(); }

@@ -12,7 +12,8 @@ namespace mainstay::integration {
 
 namespace {
 
-// Both regions rely on this value, so increasing it requires a higher cluster version.
+// For how long after a renewal of its lease a region may start calls to an external system. Both
+// regions rely on this value, so increasing it requires a higher cluster version.
 constexpr Millis call_window{4'000};
 constexpr Millis call_window_margin{1'000};
 
@@ -35,7 +36,8 @@ std::vector<record::Action> announce_calls(const record::StateReader& view,
                                            const std::string& adapter, Millis lasts) {
   const record::Pairing pairing = record::read_pairing(view);
   if (!pairing.is_paired() || pairing.arbiter.empty()) return {};
-  // A pair with the default lease times is about to switch to the short lease, so it announces too.
+  // A pair of regions that still has the default lease times is about to switch to the short lease.
+  // Its call duration is therefore announced too.
   if (!has_call_window(pairing) &&
       !record::home_of(record::read_homes(view), record::default_home).times.are_defaults)
     return {};
@@ -50,7 +52,8 @@ Millis calls_of_peer(const record::StateReader& view, const std::string& adapter
   return Millis{row ? json::number_at(*row, "lasts_ms") : 0};
 }
 
-// The last renewal was at `until` minus the lease time, and the window ends `call_window` later.
+// The call window is the period after a lease renewal in which a call may start. The last renewal
+// was at `until` minus the lease time, and the window ends `call_window` later.
 //
 // The current time is taken from the newest commit, because this node's clock could lag the clock
 // that measures the lease. If a clock has been set back, commit timestamps stand still beyond the
@@ -77,9 +80,10 @@ std::optional<Millis> short_wait_for_peer(const record::StateReader& view,
       record::find_value(view, record::system_collection::regions, record::automatic_key)
           .value_or(json::Value{});
   const std::uint64_t silence_ms = json::number_at(taken, "silence_ms");
-  // Use the short wait only if the peer certainly observed the window. That requires the short
-  // times, a peer release that supports them, a call timeout of at most the default, and the same
-  // call duration.
+  // The short wait is safe only if the peer certainly started its calls within `call_window` of a
+  // lease renewal. That requires the short failover times of a pair with an arbiter, a peer release
+  // that supports them, a call timeout of at most the default, and the same maximum call duration
+  // in both regions.
   if (silence_ms > record::arbiter_silence_ms || silence_ms != pairing.times.silence_ms ||
       json::number_at(taken, "peer_version") < record::region_times_version ||
       definition.effects.call_timeout > EffectsDefinition{}.call_timeout ||

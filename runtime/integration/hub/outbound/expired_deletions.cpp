@@ -79,8 +79,8 @@ bool Exporter::find_orphans(const record::StateReader& view) {
 // Adds the dead letter or notice for one missing record. `newest` is the record's latest operation.
 void Exporter::report_orphan(const record::StateReader& view, const EffectRow& newest,
                              std::vector<record::Action>& actions) {
-  // An export that takes instructions builds its cancellation from the record's last content, which
-  // is gone. It therefore gets only a notice.
+  // An export with input = "instruction" builds its cancellation from the record's last content,
+  // which is gone. It cannot send the deletion, so the operator gets a notice.
   const std::string name = newest.source_collection + "/" + newest.source_key;
   if (std::ranges::any_of(definition_.exports, [&newest](const ExportDefinition& one) {
         return one.takes_instruction && one.collection == newest.source_collection;
@@ -115,7 +115,8 @@ void Exporter::report_orphan(const record::StateReader& view, const EffectRow& n
   ++counts_.parked;
 }
 
-// Runs one step: it first completes the scan, and then reports the orphans in batches.
+// Runs one step of the search for deletions that the export has missed. It first completes the scan
+// for operations whose source record no longer exists, and then reports these records in batches.
 Result<Step> Exporter::report_expired_deletions() {
   std::vector<record::Action> actions;
   auto orphan = orphans_.end();

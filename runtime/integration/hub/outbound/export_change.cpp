@@ -49,8 +49,9 @@ bool has_good_parts(const Value& job) {
 // - The receiver has reported no shipment, but the order's own system has shipped.
 // - The receiver has reported no shipment, and nothing is shipped or under way at all.
 bool has_shipped_elsewhere(const ExportPlan& plan, const Value& order) {
-  // `has_own` refers to a shipment from the receiver, and `has_other` to a shipment from the
-  // order's system that is not a copy.
+  // `has_own` means that a shipment from the receiver has left. `has_other` means that a shipment
+  // from the order's own system has left, and is not just that system's copy of a shipment that the
+  // hub sent to it.
   bool is_under_way = false, has_own = false, has_other = false;
   scan_by(plan.view, "shipments", "order", text_of(order, "order"), "",
           [&](std::string_view key, const Value& shipment, const record::Record&) {
@@ -295,7 +296,8 @@ ExportReport ExportChange::unsent_rest() const {
                       record_name())};
 }
 
-// The text includes the version, so that each change counts as a separate report.
+// The reason includes the record's version number, so that each change counts as a separate report
+// for the operator.
 ExportReport ExportChange::unsent_change(bool can_be_sent) const {
   if (!can_be_sent)
     return {ExportReport::Kind::letter,
@@ -371,7 +373,7 @@ void ExportChange::note(const std::string& detail) const {
   plan.note({"doubtful_export", notice_name(), detail});
 }
 
-// The steps are:
+// Stores the outcome of an export for the operator, as a dead letter or a notice. The steps are:
 //
 //   1. Skip a version that the other region has already reported.
 //   2. For the kind `unchanged`, only correct the state of the existing dead letter.
@@ -391,8 +393,9 @@ void ExportChange::file(const ExportReport& report) const {
     row.set("stamp", Value::string(stamp));
     plan.add(put_action(hub::letters, report_key(), row));
   };
-  // An earlier report stays, and returns to the operator if it was replayed. Only a waiting dead
-  // letter is resolved.
+  // With the kind `unchanged`, an earlier dead letter stays open. If an operator has replayed it,
+  // it returns to the state `parked`. It is resolved only if the export was retrying it by itself
+  // ("waiting").
   if (report.kind == Kind::unchanged) {
     if (is_open(state) && flag_at(row, "waiting")) return store(LetterState::resolved);
     if (is_replayed()) store(LetterState::parked);

@@ -32,7 +32,8 @@ struct ExportReport {
   std::string reason = {};
 };
 
-// Whether the row of a dead letter is of the kind `waiting`.
+// Returns whether the row is a dead letter that the export retries by itself
+// (ExportReport::Kind::waiting).
 bool is_waiting_letter(const json::Value& row);
 
 class ExportChange {

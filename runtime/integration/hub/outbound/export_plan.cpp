@@ -86,7 +86,8 @@ bool ExportPlan::is_ignored_deletion() const {
   empty.record.value = Bytes{std::string{"{}"}};
   const auto deleted = map(version), emptied = map(empty);
   if (deleted && emptied) return has_same_effects(*deleted, *emptied);
-  // If the mapping fails on both with the same error, a further test is needed.
+  // If the mapping fails with the same error on the deletion and on an empty record, its output for
+  // the record's earlier values decides.
   return !deleted && !emptied && deleted.error().message == emptied.error().message &&
          !may_describe_deletion(*this);
 }

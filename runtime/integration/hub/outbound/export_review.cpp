@@ -36,8 +36,8 @@ void Exporter::retry_waiting(const record::StateReader& view,
     const auto letter = find_letter(view, *at);
     // In an export's dead letter, `type` and `subject` are the record's collection and key.
     const auto version = letter ? version_at(view, letter->type, letter->subject) : std::nullopt;
-    // A version beyond the cursor is left to the change feed, which compares it with its
-    // predecessor.
+    // A version that the exporter has not reached yet (`cursor_`) is skipped. The change feed
+    // delivers it later, and it is then compared with its predecessor.
     if (version && version->record.revision <= cursor_.revision)
       plan(view, {*version, Change::After::unknown_version, false, false, ExportCause::retry},
            actions);

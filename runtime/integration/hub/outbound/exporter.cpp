@@ -73,7 +73,7 @@ std::vector<std::string> collections_read(const AdapterDefinition& definition) {
   return once;
 }
 
-// Returns whether a change in this collection can make a waiting dead letter sendable.
+// Returns whether this collection can supply the order or item that a dead letter waits for.
 bool gives_context(std::string_view collection) {
   return collection == "orders" || collection == "purchase_orders" || collection == "items" ||
          collection == "shipments";
@@ -105,8 +105,9 @@ bool is_outdated_release(const record::StateReader& view, const RecordVersion& v
   return text_of(lot, "status") != "released";
 }
 
-// Marks in the position row that review() has finished. Releases that lack the checks of
-// record_export.cpp drop this field.
+// The field of the export's position row that shows that review(), the one-time check of old
+// exports after an upgrade, has finished. Releases that lack the checks of record_export.cpp drop
+// this field.
 constexpr const char* reviewed_field = "reviewed";
 
 Action as_reviewed(const Action& position) {
@@ -176,7 +177,7 @@ void Exporter::see_letter(std::string_view key, const Value& value) {
 
 void Exporter::plan_replay(const record::StateReader& view, const std::string& key,
                            const LetterRow& letter, std::vector<Action>& actions) {
-  // A dead letter about an unstored result only needs that result to be stored.
+  // If the dead letter holds an operation's result that could not be stored, only that is retried.
   if (const auto result = replay_result(view, definition_, key, letter, port_.wall());
       !result.empty()) {
     actions.insert(actions.end(), result.begin(), result.end());
@@ -232,7 +233,7 @@ Result<Step> Exporter::try_again() {
   TRY_ASSIGN(const Step written, write(std::move(actions), false));
   if (written == Step::ended || followers.records.empty()) return written;
   TRY_ASSIGN(const Step filled, write_followers(port_, epoch_, followers));
-  // Reloads the dead letters, since some still need a retry.
+  // Writing the derived fields was interrupted, so the replayed dead letters are loaded again.
   if (filled != Step::idle) letters_.forget();
   return filled == Step::ended ? filled : Step::worked;
 }
@@ -241,7 +242,7 @@ void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool m
   std::uint64_t position = 0;
   for (MappedEffect effect : mapped.effects) {
     EffectRow row;
-    // An operator must first decide about an operation that a restore has undone.
+    // Skip the operation if an operator must decide about an earlier one that a restore undid.
     if (!settle_undone(plan, effect)) continue;
     if (effect.revisions && !number_revision(plan, is_blind_, effect, row)) continue;
     const std::string key = effect_key(epoch_.adapter, effect.key);
@@ -515,7 +516,7 @@ Result<Step> Exporter::follow() {
     if (reached == cursor_) return Step::idle;
     reached = position_at(*view, reached.revision);
   }
-  // The derived fields must be written before the position moves past their facts.
+  // The derived fields are written first, so that a crash cannot skip their update.
   TRY_ASSIGN(const Step filled, write_followers(port_, epoch_, followers));
   if (filled != Step::idle) return filled;
   cursor_ = reached;

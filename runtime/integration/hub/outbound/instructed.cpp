@@ -115,7 +115,8 @@ bool needs_field(const std::function<bool(const Value&)>& is_read, const Value& 
   const auto reads = [&, object = json::find(document, field.object)](std::string_view name) {
     return object->find(name) != nullptr && is_read(*object->find(name));
   };
-  // A `without_unit` value is safe if the mapping also reads its unit or a converted quantity.
+  // A field marked `without_unit` is ambiguous on its own. It is no obstacle if the mapping also
+  // reads its unit or a converted quantity.
   return reads(field.name) &&
          !(field.need == Need::without_unit &&
            (reads("unit") || reads("order_quantity") || reads("base_quantity")));

@@ -282,7 +282,8 @@ class InstructionExport {
     if (now_.mapping.due() == Due::change)
       return was_reported || !may_be_lost(now_.mapped.effects.front());
     // During the verification after a restore, messages are read again, and a shipment can arrive
-    // before its order. The order then looks begun, but is sent unless it was already reported.
+    // before its order. Work on the order then appears to have begun. The order is sent anyway,
+    // unless it was already reported to an operator as withheld.
     return has_begun() && (was_reported || !verification_of(plan_.view, plan_.adapter));
   }
 
@@ -350,7 +351,8 @@ class InstructionExport {
       return std::nullopt;
     }
     if (is_cancelled) return withdraw(held);
-    // An order that once matched the current filter was already handled when it stopped matching.
+    // If the receiver got a version that the current filter also accepts, the filter has not
+    // changed. The order was then already handled when it stopped matching.
     const auto was_selected = [this](const RecordVersion& version) {
       return change_.receiver_holds(draft_of(version).mapped);
     };
@@ -383,8 +385,8 @@ class InstructionExport {
     if (previous_ && previous_->mapping.due() == Due::withdrawal &&
         previous_->status() == now_.status())
       return {Kind::unchanged};
-    // A cancellation may come without its lines, and then map to no sent operation. In that case
-    // `own` is empty, and an earlier version is withdrawn instead.
+    // A cancellation may come without its lines, and then maps to no operation that was sent. In
+    // that case `own` is empty, and the operations of an earlier version are withdrawn instead.
     const auto own = withdraw(left_behind().effects.empty() ? now_ : *previous_);
     if (!own)
       return withdraw_earlier().value_or(was_held_back() ? change_.unsent_change(false)

@@ -39,8 +39,8 @@ namespace {
 using json::Value;
 using record::Action;
 
-// The limits on the calls between two commits. Operations that are not started within `batch_time`
-// return to the state `intent`.
+// The limits on the number and the duration of the calls between two commits. An operation whose
+// call has not started within `batch_time` returns to the state `intent` (waiting to be sent).
 constexpr std::size_t batch_max = 32;
 constexpr Millis batch_time{500};
 constexpr std::size_t released_max = 50;  // The most dead letters to release in one step.
@@ -253,8 +253,8 @@ Result<void> Lane::load() {
 Result<void> Lane::follow() {
   {
     TRY_ASSIGN(const auto view, port_.view());
-    // If the region's term has changed, the other region may have worked on the operations, so
-    // everything is reloaded.
+    // The term changes when the primary role moves between the regions. The other region may then
+    // have worked on the operations, so everything is reloaded.
     const bool followed = placement::region_role(*view).term == role_.term &&
                           feed_.follow(*view, [&](const std::string& collection,
                                                   const std::string& key, const Value& value) {
@@ -491,8 +491,9 @@ Result<Step> Lane::note_calls(std::vector<Action> actions) {
   return commit_actions(port_, epoch_, std::move(actions), std::move(checks));
 }
 
-// Returns the deadline for starting calls. The commit may have taken so long that another node has
-// already taken over.
+// Returns the deadline for starting a batch's calls. `begun` is the time at which the commit that
+// marked them as `sent` began. A deadline is needed because that commit may have taken so long that
+// another node has already taken over the adapter.
 Result<MonotonicTime> Lane::calls_begin_until(MonotonicTime begun) {
   Millis within = call_begins_within;
   if (role_.is_paired()) {
@@ -559,7 +560,8 @@ Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
   if (counts_.acknowledged > finished && note_progress(path_, port_.wall()))
     after.push_back({put_path(path_)});
   pause_ = is_rate_limited ? rate_.wait() : Millis{0};
-  // The deadline had passed from the start, so calls must wait for the region's next lease renewal.
+  // If the deadline for starting calls had already passed when the batch began, calls must wait
+  // until the region has renewed its lease (its time-limited right to write).
   const bool awaits_renewal = until <= begun;
   if (awaits_renewal) pause_ = renewal_pause;
   const Step next = is_rate_limited || awaits_renewal ? Step::idle : Step::worked;

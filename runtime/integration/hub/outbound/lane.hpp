@@ -96,7 +96,8 @@ class Lane {
     bool timed_out = false;      // Whether the last call timed out and may still be running.
     // The result to write to the export's results collection with the next commit.
     std::optional<EffectRow> result = {};
-    std::uint32_t declined = 0;  // Calls that certainly had no effect.
+    // The number of calls for this operation that certainly had no effect in the external system.
+    std::uint32_t declined = 0;
   };
   // A pending heartbeat. A heartbeat is a periodic marker from the exporter that shows that changes
   // get through. It is queued after the operations of earlier changes.
@@ -191,7 +192,7 @@ class Lane {
   Backoff backoff_;
   Breaker breaker_;
   RateLimit rate_;
-  // Lookups that the adapter made on its own, and that are not yet charged to the rate limit.
+  // The lookups that the adapter made on its own, and that are not yet charged to the rate limit.
   std::uint32_t owed_calls_ = 0;
   bool loaded_ = false;
   // The first revision after the last restore, or 0. Operations for earlier changes may have been

@@ -45,9 +45,10 @@ constexpr std::uint32_t conflicts_max = 20;
 constexpr std::uint32_t unanswered_max = 5;
 constexpr std::size_t receipt_bytes_max = 60 * limits::kib;
 constexpr std::size_t detail_bytes_max = 4 * limits::kib;
-// In the worst case, an acknowledged operation is repeated for a repair and then rejected. It then
-// has a receipt, and a reason in both its row and its dead letter. JSON escaping can turn each byte
-// of the reason into six (\u001f).
+// Checks that the largest possible commit for one operation stays within the size limit. In the
+// worst case, an acknowledged operation is repeated for a repair and then rejected. It then has a
+// receipt, and a reason in both its row and its dead letter. JSON escaping can turn each byte of
+// the reason into six (\u001f).
 static_assert(effect_bytes_max + receipt_bytes_max + 2 * 6 * detail_bytes_max + 16 * limits::kib <=
               limits::record_value_bytes_max);
 
@@ -101,7 +102,8 @@ bool looks_up_only_object(const AdapterDefinition& definition, const EffectRow& 
     for (const char* name : {"lookup", "lookup_body", "lookup_match"})
       if (const json::Value* part = out.find(name)) json::append_text(asked, *part);
   }
-  // A lookup whose placeholders, such as {/revision}, yield the revision number is specific.
+  // If a placeholder of the lookup, such as {/revision}, yields the revision number, the lookup
+  // identifies this very operation.
   for (auto at = asked.find("{/"); at != std::string::npos; at = asked.find("{/", at + 1)) {
     const json::Value* field =
         json::find(row.document, asked.substr(at + 1, asked.find('}', at) - at - 1));
@@ -147,7 +149,7 @@ std::set<std::string> other_types_of(const record::StateReader& view,
       const ExportPlan plan{view, none, row.adapter, mapping, *version, {}};
       const Mapped mapped = plan.map(*version).value_or(Mapped{});
       for (const MappedEffect& one : mapped.effects)
-        // Compares the keys without their revision numbers.
+        // Compares the two keys without their revision numbers, by giving both the number 0.
         if (one.key + "/0" == key_numbered(row, 0)) types.insert(one.type);
     }
   }
@@ -275,7 +277,8 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
     const Errc why = found.error().code;
     if (why == Errc::invalid_argument)
       return park(waiting, LetterClass::refused, found.error().message, after);
-    // If the adapter has no lookup, the operation waits until an operator ends the verification.
+    // If the adapter has no lookup, the operation waits while the adapter is under verification
+    // after a restore or take-over. Afterwards, it counts as not found and is sent.
     const auto view = port_.view();
     if (why == Errc::unsupported && view && !verification_of(**view, epoch_.adapter))
       found = std::optional<Value>{};
@@ -513,7 +516,7 @@ bool Lane::is_repetition(const Waiting& waiting) const {
   const auto view = port_.view();
   if (!view) return false;
   // An old record can get its first operation long after the restore, for example from an added
-  // export.
+  // export. Once the verification has ended, such an operation does not count as a repetition.
   if (waiting.row.source_revision < restored_ && !verification_of(**view, epoch_.adapter))
     return false;
   return novelty_of(**view, waiting.row) == Novelty::repeated;

@@ -16,10 +16,10 @@ constexpr std::size_t tries_max = 100;
 // At least this many numbers are skipped after a restore or a take-over. Such an event loses the
 // latest writes (the lost period), so it is unknown how many numbers were used.
 constexpr std::uint64_t lost_numbers_max = 100'000;
-// The jump also grows by one number per this interval. Two restores of the same backup share no
-// state, so only the time keeps their numbers apart.
+// The number of skipped numbers also grows by one for each such interval since the counter began.
+// Two restores of the same backup share no state, so only the time keeps their numbers apart.
 constexpr Millis time_per_number{250};
-// The assumed start of a series that may have begun during the lost period.
+// The assumed start time of a counter whose row may have been lost in a restore or take-over.
 constexpr std::chrono::sys_days numbers_epoch{std::chrono::year{2025} / 1 / 1};
 
 // Returns the value at which a series continues after a loss. `by_time` is 100,000 plus four for

@@ -247,9 +247,9 @@ class RecordExport {
         collection_{plan_.version.collection},
         value_{plan_.version.value()} {}
 
-  // Deletions, values that are not objects, skipped deliveries and cancellations each have their
-  // own handler. Any other version is sent, and the lines of a shipment or receipt are checked
-  // first.
+  // Exports the record version, and returns the report for the operator. Deletions, values that are
+  // not objects, delivered shipments that the mapping skips, and cancellations each have their own
+  // handler. Any other version is sent, and the lines of a shipment or receipt are checked first.
   Result<ExportReport> run() const {
     if (plan_.version.record.tombstone || !is_selected(value_)) return handle_unselected();
     TRY_ASSIGN(const Mapped mapped, plan_.map(plan_.version));
@@ -297,7 +297,8 @@ class RecordExport {
                            : plan_.effect(one.key).has_value();
     });
   }
-  // Returns whether an operation was sent for this value, in its own or in the sendable status.
+  // Returns whether an operation was sent for this record value, either with its own status or with
+  // the status in which mappings usually send it, such as "confirmed".
   bool was_sent(const Value& value) const {
     const auto is_sent = [this](const MappedEffect& one) { return change_.was_sent(one); };
     return value.is(Type::object) &&

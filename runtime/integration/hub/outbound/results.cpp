@@ -78,8 +78,9 @@ std::vector<Action> store_result(const record::StateReader& view, const std::str
 
 }  // namespace
 
-// If no export has this mapping but the collection has only one export, its mapping is assumed to
-// have been replaced.
+// Finds the export by its collection and the name of its mapping. If none has that mapping but the
+// collection has only one export, that export is used, because its mapping is assumed to have been
+// replaced.
 std::string results_collection(const AdapterDefinition& definition, const std::string& source,
                                std::string_view mapping) {
   std::vector<std::string> others;

@@ -276,15 +276,17 @@ std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::str
   return plan.effect(revision_key(key, newest_revision(plan, key, start)));
 }
 
-// The steps are:
+// Chooses the number for the next revision of an exported object. The steps are:
 //
 //   1. Find the newest revision `number`, and stop if it already has this content.
 //   2. Take the next number, or continue after an undone revision with other content.
-//   3. If lost revisions may have used that number, jump (blind adapter) or require a lookup.
+//   3. If lost revisions may have used that number, jump ahead or require a lookup.
 //   4. Map the record again with the chosen number.
 //
-// For example, a restored hub knows revisions 1 and 2, and the archived log shows a revision 3 with
-// other content. The change then becomes revision 4, or starts a series if the adapter is blind.
+// An undone revision was sent, but a restore has removed it from the hub. The number jumps if
+// `is_blind` is set, which means that the external system silently drops a known key. For example,
+// a restored hub knows revisions 1 and 2, and the archived log shows a revision 3 with other
+// content. The change then becomes revision 4, or gets a much higher number if `is_blind` is set.
 bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row) {
   row.content = content_of(effect.type, effect.document);
   const std::string series_key = revision_series_key(plan, effect.key);
@@ -323,7 +325,9 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
   }
   if (has_lost_operations(plan.view, plan.adapter) &&
       may_differ_from_lost(plan, revision_key(effect.key, next))) {
-    // A blind adapter jumps once after each loss, and again after adopting an undone revision.
+    // If the external system silently drops a known key (`is_blind`), the number jumps ahead. It
+    // does so once after each restore or take-over, and again after continuing from an undone
+    // revision.
     if (is_blind && (is_adopted || !is_written_since_loss(plan, hub::states, series_key)))
       next = begin_series(plan, effect.key, is_adopted ? next - 1 : number);
     // The delivery workers look up each revision until one has actually been sent after the restore

@@ -33,7 +33,8 @@ constexpr const char* undone_prefix = "%undone/";
 constexpr const char* discarded_prefix = "%gaveup/";
 constexpr const char* undone_notice = "undone_operation";
 constexpr std::size_t undone_compared_max = 50;
-// Gives actors and derived fields time to process the last recovered message.
+// How long the comparison of undone operations waits after all lost messages have been read again.
+// It gives actors and derived fields time to process the last of them.
 constexpr Millis undone_grace{3'000};
 
 std::string unnumbered_key(const EffectRow& row) {
@@ -129,8 +130,11 @@ bool report_undone(const ExportPlan& plan, const AdapterDefinition& definition,
   const auto own = undone.content.empty() ? plan.effect(key) : newest_operation(plan, key);
   // The field "disputed" is the highest revision number that another cluster may have used.
   const bool is_disputed = own && revision_number(*own) <= json::number_at(row, "disputed");
-  // The branches handle: a recreated operation without revisions, a revision number that has caught
-  // up, and a lower revision that already has the same content.
+  // Decide whether the hub's own operation makes a report unnecessary. The three branches are:
+  // - An operation without revisions was created again. It needs no report if its document is
+  //   equal.
+  // - The hub has reached the undone revision number. Only a disputed number gets a notice.
+  // - The hub's revision has a lower number, but already has the undone revision's content.
   if (own && undone.content.empty()) {
     if (own->document.is(json::Type::null) || has_document(row, own->document)) return false;
   } else if (own && revision_number(*own) >= revision_number(undone)) {
@@ -185,8 +189,9 @@ void mark_disputed(const std::map<std::string, record::Action>& earlier,
   for (const auto& [key, action] : earlier) {
     const json::Value before = json::parse(action.value.view()).value();
     json::Value row = json::parse(list.at(key).value.view()).value();
-    // If both logs end with the same content, an earlier mark is carried over. Otherwise the first
-    // log's revision number becomes the mark.
+    // The field "disputed" is the highest revision number that another cluster may have used. If
+    // both logs end with the same content, the earlier value is carried over. Otherwise the field
+    // gets the first log's revision number.
     const std::uint64_t number = text_of(before, "content") == text_of(row, "content")
                                      ? json::number_at(before, "disputed")
                                      : revision_number(effect_row(before).value());

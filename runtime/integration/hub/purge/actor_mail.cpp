@@ -15,11 +15,14 @@ namespace mail = cluster::mail;
 
 namespace {
 
+// One removal stops at these limits on the number of actions and on their bytes.
 constexpr std::size_t mail_actions_max = 220;
 constexpr std::size_t mail_bytes_max = 256 * limits::kib;
+// The most pages of the change feed that read_feed() reads.
 constexpr int unrouted_pages_max = 100;
 
 // Returns whether nodes have reported their definitions, and none of them defines this actor kind.
+// A node that lists the kind in `mistakes` has an invalid definition of it, which still counts.
 bool is_retired_kind(const record::StateReader& view, const std::string& kind) {
   bool is_retired = false;
   record::scan_rows(
@@ -59,9 +62,16 @@ void ActorMail::read_queues() {
   }
 }
 
-// The position row tells how far the change feed has been turned into messages, and for which
-// follow rules (docs/formats/actors.md). The function reads the rest of the feed, and collects the
-// actors that it concerns. A rule's ID has the form "COLLECTION METHOD POINTER".
+// Fills `unrouted_` with the actors that have a change in the feed that has not become a message
+// yet. Returns true if that set is complete, and false if more actors may be affected.
+//
+// An actor kind has follow rules, which turn changes to a collection into messages. A rule's ID has
+// the form "COLLECTION METHOD POINTER". The kind's position row (docs/formats/actors.md) has these
+// fields:
+//
+//   revision, changes   how far the change feed has been turned into messages
+//   loaded              the IDs of the rules that have received the existing records
+//   loading, reloading  present while existing records are still being passed to a rule
 bool ActorMail::read_feed() {
   const auto own = view_.find_record("hub-service-positions", kind_).value_or(record::Record{});
   const auto shared = view_.find_record("hub-follows", kind_).value_or(record::Record{});
@@ -106,6 +116,8 @@ bool ActorMail::awaits_change(const std::string& key) {
   return !knows_feed_ || unrouted_.contains(key);
 }
 
+// Adds the write for one mail row to `removal`. `key` is the actor that is being removed, or "" for
+// all actors of the kind. Returns false if `removal` is full.
 bool ActorMail::add(Removal& removal, const MailId& id, const std::string& key) const {
   auto row = mail::find(view_, id.kind, id.name);
   if (!row) return true;

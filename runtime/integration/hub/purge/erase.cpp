@@ -221,6 +221,8 @@ std::map<std::string, std::string> people_in_audit(const record::StateReader& vi
   return names;
 }
 
+// Searches collections for `wanted_`, and collects the matches and the erasing writes in `page`.
+// scan() sets `page.next` when the page is full.
 class Eraser {
  public:
   Eraser(const record::StateReader& view, std::string wanted, bool ends_history)

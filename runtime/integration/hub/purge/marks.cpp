@@ -38,7 +38,8 @@ void add_lot_uses(std::string_view collection, const json::Value& value, json::V
     return;
   record::set_if_any(row, "lot", text_of(value, "lot"));
   const std::string status = text_of(value, "status");
-  // Planned or cancelled work has used no goods, so its lines add no `items`.
+  // Planned or cancelled work has used no goods, so its lines add nothing to `items`, the list of
+  // items that were used without a lot.
   const bool has_happened = is_plan ? status == "running" || status == "completed" ||
                                           status == "closed" || value.find("good") != nullptr
                                     : status != "requested" && status != "cancelled";
@@ -90,8 +91,9 @@ bool is_purged_at(const record::StateReader& view, std::string_view collection,
   if (!view.find_collection(hub::purged)) return false;
   const auto mark = view.find_record(hub::purged, purge_mark_key(collection, key));
   if (!mark || mark->revision < revision) return false;
-  // The purge's deletion may have lost a conflict against a write in the other region. Its mark is
-  // still replicated, so it counts only if the record has no version older than the mark.
+  // A purge's deletion may have lost a conflict against a write in the other region. The purge mark
+  // is replicated anyway. It therefore counts only if the record's current version is not older
+  // than the mark.
   const auto current = view.find_record(collection, key);
   return !current || current->revision >= mark->revision;
 }

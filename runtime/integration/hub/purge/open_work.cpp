@@ -22,7 +22,9 @@ std::string OpenWork::held_by(const std::string& adapter, const char* what) cons
 
 void OpenWork::read_exports(const record::StateReader& view, const Definitions& definitions,
                             const std::string& adapter) {
-  // The exporter also reads the collection's facts, such as the shipments of orders.
+  // Records up to which revision the adapter has exported a collection. The same position applies
+  // to the records from which that collection's derived fields are computed, such as the shipments
+  // of orders.
   const auto note = [&](const std::string& collection, record::Revision revision) {
     exported_[{collection, adapter}] = revision;
     exported_[{std::string{facts_of(collection)}, adapter}] = revision;

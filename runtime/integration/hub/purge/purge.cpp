@@ -91,7 +91,8 @@ bool is_finished_document(const std::string& collection, const Value& value) {
     return has_status(part, {"closed", "cancelled"});
   };
   const json::Array& lines = json::items_at(value, "lines");
-  // The hub calculated these line statuses. If goods are still due, only the order's status counts.
+  // With `derived` set, the hub has calculated the line statuses. If goods are still due, those
+  // statuses are ignored, and only the order's own status counts.
   if (collection == "orders" && json::flag_at(value, "derived") && awaits_deliveries(value, value))
     return is_closed(value);
   return is_closed(value) || (!lines.empty() && std::ranges::all_of(lines, is_closed));
@@ -273,7 +274,9 @@ class PurgePlanner {
     return work_.about(version, number);
   }
 
-  // Both each_fact() overloads return false if `visit` has stopped the search.
+  // Calls `visit` for each fact with this number that is not purged yet. A fact is a record that
+  // refers to an order or lot, such as a shipment. The second overload visits all facts of a group.
+  // Both return false if `visit` has stopped the search.
   using Visit = std::function<bool(const RecordVersion&)>;
   bool each_fact(const std::string& number, const Visit& visit) const {
     bool goes_on = true;
@@ -343,9 +346,11 @@ class PurgePlanner {
     });
   }
 
-  // Builds the record's group. If its facts cannot be told from a rival's, a fact that stayed would
-  // afterwards count for the rival. The group then includes all rivals, or gets an obstacle if a
-  // rival must stay. An empty group means that a dry run has already counted the record.
+  // Builds the group of records and facts that must be purged together with this record. A rival is
+  // another record with the same number. If the record's facts cannot be told from a rival's, a
+  // fact that stayed would afterwards count for the rival. The group then includes all rivals, or
+  // gets an obstacle if a rival must stay. An empty group means that a dry run has already counted
+  // the record.
   Group group_of(const RecordVersion& version) const {
     const std::string number = number_of(version);
     const auto can_go = [&](const RecordVersion& fact) {
@@ -363,7 +368,8 @@ class PurgePlanner {
                          " has the same number, so their facts cannot be told apart";
       else
         add_to(group, same_number);
-      // A dry run deletes nothing, so it would count the group again for each later rival.
+      // A dry run deletes nothing, so it would count the group once for each record with this
+      // number. Only the record with the lowest key counts it.
       if (selection_.only_counts && group.obstacle.empty() && same_number.key < version.key)
         return {};
     }
@@ -562,8 +568,9 @@ class PurgePlanner {
   bool is_closed_ = false;
   PurgePage page_;
   std::set<std::pair<std::string, std::string>> purged_;
-  // The facts from %rest rows that open work still blocks. Every page finds them again, so only the
-  // last page reports them, unless it is a dry run.
+  // The facts of already purged records that earlier pages left over, and that open work still
+  // blocks, each with the reason. Every page finds them again, so only the last page reports them,
+  // unless it is a dry run.
   std::vector<std::pair<std::string, std::string>> waiting_facts_;
   std::size_t read_ = 0, bytes_ = 0;
 };

@@ -38,7 +38,8 @@ struct PassResult {
   WallTime cut;  // Records that changed after this time are not reported as different.
   std::uint64_t equal = 0;
   std::uint64_t pending = 0;  // Objects that differ because a change is in transit.
-  // Those pending objects that wait for an open operation or a dead letter, however old.
+  // The pending objects that wait for an open operation or a dead letter, however old their change
+  // is.
   std::uint64_t held = 0;
   std::map<std::string, Difference> differences;  // Keyed by Difference::key.
   // Set if nothing was compared although the external system has items, because no record comes
@@ -103,18 +104,21 @@ class ReconcilePass {
   Result<void> undo_later_entries(const record::StateReader& view, WallTime time);
   // `observed` is the time of the external data, if that data is an earlier snapshot.
   Result<void> compare_balances(const record::StateReader& view, std::optional<WallTime> observed);
-  // The functions from here to position_waits() are in pass_units.cpp. This one fills
-  // `warehouses_`.
+  // The functions from here to position_waits() are in pass_units.cpp.
+  //
+  // Fills `warehouses_` with the bins whose stock is compared as part of their warehouse.
   void find_warehouses(const record::StateReader& view);
   // Returns the warehouse for a bin that is compared as part of it, and otherwise `value`.
   const std::string& compared_as(const std::string& dimension, const std::string& value) const;
   // Returns the balance's entry in `sums_`, which is created if necessary.
   Sum& sum_at(const record::Dimensions& dimensions);
-  // Converts each family that disagrees to a single unit, with merge_family().
+  // A family is the set of balances that differ only in their unit. Converts each family whose two
+  // sides disagree to a single unit, with merge_family().
   void merge_units(const record::StateReader& view);
   // Sums the ledger entries of items whose conversion factors have changed over time, by family.
   void sum_entries(const record::StateReader& view, const std::set<std::string>& items,
                    ItemUnits& units, std::map<std::string, DatedAmounts>& families) const;
+  // Merges the balances of one family into one. `here` holds the hub's amounts for that family.
   Result<void> merge_family(const std::vector<Sums::iterator>& members, const DatedAmounts& here,
                             ItemUnits& units);
   std::string family_of(record::Dimensions dimensions) const;
@@ -130,7 +134,8 @@ class ReconcilePass {
   // Marks the records or balances that this dead letter would change.
   void letter_waits(const record::StateReader& view, const LetterRow& letter);
   std::string group_of(const record::Dimensions& dimensions) const;
-  // Moves the differences that are in transit or changed after the cut to the pending count.
+  // Moves a difference to the pending count if its change is in transit, or if its record changed
+  // after PassResult::cut.
   void settle(const record::StateReader& view);
   bool changed_lately(const record::StateReader& view, const std::string& key) const;
 

@@ -120,7 +120,8 @@ void ReconcilePass::sum_entries(const record::StateReader& view, const std::set<
 // system reports no unit, the item's base unit is assumed.
 Result<void> ReconcilePass::merge_family(const std::vector<Sums::iterator>& members,
                                          const DatedAmounts& here, ItemUnits& units) {
-  // The merged balance is kept in the first member that the external system has reported.
+  // The merged balance is kept in the first of these balances that the external system has
+  // reported, or else in the first of them.
   const auto stated =
       std::ranges::find_if(members, [](const auto& one) { return !one->second.id.empty(); });
   Sum& sum = (stated == members.end() ? members.front() : *stated)->second;

@@ -32,8 +32,8 @@ namespace {
 constexpr std::size_t rows_at_once = 100;    // The most rows per commit.
 constexpr Millis commands_pause{1'000};      // How often the worker checks for commands.
 constexpr Millis row_kept_fresh{3'600'000};  // How often an unchanged discrepancy is rewritten.
-// Two runs count as consecutive if they are at most this far apart, or four intervals if that is
-// longer.
+// Two runs count as consecutive if they are at most this far apart, or four of their configured
+// intervals if that is longer. `verified_through` advances only after consecutive runs have passed.
 constexpr Millis runs_contiguous_min{300'000};
 constexpr const char* unknown_origin =
     "the reconciliation compared nothing, because no record comes from the system that its 'where' "
@@ -49,7 +49,8 @@ record::RecordCheck unchanged(const char* collection, std::string key, record::V
 
 bool is_older(const std::string& time, WallTime now, Millis age) {
   const auto then = time_of(time);
-  // A timestamp from a clock that was far ahead must not delay the next run.
+  // A time far in the future also counts as old, so that a timestamp from a wrong clock cannot
+  // delay the next run.
   return !then || now - *then >= age || *then - now > std::max<Millis>(age, std::chrono::hours{1});
 }
 
@@ -385,8 +386,8 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
   if (is_open(effect.state)) return true;
   // An operator must decide about an operation that is a dead letter.
   if (effect.state == EffectState::parked) return false;
-  // Whether the external system may have a later revision of the object, whose record a restore or
-  // take-over has lost. A revision's key is "<object>/<number>".
+  // Whether the external system may have a later revision of the object, which the hub has
+  // forgotten in a restore or take-over. A revision's key is "<object>/<number>".
   const bool may_be_overtaken = [&] {
     const auto view = port_.view();
     if (!view || !has_lost_operations(**view, epoch_.adapter)) return false;

@@ -13,7 +13,8 @@ namespace mainstay::integration {
 namespace {
 
 constexpr Millis rate_window{60'000};
-// Bounds the work of one request on a busy cluster.
+// The most commits that are read to compute the rates. It bounds the work of one request on a busy
+// cluster.
 constexpr record::Revision rate_commits_max = 5'000;
 
 struct RecentTraffic {
@@ -106,8 +107,9 @@ void add_queues(const HubSnapshot& hub, const std::string& adapter, FlowDirectio
   out.unknown = count_unknown_outcomes(hub.view, adapter);
 }
 
-// A direction that the definition no longer has is still shown while it has pending work or dead
-// letters.
+// Completes the inbound and outbound directions with their types and collections, and stores them
+// in `flow`. A direction that the definition no longer has is still shown while it has pending work
+// or dead letters.
 void set_directions(const AdapterDefinition* definition, FlowDirection in, FlowDirection out,
                     AdapterFlow& flow) {
   if (definition != nullptr && definition->source)

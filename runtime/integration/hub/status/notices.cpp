@@ -115,7 +115,8 @@ record::Action dismiss_notice(std::string_view adapter, std::string_view id, con
 void connect_notices(ReportsNotices& adapter, cluster::Port& port, const AdapterEpoch& epoch) {
   adapter.take_notice_sink([&port, epoch](const std::vector<Notice>& notices,
                                           std::string_view whole_kind) -> Result<void> {
-    // An ended epoch is ignored here, because the worker's own commit then fails too.
+    // Step::ended means that the adapter's epoch has ended. It is ignored here, because the
+    // worker's own commit then fails too.
     const auto step = report_notices(port, epoch, notices, whole_kind);
     if (!step) return fail(Errc::unavailable, step.error().message);
     return {};

@@ -79,8 +79,8 @@ std::vector<record::Action> pause_if_renamed(const record::StateReader& view,
   const std::string& name = definition.name;
   if (has_rows_of(view, hub::paths, name) || has_rows_of(view, hub::positions, name)) return {};
   std::vector<PathRow> paths = paths_of(view, definition, {});
-  // With this setting, an ODBC adapter recognizes what it has written under its first name. It
-  // would not send anything twice, so only its inbound side is checked.
+  // With the setting `marker_name`, an ODBC adapter recognizes the rows that it has written under
+  // its first name. It would not send anything twice, so only its inbound side is checked.
   if (const std::string first = text_of(definition.settings, "marker_name");
       !first.empty() && first != name)
     std::erase_if(paths, [](const PathRow& path) { return path.path == export_path; });

@@ -22,7 +22,8 @@ constexpr std::string_view hidden = "***";
 constexpr std::size_t nowhere = std::string_view::npos;
 constexpr std::size_t random_key_bytes_min = 16;
 
-// Makes "API-Key", "api_key" and "apiKey" equal.
+// Returns the text in lower case, without separators and quotes, so that "API-Key", "api_key" and
+// "apiKey" are equal.
 std::string folded(std::string_view text) {
   std::string result = lower(text);
   std::erase_if(result, [](char c) { return std::string_view{"-_ \t\r\n\"'"}.find(c) != nowhere; });
@@ -115,7 +116,8 @@ std::string shown_url(std::string_view url) {
       shown = url.substr(0, scheme + 3);
     url.remove_prefix(shown.size());
     if (const std::size_t at = url.rfind('@'); at != nowhere) {
-      // Either the password has a '?' or the query has an '@', so both sides may be secret.
+      // A '?' precedes the '@'. Either the password contains the '?' or the query contains the '@',
+      // so the whole rest of the URL is hidden.
       if (url.find('?') < at) return shown.append(hidden);
       shown += hidden;
       url.remove_prefix(at);
@@ -184,8 +186,8 @@ bool is_secret_field(const Value& object, const std::string& name, const Value& 
   const Value* label = object.find("name");
   if (name == "value" && label != nullptr && has_secret_word(folded(json::to_text(*label))))
     return true;
-  // "pass" and "sign" also name ordinary data, such as an inspection result, so only constants are
-  // hidden.
+  // The field names "pass" and "sign" are also used for ordinary data, such as an inspection
+  // result. Such a field is hidden only if a mapping gives it a constant value.
   return is_secret_name(name) ||
          (is_among(folded(name), {"pass", "sign"}) && field.find("$const") != nullptr);
 }

@@ -29,8 +29,8 @@ std::set<std::string> unaccepted_messages(const record::StateReader& view,
     const InboxRow message =
         identity_of(adapter, {text_of(row, "id"), text_of(row, "version"), text_of(row, "type"), "",
                               text_of(row, "content_type"), ""});
-    // Any other key belongs to a dead letter about a known message ID with a different body. The
-    // inbox row then stands for the earlier message, which may have been accepted.
+    // A dead letter with neither of these two keys is about a known message ID with a different
+    // body. The inbox row then stands for the earlier message, which may have been accepted.
     if (key == plain_letter_key(message) || key == distinct_letter_key(message))
       messages.insert(inbox_key_of(view, message));
     return messages.size() < counted_rows_max;
