@@ -330,8 +330,9 @@ void Backup::on_seen(const RepositorySeen& message) {
   lister_.note_contents(
       fmt::format("{} {} {}", seen.sets.size(), base_ ? base_->entry : 0, loss_.text));
   if (!loss_.text.empty()) report_.write();
-  // A claim needs this instance's token to be stored in the cluster first. on_written() continues
-  // once the report has been written.
+  // If the repository must first be claimed (marked as used by this instance), the instance's
+  // random ID must be stored in the cluster before that. The report holds the ID, and on_written()
+  // continues once the report has been written.
   if (!seen.needs_claim) return start_read_barrier();
   is_log_current_ = false;
   claim_ticket_ = report_.insist();
@@ -387,8 +388,8 @@ void Backup::start_read_barrier() {
   self_.reach(0, read_point_max);
 }
 
-// If the barrier fails, there is no quorum. No writes are then acknowledged, so there is nothing to
-// archive.
+// Uploads the log once the read barrier has completed. If the barrier fails, there is no quorum. No
+// writes are then acknowledged, so there is nothing to archive.
 void Backup::on_reached(const service::Reached& reached) {
   if (reached.reached) return save();
   log_busy_ = false;
@@ -432,8 +433,8 @@ void Backup::on_saved(const LogSaved& saved) {
   // cluster has claimed it. The clone waits only briefly before it starts to write. This instance
   // therefore scans at once, so that it can claim the repository back in time.
   if (saved.step->next == Next::inspect && was_log_current) return inspect_repository();
-  // After a claim, wait long enough for any other running instance to notice the claim when it next
-  // archives or scans.
+  // After claiming the repository (marking it as used by this instance), wait long enough for any
+  // other running instance to notice the claim when it next archives or scans.
   const Millis noticed_within = std::min(settings_.log_every, save_every_max);
   if (saved.step->next == Next::wait_a_bit)
     save_again_ = kit::now_of(self_) + noticed_within * 3 / 2 + Millis{400};
@@ -451,10 +452,11 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
     loss = "the end of the archived log is missing";
   if (loss.empty() && seen.sets.empty() && promised_until()) loss = "all backups are missing";
   if (gap) show_gap(gap->until.entry + 1, gap->next - 1);
-  // The promise is withdrawn if there is no base and files are lost or use other keys. A missing
-  // base alone is not enough, because the promise may rest on backups of an older release. If files
-  // are lost but a base remains, the promise ends at the first gap or at the end of the archived
-  // log.
+  // The promise is the reported time up to which the cluster can be restored, and the base is the
+  // backup from which a restore starts. The promise is withdrawn if there is no base and files are
+  // lost or use other keys. A missing base alone is not enough, because the promise may rest on
+  // backups of an older release. If files are lost but a base remains, the promise ends at the
+  // first gap or at the end of the archived log.
   if (!base_ && (!loss.empty() || seen.base.has_other_keys))
     limit_promise(std::nullopt);
   else if (!loss.empty())
@@ -473,7 +475,8 @@ void Backup::report_restorable(const backup::Archiver::Saved& saved) {
   saved_ = saved.revision;
   // The last backup's revision is unknown, so count from the current revision.
   if (in_set_ == 0) in_set_ = saved_;
-  // Nothing can be promised without a base, or until the archived log has reached the base.
+  // No restorable time can be reported without a backup to start from (the base), or until the
+  // archived log has reached that backup.
   if (!has_base() || (base_ && base_->entry > saved.entry)) {
     report_.out_of_reach();
     if (base_ && base_->entry < sets_from_) limit_promise(std::nullopt);
@@ -545,8 +548,8 @@ void Backup::watch_threads(MonotonicTime now) {
   const bool log_hangs = log_watch_.waiting(now) >= log_call_max;
   const bool set_hangs = set_watch_.waiting(now) >= set_call_max;
   const bool hangs = (log_hangs || set_hangs) && !MUTANT(hang_not_seen);
-  // `hang_.text` is non-empty while a hang is reported. The function returns if that matches
-  // `hangs`.
+  // `hang_.text` is non-empty while a hang is reported. Nothing is to be done if a hang is already
+  // reported, or if there is no hang and none is reported.
   if (hangs != hang_.text.empty()) return;
   hang_ = {};
   if (hangs) {

@@ -130,8 +130,8 @@ class Backup {
   // Discards the session after an error, and schedules a retry.
   void end_session(const std::string& what, const Error& error);
 
-  // --- what can be restored ---
-  // Lowers the promise and reports a problem if a scan shows that files have vanished.
+  // Reports a problem if a scan shows that files have vanished from the repository, and lowers the
+  // reported time up to which the cluster can be restored.
   void note_losses(const backup::RepositorySession::Seen& seen);
   void report_restorable(const backup::Archiver::Saved& saved);
   // Limits the reported restorable time to `until`. An empty `until` means that nothing can be
@@ -194,8 +194,9 @@ class Backup {
   // True once the log has been archived up to a read barrier, until an error or a change of the
   // repository interrupts archiving.
   bool is_log_current_ = false;
-  // Before a claim is written, the report must store this instance's token in the cluster. This is
-  // the ticket of that write (see Report::insist()), or 0 if none is pending.
+  // Before this instance marks the repository as its own with a claim file, its random ID (token)
+  // must be stored in the cluster's status row. This is the ticket of that write (see
+  // Report::insist()), or 0 if none is pending.
   std::uint64_t claim_ticket_ = 0;
   std::string accepted_by_;  // The ID of the request that last accepted a replaced repository.
   // The wall-clock time at which the last read barrier began. Writes acknowledged before it become
@@ -208,8 +209,8 @@ class Backup {
 
   // The newest backup that is complete and encrypted with the current keys.
   std::optional<backup::SetName> base_;
-  // Backups before this log index cannot serve as the base, because the earlier log is encrypted
-  // with other keys or needs a newer release.
+  // A restore cannot start from a backup before this log index, because the earlier log is
+  // encrypted with other keys or needs a newer release.
   consensus::Index sets_from_ = 0;
   // `new_set_` is a finished backup that no repository scan has confirmed yet. `checked_set_` is
   // its value when the current scan began.

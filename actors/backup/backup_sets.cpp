@@ -178,6 +178,7 @@ std::optional<Backup::Order> Backup::next_order() {
   return std::nullopt;
 }
 
+// Starts the backup that `order` describes on the background thread, and reports it as running.
 void Backup::begin(Order order) {
   backup::SetOrder set;
   set.increment = order.increment;
@@ -213,6 +214,8 @@ void Backup::begin(Order order) {
   });
 }
 
+// Handles the result of a backup. A successful backup is stored in `new_set_`, and another scan of
+// the repository is scheduled to confirm it.
 void Backup::on_made(const SetMade& made) {
   Order order = *std::exchange(order_, std::nullopt);
   auto tracker = std::move(order.tracker);
@@ -241,6 +244,7 @@ void Backup::on_made(const SetMade& made) {
   if (!log_busy_ && is_log_current_) inspect_repository();
 }
 
+// Writes a finished backup's name, duration, size and record count into the report.
 void Backup::report_set(const backup::MadeSet& made, double seconds) {
   const SetName name = SetName::of(made.manifest);
   std::uint64_t bytes = 0;

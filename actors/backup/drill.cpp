@@ -206,8 +206,8 @@ bool Drill::is_due(WallTime now) {
   // definition a little later.
   if (kit::now_of(self_) < started_ + key_wait_time && lacks_key(settings_, self_)) return false;
   if (report_.find("last") == nullptr)
-    // A saver that reports revision 0 has nothing restorable yet. Without any saver, the schedule
-    // applies.
+    // Before the first drill, wait until a backup service for this repository reports a restorable
+    // revision (not 0). If no service writes to the repository, the schedule applies.
     if (const auto saved = saved_in(name_of(settings_.storage), self_)) return *saved != 0;
   // If a wrong clock dated the last drill in the future, run another drill. The old result would
   // otherwise appear recent until that date.

@@ -44,8 +44,9 @@ class Lister {
   const backup::StorageOptions& storage_;
   cluster::backups::Listing listing_;
   std::string fingerprint_;  // Empty before the first scan.
-  // The repository has changed since the last listing, a listing is running, and `listing_` has yet
-  // to be stored in the cluster.
+  // `is_outdated_` means that the repository has changed since the last listing. `is_listing_`
+  // means that a listing is running. `is_unsaved_` means that `listing_` has yet to be stored in
+  // the cluster.
   bool is_outdated_ = false, is_listing_ = false, is_unsaved_ = false;
   // The start of the last listing, the earliest time for the next, and the time of the next regular
   // one.

@@ -51,8 +51,8 @@ void Report::set(const char* name, Value value) {
 
 void Report::reached(WallTime until, consensus::Index entry, record::Revision revision,
                      consensus::Index archived) {
-  // Progress alone does not mark the row as changed, except in two cases. The first is the first
-  // restorable revision. The second is that archiving has just passed a log entry that changed the
+  // Progress alone does not mark the row as changed, except in two cases. In one case, no revision
+  // was restorable before. In the other, archiving has just passed a log entry that changed the
   // cluster version. The other nodes keep their logs from this row's "entry" on, and a downgrade
   // completes only when they have discarded the entry of the version change. An outdated row would
   // therefore delay the downgrade.

@@ -226,8 +226,9 @@ void Gateway::announce_reader(bool is_feed) {
 }
 
 // Completes the session reads whose revision has been applied. Change feeds are woken only as often
-// as `feed_pace_` allows. A feed waits only if it has already seen the revision of the last
-// wake-up, so pacing does not slow down a reader that is catching up.
+// as `feed_pace_` allows, which is once per interval on a busy node. A feed waits only if it has
+// already seen the revision of the last wake-up, so this limit does not slow down a reader that is
+// catching up.
 void Gateway::wake_waiters() {
   const record::Revision newest = storage_->revision;
   const MonotonicTime now = kit::now_of(*this);
@@ -345,8 +346,9 @@ void Gateway::on_wait_tick() {
   keep_ticking();
 }
 
-// Schedules the next WaitTick. While feeds are paced, it fires at every `wait_tick`. Otherwise it
-// fires at the next deadline, or after `wait_tick_max` at the latest.
+// Schedules the next WaitTick, the timer for requests that wait for a revision. On a busy node,
+// where change feeds are woken at intervals, it fires at every `wait_tick`. Otherwise it fires at
+// the next deadline, or after `wait_tick_max` at the latest.
 void Gateway::await_wait_tick() {
   if (revisions_->waiting() + feeds_->waiting() == 0) return;
   const MonotonicTime now = kit::now_of(*this);

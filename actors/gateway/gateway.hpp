@@ -127,9 +127,10 @@ class Gateway final : public kit::NetworkActor {
   // The earliest times at which to notify the replica again that writers or readers are waiting on
   // this node.
   MonotonicTime announce_writer_from_{}, announce_reader_from_{};
-  // The revision at the time of the last notification about readers.
+  // The applied revision at the time when the replica was last told that readers are waiting here.
   record::Revision announced_revision_ = 0;
-  // The read batcher's counts of rounds and of repeated rounds at the last measure().
+  // The number of read point requests (rounds) and of repeated rounds that `reads_` had counted at
+  // the last measure(). The metrics are increased by the difference.
   std::uint64_t rounds_ = 0;
   std::uint64_t repeated_ = 0;
 };

@@ -125,7 +125,7 @@ class Inbox {
   // `wake` must send InboxFilled to the current gateway actor.
   explicit Inbox(std::function<void()> wake) : wake_{std::move(wake)} {}
 
-  // Selects the requests for which push() sends no wake-up message, because the gateway will soon
+  // The kinds of requests for which push() sends no wake-up message, because the gateway will soon
   // collect them anyway.
   enum class Gathering : std::uint8_t { nothing, reads, reads_and_writes };
 

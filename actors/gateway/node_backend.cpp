@@ -185,8 +185,8 @@ void NodeBackend::submit_as(requests::WriteClass sender, record::Command command
   enqueue(sender, std::move(command), forecast->steps, deadline, std::move(done));
 }
 
-// The non-blocking fast path for small writes. It never rejects a command. It returns false
-// instead, and the caller then uses the normal path, which reports any error.
+// Queues a small write without blocking, and returns true. This fast path never rejects a command.
+// It returns false instead, and the caller then uses the normal path, which reports any error.
 bool NodeBackend::submit_briefly(record::Command& command, MonotonicTime deadline,
                                  std::function<void(Result<record::Outcome>)>& done) {
   const record::Applied applied{
@@ -198,7 +198,9 @@ bool NodeBackend::submit_briefly(record::Command& command, MonotonicTime deadlin
   return true;
 }
 
-// `steps` is the estimated number of schema validation steps for the command.
+// Chooses the write's queue, applies the overload limits, and passes the write to the gateway.
+// `sender` is the queue that the caller asks for. `steps` is the estimated number of schema
+// validation steps for the command.
 void NodeBackend::enqueue(requests::WriteClass sender, record::Command command, std::size_t steps,
                           MonotonicTime deadline,
                           std::function<void(Result<record::Outcome>)> done) {
@@ -243,8 +245,8 @@ void NodeBackend::read_barrier(cluster::ReadNeed need, MonotonicTime deadline,
     if (revision) return done({});
     done(Failure{std::move(revision).error()});
   };
-  // The request waits for a revision above its first field. `false` means that it is not a change
-  // feed, so it fails at the deadline.
+  // A RevisionRequest waits for a revision above its first argument, hence `at_least - 1`. `false`
+  // means that it is not a change feed, so it fails at the deadline.
   parts_.inbox->push(RevisionRequest{need.at_least - 1, false, now, deadline, std::move(reached)});
 }
 
@@ -292,8 +294,9 @@ record::Revision NodeBackend::revision() {
 cluster::Standing NodeBackend::standing() {
   const auto view = parts_.view->get();
   apply_stall(
-      // This call starts the stall timer, and its result is not needed. The service host calls
-      // standing() on every tick, so the timer starts even if no health probes arrive.
+      // This call starts the timer that detects a stalled applier, and its result is not needed.
+      // The service host calls standing() on every tick, so the timer starts even if no health
+      // probes arrive.
       *view);
   cluster::Standing out;
   out.started = parts_.state->formed && view->leader_contact != MonotonicTime{};
@@ -340,7 +343,7 @@ void NodeBackend::administer(api::AdminCommand command, MonotonicTime deadline,
 Result<void> NodeBackend::check_stored_settings(record::ClusterVersion to) {
   static_assert(record::retention_setting_version == record::regions_version);
   const record::ClusterVersion from = parts_.storage->version;
-  // A cluster below `regions_version` cannot have stored any of these settings.
+  // A cluster below `regions_version` stores none of the data that is checked below.
   if (to == from || from < record::regions_version) return {};
   TRY_ASSIGN(const auto state, view());
   TRY(record::check_regions_allow(*state, to));
@@ -501,8 +504,8 @@ std::vector<api::Check> NodeBackend::readiness() {
                               : ""});
   checks.push_back(
       {"serving", !parts_.state->draining, parts_.state->draining ? "the node is draining" : ""});
-  // Until the registration is complete, a command that names a service or an adapter would fail
-  // with not_found.
+  // Until the node has registered its services and adapters with the cluster, a command that names
+  // one of them would fail with not_found.
   if (parts_.state->announcing_services || parts_.state->announcing_adapters)
     checks.push_back(
         {"announced", false,

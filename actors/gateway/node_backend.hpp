@@ -129,7 +129,8 @@ class NodeBackend final : public api::Backend {
   // Returns how long the applier has made no progress although committed entries are waiting. The
   // time counts from the first call that observed the stall.
   Millis apply_stall(const replica::View& view);
-  // Works like may_serve(), but lets a node that holds lost writes still read access tokens.
+  // Works like may_serve(), with one exception. A node that is out of service because it holds
+  // writes that the cluster has lost may still read access tokens.
   Result<void> may_look_up(const std::string& collection) const;
   // submit_as() checks a command and estimates its cost in schema validation `steps`. enqueue()
   // then chooses its queue and applies the overload limits. `sender` is the queue that the caller

@@ -57,7 +57,8 @@ region::Status region_status_of(api::Backend& cluster, std::uint64_t now_millis)
 
 }  // namespace
 
-// The metrics are removed if the cluster is not paired, or if its records cannot be read.
+// Updates the region metrics. They are removed if the cluster is not paired with another region, or
+// if its records cannot be read.
 void NodeBackend::measure_region() {
   const WallTime now = parts_.clock->wall() - Millis{parts_.view->get()->clock.difference_ms};
   const region::Status status = region_status_of(*this, sys::millis_of(now));

@@ -10,6 +10,8 @@
 
 namespace mainstay::gateway {
 
+// Adds each member's zone, priority and round-trip time to `view`. `links` is the status of this
+// node's connections to its peers. `parts_` holds this node's own settings.
 void NodeBackend::add_zones(api::ClusterView& view, const peer_link::LinkStatus& links) {
   view.election_min_ms = static_cast<std::uint64_t>(parts_.election_min.count());
   view.isolated_ms = static_cast<std::uint64_t>(links.isolated_for.count());
@@ -33,6 +35,8 @@ void NodeBackend::add_zones(api::ClusterView& view, const peer_link::LinkStatus&
     if (heard.latest) cluster::learn_labels(view.members, heard.latest->view);
 }
 
+// Updates the gauges of this node's zone settings and of the voters in each zone. `measured_zones_`
+// lists the zones for which metric series exist.
 void NodeBackend::measure_zones() {
   const api::ClusterView view = cluster();
   const cluster::ZoneLayout layout = cluster::zone_layout_of(view.members);
@@ -60,6 +64,8 @@ void NodeBackend::measure_zones() {
   }
 }
 
+// Starts a zone drill, in which the nodes of `zone` drop their links to the other zones for
+// `seconds`.
 Result<void> NodeBackend::isolate_zone(const std::string& zone, std::uint32_t seconds) {
   TRY(may_serve());
   parts_.isolate_zone({zone, seconds});

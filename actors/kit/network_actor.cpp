@@ -50,7 +50,8 @@ void NetworkActor::set_alarm(MonotonicTime due, caf::message message) {
   alarm_ = start_timer(due, std::move(message));
 }
 
-// Returns null if there is no network thread.
+// Starts a timer that sends `message` to this actor at `due`. Without a network thread, the
+// function uses a CAF timer instead and returns null.
 std::shared_ptr<NetworkActor::Timer> NetworkActor::start_timer(MonotonicTime due,
                                                                caf::message message) {
   if (network_ == nullptr) {

@@ -105,8 +105,8 @@ caf::behavior Supervisor::make_behavior() {
           [this](const FindChild& wanted) { return on_find(wanted); }};
 }
 
-// This also runs when the supervisor itself fails or is killed, so no child is left running
-// unsupervised.
+// Kills all remaining children. This also runs when the supervisor itself fails or is killed, so no
+// child is left running unsupervised.
 void Supervisor::on_exit() {
   for (std::size_t i = children_.size(); i-- > 0;)
     if (children_[i].handle) caf::anon_send_exit(children_[i].handle, caf::exit_reason::kill);

@@ -101,7 +101,8 @@ class Supervisor final : public caf::event_based_actor {
     // The child has been started before, so its next start counts as a restart.
     bool attempted = false;
     std::uint64_t restarts = 0;
-    // Counts stop requests, so that the timer of an earlier request is ignored.
+    // The number of times that the child was asked to stop. A shutdown timer carries this number,
+    // so that the timer of an earlier request is ignored.
     std::uint64_t round = 0;
     std::uint64_t life = 0;  // Counts the child's starts.
     bool answered = false;   // The child has responded to a liveness probe since its last start.

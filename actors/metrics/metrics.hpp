@@ -55,12 +55,13 @@ class MetricsActor final : public caf::event_based_actor {
   NodeMetrics& metrics_;
   const MetricsSources sources_;
   const MonotonicTime started_;
-  // The last polled count of rejected connections, for each reason.
+  // The last polled count of rejected peer connections, indexed by the reason for the rejection.
   std::array<std::uint64_t, peer_link::refusals> refused_{};
   std::set<std::string> peers_;  // The peers for which link metrics exist.
   // The last polled restart count, by actor name.
   std::map<std::string, std::uint64_t> restarts_;
-  // The key is the supervisor's index.
+  // The last polled status of each supervisor's children. The key is the supervisor's index in
+  // MetricsSources::supervisors.
   std::map<std::size_t, std::vector<kit::ChildStatus>> children_;
   Overview overview_;
 };

@@ -262,7 +262,8 @@ void Bootstrap::store_new_addresses() {
     admin::RunAdminRequest run;
     run.request.kind = wire::AdminRequest::Kind::add_member;
     run.request.member = *next;
-    // With its incarnation cleared, the request cannot replace a member.
+    // The request omits the incarnation (the ID of the node's data directory), so it can only
+    // change the addresses and cannot replace the member.
     run.request.member.incarnation = {};
     run.deadline = address_requests_[stored.id] = now + address_request_time;
     run.done = [member = *next](const Result<std::string>& done) {
@@ -294,6 +295,7 @@ void Bootstrap::on_quarantined(const replica::Quarantined& event) {
     return log_lost_writes(event.evidence);
   }
   if (const auto marked = store_.mark_for_start_over(event.evidence); !marked) {
+    // mark_for_start_over() leaves a mark that makes the node rebuild its data after a restart.
     // Without the mark, the node would restart with the same diverged data and vote. It therefore
     // keeps running in quarantine.
     log_error("steward",

@@ -84,9 +84,11 @@ class Bootstrap final : public caf::event_based_actor {
   void become_formed(ClusterId cluster, const consensus::Membership& initial, const char* how);
   // Reads the initial membership from the log into `offer_`.
   void remember_offer();
-  // Sends `offer_` to a peer that is one of the initial members.
+  // Sends `offer_`, the cluster ID and initial membership, to a peer that is one of the initial
+  // members.
   void offer_to(const peer_link::PeerUp& peer);
-  // Joins a peer's existing cluster if no offer has arrived within `offer_wait`.
+  // Joins a peer's existing cluster as a new member if no formation offer (an invitation to be a
+  // founding member) has arrived within `offer_wait`.
   void join_if_due();
   // Asks the peers to add this node while it is not a member.
   void request_membership();
@@ -116,8 +118,8 @@ class Bootstrap final : public caf::event_based_actor {
   const std::shared_ptr<const replica::Published<replica::View>> view_;
   const std::shared_ptr<const BootstrapPorts> ports_;
   consensus::Formation formation_;
-  // The offer that this node, once it has a cluster, keeps sending to founding members that are
-  // still empty.
+  // The cluster ID and the initial membership. Once this node has a cluster, it keeps sending them
+  // to founding members that have no cluster yet.
   std::optional<wire::FormationOffer> offer_;
   // Set while this node waits for the other restored nodes.
   std::optional<consensus::RestoredFormation> restored_;
@@ -129,7 +131,7 @@ class Bootstrap final : public caf::event_based_actor {
   MonotonicTime next_restored_log_{};
   // The connected peers.
   std::map<NodeId, peer_link::PeerUp> up_;
-  // When this node, while still empty, first met a node that has a cluster.
+  // The time at which this node, while it had no cluster yet, first met a node that has a cluster.
   std::optional<MonotonicTime> met_formed_;
   bool logged_replaced_ = false;
   // For each node, the deadline of the last request to store its addresses.

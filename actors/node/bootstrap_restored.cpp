@@ -1,5 +1,5 @@
-// The part of the bootstrap actor that forms the cluster after a restore of all nodes
-// (runtime/consensus/restored_formation.hpp).
+// The part of the actor Bootstrap (bootstrap.hpp) that forms the cluster after a restore of all
+// nodes (runtime/consensus/restored_formation.hpp).
 //
 // Each restored node waits, and announces a fingerprint of its restored data to the others. When
 // all fingerprints match, the node with the lowest ID appends the first membership (the `founders`)
@@ -13,6 +13,14 @@
 //             sender's log no longer starts at the restore.
 //   initial   Lists only the sender while it waits for the other nodes. It is empty once
 //             the cluster has formed.
+//
+// The functions use these members:
+//
+//   restored_         Tracks the announcements. It is set only while this node waits.
+//   fingerprint_      The fingerprint of this node's restored data.
+//   restored_entry_   The log index of the last restored entry.
+//   mismatched_       The nodes whose fingerprint differs from this node's.
+//   ports_            Callbacks that send frames and start the Raft replica (`formed`).
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
 #include "actors/node/bootstrap.hpp"
@@ -46,6 +54,7 @@ bool Bootstrap::begin_restored() {
   return true;
 }
 
+// Sends this node's fingerprint to a peer of the same cluster while this node is waiting.
 void Bootstrap::announce_restored(const peer_link::PeerUp& peer) {
   if (!restored_ || peer.cluster != store_.identity().cluster) return;
   consensus::Member self = options_.self;
@@ -53,6 +62,7 @@ void Bootstrap::announce_restored(const peer_link::PeerUp& peer) {
   ports_->send(peer.node, restored_frame(fingerprint_, {{std::move(self)}}));
 }
 
+// Publishes which restored nodes this node still waits for, and logs them periodically.
 void Bootstrap::report_missing_restored() {
   if (!restored_) return;
   std::string nodes;
@@ -69,10 +79,12 @@ void Bootstrap::report_missing_restored() {
   log_info("steward", "{}", wait);
 }
 
+// Handles another node's announcement that it is waiting, or that the cluster has formed.
 void Bootstrap::on_restored_frame(NodeId from, const wire::FormationOffer& frame) {
   const std::vector<consensus::Member>& waiting = frame.initial.members;
   const bool sender_waits = waiting.size() == 1 && waiting.front().id == from;
-  // Ignore a frame that does not have the format described at the top of this file.
+  // Ignore a frame that is not an announcement. In an announcement, the first word of `cluster` is
+  // 0, and the membership is empty or lists only the sender.
   if (frame.cluster.words[0] != 0 || (!sender_waits && !waiting.empty())) return;
   if (!restored_) {
     // This node is not waiting. It tells a waiting sender that the cluster has formed, but only if
@@ -115,6 +127,7 @@ void Bootstrap::form_restored(const consensus::Membership& founders) {
   start_restored("all nodes have restored the same data");
 }
 
+// Ends the wait and lets the Raft replica start. `how` is the reason for the log.
 void Bootstrap::start_restored(const char* how) {
   restored_.reset();
   if (ports_->show_restore_wait) ports_->show_restore_wait("");

@@ -243,6 +243,7 @@ replica::ReplicaOptions Node::Impl::replica_options() const {
   return options;
 }
 
+// Returns the specification of one supervisor, with a child for each of its needed rows.
 kit::SupervisorSpec Node::Impl::children_of(Supervisor supervisor) {
   kit::SupervisorSpec spec;
   spec.name = component_of(supervisor);
@@ -261,6 +262,7 @@ kit::SupervisorSpec Node::Impl::children_of(Supervisor supervisor) {
   return spec;
 }
 
+// Starts the actor of `row`, and stores its handle in the row's slot.
 Result<caf::actor> Node::Impl::start_child(const Row& row, kit::StartContext& context) {
   TRY_ASSIGN(caf::actor handle, row.start(Start{context, row.own_thread != nullptr}));
   row.slot.set(handle);

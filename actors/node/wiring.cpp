@@ -1,5 +1,14 @@
-// Connects the node's actors to each other, and builds the backend through which the API reaches
-// them. The table of actors is in actors.hpp.
+// Defines the functions of Node::Impl (actors.hpp) that connect the node's actors to each other,
+// and build the backend through which the API reaches them. They use these members:
+//
+//   parts      The configuration, the data directory (`store`) and callbacks from the daemon.
+//   *_ports    The callbacks through which one actor sends to others. `storage_listeners`
+//              holds those of the storage actors.
+//   storage    The state that the storage actors share with other threads.
+//   state      The flags that the API reads for its health checks.
+//
+// `links`, `gateway`, `replica` and the other actor names are Slots. A Slot holds an actor's
+// current handle, and `links` is the actor that sends frames to other nodes.
 #include <utility>
 
 #include "actors/node/actors.hpp"
@@ -97,6 +106,7 @@ void Node::Impl::wire_up() {
   bootstrap_ports->restart = [this](const std::string& why) { parts.end(exit_start_over, why); };
 }
 
+// Creates the backend, and gives it the shared state and the callbacks that it needs.
 void Node::Impl::make_backend() {
   state->announcing_services = static_cast<bool>(parts.services);
   state->announcing_adapters = static_cast<bool>(parts.adapters);
@@ -133,6 +143,7 @@ void Node::Impl::make_backend() {
   backend = std::make_unique<gateway::NodeBackend>(std::move(backend_parts));
 }
 
+// Returns this node as a cluster member, with the addresses that it advertises.
 consensus::Member Node::Impl::self() const {
   consensus::Member member;
   member.id = id();
@@ -142,6 +153,7 @@ consensus::Member Node::Impl::self() const {
   return member;
 }
 
+// Returns the nodes in the configuration, or only this node if none are configured.
 std::vector<consensus::Member> Node::Impl::listed() const {
   std::vector<consensus::Member> members;
   for (const config::Peer& peer : parts.config->cluster_peers) members.push_back(member_of(peer));
@@ -149,6 +161,7 @@ std::vector<consensus::Member> Node::Impl::listed() const {
   return members;
 }
 
+// Passes an administrative request from the API to the admin actor.
 void Node::Impl::administer(api::AdminCommand command, MonotonicTime deadline,
                             std::function<void(Result<std::string>)> done) {
   if (!admin.get())

@@ -73,6 +73,8 @@ void Links::on_dial_failed(const DialFailed& failed) {
   schedule_dial(*link, link->backoff.next());
 }
 
+// Handles a dialled or accepted connection that has completed its TLS handshake. The connection is
+// opened, rejected, or kept until the link's old connection has closed.
 void Links::on_connection_ready(const ConnectionReady& ready) {
   Connection& connection = *ready.connection;
   Link* link = find(connection.peer);
@@ -103,6 +105,7 @@ void Links::on_connection_refused(const ConnectionRefused& refused) {
   refuse(refused.reason, refused.text);
 }
 
+// Resets a link after CAF has released its connection.
 void Links::on_connection_closed(const ConnectionClosed& closed) {
   Link* link = find(closed.node);
   if (link == nullptr || link->token != closed.token) return;
@@ -245,6 +248,7 @@ void Links::dial_the_others(const Link& lost) {
   }
 }
 
+// Counts a rejected connection in `refused_`, which is indexed by the reason, and logs it.
 void Links::refuse(Refusal reason, const std::string& text) {
   const auto at = static_cast<std::size_t>(reason);
   ++refused_[at];

@@ -105,7 +105,8 @@ class Connector {
   // Starts a TCP connect to the next untried address. Returns false if none is left. `why` receives
   // the last connect error.
   bool try_next_address(Attempt& attempt, std::string& why);
-  // These return false when the attempt is over.
+  // These three continue an attempt whose socket is ready. They return false when the attempt is
+  // over, because it has succeeded or failed.
   bool advance(Attempt& attempt);
   bool finish_connect(Attempt& attempt);
   bool continue_handshake(Attempt& attempt);

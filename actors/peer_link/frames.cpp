@@ -1,12 +1,19 @@
-// The part of the Links actor that sends and receives frames, the messages between nodes. It passes
-// each incoming frame to the actor that has subscribed to its type. It handles two types itself:
-// the Hello, with which a node identifies itself, and the periodic clock report.
+// The part of the Links actor (peer_link.hpp) that sends and receives frames, the messages between
+// nodes. It passes each incoming frame to the actor that has subscribed to its type. It handles two
+// types itself: the Hello, with which a node identifies itself, and the periodic clock report.
 //
 // A frame travels in a parcel, which adds the connection's token and the total bytes that the
 // sender has received. That total drives the flow control. Sending a frame spends credit, and the
 // peer's acknowledgement returns the credit. Without credit, frames are dropped.
 //
-// A link's `gateway` is the handle of the peer's Links actor.
+// `self_` is this node's identity, and `receivers_` maps each frame type to its subscriber. A Link
+// (link.hpp) holds the state for one peer:
+//
+//   report    The link's state and counters.
+//   flow      The credit and the byte totals.
+//   gateway   The handle of the peer's Links actor.
+//
+// is_isolated_from() is true while a zone drill, a test of a zone's loss, cuts the peer off.
 #include <utility>
 
 #include <caf/all.hpp>
@@ -54,6 +61,8 @@ std::uint64_t Links::monotonic_micros() {
       std::chrono::duration_cast<Micros>(kit::now_of(*this).time_since_epoch()).count());
 }
 
+// Encodes `body` as a frame and sends it to the peer. Returns false if the frame is dropped,
+// because it is too large or there is no credit.
 bool Links::send_body(Link& link, GroupId group, Incarnation to, wire::Body body) {
   wire::Frame frame;
   // The protocol version is unknown until the peer's Hello arrives. A Hello has the same format in
@@ -96,6 +105,7 @@ void Links::return_credit(Link& link) {
   send(link.gateway, kit::WireFrame{seal_parcel("", link.token, link.flow.received)});
 }
 
+// Notifies the subscribers when a link becomes congested or recovers.
 void Links::report_congestion(Link& link) {
   const bool congested = link.flow.credit.congested();
   if (congested == link.congestion_reported || link.report.state != LinkState::up) return;
@@ -109,12 +119,14 @@ PeerUp Links::up_event(const Link& link) const {
 
 // --- incoming frames ---
 
+// Handles an incoming parcel. It updates the flow control, and then decodes and dispatches the
+// frame, if there is one.
 void Links::on_wire_frame(kit::WireFrame& wire_frame) {
   auto parcel = open_parcel(std::move(wire_frame.blob));
   Link* link = parcel ? find_token(parcel->token) : nullptr;
   // The parcel belongs to a closed connection, or its token is forged.
   if (link == nullptr) return;
-  // The peer has acknowledged this many bytes, which returns credit.
+  // The peer has acknowledged this many bytes, which allows this node to send more.
   link->flow.taken(parcel->received);
   report_congestion(*link);
   if (parcel->frame.empty()) return;
@@ -137,6 +149,8 @@ void Links::on_wire_frame(kit::WireFrame& wire_frame) {
   return_credit(*link);
 }
 
+// Validates a peer's Hello and closes the connection if it is rejected. Otherwise the link is up,
+// and the subscribers are notified.
 void Links::on_hello(Link& link, const wire::Frame& frame, const wire::Hello& hello) {
   auto refused = check_hello(self_, link.report.node, frame, hello);
   if (!refused && link.report.state == LinkState::up && frame.from_boot != link.peer.boot)
@@ -178,6 +192,8 @@ void Links::on_hello(Link& link, const wire::Frame& frame, const wire::Hello& he
   notify_subscribers(up_event(link));
 }
 
+// Handles any frame other than a Hello. A valid frame goes to the subscriber for its type, except
+// for clock reports and zone drill requests, which are handled here.
 void Links::on_frame(Link& link, wire::Frame frame) {
   // `drop_reason` holds the reason to drop the frame, and is empty if the frame is acceptable.
   std::optional<std::string> drop_reason = "the message arrived before the peer identified itself";

@@ -1,6 +1,10 @@
-// The part of the Links actor that runs a zone drill, which cuts one zone off from the other zones
-// to test that the cluster survives its loss. Only the nodes in that zone enforce the isolation,
-// and each ends it with its own timer. A request for zero seconds ends this node's isolation early.
+// The part of the Links actor (peer_link.hpp) that runs a zone drill, which cuts one zone off from
+// the other zones to test that the cluster survives its loss. Only the nodes in that zone enforce
+// the isolation, and each ends it with its own timer. A request for zero seconds ends this node's
+// isolation early.
+//
+// `isolated_until_` is the end of this node's isolation, or zero if there is none. `links_` holds
+// one Link per peer, whose `hello.zone` is the peer's zone. after() runs a function after a delay.
 #include <algorithm>
 
 #include <caf/all.hpp>
@@ -20,6 +24,8 @@ constexpr Millis isolation_silent_for{1'000};
 
 }  // namespace
 
+// Handles an operator's request. It forwards the request to the connected nodes of the zone, and
+// isolates this node too if it is in that zone.
 void Links::on_isolate_zone(const IsolateZone& request) {
   // A request for zero seconds is not forwarded, because release 0.6 would treat it as the start of
   // a drill.
@@ -36,6 +42,7 @@ void Links::on_isolate_zone(const IsolateZone& request) {
   if (options_.zone == request.zone) isolate(request.seconds);
 }
 
+// Isolates this node from the other zones for `seconds`, unless it is already isolated.
 void Links::isolate(std::uint32_t seconds) {
   if (options_.zone.empty() || isolated_for() > Millis{0}) return;
   const std::chrono::seconds duration{std::min(seconds, limits::zone_isolation_seconds_max)};
@@ -49,6 +56,7 @@ void Links::isolate(std::uint32_t seconds) {
   after(duration, [this] { end_isolation(); });
 }
 
+// Ends an isolation whose time is over, and redials the disconnected peers at once.
 void Links::end_isolation() {
   // If a drill was ended early, its original timer still fires later and is ignored here.
   if (isolated_until_ == MonotonicTime{} || isolated_for() > Millis{0}) return;
@@ -61,6 +69,7 @@ void Links::end_isolation() {
   }
 }
 
+// Returns the remaining time of this node's isolation, or zero.
 Millis Links::isolated_for() {
   if (isolated_until_ == MonotonicTime{}) return Millis{0};
   return std::max(Millis{0}, std::chrono::ceil<Millis>(isolated_until_ - kit::now_of(*this)));

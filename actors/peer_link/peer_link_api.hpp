@@ -149,12 +149,13 @@ struct LinkReport {
   std::uint64_t bytes_sent = 0;
   std::uint64_t frames_received = 0;
   std::uint64_t bytes_received = 0;
-  std::uint64_t dropped_down = 0;       // Frames not sent because the link was down.
-  std::uint64_t dropped_congested = 0;  // Frames not sent because there was no credit.
-  std::uint64_t dropped_oversize = 0;   // Frames not sent because they were too large.
-  std::uint64_t dropped_received = 0;   // Received frames that were invalid or had no receiver.
-  std::size_t bytes_in_flight = 0;      // Bytes sent but not yet acknowledged by the peer.
-  std::string zone = {};  // The zone and the priority come from the peer's last Hello.
+  std::uint64_t dropped_down = 0;  // Frames not sent because the link was down.
+  // Frames not sent because too many bytes were unacknowledged.
+  std::uint64_t dropped_congested = 0;
+  std::uint64_t dropped_oversize = 0;  // Frames not sent because they were too large.
+  std::uint64_t dropped_received = 0;  // Received frames that were invalid or had no receiver.
+  std::size_t bytes_in_flight = 0;     // Bytes sent but not yet acknowledged by the peer.
+  std::string zone = {};               // The zone and the priority come from the peer's last Hello.
   std::uint8_t priority = limits::node_priority_default;
   std::uint64_t rtt_us = 0;  // The round-trip time, or 0 if it is unknown or the link is down.
 };

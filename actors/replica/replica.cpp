@@ -303,7 +303,8 @@ void Replica::measure(const View& view) {
       static_cast<double>(strangers - std::exchange(strangers_, strangers)));
 }
 
-// Only the current leader exports these metric series, and only for current members.
+// Exports the last log index that each member has replicated. Only the current leader exports these
+// metric series, and only for current members.
 void Replica::measure_members(const consensus::Status& status) {
   for (const NodeId former : std::exchange(measured_members_, {}))
     if (std::ranges::count(status.members, former, &consensus::MemberStatus::id) == 0)

@@ -130,11 +130,13 @@ class Replica final : public kit::NetworkActor, private Effects {
   // True while a RunEffects message is waiting in the mailbox.
   bool scheduled_ = false;
   bool disk_low_ = false;  // The value last passed to the driver.
-  // Whether a replica had diverged from the majority at the last comparison.
+  // True if, at the last metrics update, a majority of the nodes agreed on the state hash and some
+  // replica had another hash.
   bool differs_ = false;
   std::uint32_t ticks_since_publish_ = 0;
   MonotonicTime leader_contact_{};
-  // The last count of messages that the core dropped because of a wrong sender or receiver.
+  // The number of messages that the Raft core had dropped because of a wrong sender or receiver, at
+  // the last metrics update.
   std::uint64_t strangers_ = 0;
   // Tracks which voters respond, have caught up and are not draining.
   ParticipationTracker participation_{options_.driver.core.incarnation};

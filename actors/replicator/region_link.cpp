@@ -131,7 +131,8 @@ void RegionLink::log_changes(const record::StateReader& view) {
     log_fault(report.link, "the link to region " + peer + " is up");
   if (!has_same_cause(logged_.arbiter, report.arbiter))
     log_fault(report.arbiter, "the problem with the arbiter has ended");
-  // `taken_at` is the revision of the last take-over. The first call only records it.
+  // Despite its name, `taken_at` is not a time. It is the revision at which this region last took
+  // over from the other region. The first call only records the value and logs nothing.
   if (logged_take_over_ && pairing.taken_at > *logged_take_over_)
     self_.log(LogLevel::warn, "this region has taken over from region " + peer);
   logged_ = report;

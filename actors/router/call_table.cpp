@@ -133,7 +133,8 @@ bool CallTable::transmit(Waiting& waiting, NodeId owner) {
   return may_relay && send_(owner, frame);
 }
 
-// Marks a call as not in flight, and releases its share of the link and window limits.
+// Marks a call as not in flight, so that it no longer counts against the byte limit of its target
+// node or the call limit of its shard.
 void CallTable::recall(Waiting& waiting) {
   const auto owner = std::exchange(waiting.sent_to, std::nullopt);
   const wire::ActorCall& frame = waiting.request.call;
@@ -150,7 +151,8 @@ void CallTable::on_reply(wire::ActorReply reply, MonotonicTime now) {
   if (call == calls_.end() || call->second.unanswered == 0) return;
   Waiting& waiting = call->second;
   --waiting.unanswered;
-  // not_leader means that no runner received this copy. The next tick sends the call again.
+  // not_leader means that this copy of the call did not reach the service that runs the shard. The
+  // next tick sends the call again.
   if (reply.error == Errc::not_leader && (waiting.request.is_patient || waiting.unanswered != 0))
     return recall(waiting);
   const auto window = windows_.find({waiting.request.call.kind, waiting.request.call.shard});

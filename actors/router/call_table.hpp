@@ -70,7 +70,8 @@ class CallTable {
   void advance(Calls::iterator call, MonotonicTime now);
   // Sends one copy of a call, directly or through a third node. Returns false if there is no route.
   bool transmit(Waiting& waiting, NodeId owner);
-  // Marks a call as not in flight, and releases its share of the limits.
+  // Marks a call as not in flight, so that it no longer counts against the limits for its target
+  // node and shard.
   void recall(Waiting& waiting);
   // Removes a call from the table and passes `reply` to its caller.
   void finish(Calls::iterator call, wire::ActorReply reply);
@@ -87,7 +88,8 @@ class CallTable {
   MonotonicTime owners_read_at_;
   // The bytes in flight to each node. They are limited because Raft uses the same links.
   std::map<NodeId, std::size_t> bytes_sent_;
-  // The key is the actor kind and the shard number.
+  // The in-flight and held-back calls of each remote shard. The key is the actor kind and the shard
+  // number.
   std::map<std::pair<std::string, std::uint32_t>, Window> windows_;
 };
 

@@ -113,11 +113,12 @@ bool Router::forward(NodeId node, const wire::ActorCall& call) {
 }
 
 void Router::relay(NodeId origin, const wire::ActorCall& call) {
-  // `false` makes the call fail at once if no runner is found, because the origin retries it.
+  // The third argument is `is_patient`. `false` makes the relayed call fail at once if its shard is
+  // not running, because the node `origin` retries the call itself.
   RouteCall request{call, kit::now_of(*this) + Millis{call.within_ms}, false,
                     [this, origin, id = call.id](wire::ActorReply reply) {
-                      // Send no reply, so that the origin treats this copy as lost and keeps
-                      // retrying.
+                      // If the outcome is unknown, no reply is sent. The node `origin` then treats
+                      // this copy of the call as lost and keeps retrying.
                       if (reply.error == Errc::outcome_unknown) return;
                       reply.id = id;
                       send_frame_({origin, {}, first_group, std::move(reply)});

@@ -206,6 +206,8 @@ class Runner final : actor::Records, sys::Clock {
     self_.set_timer("scan", std::chrono::ceil<Millis>(scanned_at_ + pause - monotonic()));
   }
 
+  // Lets the shard search the records for stored messages and timers, and schedules the next scan.
+  // It also sets `is_busy_` from the number of revisions since the last scan.
   void scan() {
     self_.set_timer("scan", idle_scan_every);
     const auto elapsed = monotonic() - scanned_at_;

@@ -50,8 +50,8 @@ struct Definition {
   std::string directory = {};  // The absolute path of the directory that holds the file.
   // True if `answers_within` was set explicitly or derived from the settings.
   bool has_answer_limit = false;
-  // The code that loads the definition files sets these two fields. Only durable actors have a
-  // program.
+  // The code that loads the definition files sets these two fields. `program` is the validated
+  // program of durable actors, and is null for any other service.
   std::function<placement::Content()> content = nullptr;
   std::shared_ptr<const actor::CheckedProgram> program = nullptr;
 

@@ -137,7 +137,8 @@ Follower::Step Follower::retry(const record::StateReader& view, Letter letter) {
   completion_ = dead_letters::removal(view, letter);
   cluster::Changes& changes = step.changes.emplace();
   changes.is_retry = true;
-  // This is the feed position directly after the letter's change.
+  // A feed position {r, n} lies after revision r and after the first n changes of the next
+  // revision. This position is therefore directly after the dead letter's change.
   changes.up_to = {letter.change.revision - 1, letter.change.position + 1};
   changes.changes.push_back(dead_letters::with_values(view, std::move(letter)).change);
   health_->on_offered(clock_.monotonic(), Millis{0});
@@ -214,7 +215,8 @@ bool Follower::on_failed(Obstacle obstacle, const std::string& error) {
     failing_.clear();
   }
   // No single change is at fault here. A temporary or setup problem is retried. A failure on a
-  // `from_start` batch is not, because that batch has no change that could be skipped.
+  // `from_start` batch (in which the service reads all current records) is not, because that batch
+  // has no change that could be skipped.
   if (obstacle != Obstacle::change || is_from_start_) {
     health_->on_obstacle(reason, obstacle != Obstacle::temporary);
     return obstacle != Obstacle::change;

@@ -96,11 +96,14 @@ class Follower {
   record::Revision retries_done_ = 0;
   cluster::FeedPosition isolate_until_;  // Changes up to here are delivered one at a time.
   Millis pause_{0};
-  Millis backoff_{0};  // The last pause after Obstacle::external since the service made progress.
+  // The last pause after the service threw TemporaryError. It is reset when the service makes
+  // progress.
+  Millis backoff_{0};
 
   // These four fields describe the last step. `completion_` is the command that marks it as done.
   record::Command completion_;
-  std::optional<cluster::FeedPosition> up_to_;  // Empty for a retry.
+  // The feed position after the step. Empty for a dead letter's retry.
+  std::optional<cluster::FeedPosition> up_to_;
   std::string single_;  // The ID of the step's change, if it has exactly one.
   bool is_from_start_ = false;
 

@@ -100,6 +100,8 @@ void Health::reset() {
   lost_write_.clear();
 }
 
+// Returns the service's lag and problems for its status. If several reasons for being stuck apply,
+// the last reason checked below is reported.
 placement::Progress Health::report(MonotonicTime now) const {
   const std::lock_guard lock{mutex_};
   placement::Progress progress = reported_;

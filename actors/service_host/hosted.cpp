@@ -48,7 +48,9 @@ std::shared_ptr<Instances> instances_of(const ServiceEpoch& epoch) {
   return std::make_shared<Instances>(std::make_shared<std::atomic<std::size_t>>(0));
 }
 
-// MUTANT() is false, except in test builds that plant a bug on purpose.
+// Returns the fence, the conditions that are added to each write of the service. They fail once the
+// service has been reassigned (its epoch has changed) or the other region has taken over (the term
+// has changed). MUTANT() is false, except in test builds that plant a bug on purpose.
 std::vector<record::RecordCheck> fence_of(const Definition& definition, const ServiceEpoch& epoch) {
   std::vector<record::RecordCheck> fence;
   if (!definition.everywhere && !MUTANT(fence_without_epoch))
@@ -312,7 +314,8 @@ Result<record::Outcome> Hosted::commit(record::Command command) {
   const auto rejection = note_rejection(outcome);
   if (!rejection) return outcome;
   if (batch_ && batch_->is_received && batch_->is_open) {
-    // The write counts as lost only if the service later finishes the batch anyway.
+    // The rejection is only noted here. finish() reports the write as lost if the service finishes
+    // the batch in spite of the rejection.
     batch_->rejection = *rejection;
     batch_->obstacle = obstacle_of(collections_written_by(command), outcome);
   } else {

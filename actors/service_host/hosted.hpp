@@ -148,9 +148,11 @@ class Hosted final : public service::Self, public Supervision {
   // restart budget.
   void on_failure();
   void on_submitted(const service::Submitted& answer);
-  // Adds the fence, the author and, if it is missing, an idempotency key.
+  // Completes a command with the fence (conditions that fail once the service has been reassigned),
+  // the author and, if it is missing, an idempotency key.
   void prepare(record::Command& command) const;
-  // Commits a prepared command, and stops the service if the fence rejects it.
+  // Commits a command that prepare() has completed. Stops the service if the command is rejected
+  // because a newer instance has taken over.
   Result<record::Outcome> run(const record::Command& command);
   // If the outcome is a rejection, counts it, logs it and returns its description. A failed
   // precondition does not count as a rejection.

@@ -1,5 +1,10 @@
-// Adapts each service definition to the Service interface that the ServiceHost runs. Each such
-// service consists of a single Hosted actor, which runs the service's code.
+// Adapts each service definition to the Service interface (service_host_api.hpp) that the
+// ServiceHost runs. Each such service consists of a single Hosted actor, which runs the service's
+// code. This file also defines ServiceGauges, services_of() and collections() of hosted.hpp.
+//
+// `parts_` holds the node's facilities, such as the cluster, the clock and the metrics registry.
+// `health_` collects the service's lag and failures. A Follower chooses the next changes to
+// deliver. Both survive restarts of the Hosted actor.
 #include <algorithm>
 #include <utility>
 
@@ -42,6 +47,8 @@ class HostedService final : public Service {
   placement::Content content() const override {
     return definition_->content ? definition_->content() : placement::Content{};
   }
+  // Releases the service's hold on the log and clears its status, because the service is no longer
+  // assigned to this node.
   void leave() const override {
     parts_.hold_log(name, 0);
     health_->reset();
@@ -53,6 +60,7 @@ class HostedService final : public Service {
     if (everywhere) health_->on_leader_check(now, parts_.cluster->standing().leader != NodeId{});
     return health_->report(now);
   }
+  // Updates the service's metrics.
   void show(const record::StateReader& view) const override {
     metrics::Registry& registry = *parts_.registry;
     const placement::Progress now = progress();
@@ -63,11 +71,13 @@ class HostedService final : public Service {
     metrics::service_dead_letters(registry, name)
         .set(static_cast<double>(cluster::dead_letters::count(view, name)));
   }
+  // Returns the first log index that the service would need on this node, or 0 if it needs none.
   // Only a backup service needs the log, from the first entry that it has not backed up yet.
   std::uint64_t needs_log_from(const record::StateReader& view) const override {
     if (kind != cluster::backups::kind || parts_.store == nullptr) return 0;
     return cluster::backups::unsaved_from(view, name, parts_.store->identity().cluster);
   }
+  // Returns the reason why another node should run the service if possible, or "".
   std::string declines(const record::StateReader& view) const override {
     if (content().cannot_start) return "its program cannot start on this node";
     const std::uint64_t from = needs_log_from(view);

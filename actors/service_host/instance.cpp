@@ -146,7 +146,8 @@ void Instance::submit_fenced(record::Command command, MonotonicTime deadline,
   const std::size_t fence_at = command.checks.size() - parts_.fence.size();
   ++parts_.instances->commits;
   ++parts_.instances->commits_in_flight;
-  // The callback keeps a copy of the command, in case it must be resent under a derived key.
+  // The callback keeps a copy of the command, in case it must be resent under another idempotency
+  // key.
   record::Command again = command;
   parts_.cluster->submit(
       std::move(command), deadline,

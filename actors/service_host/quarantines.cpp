@@ -34,8 +34,9 @@ std::vector<record::Command> Quarantines::update(const record::StateReader& view
   return writes;
 }
 
-// A crash note stays on disk until the quarantine ends, because it also keeps the definition from
-// being loaded.
+// Updates this node's crash note (its file about a crash of the service) from the service's
+// placement row. Returns true if the crash still has to be reported to the cluster. A note stays on
+// disk until the quarantine ends, because it also keeps the definition from being loaded.
 bool Quarantines::settle_note(const placement::Placement& row) {
   if (notes_ == nullptr || !notes_->all().contains(row.name)) return false;
   const sys::CrashNote note = notes_->all().at(row.name);

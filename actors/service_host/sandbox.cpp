@@ -180,7 +180,8 @@ void Sandbox::start(AddServices add, const std::string& kind, const std::string&
   run();
 }
 
-// The clock jumps from one timer to the next, because a timer may set another one.
+// Runs the actors and fires their timers until `time` has passed. The clock jumps from one timer to
+// the next, because a timer's handler may set another timer.
 void Sandbox::run(Millis time) {
   auto& clock = impl_->scheduler.clock();
   const MonotonicTime end = clock.now() + time;

@@ -38,7 +38,7 @@ constexpr Millis tick_distance_min{5};
 // Even a host without definitions reads the placement rows this often.
 constexpr Millis check_at_least_every{5'000};
 constexpr Millis show_every{1'000};
-// Each change of the reported progress costs a write, so a short lag is reported as 0.
+// Each change of a service's reported progress costs a write, so a short lag is reported as 0.
 constexpr Millis progress_every{2'000};
 constexpr std::uint64_t reported_lag_seconds_min = 5;
 constexpr Millis trim_every{60'000};
@@ -223,7 +223,7 @@ Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
     }
   }
   for (Start& one : starts) {
-    // If `first` changes the service's own placement row, the service starts at the next tick.
+    // If its preparatory command (`first`) changes its assignment, a service starts one tick later.
     const bool keeps_placement =
         std::ranges::count(one.first.actions, std::string_view{parts_.tables.placed},
                            &record::Action::collection) == 0;
@@ -244,7 +244,7 @@ void ServiceHost::share_pauses(const record::StateReader& view,
     writes.push_back(std::move(command));
 }
 
-// A failed precondition only means that another writer came first. The next pass handles that.
+// Commits a command. A conflict with another writer is no error, because the next tick retries.
 Result<void> ServiceHost::write(record::Command command) {
   TRY_ASSIGN(const auto outcome, port_.commit(std::move(command)));
   if (outcome.refused && outcome.refused != Errc::precondition_failed)
@@ -252,8 +252,8 @@ Result<void> ServiceHost::write(record::Command command) {
   return {};
 }
 
-// Outside the primary region, a declaration is rejected with wrong_region. This is not treated as
-// an error, because the services that run in both regions must still start.
+// Declares the services' collections. Outside the primary region, this fails with wrong_region.
+// That is not an error, because the services that run in both regions must still start.
 Result<void> ServiceHost::declare_collections() {
   bool lacks_some = false;
   for (const auto& [name, declaration] : parts_.collections) {
@@ -414,11 +414,12 @@ std::optional<std::uint64_t> ServiceHost::local_epoch(
     const std::optional<Placement>& placed) const {
   if (quarantines_.reasons().contains(service.name)) return std::nullopt;
   if (placed && placed->paused) return std::nullopt;
-  // The first shard has the definition's name. Pausing it pauses all shards.
+  // For sharded actors, pausing the first shard, which has the definition's name, pauses all.
   if (const std::string first = placement::definition_name(service.name);
       first != service.name && placement::find_placement(view, parts_.tables, first).paused)
     return std::nullopt;
-  // A service of the primary region needs the lease, its collections and no shared pause.
+  // A service that runs only in the primary region must not run if this region may not run
+  // services, if collections are still undeclared, or if the service is paused for both regions.
   if (!placement::runs_in_both_regions(service.kind) &&
       (!may_act_ || lacks_declarations_ ||
        has_shared_pause(view, role_, parts_.tables, service.name)))
@@ -472,7 +473,7 @@ std::vector<ServiceHost::Start> ServiceHost::stop_and_start(const record::StateR
     if (!epoch || !is_restart_due || running_.contains(service->name)) continue;
     // An earlier instance could still write. A higher epoch makes the cluster reject its writes.
     if (is_ending(*service, *epoch)) {
-      // There is no epoch to increment, so wait until the old instance is closed.
+      // A service that runs on every node has no epoch, so wait until the old instance is closed.
       if (service->everywhere) continue;
       placed->epoch += 1;
       placed->since = time_text(parts_.clock->wall());
@@ -560,7 +561,7 @@ void ServiceHost::quit_if_idle() {
   delayed_send(this, tick, HostTick{});
 }
 
-// The host waits for its services to exit, because they use objects that are destroyed next.
+// Stops the services and waits for them, because they use objects that are destroyed next.
 void ServiceHost::on_exit_request(const caf::exit_msg& request) {
   if (!kit::is_normal(request.reason)) return quit(request.reason);
   quitting_ = true;

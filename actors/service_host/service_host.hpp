@@ -293,7 +293,7 @@ class ServiceHost final : public caf::event_based_actor {
   placement::LinkHistory links_;
   std::shared_ptr<cluster::Watches::Watch> watch_;
   MonotonicTime last_tick_{}, next_tick_{};  // These use the actor's clock.
-  bool is_settled_ = false;                  // True if the last pass found nothing to do.
+  bool is_settled_ = false;  // True if the last check of the services found nothing to do.
   MonotonicTime next_check_{};
   MonotonicTime next_show_{};
   MonotonicTime next_trim_{};
@@ -305,7 +305,8 @@ class ServiceHost final : public caf::event_based_actor {
   std::map<std::string, FailureHistory> past_;
   const std::shared_ptr<std::atomic<std::size_t>> live_children_ =
       std::make_shared<std::atomic<std::size_t>>(0);
-  // The last logged error of a pass. It keeps the same error from being logged on every tick.
+  // The last logged error of check_services(). It keeps the same error from being logged on every
+  // tick.
   std::string trouble_;
   bool quitting_ = false;
 };

@@ -1,6 +1,14 @@
-// The part of ServiceHost that runs on the leader and assigns the services of all nodes. It reads
-// the node rows, which list what each node can run, and the placement rows, which assign each
-// service to a node. placement::plan() returns the placement rows that must change.
+// The part of ServiceHost (service_host.hpp) that runs on the leader and assigns the services of
+// all nodes. It reads the node rows, which list what each node can run, and the placement rows,
+// which assign each service to a node. placement::plan() returns the placement rows that must
+// change.
+//
+// The functions use these members:
+//
+//   parts_         The host's options. `parts_.tables` names the collections of both kinds of rows.
+//   leads_since_   When this node became the leader, or zero if it is not the leader.
+//   steadiness_    How long each node has been alive without restarting or draining.
+//   links_         The recent history of this node's links to the other nodes.
 #include <utility>
 
 #include "actors/service_host/service_host.hpp"
@@ -17,6 +25,7 @@ namespace {
 constexpr Millis leader_grace{700};
 constexpr std::size_t moves_per_command_max = 100;
 
+// Collects the live nodes, all node rows and all placement rows.
 placement::PlanInput plan_input_of(const record::StateReader& view, const placement::Tables& tables,
                                    const cluster::Standing& standing) {
   placement::PlanInput input;
@@ -40,8 +49,9 @@ bool ServiceHost::is_new_leader() const {
   return leads_since_ != MonotonicTime{} && parts_.clock->monotonic() - leads_since_ < leader_grace;
 }
 
-// Only the leader assigns services. If two nodes both believe that they lead, the version checks on
-// the rows prevent conflicting writes.
+// Appends the writes that assign or move services to `writes`. It writes nothing unless this node
+// is the leader. If two nodes both believe that they lead, the version checks on the rows prevent
+// conflicting writes.
 void ServiceHost::place(const record::StateReader& view, const cluster::Standing& standing,
                         std::vector<record::Command>& writes) {
   if (leads_since_ == MonotonicTime{}) {

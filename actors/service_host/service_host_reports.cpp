@@ -1,6 +1,14 @@
-// The part of ServiceHost that reports on its services. It writes this node's row, the record that
-// tells the leader which services this node can run and how they are doing. It also publishes the
-// services' states, metrics and supervision tree for this node's API.
+// The part of ServiceHost (service_host.hpp) that reports on its services. It writes this node's
+// row, the record that tells the leader which services this node can run and how they are doing. It
+// also publishes the services' states, metrics and supervision tree for this node's API.
+//
+// The functions use these members:
+//
+//   services_           The valid definitions (`usable`) and configuration errors (`mistakes`).
+//   running_, failed_   The services that run here, and those that wait for a restart.
+//   quarantines_        The services that must not run, because they have crashed a node.
+//   parts_.statuses     Receives the services' states. It is null in the host of the adapters.
+//   shown_              The names for which a quarantine metric was last set.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -33,6 +41,8 @@ cluster::Branch branch_of(std::string name, std::string parent, const kit::Child
 
 }  // namespace
 
+// Appends a write of this node's row to `writes` if the row has changed. The row has one candidate
+// for each service that this node can run.
 void ServiceHost::show_node(const record::StateReader& view, const cluster::Standing& standing,
                             std::vector<record::Command>& writes) const {
   placement::Node row;
@@ -71,6 +81,8 @@ void ServiceHost::show_node(const record::StateReader& view, const cluster::Stan
   writes.push_back(record::guarded_put(view, parts_.tables.nodes, key, value));
 }
 
+// Publishes the state of each service and of each invalid definition, and sets the gauges that show
+// whether a service is down.
 void ServiceHost::show_states() {
   std::map<std::string, bool> is_down;
   for (const ServicePtr& service : services_->usable) is_down[service->name] = false;
@@ -89,6 +101,7 @@ void ServiceHost::show_states() {
   parts_.statuses->set(std::make_shared<const std::vector<kit::ChildStatus>>(std::move(all)));
 }
 
+// Sets the quarantine gauge of each definition, and resets the gauges of removed definitions.
 void ServiceHost::show_quarantines() {
   if (parts_.registry == nullptr) return;
   // Only the host of the services has `statuses`. The other host runs the adapters.
@@ -108,6 +121,7 @@ void ServiceHost::show_quarantines() {
   }
 }
 
+// Returns the status of each service that is running, has failed or is quarantined.
 std::vector<kit::ChildStatus> ServiceHost::states() const {
   std::vector<kit::ChildStatus> all;
   for (const auto& [name, running] : running_) all.push_back(running.status);

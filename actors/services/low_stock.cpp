@@ -137,9 +137,9 @@ caf::behavior LowStock::make_behavior() {
   return {[this](const service::Changes& changes) { on_changes(changes); }};
 }
 
-// A proposal is written only if none is open, and the last command also stores the feed position.
-// After a failure, the next instance therefore neither misses nor duplicates a proposal, on any
-// node.
+// Writes the purchase proposals that a batch of changes calls for. A proposal is written only if
+// none is open, and the last command also stores the position in the change feed. After a failure,
+// the next instance therefore neither misses nor duplicates a proposal, on any node.
 void LowStock::on_changes(const service::Changes& changes) {
   std::vector<record::Command> proposals = proposals_for(changes);
   std::size_t written = proposals.back().actions.size();

@@ -268,7 +268,8 @@ void Applier::prune() {
   send(options_.copier, PruneSnapshots{std::move(kept)});
 }
 
-// No replacement is made here, because the Raft core requests one when a member needs it.
+// Stops offering a snapshot whose file is missing or corrupted. No replacement is made here,
+// because the Raft core requests one when a member needs it.
 void Applier::on_snapshot_lost(const SnapshotLost& event) {
   if (log_.snapshot().index == 0 || event.id != log_.snapshot().id) return;
   log_warn("applier",
@@ -321,14 +322,15 @@ void Applier::compact() {
   needs.log_bytes = shared_->log_used;
   needs.record_bytes = records_.bytes_used();
   needs.replayable = log_.snapshot().index != 0 && now < snapshot_used_until_;
-  // When the disk is nearly full, holds and the rollback point no longer keep entries in the log.
+  // When the disk is nearly full, no entries are kept for services (holds) or for the rollback of
+  // an upgrade.
   if (!shared_->disk_low) {
     needs.held_from = all_held ? log_.first() : shared_->holds.first(shared_->needed_from);
     needs.replayable = needs.replayable || keeps_rollback_point();
   }
   const consensus::Index to = log_.forget(needs);
-  // Publish the rollback point before the log is compacted, because a downgrade continues as soon
-  // as it sees the compacted log, and must then see the current value.
+  // Publish whether a rollback is possible before the log is compacted, because a downgrade
+  // continues as soon as it sees the compacted log, and must then see the current value.
   show_rollback_point();
   if (to != 0) send(options_.log_writer, CompactLog{log_.snapshot(), to});
 }

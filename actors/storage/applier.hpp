@@ -93,7 +93,8 @@ class Applier final : public caf::event_based_actor {
   void compact();
   // Asks the copier to remove the snapshot files that are no longer used.
   void prune();
-  // Publishes whether this node has a rollback point.
+  // Publishes whether this node has a rollback point, which is the snapshot and log from which the
+  // previous release could rebuild the records.
   void show_rollback_point();
 
   ApplierOptions options_;
@@ -109,7 +110,8 @@ class Applier final : public caf::event_based_actor {
   replica::LogKeeper log_;
   MonotonicTime copy_began_;
   MonotonicTime next_copy_;  // The earliest time for the next snapshot copy.
-  // The entire log is kept until this time. After it, only registered holds count.
+  // The entire log is kept until this time. After it, a service must have registered a hold to keep
+  // old entries from being discarded.
   MonotonicTime keep_whole_log_until_;
   MonotonicTime snapshot_used_until_;  // A member may fetch the snapshot file until then.
   bool lacks_space_ = false;           // The last copy did not fit on the disk.

@@ -42,8 +42,9 @@ void LogWriter::on_exit() {
              to_string(settled.error()));
 }
 
-// WriteQueued goes to the end of the mailbox. When it arrives, all earlier requests are in
-// `queued_`.
+// Queues a request for the next commit. If other messages are waiting, the commit is deferred with
+// a WriteQueued message at the end of the mailbox. When that message arrives, all earlier requests
+// are in `queued_`.
 void LogWriter::on_write_persist(WritePersist& request) {
   queued_.push_back(std::move(request.persist));
   if (queued_.size() > 1) return;

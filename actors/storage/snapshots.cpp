@@ -82,7 +82,7 @@ caf::behavior Snapshots::make_behavior() {
   };
 }
 
-// Streams and staged rows must not outlive the store.
+// Closes the incoming and outgoing snapshot streams, because they must not outlive the store.
 void Snapshots::on_exit() {
   rows_.reset();
   row_server_->close_all();
@@ -161,8 +161,9 @@ void Snapshots::on_frame(const peer_link::FrameReceived& received) {
     take(received.frame.from, *chunk);
 }
 
-// A file transfer resumes when the peer reconnects. A row stream is abandoned, because the peer may
-// have discarded its state.
+// Handles a lost connection. A transfer of a snapshot file resumes when the peer reconnects. A
+// transfer that streams the peer's rows directly is abandoned, because the peer may have discarded
+// its state.
 void Snapshots::on_peer_down(NodeId peer) {
   connected_.erase(peer);
   row_server_->close(peer);

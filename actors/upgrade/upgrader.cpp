@@ -97,8 +97,8 @@ void Upgrader::on_exit() {
 
 void Upgrader::on_upgrade_tick() {
   if (leaving_ || *parts_.node_stopping) return;
-  // The node has measurements (`windows`) once it has probed its latency. Its ticks are then
-  // randomized.
+  // Once the node has latency measurements (`windows`), its ticks are randomized, so that the
+  // probes do not always coincide with the same periodic work.
   delayed_send(this, self_.windows.empty() ? tick : irregular_tick(), UpgradeTick{});
   check_readiness();
   const cluster::Standing standing = parts_.backend->standing();
@@ -217,7 +217,8 @@ void Upgrader::follow_plan(const upgrade::Plan& plan, const upgrade::Choice& cho
   const bool as_trial = release == plan.to;
   if (as_trial && parts_.storage->rollback_point != storage::RollbackPoint::ready) return;
   if (as_trial && !succeeded_or_log(announce_leaving(plan))) return;
-  // While `on_trial` is set, the applier makes no further snapshot for the upgrade.
+  // `on_trial` means that this node could still be rolled back from the target release. While it is
+  // set, the applier makes no further snapshot for the upgrade.
   if (as_trial) parts_.storage->on_trial = true;
   const std::uint64_t applied = parts_.backend->cluster().applied;
   if (succeeded_or_log(as_trial ? parts_.installation->choose_for_trial(release, applied)
@@ -290,8 +291,8 @@ void Upgrader::measure(const upgrade::Plan& plan) {
   if (plan.window() == Millis{}) return;
   // Once all nodes have been upgraded, there is nothing left to compare.
   if (plan.state != upgrade::State::checking && plan.state != upgrade::State::moving) return;
-  // During a long pause, further windows would displace the earlier windows that the report uses as
-  // its baseline.
+  // Each window holds the measurements of one period, and only the latest are kept. During a long
+  // pause, further windows would displace the earlier windows that the report uses as its baseline.
   if (plan.paused && self_.windows.size() >= upgrade::windows_kept) return;
   auto window = prober_.probe(plan.window(), self_.release);
   if (!window) return;
@@ -300,6 +301,8 @@ void Upgrader::measure(const upgrade::Plan& plan) {
   if (self_.windows.size() > upgrade::windows_kept) self_.windows.erase(self_.windows.begin());
 }
 
+// Starts or polls the rehearsal, in which the target release replays a copy of this node's log.
+// Only the node that switches next runs it, once per plan. The result is stored in `self_`.
 void Upgrader::rehearse(const upgrade::Plan& plan) {
   const bool is_due = plan.state == upgrade::State::rehearsing && self_.rehearsed != plan.number &&
                       plan.order[plan.moved] == parts_.node.value;
@@ -345,6 +348,7 @@ Result<void> Upgrader::compare_answers(const upgrade::Plan& plan) {
   return {};
 }
 
+// Brings this node's status (`self_`) up to date, and stores it in the cluster.
 Result<void> Upgrader::publish_status(const std::optional<upgrade::Plan>& plan) {
   if (plan && plan->state == upgrade::State::checking && self_.answered != plan->number) {
     // This is the node's first look at this plan, so it checks the target release. A stored failure
@@ -396,6 +400,8 @@ Result<void> Upgrader::write(record::Command command) {
   return {};
 }
 
+// Collects the state of all nodes for the leader's decision. A node is `silent` after a short time
+// without a response, and `lost` after a long time.
 upgrade::Facts Upgrader::facts() {
   const cluster::ClusterView view = parts_.backend->cluster();
   const MonotonicTime now = parts_.clock->monotonic();
@@ -423,8 +429,9 @@ upgrade::Facts Upgrader::facts() {
   return facts;
 }
 
-// Only the leader advances the plan. If two nodes both believe that they lead, the version check on
-// the plan's record prevents conflicting writes.
+// Moves the plan to its next step once the nodes are ready for it. Only the leader does this. If
+// two nodes both believe that they lead, the version check on the plan's record prevents
+// conflicting writes.
 Result<void> Upgrader::advance_plan(const upgrade::Plan& plan) {
   const MonotonicTime now = parts_.clock->monotonic();
   if (!parts_.backend->standing().leads) {

@@ -80,7 +80,7 @@ class Upgrader final : public caf::event_based_actor {
   // Switches this node to the release that the plan assigns to it. `choice` says which release the
   // starter would launch, and whether that release is on trial.
   void follow_plan(const upgrade::Plan& plan, const upgrade::Choice& choice);
-  // After a restart, reloads this node's measurements from its row.
+  // After a restart, reloads this node's latency and memory measurements from its status record.
   void take_windows_over(const upgrade::Plan& plan);
   // Probes this node's latencies and memory use. Each period's result is stored as a window.
   void measure(const upgrade::Plan& plan);

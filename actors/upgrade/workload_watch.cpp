@@ -149,15 +149,16 @@ std::optional<record::Command> WorkloadWatch::observe(const record::StateReader&
     const std::string upgraded = name + " upgraded";
     if (one.state == Workload::State::working && name.starts_with(placement::adapters.one))
       worked.set(upgraded, json::Value::boolean(true));
-    // Skip a workload that works, or that already failed under the old release. If there is no
-    // entry for it, a stall is skipped and any other outage counts.
+    // Outages count only while the nodes are switching releases. Skip a workload that works, or
+    // that already failed under the old release. If it is unknown whether it worked under the old
+    // release, a stall is skipped and any other outage counts.
     if (plan.state != upgrade::State::moving || one.state == Workload::State::working ||
         !json::flag_at(worked, name, one.state != Workload::State::stalled))
       continue;
     Outage& outage = outages_[name] = before.try_emplace(name, Outage{now, now}).first->second;
     if (one.state == Workload::State::silent) outage.counts_from = now;
-    // The adapter has already worked under the target release, so its external system is the likely
-    // cause.
+    // The adapter is stalled, but has already worked under the target release. Its external system
+    // is the likely cause, so the outage's timers are restarted and it causes no rollback.
     if (one.state == Workload::State::stalled && json::flag_at(worked, upgraded, false)) {
       outage = {now, now};
       continue;

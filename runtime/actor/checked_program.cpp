@@ -113,8 +113,8 @@ Millis CheckedProgram::refresh(const std::stop_token& stop) {
     needs_check_ = true;
     retry_after_ = Millis{0};
     if ((has_changed || is_first) && passed_) {
-      // Before the first check, nothing has been published, so the stored version's definition and
-      // hash are used.
+      // Before the first check, `current_` is still empty, so the definition and hash of the last
+      // version that passed are used.
       Current next = is_first ? Current{passed_->definition, {{}, passed_->hash}, {passed_->hash}}
                               : *current();
       next.launch.command = command_of_copy();
@@ -143,8 +143,9 @@ Result<void> CheckedProgram::try_out(const json::Value& definition,
   std::error_code ignored;
   const std::string frozen =
       (std::filesystem::weakly_canonical(options_.kept, ignored) / frozen_copy / "").string();
-  // Remember the data files that the program has read, so that a change to them triggers a check. A
-  // file in the frozen copy stands for the installed file of the same name.
+  // Remember the data files that the program has read, so that a change to them triggers a check.
+  // If the program ran from the frozen copy (a fallback copy that includes data files), the
+  // installed file of the same name is watched instead.
   for (const std::string& path : first.data_files()) {
     const std::string name = path.substr(path.starts_with(frozen) ? frozen.size() : 0);
     data_[name] = start_data_stamp(directory_ / name);
@@ -212,7 +213,7 @@ void CheckedProgram::check(const std::stop_token& stop) {
     reject(version, started.error().message, stop);
   }
   checked_at_ = sys::monotonic_now();
-  // A deployment fails if this file does not appear.
+  // A deployment script waits for this file, and fails if the file does not appear.
   if (sys::make_directory(options_.kept))
     static_cast<void>(
         sys::write_file_durably(options_.kept / "checked", current()->content.problem));
@@ -295,8 +296,8 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
   // command_of_copy() wraps the command in `env -C COPY` if the installed data files differ from
   // those in the copy. The presence of "-C" therefore shows that the data has changed.
   const bool has_new_data = std::ranges::count(next.launch.command, "-C") != 0;
-  // The frozen copy is the last resort, because files that a worker creates in it are lost when it
-  // is replaced.
+  // The frozen copy also has the data files with which the previous version started. It is the last
+  // resort, because files that a worker creates in it are lost when it is replaced.
   if (std::error_code ignored; passed_ && next.content.cannot_start &&
                                std::filesystem::exists(options_.kept / frozen_copy, ignored)) {
     auto command = frozen_command(directory_, options_.kept / frozen_copy,

@@ -47,7 +47,8 @@ bool is_unchecked(record::RangeKind kind) {
   return MUTANT(actor_balance_unchecked) || MUTANT(actor_balance_may_rise);
 }
 
-// Used only by a deliberate bug (MUTANT) for the tests.
+// Gives every write of a record the value of that record's last write in the command. This is a
+// deliberate bug (MUTANT), which only tests enable.
 void keep_last_values(record::Command& command) {
   std::map<std::pair<std::string, std::string>, Bytes> last;
   for (const auto& action : command.actions)
@@ -244,8 +245,8 @@ Draft::Extent Draft::absorb(Draft&& turn) {
 record::Command Draft::command() const {
   record::Command command;
   for (const auto& [name, seen] : reads_) {
-    // `is_state` matters only for the deliberate bugs. A collection holds actor states if there is
-    // a mail collection for it.
+    // `is_state` is true if the collection holds actor states, which is the case if it has a mail
+    // collection. The value matters only for the deliberate bugs (MUTANT) that tests enable.
     const bool is_state = (MUTANT(actor_state_unchecked) || MUTANT(actor_record_unchecked)) &&
                           records_.declaration("hub-mail-" + name.first);
     if (is_unchecked(name.first, name.second, is_state)) continue;

@@ -157,7 +157,8 @@ class Draft {
   // this draft.
   Result<const record::RangeRows*> query(const record::RowRange& range);
   const Query* known_query(const record::RowRange& range) const;
-  // Without range conditions, protects a query of the collection by adding to `guard_rows_`.
+  // Makes concurrent turns that query the collection conflict, by adding a row that they all write
+  // to `guard_rows_`. It is used at cluster versions that have no conditions on ranges.
   Result<void> take_guard_row(const std::string& collection);
   // Returns the writes of this draft and its batch to the collection, by key.
   std::map<std::string, Bytes> written_to(const std::string& collection) const;

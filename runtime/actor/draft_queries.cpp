@@ -1,10 +1,20 @@
-// The part of Draft that reads ranges: lists of records, index lookups and ledger balances. A
-// result combines the stored rows with the writes of this turn and its batch, which are not
-// committed yet. The stored rows become a range condition of the command, which fails if they
-// change before the commit.
+// The part of Draft (draft.hpp) that reads ranges: lists of records, index lookups and ledger
+// balances. A Draft collects the reads and writes of one turn (one run of an actor's handler), or
+// of the batch of turns that is committed as one command. A result combines the stored rows with
+// the writes of this turn and its batch, which are not committed yet. The stored rows become a
+// range condition of the command, which fails if they change before the commit.
 //
-// Cluster versions below 5 have no range conditions, and has_steps() is false for them. MUTANT() is
-// false, except in test builds that plant a bug on purpose.
+// The functions use these members:
+//
+//   records_     This node's replica. or_wait() turns its errors into "retry later".
+//   batch_       The draft of the turn's batch, or null.
+//   queries_     The ranges that were read, with their stored rows.
+//   writes_      The uncommitted value of each written record. An empty value is a deletion.
+//   movements_   The uncommitted change of each ledger position.
+//
+// Cluster versions below 5 have no range conditions, and has_steps() is false for them.
+// `guard_rows_` and `minimums_` then protect the reads instead. MUTANT() is false, except in test
+// builds that plant a bug on purpose.
 #include <algorithm>
 #include <limits>
 #include <set>
@@ -112,6 +122,8 @@ const Draft::Query* Draft::known_query(const record::RowRange& range) const {
   return known == queries_.end() ? nullptr : &*known;
 }
 
+// Returns the stored rows of a range. Each range is read only once per batch, and is remembered in
+// `queries_`.
 Result<const record::RangeRows*> Draft::query(const record::RowRange& range) {
   if (const Query* own = known_query(range)) return own->rows.get();
   if (const Query* shared = batch_ != nullptr ? batch_->known_query(range) : nullptr)
@@ -137,6 +149,7 @@ Result<void> Draft::take_guard_row(const std::string& collection) {
   return {};
 }
 
+// Returns the uncommitted writes of this draft and its batch to the collection, by key.
 std::map<std::string, Bytes> Draft::written_to(const std::string& collection) const {
   std::map<std::string, Bytes> written;
   if (batch_ != nullptr && !MUTANT(actor_query_misses_batch))
@@ -147,6 +160,7 @@ std::map<std::string, Bytes> Draft::written_to(const std::string& collection) co
   return written;
 }
 
+// Returns up to `limit` records whose keys start with `prefix` and sort after `after`.
 Result<Draft::Page> Draft::list(const std::string& collection, const std::string& prefix,
                                 const std::string& after, std::size_t limit) {
   std::set<std::string> keys, deleted;
@@ -166,6 +180,7 @@ Result<Draft::Page> Draft::list(const std::string& collection, const std::string
   return page;
 }
 
+// Returns all records that have `value` in the index.
 Result<Draft::Page> Draft::find(const std::string& collection, const std::string& index,
                                 const json::Value& value) {
   if (!has_steps()) return needs_range_conditions();
@@ -208,6 +223,7 @@ Result<Draft::Page> Draft::find(const std::string& collection, const std::string
   return page;
 }
 
+// Returns the nonzero balances that match the dimension values in `at`.
 Result<Draft::Balances> Draft::read_balances(const std::string& ledger,
                                              const record::Dimensions& at) {
   TRY_ASSIGN(const auto declared, ledger_of(ledger));

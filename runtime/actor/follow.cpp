@@ -43,9 +43,9 @@ Result<Following::Step> Following::next(const record::StateReader& view, bool ro
     step.routed = view.counters().revision;
     return step;
   }
-  // The position is also stored in a replicated collection, which must be declared first. The
-  // constant `serial_turns_version` is the first cluster version with that collection and with
-  // retired rules.
+  // The feed position is also stored in a collection that is replicated to the other region, and
+  // that collection must be declared first. `serial_turns_version` is the first cluster version
+  // that has this collection and that remembers removed (retired) rules.
   if (routes && version >= record::serial_turns_version &&
       !view.find_collection(replicated_follow_positions))
     return Step{record::declare_rows(replicated_follow_positions,
@@ -77,8 +77,8 @@ Following::Step Following::retire_last_rules(const record::StateReader& view) {
   return step;
 }
 
-// Returns the next page while a rule still lacks the existing records. An unfinished load or a
-// reload comes first.
+// Returns the next page of messages while a rule has not received all existing records yet. An
+// unfinished load, or a reload after a gap in the change feed, comes first.
 Result<Following::Step> Following::load(const record::StateReader& view,
                                         const FollowPosition& position) const {
   Page page{view, *this, position};
@@ -113,8 +113,9 @@ Result<Following::Step> Following::follow_feed(const record::StateReader& view, 
     if (Page page{view, *this, std::move(position)}; page.route(rules_, found))
       step = std::move(page).finish();
   step.routed = found.changes.empty() ? found.up_to.revision : found.changes.front().revision - 1;
-  // A `routed_before` of 0 holds back all timers. This applies if the next change belongs to a
-  // recovery, and so may precede any timer, or if part of the feed is still unread.
+  // Timers that are due after `routed_before` must wait, so 0 holds back all timers. This applies
+  // if part of the feed is still unread. It also applies if the next change was made while adapters
+  // reread lost messages (a recovery), because such a change may precede any timer.
   if (!found.changes.empty())
     step.routed_before = read_recovery(view).includes(found.changes.front().revision)
                              ? 0

@@ -88,8 +88,9 @@ void Following::Page::load(const FollowRule& rule) {
   const std::string id = id_of(rule);
   const std::string after = position_.loading == id ? position_.after : "";
   const bool is_reload = position_.reloading.contains(id);
-  // Collect the rule's predecessors. Those that really had this method come first. An entry that
-  // another rule has continued (`has_heir`) counts only if that same rule was added again.
+  // Collect the rule's predecessors, the removed rules with the same collection and method. Those
+  // that really had this method, and are not aliases, come first. An entry whose progress another
+  // rule has taken over (`has_heir`) counts only if that same rule was added again.
   for (const auto& [old, routed] : position_.retired) {
     if (is_reload || !has_same_target(rule_of(old), rule) || (routed.has_heir && old != id))
       continue;
@@ -116,8 +117,9 @@ void Following::Page::load(const FollowRule& rule) {
   position_.loaded.insert(id);
   position_.reloading.erase(id);
   position_.retired.erase(id);
-  // Forget the predecessors only if their actors have received `deleted`. Otherwise those actors
-  // still count the records, which matters if such a rule is added again.
+  // Forget the removed rules that this rule replaces only if their actors have been told of the
+  // lost records (`deleted`). Otherwise those actors still count the records, which matters if such
+  // a rule is added again.
   if (rule.deleted.empty() || !is_last_successor(rule)) return;
   for (const auto& [old, routed] : predecessors_)
     if (!predecessors_.front().second.had_other_method) position_.retired.erase(id_of(old));
@@ -194,7 +196,8 @@ record::Record Following::Page::version_at(const std::string& collection, const 
       .value_or(record::Record{});
 }
 
-// REQUIRES: the change feed still has the revision.
+// Returns the commit at `revision`, and caches it. REQUIRES: the change feed still has the
+// revision.
 const record::Commit& Following::Page::commit_at(record::Revision revision) {
   if (commit_.revision != revision)
     view_.scan_commits(revision - 1, [this](const record::Commit& commit) {
@@ -237,7 +240,8 @@ record::Record Following::Page::last_routed(const RoutedVersions& routed,
              : record::Record{};
 }
 
-// If several rules for one method are added, only the last to load notifies the former actors.
+// Returns whether all other rules with this collection and method are already loaded. If several
+// such rules are added, only the last to load notifies the actors that have lost records.
 bool Following::Page::is_last_successor(const FollowRule& rule) const {
   return std::ranges::all_of(rules_, [&](const FollowRule& other) {
     return !has_same_target(other, rule) || other.key == rule.key ||
@@ -291,7 +295,8 @@ void Following::Page::load(const FollowRule& rule, record::Record stored, bool i
   const record::Revision newest = position_.done.revision + (position_.done.changes != 0 ? 1 : 0);
   if (stored.revision > newest && !position_.was_routed(stored)) {
     const auto later = std::exchange(stored, version_at(rule.collection, position_.after, newest));
-    // The feed skips an echo, so the actor would never get the record unless it is loaded here.
+    // An echo is an actor's rewrite of a record's unchanged value. The feed skips an echo, so the
+    // actor would never get the record unless it is loaded here.
     const auto value_of = [](const record::Record& one) {
       return json::parse(one.value.view()).value_or(json::Value{});
     };

@@ -114,7 +114,9 @@ class Following::Page {
   std::vector<std::pair<FollowRule, RetiredRule>> predecessors_;  // The rules being replaced.
   std::map<std::string, std::uint64_t> newest_messages_;  // Each actor's newest message time.
   record::Revision inbound_revision_ = 0;
-  std::map<std::string, std::string> inbound_;  // Inbound messages of `inbound_revision_`.
+  // The adapters' inbound messages that were committed at `inbound_revision_`, by the
+  // COLLECTION/KEY of each record that they wrote.
+  std::map<std::string, std::string> inbound_;
   std::size_t bytes_ = 0, visited_ = 0;
 };
 

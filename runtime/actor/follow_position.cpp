@@ -147,9 +147,9 @@ FollowRule rule_of(const std::string& id) {
   return {id.substr(0, method - 1), id.substr(key), id.substr(method, key - method - 1), ""};
 }
 
-// A stored rule that is missing from `rules` was removed. An added rule with the same collection
-// and key field is its "heir". This counts as a rename of the method, so the heir continues with
-// the removed rule's progress.
+// Updates the stored progress for the current `rules`. A stored rule that is missing from `rules`
+// was removed. An added rule with the same collection and key field is its "heir". This counts as a
+// rename of the method, so the heir continues with the removed rule's progress.
 //
 // For example, "orders on_order /customer" is removed and "orders count /customer" is added. The
 // added rule is the heir, and does not receive the existing orders again. Every removed rule is
@@ -187,7 +187,8 @@ void FollowPosition::adopt(const std::vector<FollowRule>& rules) {
           !known.contains(id_of({old.collection, old.key, rule.method, ""})))
         retired[id_of({old.collection, old.key, rule.method, ""})] = {routed, true};
   }
-  // An heir is doubtful only if another added rule has the same collection and key field.
+  // The choice of an heir (the added rule that continues a removed rule) is doubtful only if
+  // another added rule has the same collection and key field.
   std::erase_if(doubtful_heirs, [&added](const FollowRule& heir) {
     return std::ranges::none_of(added, [&heir](const FollowRule& rule) {
       return rule.collection == heir.collection && rule.key == heir.key;
@@ -262,8 +263,8 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
   }
 
   FollowPosition position = position_in(*row);
-  // Save the position again if the primary region has changed, if a limit at the top of this file
-  // is exceeded, or if the replicated row is behind.
+  // Mark the position for saving if the primary region has changed, if it was saved too long or too
+  // many revisions ago, or if the replicated row is older than the local row.
   position.is_old =
       was_away || counters.stamp.millis > stored.stamp.millis + position_age_ms_max ||
       counters.revision > stored.revision + position_revisions_max ||

@@ -24,8 +24,12 @@ Recovery read_recovery(const record::StateReader& view) {
   // and a take-over must complete without an operator.
   constexpr std::uint64_t take_over_wait_ms_max = 300'000;
   const record::Pairing pairing = record::read_pairing(view);
-  // A take-over counts if it came after the last restore and the pairing, and if this region has
-  // been the primary ever since.
+  // `taken_at`, `paired_at` and `primary_since` are revisions, not times. They mark the last
+  // take-over, the pairing of the regions, and the point since which this region is the primary.
+  //
+  //   is_take_over       The last take-over came after the last restore and the pairing, and this
+  //                      region has been the primary ever since.
+  //   awaits_take_over   In addition, the time limit for waiting after it has not passed.
   const bool is_take_over = pairing.taken_at > std::max(recovery.first, pairing.paired_at) &&
                             pairing.taken_at == pairing.primary_since;
   const bool awaits_take_over =
@@ -33,6 +37,12 @@ Recovery read_recovery(const record::StateReader& view) {
       view.counters().stamp.millis < pairing.primary_since_millis + take_over_wait_ms_max;
   if (is_take_over) recovery.first = pairing.taken_at;
   if (recovery.first == 0) return recovery;
+  // The recovery is still in progress (`awaited` is set) if a defined adapter is in one of two
+  // states:
+  //
+  //   is_due       Its resync after a recent take-over has not been requested yet.
+  //   is_running   Its resync and its verification are both open. This counts if a restore asked
+  //                for the resync (`is_of_restore`), or after a recent take-over.
   record::scan_rows(
       view, placement::adapters.placed, "", [&](std::string_view key, const json::Value& placed) {
         const std::string adapter{key};

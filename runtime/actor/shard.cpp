@@ -180,8 +180,8 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
     const bool takes_time = ahead.last.is(json::Type::null);
     const Result<bool> ran =
         item.call ? run_call(item, turn, ahead) : run_stored(item, turn, ahead);
-    // A blocked call fails without a commit, so nothing checks that its reads were current. Before
-    // the error is returned, the replica catches up and the call is run once more, alone.
+    // A call that cannot run fails without a commit, so nothing checks that its reads were current.
+    // Before the error is returned, the replica catches up and the call runs once more, alone.
     if (!ran && item.call && !std::exchange(item.runs_alone, true) && records_.catch_up()) continue;
     if (!ran) {
       obstruct(own, ran.error());
@@ -292,8 +292,8 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
   TRY(draft.remove(collection_, item.name));
   TRY_ASSIGN(const bool has_ended, attempt(item, message, draft, ahead));
   if (!has_ended) return false;
-  // An exceeded limit becomes a dead letter instead of a reply. The sender would mistake the reply
-  // for a normal rejection, and no operator would notice.
+  // A message whose turn has exceeded a size limit becomes a dead letter instead of getting a
+  // reply. The sender would mistake the reply for a normal rejection, and no operator would notice.
   const bool is_answered = !message.reply_to.empty() && !message.has_failed &&
                            !(message.error && message.error->code == Errc::too_large);
   if (is_answered || !message.error) TRY(overtake_letters(item, message, draft));
@@ -335,7 +335,7 @@ Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft, TurnAh
 }
 
 Result<void> Shard::answer(const Item& item, const mail::Row& request, Draft& draft) {
-  // run_stored() has removed the message already, but a rejection discards that removal.
+  // run_stored() has removed the message, but that is undone if the handler has rejected it.
   TRY(draft.remove(collection_, item.name));
   sequence_.witness(draft.stamp());
   mail::Answer made =

@@ -140,7 +140,7 @@ class Shard {
     // The call runs after the actor's messages up to this revision. It is 0 until the revision is
     // known.
     record::Revision awaited = 0;
-    bool has_mail = false;  // True once those messages have run.
+    bool has_mail = false;  // True once the actor's messages up to `awaited` have run.
   };
   // The queue of one actor. Each mailbox is in exactly one of `ready_`, `sleeping_` and `batches_`.
   struct Mailbox {
@@ -309,7 +309,8 @@ class Shard {
   // `is_loading_` is true while a follow rule receives the existing records. No message may run
   // then.
   bool is_set_up_ = false, is_behind_feed_ = false, is_loading_ = false;
-  // The index, among this shard's slots, at which the last scan started.
+  // The slot (hash bucket of actors) at which the last scan started, as an index among this shard's
+  // slots.
   std::uint32_t scans_ = 0;
   record::Revision routed_ = 0;  // All followed changes up to this revision have been routed.
   // A read barrier waits until the replica has every acknowledged write. One barrier serves all

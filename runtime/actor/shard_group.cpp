@@ -1,9 +1,14 @@
-// The part of Shard that sends a group of turns to the program at once, to save round trips. A turn
-// is one run of an actor's handler.
+// The part of Shard (shard.hpp) that sends a group of turns to the program at once, to save round
+// trips. A turn is one run of an actor's handler.
 //
 // A turn that reads no records depends only on its message and its actor's state. Its result
 // therefore stays valid unless an earlier turn of the batch accesses either of them. A turn without
 // a valid result is run again individually, in its normal order.
+//
+// An Item is one call, message or timer for an actor, and a Draft collects a turn's reads and
+// writes. `ready_` lists the mailboxes (Box) that have items to run. `program_` runs the handlers.
+// `group_tickets_` numbers the items that have been in a group. An item's `group_ticket` is the key
+// of its result in the Group, or 0 if it has not been in one.
 #include <utility>
 
 #include "runtime/actor/shard.hpp"

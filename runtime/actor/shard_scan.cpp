@@ -1,4 +1,4 @@
-// The part of Shard that finds stored messages and timers, and orders them.
+// The part of Shard (shard.hpp) that finds stored messages and timers, and orders them.
 //
 // An actor handles its inputs in time order. The time of a message or followed change is its
 // commit, that of a timer is its due time, and that of a call is its arrival. The sender makes no
@@ -6,8 +6,8 @@
 //
 // Actors are hashed into slots, and each shard owns some of the slots. An index sorts the stored
 // rows by their `queue`, which consists of the row's type ("lane"), its slot and its time. The
-// "window" is the set of stored items that are loaded into memory. A "sent" message comes from a
-// client or an actor, and not from a followed change.
+// "window" (`loaded_`) is the set of stored items that are loaded into memory. A "sent" message
+// comes from a client or an actor, and not from a followed change.
 //
 // scan() takes these steps:
 //
@@ -192,7 +192,8 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
     timers_before = std::min(timers_before, step ? step->routed_before : 0);
   next_timer_millis_ = first_timer_millis_ = never_millis;
   lag_ = timer_lag_ = Millis{0};
-  // Each scan starts at a different slot, so that no slot starves when the window is full.
+  // Each scan starts at a different slot (hash bucket of actors), so that no slot starves when the
+  // limit on loaded items is reached.
   const std::uint32_t slot_count = mail::slots / options_.shards;
   scans_ = (scans_ + 1) % slot_count;
   const auto messages = used_slots(view, options_, mail::Lane::message);
@@ -273,13 +274,15 @@ void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
   struct Found {
     std::string name;
     std::uint64_t millis = 0;
-    // The message may load only after routing has reached this revision.
+    // The message may load only after all record changes up to this revision have been turned into
+    // messages.
     record::Revision awaited = 0;
   };
   std::multimap<std::string, Found> found;  // The key is the message's sort position.
   const auto is_full = [this] { return is_loading_ || loaded_.size() >= window_messages_max; };
   // Moves the messages with sort keys up to `last` from `found` to their mailboxes. Returns false
-  // if the window is full or a message must wait for routing.
+  // if too many items are loaded, or if a message must wait until earlier record changes have been
+  // turned into messages.
   const auto load_up_to = [&](std::string_view last) {
     while (!found.empty() && (found.begin()->first <= last || found.size() > window_messages_max)) {
       const auto& [sort_key, first] = *found.begin();
@@ -445,8 +448,8 @@ void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
   }
 }
 
-// Returns whether the next item is a call without a receipt that arrived after one of its actor's
-// timers was due.
+// Returns whether the next item is a call that must wait, because it arrived after one of its
+// actor's timers was due. A retried call whose result is already stored does not wait.
 bool Shard::awaits_timer(Box box, Draft& draft) const {
   const Mailbox& mailbox = box->second;
   const Item& item = mailbox.items[mailbox.submitted];
@@ -485,8 +488,9 @@ bool Shard::pass_barrier() {
   return true;
 }
 
-// Returns whether the next item is a call without a receipt whose actor may not yet have handled an
-// earlier message or change.
+// Returns whether the next item is a call that must wait, because its actor may not yet have
+// handled an earlier message or change. A retried call whose result is already stored does not
+// wait.
 bool Shard::awaits_mail(Box box, Draft& draft) {
   Item& item = box->second.items[box->second.submitted];
   if (!item.call || item.call->key != box->first || item.has_mail || is_clogged_) return false;

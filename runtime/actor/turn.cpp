@@ -343,7 +343,8 @@ class Execution {
     TRY_ASSIGN(const Bytes stored, draft_.peek_before(collection, name));
     if (stored.empty()) return {};
     const mail::Row fired = mail::row_of({}, stored.view());
-    // Input that was sent long after the timer's turn is unrelated to the import.
+    // `fired` is the marker of a timer that was set to a past time and fired at once, as happens
+    // when history is imported. Input that was sent long after that is unrelated to the import.
     if (mail::millis_of(fired.queue) + history_gap_ms_max < message_.sent_millis) return {};
     TRY(draft_.remove(collection, name));
     return report_backdated(collection, fired.method);

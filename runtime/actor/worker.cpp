@@ -211,8 +211,8 @@ Result<json::Value> Worker::run(const json::Value& turn, const Reader& read) {
     if (!message) return ended_by(message.error().code);
     const std::string end = text_of(*message, "end");
     if (end == "out_of_memory") return ended_by(Errc::storage_full);
-    // A message without `end` is a read request. After one read, the method is never grouped again
-    // in this process.
+    // A message without `end` is a read request. A method that has read once is never again sent to
+    // this process in a group of turns, because such turns cannot read.
     is_groupable_.try_emplace(text_of(turn, "method"), accepts_groups_).first->second &=
         !end.empty();
     if (!end.empty()) return message;

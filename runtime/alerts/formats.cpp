@@ -51,8 +51,7 @@ std::string subject_field(std::string_view title) {
 std::string mail_body(std::string_view text) {
   constexpr std::size_t line_bytes = 57;
   std::string canonical, body;
-  // This turns each "
-  // " into CRLF, and copies all other characters unchanged.
+  // This turns each line feed into CRLF, and copies all other characters unchanged.
   for (const char c : text) (canonical += c == '\n' ? "\r" : "") += c;
   for (std::size_t at = 0; at < canonical.size(); at += line_bytes)
     body += base64(canonical.substr(at, line_bytes)) + "\r\n";

@@ -37,7 +37,8 @@ Memory::Memory(std::string_view text, WallTime now) {
   if (const json::Value* sent = saved.find("sent")) sent_ = *sent;
 }
 
-// The stop time is the time of the last check that found the work running.
+// Records since when each adapter or service has been stopped. The stop time is the time of the
+// last check that found the work running.
 //
 // Work also counts as stopped if its definition was removed but its rows remain. Earlier releases
 // kept such rows forever, so the removal may be very old. Work that is already removed at the

@@ -90,8 +90,8 @@ void Notifier::stop() {
   running = std::move(test_);
 }
 
-// If the definition is invalid, the last valid definition stays in use. An alert about the error
-// can then still be sent.
+// Reads the alert definition from disk, and makes it current. If it is invalid, the last valid
+// definition stays in use. An alert about the error can then still be sent.
 Result<DefinitionPtr> Notifier::reload() {
   auto loaded = parts_.load();
   std::unique_lock lock{mutex_};
@@ -230,9 +230,10 @@ Notifier::Peers Notifier::merge_peer_statuses(const doctor::Survey& survey) {
   return peers;
 }
 
-// A node is settled if it has a complete diagnosis, is not outvoted, and has observed the findings
-// for twice the alert delay. Settled nodes are preferred as senders, because a node that keeps
-// restarting never observes a finding for long enough to send it.
+// Returns whether this node is settled. That requires a complete diagnosis, no larger group of
+// nodes with another channel address (`is_outvoted_`), and observation of the findings for twice
+// the alert delay. Settled nodes are preferred as senders, because a node that keeps restarting
+// never observes a finding for long enough to send it.
 bool Notifier::is_settled() const {
   return sees_all_ && !is_outvoted_ && observed_ - defined_ >= 2 * definition_->delay;
 }
@@ -305,7 +306,8 @@ void Notifier::serve(const Channel& channel, const Peers& peers) {
   // If no channel works, the heartbeat is withheld. A missing heartbeat is then the only remaining
   // way to raise an alarm.
   if (is_heartbeat ? reaches_nobody() : outbox.notices.empty()) return;
-  // A node that is not settled may not have tried to send yet, so it relies on its peers' results.
+  // A node that has not observed the findings for long (is not settled) may not have tried to send
+  // yet. It therefore withholds its heartbeat if all channels fail on its settled peers.
   if (is_heartbeat && !is_settled() && settled_peers_reach_nobody(*definition_, peers)) return;
   const Message message = message_of(*definition_, outbox.notices);
   if (!is_heartbeat) log_info("alerts", "sending to {}: {}", channel.name, title_of(message));

@@ -129,7 +129,7 @@ class Notifier {
   //   observed_    the last observed Reading, which may be a fallback diagnosis
   //   notified_    the last call of notify()
   MonotonicTime next_load_, defined_, changed_, diagnosed_, observed_, notified_;
-  // True if the last Reading came from an up-to-date node that could also read its records.
+  // True if the last diagnosis ran while this node was up to date and could read its records.
   bool sees_all_ = false;
   bool was_ever_current_ = false;
   // True if more nodes have a different address for some channel than have this node's address.

@@ -58,8 +58,9 @@ Value changed_since(const ReadModel& model, const std::string& time) {
   return any;
 }
 
-// Forgets the rows that are older than the overlap window, because no poll returns them again. Then
-// drops the oldest entries beyond `seen_max`.
+// Trims `at.seen`, the versions of the rows that were already delivered. Rows older than the
+// watermark minus `overlap` are dropped, because no poll returns them again. The oldest entries
+// beyond `seen_max` are dropped too.
 void forget_old(ModelPosition& at, Millis overlap, std::size_t seen_max) {
   const std::string border = at.watermark.empty() ? "" : earlier(at.watermark, overlap);
   std::erase_if(at.seen, [&](const auto& seen) { return seen.second.modified < border; });
@@ -337,6 +338,7 @@ std::vector<std::string> stamp_fields(const ReadModel& model) {
   return fields;
 }
 
+// Returns the IDs of the child rows of kind `child` that `row` links to.
 Ids linked(const ChildModel& child, const Value& row) {
   Ids all;
   for (const std::string& link : child.links) {

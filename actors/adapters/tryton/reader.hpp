@@ -79,7 +79,8 @@ class Reader {
   // Fails if the rows show that the ERP's database was restored to an older state.
   Result<void> check_history(const ReadModel& model, ModelPosition& at,
                              const std::vector<Stamp>& rows, bool complete);
-  // Clears a watermark that lies in the future, so that all rows are read again.
+  // Clears the watermark (the time up to which rows have been read) if it lies in the future, so
+  // that all rows are read again.
   void rewind_if_future(const ReadModel& model, ModelPosition& at, const std::string& now) const;
   // Returns the latest modification time of any row of the model.
   Result<std::string> newest(const ReadModel& model);

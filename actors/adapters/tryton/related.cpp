@@ -83,6 +83,7 @@ Value quantity_of_moves(const Value& line, const char* list_name, std::string_vi
   return Value::number(fmt::format("{:.{}f}", sum, static_cast<int>(places)));
 }
 
+// Returns the value of the field "related" for a row that was read with related_fields().
 Value related_of(std::string_view model, Value row) {
   if (model == "product.product") return object({{"units", sizes_of_units(row)}});
   if (is_order_line(model))
@@ -94,8 +95,9 @@ Value related_of(std::string_view model, Value row) {
 
 }  // namespace
 
-// The related fields need a separate call. Requesting "shipment.number" in the main call would turn
-// the existing field "shipment" from a string into an object.
+// Reads the linked fields of `rows` from the ERP, and stores them in each row's field "related".
+// This needs a separate call. Requesting "shipment.number" in the call that reads the rows would
+// turn the existing field "shipment" from a string into an object.
 Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
   if (!options_.related) return {};
   TRY_ASSIGN(const auto fields, supported_fields(model, related_fields(model)));

@@ -39,6 +39,10 @@ Ids without(const Ids& all, const Ids& some) {
 
 }  // namespace
 
+// Scans the next block if a sweep is due or in progress. `position.sweep` holds the progress. Its
+// `model` is empty between sweeps, and `due_ms` is then the start time of the next sweep. Its
+// `rights` are the ERP user's access rights at the start of the sweep, which check_loss() uses in
+// the following sweep.
 Result<void> Reader::sweep(Position& position, std::size_t room, Page& page) {
   if (options_.sweep.count() == 0 || options_.models.empty()) return {};
   SweepPosition& at = position.sweep;

@@ -93,8 +93,8 @@ unsigned digits_at(const Value& row, std::string_view pointer, bool& known) {
   return known ? static_cast<unsigned>(value) : 0;
 }
 
-// Rounds the row's field `name` to the decimal places of its unit. The first of `digits_pointers`
-// that exists in the row supplies their number.
+// Rounds the row's field `name` to the decimal places of its unit. `digits_pointers` are JSON
+// pointers to fields that may hold the number of decimal places. The first valid field is used.
 Result<void> round_member(Value& row, std::string_view name,
                           std::initializer_list<std::string_view> digits_pointers) {
   Value* found = row.find(name);

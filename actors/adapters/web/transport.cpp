@@ -122,8 +122,8 @@ void HttpTransport::set_tls() const {
   curl_->set(CURLOPT_KEYPASSWD, "");  // Otherwise OpenSSL would prompt on the terminal.
 }
 
-// Setting the proxy to "" first keeps libcurl from taking a proxy from environment variables. The
-// configured proxy, if any, then replaces it.
+// Configures the proxy and its login. The proxy is first set to "", which keeps libcurl from taking
+// a proxy from environment variables. The configured proxy, if any, then replaces it.
 Result<void> HttpTransport::set_proxy() const {
   std::string password;
   if (!options_.proxy_user.empty()) {
