@@ -128,6 +128,7 @@ void add_controls(const EdiOut& out, std::string_view file, const std::string& e
 
 // The tag and the elements of each segment in an interchange's transactions, without the envelopes.
 using TransactionContent = std::vector<std::pair<std::string, std::vector<edi::Element>>>;
+// Parses the file and returns the segments of all transactions in its first interchange.
 Result<TransactionContent> transaction_content(std::string_view file, const std::string& encoding) {
   TRY_ASSIGN(const std::string text, edi::text_of(file, encoding));
   TRY_ASSIGN(const std::vector<Interchange> interchanges, edi::read_interchanges(text));
@@ -451,7 +452,8 @@ EffectResult EdiAdapter::apply(const Effect& effect) {
   if (!before) return failed(before.error());
   if (*before) {
     const EffectResult done = EffectResult::done(**before);
-    // The file exists. known_otherwise() tells the hub that it holds a different document.
+    // An earlier attempt has written the file, so the operation is done. If the file holds a
+    // different document, known_otherwise() marks the result accordingly for the hub.
     return has_other_content(*out, effect, text_of(**before, "file")) ? known_otherwise(done)
                                                                       : done;
   }
@@ -508,7 +510,8 @@ Result<std::optional<Value>> EdiAdapter::lookup(const Effect& effect) {
   const EdiOut* out = table_of(options_.out, effect.type);
   const auto name = out == nullptr ? Result<std::string>{fail(Errc::not_found, "")}
                                    : fill_template(out->name, effect);
-  if (!name) return std::optional<Value>{};  // apply() rejects such an operation.
+  // An operation without a valid file name has no file. apply() rejects it.
+  if (!name) return std::optional<Value>{};
   TRY_ASSIGN(std::optional<Value> receipt, out->sink.find(*folder_, *name));
   if (!receipt) return receipt;
   const auto file = folder_->read(text_of(*receipt, "file"), options_.source.file_bytes_max);

@@ -95,7 +95,8 @@ class EdiAdapter final : public integration::Adapter,
                           const json::Value& document);
   // Returns the configured envelope with the current date and time.
   edi::Envelope envelope_now() const;
-  // Returns the control number of an outbound operation, from its document or from count().
+  // Returns the control number of an outbound operation. It comes from the operation's document if
+  // `out.control` is set, and otherwise from the partner's counter.
   Result<std::string> control_number(const EdiOut& out, const integration::Effect& effect,
                                      const edi::Envelope& envelope);
   // Builds the file content for an outbound operation. With `is_trial`, it uses a dummy control
@@ -113,7 +114,8 @@ class EdiAdapter final : public integration::Adapter,
   const EdiAdapterOptions options_;
   FolderSource source_;
   FolderFiles files_;
-  // The source of control numbers. If it is null, they are derived from a hash.
+  // The cluster's counters, which supply the control numbers. If this pointer is null, a control
+  // number is derived from a hash of the document's name.
   integration::Numbers* numbers_ = nullptr;
   // Set only during a backfill, which reads archived files again. It collects the partner's
   // rejections in those files, so that they become notices instead of dead letters.

@@ -279,8 +279,8 @@ Result<FileParts> gather(GroupedRows rows, const CsvForm& form) {
       if (first) parts.push_back({row->number, {}});
     }
     FilePart& part = row->is_alone ? parts.back() : parts[part_index];
-    // A part is `gathered` if it has a row without a key, or if its group resumes after another
-    // group.
+    // The flag `gathered` marks a part that has a row without `group_by` values, or whose group
+    // resumes after the rows of another group.
     part.gathered =
         part.gathered || row->name.empty() || (part_index != before && !part.body.empty());
     add_row(part, *std::move(row));
@@ -383,7 +383,8 @@ Result<bool> check_rows(Table& table, const CsvForm& form, const Grouping& group
   }
   if (rows > 0 && faults == rows) return fail(Errc::invalid_argument, fault);
   rules.finish_learning();
-  // A key that starts more than one run belongs to a scattered group.
+  // `names` has one entry for each run of adjacent rows with the same group key. A duplicate
+  // therefore means that the rows of some group are not adjacent.
   std::sort(names.begin(), names.end());
   return std::adjacent_find(names.begin(), names.end()) != names.end();
 }
@@ -513,7 +514,8 @@ Result<json::Array> csv_rows(std::string_view body, const CsvForm& form, bool wh
                 std::string{body.substr(0, body.find('\n')).substr(rejected_word.size())});
   const auto text = std::make_shared<const std::string>(body);
   CsvForm own = form;
-  // A part was produced by this module, so its layout is known and needs no detection.
+  // Unless `whole` is set, `body` is a message that this module built when it split the file. Its
+  // delimiter and header line are therefore known and need no detection.
   if (!whole) {
     own.delimiter = body.starts_with(separator_word) ? '\0' : delimiter_of(form);
     own.header_line = 1;

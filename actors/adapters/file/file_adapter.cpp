@@ -244,7 +244,8 @@ const FileIn* FileAdapter::in_of_name(std::string_view name) const {
   return nullptr;
 }
 
-// Missing columns cause only a warning, because a sender may omit a column in some files.
+// Logs the configured `columns` that the file `name` lacks, unless the previous file lacked the
+// same columns. This is only a warning, because a sender may omit a column in some files.
 void FileAdapter::warn_of_missing_columns(const std::string& name,
                                           const std::vector<std::string>& columns) {
   std::string missing;
@@ -278,7 +279,8 @@ Result<FileMessages> FileAdapter::split(const std::string& name, std::string con
 Result<std::vector<Value>> FileAdapter::decode(const RawMessage& message) {
   if (message.content_type == unreadable_content)
     return fail(Errc::invalid_argument, message.body.substr(0, message.body.find('\n')));
-  // Finds the table that produced the message, by its type and by the file name in its ID.
+  // Finds the [[settings.in]] table that produced the message, by the message's type and by the
+  // file name in its ID.
   const auto reads = [&message](const FileIn& in, bool with_case) {
     const std::size_t name = in.form.whole ? std::string::npos : message.id.rfind('#');
     return in.type == message.type && matches(in.pattern, message.id.substr(0, name), with_case);
@@ -391,9 +393,9 @@ Result<ObservedPage> FileAdapter::observe(const std::string& kind, const std::st
   return page;
 }
 
-// The function first positions the parser. Unless `observed_` stopped at exactly this place, it
-// parses the file again and skips `given` parts. It then adds parts until the page is full or the
-// file ends.
+// Adds the rows (or groups of rows) of one export file to `page`, until the page is full or the
+// file ends. Earlier pages have returned the first `given` of them. `observed_` caches the parser
+// between pages. Unless it stopped at exactly this place, the file is parsed again.
 Result<void> FileAdapter::observe_file(const FileObserve& what, const FolderEntry& file,
                                        std::uint64_t given, ObservedPage& page) {
   if (!observed_ || observed_->file != file.name || observed_->stamp != file.stamp ||

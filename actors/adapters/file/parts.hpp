@@ -18,7 +18,8 @@ namespace mainstay::adapters {
 // The text of a file, in UTF-8.
 using SharedText = std::shared_ptr<const std::string>;
 
-// Properties of a message's spreadsheet cells that their text does not show.
+// Properties of a message's spreadsheet cells that their text does not show: which cells were
+// merged, and which were stored as numbers.
 struct CellOrigins {
   std::size_t rows = 0;
   // Maps a column to the first row that only repeats the value of a merged cell. Columns and rows

@@ -98,8 +98,8 @@ bool RowRules::is_totals(const text::TableRow& row) const {
   // A totals row normally starts with a label such as "Total".
   if (keys_.empty() || has_key(row))
     return text::is_totals_row(fields, static_cast<std::size_t>(label - fields.begin()));
-  // A totals row without a key may also repeat a date, customer or unit, so its label can be in any
-  // column.
+  // This row has no `group_by` values. Such a totals row may repeat a date, customer or unit, so
+  // its label can be in any column.
   return std::any_of(fields.begin(), fields.end(), text::is_totals_label) &&
          std::any_of(fields.begin(), fields.end(), [](const std::string& field) {
            return std::any_of(field.begin(), field.end(), is_digit);
@@ -130,9 +130,9 @@ void RowRules::learn(const text::TableRow& row) {
   }
 }
 
-// Chooses the group columns. Exports put an order's columns before those of its lines, so only the
-// leading constant columns and those with well-known names are chosen. A unit or price further to
-// the right may be constant by chance.
+// Chooses the group columns, which have one value for a whole group of rows. Exported files put an
+// order's columns before those of its lines, so only the leading constant columns and those with
+// well-known names are chosen. A unit or price further to the right may be constant by chance.
 void RowRules::finish_learning() {
   first_ = {};
   if (is_declared_ || keys_.empty()) return;
@@ -193,9 +193,11 @@ std::string RowRules::objection(const text::TableRow& row) {
   return why;
 }
 
-// For each column in which the rows disagree, `first` is the first value and `other` is the first
-// value that differs from it. For example, the rows of one order name the customers C1 and C2. If
-// the mapping reads only C1, then C2 would be lost silently, so the message is rejected.
+// Rejects a group of rows that disagree in a column, if one of the values would be lost. For
+// example, the rows of one order name the customers C1 and C2, and the mapping reads only C1.
+//
+// In the loop, `first` is a column's first value, and `other` is the first value that differs from
+// it. `is_declared` is true if the setting `group_columns` lists the columns to check.
 Result<void> check_group(const json::Value& document, const CsvForm& form,
                          const integration::Mapping* mapping) {
   const json::Array& rows = json::items_at(document, "rows");

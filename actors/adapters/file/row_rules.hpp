@@ -40,15 +40,15 @@ class RowRules {
     // The number of rows that have the group's key and an equal (or empty) value, and the number
     // with a different value.
     std::size_t same = 0, different = 0;
-    // The number of rows without a key that have an empty value, and the number with a different
-    // value.
+    // The number of rows without a key whose value is empty (`blank`), and the number whose value
+    // differs from that in the group's first row (`other`).
     std::size_t blank = 0, other = 0;
   };
 
   // Returns true if the row holds totals instead of data.
   bool is_totals(const text::TableRow& row) const;
   bool has_key(const text::TableRow& row) const;
-  // Returns true if the row has the same key as `first_`.
+  // Returns true if the row has the same key as the first row of the current group.
   bool is_in_group(const text::TableRow& row) const;
   // Returns the reason why a row without a key cannot continue the group above it, or "".
   std::string contradiction(const text::TableRow& row) const;
@@ -62,7 +62,9 @@ class RowRules {
   TotalsRows totals_;
   // Recognizes the lines of a printed report that are not data, such as signatures.
   text::ReportRows report_;
-  std::string doubt_;               // The reason why the current row may not be a record, or "".
+  // The reason why the current row may not be data, or "". skips() sets it, and objection() reports
+  // it.
+  std::string doubt_;
   std::vector<Evidence> evidence_;  // One entry for each column.
   text::TableRow first_;  // The first row of the current group. Its line is 0 if there is none.
   // The line of the last rejected row, or 0 if a row with a key has followed it.

@@ -50,8 +50,9 @@ std::span<Value> rows_within(Value& document) {
   return {&document, 1};
 }
 
-// In a column that the setting `columns` does not list, a cell with an error arrives as "#VALUE!".
-// It causes a rejection only if the mapping reads it.
+// Rejects a message if the mapping reads a spreadsheet cell that holds an error. Only the columns
+// that are not `listed` (in the setting `columns`) are checked. In those columns, such a cell
+// arrives as "#VALUE!".
 Result<void> check_error_cells(Value& document, const std::vector<std::string>& listed,
                                const Mapping& mapping) {
   if (listed.empty()) return {};
@@ -73,9 +74,11 @@ Result<void> check_error_cells(Value& document, const std::vector<std::string>& 
 }
 
 // Rewrites number cells with the decimal mark that the mapping expects, for example 1.5 as 1,5.
-// `columns` is the "numbers" array. Text cells must not be rewritten, and the CSV body does not
-// distinguish them. A mixed column is therefore an error, or is left unchanged if an operator has
-// edited the message.
+// Each entry of `columns` has a column's index, the decimal mark of its number cells, and the flag
+// "mixed", which is set if text cells have that mark too.
+//
+// Text cells must not be rewritten, and the CSV body does not distinguish them. A mixed column is
+// therefore an error, or is left unchanged if an operator has edited the message.
 Result<void> fit_number_cells(Value& document, const json::Array& columns, bool is_edited,
                               const Mapping& mapping) {
   if (columns.empty()) return {};
@@ -195,8 +198,9 @@ Result<void> check_merged_cells(Value& document, const json::Array& merged,
     if (!other || other->quantities.size() != real->quantities.size() ||
         other->quantities == real->quantities)
       continue;
-    // rows_within() returns the document itself if the message is a single row, which the first
-    // condition detects.
+    // A message with a single row is accepted if it only overwrites the records of the row above.
+    // The pointers are equal exactly for such a message, because `rows` is then the document
+    // itself.
     if (rows.data() == &document && repeats_records(document, merged, mapping, *real)) return {};
     return fail(
         Errc::invalid_argument,

@@ -32,8 +32,11 @@ class XmlTags {
   Result<std::optional<XmlTag>> next();
 
  private:
-  // Each pass_...() function checks one construct at `at_` and moves `at_` forward. The constructs
-  // are the text before the next '<', an entity reference such as "&amp;", and a DTD declaration.
+  // Each pass_...() function checks one construct at the offset `at_`, and moves `at_` forward:
+  //
+  //   pass_text()        the text before the next '<'
+  //   pass_reference()   an entity reference such as "&amp;"
+  //   pass_definition()  a DTD declaration
   Result<void> pass_text();
   Result<void> pass_reference();
   // Skips a comment, CDATA section or declaration. Returns false at a tag.

@@ -23,10 +23,12 @@ constexpr std::size_t names_max = 10'000;
 
 constexpr std::size_t equal_deliveries_max = 1'000;
 
-// Used with `stamp_in_version`, where every delivery needs its own version. A stamp on a server is
-// accurate only to the minute, so identical deliveries within one minute have the same stamp. They
-// get the versions v, hash(v), hash(hash(v)) and so on. Returns the first version in this chain
-// that satisfies `is_it`, or "".
+// Searches the versions that identical deliveries of a file can have. With the option
+// `stamp_in_version`, every delivery needs its own version. However, a file's stamp (its size and
+// time) on an SFTP server is accurate only to the minute. Identical deliveries within one minute
+// therefore get the versions v, hash(v), hash(hash(v)) and so on, where v is `version`.
+//
+// Returns the first version in this chain that satisfies `is_it`, or "".
 template <class Predicate>
 std::string find_delivery(std::string version, const Predicate& is_it) {
   for (std::size_t i = 0; i < equal_deliveries_max; ++i, version = content_hash(version))
@@ -39,8 +41,9 @@ bool is_unavailable(const Error& error) {
          error.code == Errc::unauthorized;
 }
 
-// Returns the version for content that returns after other content (A, B, A). The first half is
-// made unique with the stamp, and the second half remains that of the content hash.
+// Returns the version for a file whose content was delivered under its name before, with other
+// content in between (A, B, A). The first half is made unique with the file's stamp, and the second
+// half remains that of the content hash.
 std::string later_version(const std::string& hash, const std::string& stamp) {
   return content_hash(hash + stamp).substr(0, half) + hash.substr(half);
 }
@@ -124,7 +127,8 @@ Result<std::vector<Archive::Archived>> Archive::quarantined() const {
 Result<std::string> Archive::version_of(const FolderEntry& entry, std::string_view content) const {
   std::string hash = content_hash(content);
   if (options_.stamp_in_version) {
-    // Takes the first version in the chain that no archived file has.
+    // Identical deliveries get the versions `first`, hash(first) and so on. This takes the first of
+    // those versions that no archived file has.
     Result<bool> is_used = false;
     const std::string first = content_hash(hash + entry.stamp);
     const std::string unused = find_delivery(first, [&](const std::string& version) {
@@ -201,8 +205,8 @@ Result<bool> Archive::is_waiting(const std::string& name, const std::string& sta
   }
   if (read.error().code == Errc::not_found) return false;
   if (is_unavailable(read.error())) return Failure{read.error()};
-  // A file that was unreadable and still is counts as the same file. If the file was readable but
-  // is too large at present, it has been replaced.
+  // The file cannot be read. If it was unreadable before too, it counts as the same file. If it was
+  // readable before and is too large at present, it has been replaced.
   if (!was_read || read.error().code == Errc::too_large) return !was_read;
   return Failure{read.error()};
 }
@@ -253,8 +257,9 @@ Result<void> Archive::put(const std::string& name, const std::string& stamp,
 
 void Archive::watch(const std::string& name, const std::string& stamp, const std::string& version,
                     const std::string& reason) {
-  // On a server, the stamp from a listing is not comparable with the result of `stamp_at()`. The
-  // stamp is left empty there, so the first check reads the file.
+  // On an SFTP server, the stamp from a directory listing is not comparable with the result of
+  // `stamp_at()`. The last known stamp is left empty there, so that the first check for changes
+  // reads the file.
   const bool is_local = folder_.local_path(options_.archive).has_value();
   add({name, path_of(name, version, reason), version, stamp, is_local ? stamp : "", {}, {}});
 }
@@ -286,7 +291,8 @@ void Archive::return_what_grew() {
         is_over = go_back(file, *stamp);
       else if (grown)
         file.stamp = std::move(*stamp);
-      // The interval grows with the file's age, and grows faster on a server.
+      // Schedules the next check of this file. The interval grows with the time since watching
+      // began, and grows faster on an SFTP server.
       file.next = now + std::max<MonotonicTime::duration>((now - file.since) / (is_local ? 4 : 1),
                                                           options_.settle / 4);
     }

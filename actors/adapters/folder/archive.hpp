@@ -33,8 +33,8 @@ struct FolderSourceOptions {
   std::string directory = "in";
   std::string archive = "archive";
   std::string quarantine = "quarantine";
-  // Senders rename a file when it is complete. If this is false, a file counts as complete after it
-  // has been unchanged for `settle`.
+  // True if senders rename a file when it is complete. Otherwise, a file counts as complete after
+  // it has been unchanged for the time `settle`.
   bool by_rename = false;
   Millis settle{2'000};
   std::size_t file_bytes_max = 64U << 20;
@@ -92,8 +92,9 @@ class Archive {
   Result<std::vector<Archived>> in_order(
       const std::function<bool(std::string_view name)>& wanted) const;
   // These are the two steps of in_order(). by_name() lists the files and sorts them by name.
-  // sort_deliveries() orders files of the same name by their time in the archive. It queries at
-  // most `asked_max` times. If that is not enough, it returns false, and the next call continues.
+  // sort_deliveries() orders files of the same name by the time at which they were archived. It
+  // asks the folder for at most `asked_max` such times. If that is not enough, it returns false,
+  // and the next call continues.
   Result<std::vector<Archived>> by_name(
       const std::function<bool(std::string_view name)>& wanted) const;
   Result<bool> sort_deliveries(std::vector<Archived>& files, std::size_t asked_max) const;

@@ -43,7 +43,7 @@ class ArrivalOrder {
                            std::size_t asked_max);
 
   Folder& folder_;
-  // The cached times of the files from the last call, by name.
+  // The cached write times of the files that were last sorted, by file name.
   std::map<std::string, Written> times_;
 };
 

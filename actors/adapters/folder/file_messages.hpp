@@ -19,8 +19,8 @@ class FileMessages {
 
   FileMessages() = default;
   FileMessages(Next next) : next_{std::move(next)} { advance(); }
-  // `next` sets `*failure` if it stops early because the rest of the file cannot be read at
-  // present.
+  // Creates an iterator that may fail. `next` sets `*failure` if it stops early because the rest of
+  // the file cannot be read at present.
   FileMessages(Next next, std::shared_ptr<const std::optional<Error>> failure)
       : next_{std::move(next)}, failure_{std::move(failure)} {
     advance();
@@ -33,7 +33,8 @@ class FileMessages {
   // Returns the number of calls to take() so far.
   std::size_t taken() const { return taken_; }
   bool has_more() const { return ahead_.has_value(); }
-  // Errors: unavailable if the messages ended early, in which case the file must be read again.
+  // Checks that the messages of the file `name` did not end early. Errors: unavailable if they did,
+  // in which case the file must be read again.
   Result<void> check(const std::string& name) const {
     if (!failure_ || !*failure_) return {};
     return fail(Errc::unavailable, name + ": " + (*failure_)->message);

@@ -20,8 +20,7 @@ constexpr Millis quarantine_review_pause{5'000};
 // setting `settle`, but at most for `cut_upload_wait_max`. Then it is read and reported.
 constexpr int cut_upload_settle_periods = 15;
 constexpr Millis cut_upload_wait_max{600'000};
-// The number of archived files that are examined to see whether a sender omits the final line
-// break.
+// The most archived files that are examined to see whether a sender omits the final line break.
 constexpr std::size_t habit_files_max = 3;
 
 // Returns true if the content does not end with a line break. Trailing zero bytes (from UTF-16),
@@ -100,7 +99,9 @@ Result<bool> FolderDoubts::never_ends_lines(const std::string& type) {
   return seen > 1;
 }
 
-// A file without a final line break may be a stalled upload. There are four cases:
+// Returns the time from which the file may be read: `unchanged_since` if it can be read at once, or
+// else the end of a delay. A file without a final line break may be a stalled upload, so there are
+// four cases:
 //
 //   1. The file ends with a line break. It can be read.
 //   2. The line break is missing, but this sender always omits it. The file can be read.
@@ -123,8 +124,9 @@ Result<MonotonicTime> FolderDoubts::readable_at(const FolderEntry& entry,
   if (!content) return unchanged_since;  // The error is reported when the source reads the file.
   if (!ends_within_line(*content)) {
     open_ended_.erase(type);
-    // Withdraws the notice if this file completes the earlier partial upload. The name is not
-    // enough, because the next day's file may have the same name.
+    // `held_` is the last file that was delayed as a possible partial upload. If this file starts
+    // with the same content, it completes that upload, and the notice about it is withdrawn. The
+    // name is not enough, because the next day's file may have the same name.
     if (held_.name == entry.name &&
         content_hash(std::string_view{*content}.substr(0, held_.size)) == held_hash_)
       TRY(notices_.report({{cut_notice, archive_name(entry.name, held_hash_)}}));

@@ -24,8 +24,8 @@ using integration::RawMessage;
 
 // A page ends when its message bodies reach this total size.
 constexpr std::size_t page_bytes_max = 1U << 20;
-// When the position has this many unacknowledged files, the directory is listed again, so that
-// files that no longer exist can be removed from the position.
+// When the read position lists this many files that are not archived yet, the directory is listed
+// again, so that files that no longer exist can be removed from the position.
 constexpr std::size_t relist_done = 1'000;
 // If the position lists more files than this, archiving must be failing, so reading pauses.
 constexpr std::size_t done_max = 20'000;
@@ -33,12 +33,12 @@ constexpr std::size_t done_max = 20'000;
 constexpr std::size_t quoted_bytes_max = 4U << 10;
 // The version of the rules for counting a file's messages. It is stored in the position.
 constexpr std::string_view counting_rules_version = "3";
-// A backfill reads files by name or by time. In the second case, its position has this mark before
-// the file name.
+// A backfill reads archived files in the order of their names or of their times. In the second
+// case, its read position has this mark before the file name.
 constexpr std::string_view by_time_mark = "/";
 // The most file times that are fetched from a server for one page. Each needs a request.
 constexpr std::size_t times_asked_max = 200;
-// The most entries in Position::last.
+// The most archived files that the read position remembers, to check them for further writes.
 constexpr std::size_t last_max = 50;
 // A file that is still open for writing is read after this time, because some senders never close a
 // complete file.
@@ -66,8 +66,8 @@ std::string quote_of(std::string_view content) {
 }  // namespace
 
 struct FolderSource::Position {
-  // `done` and the `part_` fields are described in the header. `last` holds the most recent files
-  // that were removed from `done`, so that they are still checked for growth after a restart.
+  // The parsed read position. `done` lists the files that were read completely, and `last` the
+  // latest ones that left `done`. The `part_` fields name the file in which the last page ended.
   std::vector<Done> done, last;
   std::string part_name, part_stamp, part_hash;
   std::size_t part_messages = 0;
@@ -270,14 +270,14 @@ Result<bool> FolderSource::list_anew(Position& at) {
   opened_.reset();
   std::set<std::pair<std::string, std::string>> present;
   for (const FolderEntry& entry : all) present.emplace(entry.name, entry.stamp);
-  // A lookalike is a newly delivered file with the name and stamp of an acknowledged file. It waits
-  // until a position without the old entry is committed. Otherwise the position after reading it
-  // might equal the saved position, and the file would never be acknowledged.
+  // A lookalike is a new file with the name and stamp of an archived file that is still in
+  // `at.done`. It waits until a position without that entry is committed. Otherwise the position
+  // after reading it might equal the saved one, and the file would never be archived.
   const bool has_lookalike = std::any_of(at.done.begin(), at.done.end(), [&](const Done& file) {
     return acknowledged_.contains(file.key()) && present.contains({file.name, file.stamp});
   });
-  // On a server, an entry stays until it is acknowledged. Only the acknowledgement verifies that
-  // the right file was moved.
+  // Removes the archived files from `at.done`, and in a local directory also vanished files. On an
+  // SFTP server, an entry stays until acknowledge() has verified that the right file was moved.
   const bool is_local = folder_.local_path(options_.directory).has_value();
   forget_done(at, [&](const Done& file) {
     return acknowledged_.contains(file.key()) ||
@@ -416,7 +416,7 @@ Result<void> FolderSource::open_next(const Position& at) {
 Result<Page> FolderSource::fetch(const std::string& position, std::size_t messages_max) {
   TRY(prepare());
   TRY_ASSIGN(Position at, parse(position));
-  // Forgets the acknowledgements of files that the position no longer lists.
+  // Keeps in `acknowledged_` only the archived files that the position still lists as done.
   decltype(acknowledged_) still_listed;
   for (const Done& file : at.done)
     if (acknowledged_.contains(file.key())) still_listed.insert(file.key());
@@ -475,7 +475,7 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
 
 Result<void> FolderSource::archive_file(const Done& file) {
   std::string content;
-  // If the file is not waiting, it was already archived, or its sender removed or replaced it.
+  // `is_waiting` is false if the file was already archived, or its sender removed or replaced it.
   TRY_ASSIGN(const bool is_waiting, archive_.is_waiting(file.name, file.stamp, file.hash, content));
   if (is_waiting) {
     if (file.reason.empty() && before_archive_) TRY(before_archive_(file.name, std::move(content)));
@@ -483,8 +483,8 @@ Result<void> FolderSource::archive_file(const Done& file) {
       TRY(doubts_->quarantine(archive_name(file.name, file.hash)));
     auto moved = archive_.put(file.name, file.stamp, file.hash, file.reason);
     if (!moved && moved.error().code != Errc::not_found) return moved;
-    // On a server, the file may have been touched since the comparison. The error makes the next
-    // acknowledgement try again.
+    // On an SFTP server, not_found may only mean that the file's time has changed since
+    // is_waiting() read it. Returning the error makes the next acknowledge() try again.
     if (!moved && !folder_.local_path(options_.directory)) return moved;
     if (moved && !file.reason.empty())
       log_warn("adapter", "{}: moved the file to the quarantine directory {}: {}", file.name,
@@ -550,7 +550,7 @@ Result<Page> FolderSource::backfill(const integration::Range& range, const std::
                   "written by a different kind of adapter");
     archived_before = position.substr(colon + 1);
   }
-  // A position from the other sort order does not show which files were read, so it is ignored.
+  // A position saved under the other sort order (by name or by time) is useless, so it is ignored.
   const std::string_view mark = options_.by_name ? "" : by_time_mark;
   const bool is_same_order = archived_before.starts_with(by_time_mark) == !options_.by_name;
   archived_before = is_same_order ? archived_before.substr(mark.size()) : "";

@@ -188,7 +188,8 @@ class FolderSource {
   // True once the files in the saved position have been passed to Archive::watch(), which checks
   // whether they grow after they were archived.
   bool watches_ = false;
-  // The entries of the position's `done` that are acknowledged.
+  // The name, stamp and hash of each file that acknowledge() has archived, but that the read
+  // position still lists as done.
   std::set<std::tuple<std::string, std::string, std::string>> acknowledged_;
   // The position at which the last page of a backfill ended, and the file that was open then. The
   // next page continues with it instead of parsing the file again.

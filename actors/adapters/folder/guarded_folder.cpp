@@ -64,6 +64,9 @@ Result<void> GuardedFolder::remember() {
   return {};
 }
 
+// Checks that the folder has not lost all its subdirectories, as an unmounted share does.
+// `numbers_` records in the cluster whether the folder was ever used.
+//
 // The cluster is asked before the folder. In the opposite order, another worker could create the
 // first directory and record the use between the two checks. This call would then see a used folder
 // without directories, and report a false loss.

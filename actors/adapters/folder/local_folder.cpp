@@ -25,7 +25,8 @@ std::int64_t nanoseconds_of(const timespec& time) {
          time.tv_nsec;
 }
 
-// Errors: not_found, also if the path is not a regular file.
+// Returns the name, size and stamp of a file. Errors: not_found, also if the path is not a regular
+// file.
 Result<FolderEntry> stat_file(const Path& path) {
   struct stat status {};
   if (::lstat(path.c_str(), &status) != 0)

@@ -10,8 +10,9 @@ namespace mainstay::adapters {
 
 namespace {
 
-// Only network shares are checked, because the fstab of a container or a cloned machine often lists
-// local disks that do not exist.
+// Returns true if the fstab entry is a network share. Only such entries are checked for a missing
+// mount, because the fstab of a container or a cloned machine often lists local disks that do not
+// exist.
 bool is_network_share(const mntent& entry) {
   const std::string_view type = entry.mnt_type;
   constexpr std::array types{"nfs", "cifs", "smb", "fuse", "sshfs", "davfs", "glusterfs", "ceph"};

@@ -62,9 +62,10 @@ std::string form_of_reply(const http::Reply& reply, const Effect& effect) {
   return form;
 }
 
-// Looks up a made-up operation, by appending digits to the real values. Returns true if the
-// external system reports that absence in a different way than `reply`, for example as an empty
-// list. `reply` then probably came from a gateway.
+// Tests whether `reply`, a 404 or 410 for the lookup of `effect`, is how the external system
+// reports absence. It looks up a made-up operation, by appending digits to the real values. Returns
+// true if the system reports that absence in a different way, for example as an empty list. `reply`
+// then probably came from a gateway.
 Result<bool> reports_absence_otherwise(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                                        const http::Reply& reply) {
   const Substitutions real = as_text(fillings_of(effect));
@@ -211,7 +212,8 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
 
 void learn_absence(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                    LookupEvidence& evidence) {
-  // Retries skip this extra lookup, so that a slow lookup cannot use up the time of every attempt.
+  // The lookup below records the external system's normal "not found" response. Retries of an
+  // operation skip it, so that a slow lookup cannot use up the time of every attempt.
   if (effect.attempt > 1 || !evidence.find_applied || !evidence.absent_form.empty()) return;
   const auto call = lookup_call(out, effect);
   if (!call) return;
@@ -240,7 +242,8 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
   if (reply != nullptr && is_own_refusal(*reply)) {
     // A 503 with a requested pause counts as a rejection.
     is_declined = wait_asked_by(result).has_value();
-    // An immediate lookup is reliable, because the external system has had no time to finish and
+    // The external system answered 503 without requesting a pause, so the operation is looked up at
+    // once. "Not found" then proves a rejection, because the system has had no time to finish and
     // remove the object.
     if (const auto call = lookup_call(out, effect); call && !is_declined) {
       const auto now = calls.call(*call);
@@ -252,12 +255,13 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
   evidence.failed[effect.key] = {evidence.applied, is_declined};
 }
 
-// A response other than 404 or 410, or one that a `busy` rule matches, is returned to the caller.
-// Otherwise, the response counts as proof of absence in three cases:
+// Looks up an operation, and returns nullopt if the response proves that it is absent. A response
+// other than 404 or 410, or one that a `busy` rule matches, is returned to the caller. Otherwise,
+// the response counts as proof of absence in three cases:
 //
 //   - A configured `missing` rule matches the body.
 //   - The lookup is a search, and the body has the field for its results.
-//   - The evidence shows that the route works, and a second lookup finds nothing either.
+//   - is_routed() finds that no gateway sent the 404, and a second lookup finds nothing either.
 //
 // Before any absence is reported, check_not_removed() tests whether the object may have been
 // removed.

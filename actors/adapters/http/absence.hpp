@@ -31,9 +31,9 @@ struct LookupEvidence {
   // The external system's normal "not found" response, or "" if it is not known yet. It is recorded
   // by a lookup before an operation is sent, and is stored without IDs and times.
   std::string absent_form;
-  // Limits the extra lookups that record `absent_form`. Once an applied operation is known, looking
-  // it up can serve as evidence instead, so the extra lookup is tried only once more. This is true
-  // after that attempt.
+  // True after the one extra lookup that learn_absence() still makes when an applied operation is
+  // known. That lookup tries to record `absent_form`. It is not repeated, because looking up the
+  // applied operation can serve as evidence instead.
   bool has_asked = false;
 
   struct FailedCall {

@@ -26,7 +26,8 @@ bool fits(std::string_view body,
 
 // The rules in [settings.answers]. A category applies if any one of its rules matches.
 struct Answers {
-  // If this is empty, a body that matches no other category is a success.
+  // The rules for a successful response. If there are none, a body that matches no other category
+  // is a success.
   std::vector<BodyPattern> success;
   std::vector<BodyPattern> refused;
   std::vector<BodyPattern> exists;   // The object to be created already exists.

@@ -14,6 +14,7 @@ namespace mainstay::adapters {
 // a dead letter, and the items after it are still read.
 inline constexpr std::string_view incomplete_field = "@mainstay.incomplete";
 
+// Adds the results of the poll's detail requests and the remaining pages of nested lists to `item`.
 // `target` is the path of the request that returned the item. Only temporary failures are returned
 // as errors. A permanent failure sets `incomplete_field` in the item instead.
 Result<void> complete_item(HttpCalls& calls, const HttpPoll& poll, const std::string& target,

@@ -29,7 +29,8 @@ constexpr std::array more_words{"more", "hasmore", "hasnext", "hasnextpage", "mo
 constexpr std::array total_words{"totalcount",    "totalresults", "totalitems",
                                  "totalelements", "totalrecords", "totalrows",
                                  "totalsize",     "recordstotal", "odatacount"};
-// Next to one of these fields, `total` is a number of items. Elsewhere it may be a sum of money.
+// The normalized names of fields that describe paging. Next to one of these, a field named "total"
+// is a number of items. Elsewhere it may be a sum of money.
 constexpr std::array page_words{"page",       "pages",    "pagenum", "pageno",
                                 "pagenumber", "pagesize", "perpage", "limit",
                                 "offset",     "size",     "start",   "currentpage"};
@@ -67,8 +68,8 @@ bool names_something(const Value& value) {
          value.text() != "0";
 }
 
-// Interprets one field of `object`. `word` is its normalized name, and `items` is the number of
-// items read so far.
+// Returns whether one field of a response indicates more items. `word` is the field's normalized
+// name, `object` contains the field, and `items` is the number of items read so far.
 HasMore of_member(const Value& object, const std::string& word, const Value& value,
                   std::size_t items) {
   const bool is_text = value.is(Type::string) || value.is(Type::number);

@@ -21,8 +21,9 @@ struct Further {
   std::string where;  // For `yes`, the JSON pointer or the header that indicates more items.
 };
 
-// `from` and `size` locate the array of items in the body. That array is not examined. `items` is
-// the number of items read so far.
+// Searches the response's headers and body for signs of more items. `from` and `size` locate the
+// array of items in the body. That array is not examined. `items` is the number of items read so
+// far.
 Further further_items(const http::Reply& reply, std::size_t from, std::size_t size,
                       std::size_t items);
 
@@ -41,7 +42,8 @@ struct NestedPage {
   const json::Array* items = nullptr;
   std::string link;
 };
-// Returns nullopt if the response is not such a page, or if it indicates more pages without a link.
+// Extracts the items and the next link from a response that continues `list`. Returns nullopt if
+// the response is not such a page, or if it indicates more pages without a link.
 std::optional<NestedPage> nested_page(const json::Value& response, const NestedList& list);
 
 // Parses a total such as "523", or takes it from a Content-Range such as "items 0-24/523".

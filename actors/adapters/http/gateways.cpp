@@ -32,7 +32,8 @@ bool names_gateway(const http::Reply& reply) {
 bool may_be_no_route(const http::Reply& reply) {
   if (reply.status != 404 && reply.status != 410) return false;
   const std::string_view text = trimmed(reply.body, " \t\r\n");
-  // Any other plain text or HTML is suspect too, unless it is the bare phrase "Not Found".
+  // Besides a known gateway's text, any plain text or HTML may come from a gateway, unless it is
+  // the bare phrase "Not Found".
   return names_gateway(reply) ||
          (!text.empty() && !json::check(text) && lower(text) != "not found");
 }

@@ -82,8 +82,9 @@ bool can_skip(const HttpPoll& poll, const HttpPages::Query& question, const Http
   return poll.ascending && is_page && is_later(earlier(seen, poll.overlap), question.since);
 }
 
-// Handles servers that report local times without a zone. At the end of daylight saving time, an
-// hour repeats, so a change at the second 02:10 sorts before a position at the first 02:50.
+// Moves a poll's saved times (`since` and `seen`) back, for servers that report local times without
+// a zone. At the end of daylight saving time, an hour repeats, so a change at the second 02:10
+// sorts before a position at the first 02:50.
 //
 // During that hour, the position returns to the start of the hour whenever the poll has caught up.
 // It returns one last time when an item with a later time shows that the hour is over, and that
@@ -158,8 +159,9 @@ std::optional<config::Endpoint> HttpAdapter::listens() const {
   return webhook_ ? std::optional{webhook_->endpoint()} : std::nullopt;
 }
 
-// A position is valid only for the server that it came from. If the URL has changed, all items are
-// read again. That is safe whether the server was replaced or only renamed.
+// Parses and validates the saved read position. A position is valid only for the server that it
+// came from. If the URL has changed, all items are read again. That is safe whether the server was
+// replaced or only renamed.
 Result<Value> HttpAdapter::parse_position(const std::string& text) const {
   Value at = text.empty() ? Value::object() : json::parse(text).value_or(Value{});
   const Value* polls = at.find("polls");
@@ -252,8 +254,9 @@ Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, 
   if (page.more) return {};
   if (is_later(piece->since, text_of(state, "seen")))
     state.set("seen", Value::string(piece->since));
-  // Either the pass continues with its next piece, or it ends here. With `skips`, it ends before
-  // its last page, and the same poll continues with a later `since`.
+  // If the list has more items, the next fetch normally continues at `piece->next`. If `skips` is
+  // true, the remaining pages are not requested. The same poll starts another query with a later
+  // `since` instead, which returns those items.
   const bool skips = can_skip(poll, question, *piece, text_of(state, "seen"));
   if (!piece->next.empty() && !skips) {
     state.set("next", Value::string(piece->next));
@@ -365,7 +368,10 @@ Result<std::optional<Value>> HttpAdapter::lookup(const Effect& effect) {
 }
 
 // Checks that the external system is reachable. A rejected request counts as success, because the
-// system has responded. The function first repeats the lookups of unconfirmed operations.
+// system has responded.
+//
+// The function first looks up the operations again whose call succeeded but that no lookup has
+// found yet. For each operation that it finds, it withdraws the notice to the operator.
 Result<void> HttpAdapter::probe() {
   for (const HttpOut& out : options_.out)
     for (std::string& key : confirm_late(*calls_, out, evidence_[out.type]))

@@ -123,7 +123,8 @@ class HttpAdapter final : public integration::Adapter,
   // position stores the last number together with this ID. A number from another object is ignored.
   const std::string boot_;
 
-  // For each type, the last future timestamp that was logged.
+  // For each poll type, the last modification time in the future that was logged. It prevents
+  // repeated warnings.
   std::map<std::string, std::string> future_;
   // The type of the poll that failed last, until that poll has read its whole list again. It is ""
   // otherwise.

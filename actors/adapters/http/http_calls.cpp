@@ -195,7 +195,8 @@ Result<http::Reply> HttpCalls::attempt(http::Call call, bool* sent) {
               "https and that no proxy removes the session cookies");
 }
 
-// If a login is configured, the response to the first attempt leads to one of three cases:
+// Sends a request, and logs in when necessary. If a login is configured, the response to the first
+// attempt leads to one of three cases:
 //
 //   1. It shows no sign of an expired session, and is returned.
 //   2. It is an HTML page or a redirect, and the request is not safe to repeat. The call fails,

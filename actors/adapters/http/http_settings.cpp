@@ -1,5 +1,16 @@
-// Parses and validates the settings of the `http` adapter, and creates the adapter.
-// docs/integration/adapters/http.md describes the settings.
+// Parses and validates the settings of the `http` adapter, and defines make_http_adapter() from
+// http_adapter.hpp. docs/integration/adapters/http.md describes the settings. They are read into
+// these structs:
+//
+//   HttpEndpoint    the external system's URL, credentials and login
+//   HttpPoll        a list to read, or a "detail" request that completes each item of a list
+//   HttpOut         the request for one type of outbound operation, and its "lookup", which
+//                   checks whether the operation was applied
+//   Answers         rules that classify a response body, for example as success or busy
+//   WebhookOptions  the listener for messages that the external system pushes
+//
+// The getters of Settings take a name and a default, and never fail. Settings::wrong() records an
+// error, and Settings::done() returns the first one.
 #include <filesystem>
 #include <set>
 
@@ -71,6 +82,7 @@ class Reader {
     return endpoint;
   }
 
+  // Reads [settings.login] or [settings.oauth], and rejects conflicting kinds of credentials.
   void take_session(Settings& settings, HttpEndpoint& endpoint) const {
     if (auto table = settings.table("login")) {
       endpoint.login = take_login(*table, context_.directory);
@@ -155,6 +167,7 @@ class Reader {
     return answers;
   }
 
+  // Returns the default response rules, overridden by this table's own `answers` table.
   Answers own_answers(Settings& settings) const {
     auto table = settings.table("answers");
     return table ? take_answers(*table, answers_) : answers_;
@@ -174,6 +187,8 @@ class Reader {
     return (poll.path + json::to_text(poll.body)).find(name) != std::string::npos;
   }
 
+  // Reads how the next page of a list is requested. The two OData methods follow links, and supply
+  // defaults for the locations of the items and of the link.
   static void take_paging(Settings& settings, HttpPoll& poll) {
     using Paging = HttpPoll::Paging;
     const std::string paging = settings.choice(
@@ -219,6 +234,7 @@ class Reader {
     return poll;
   }
 
+  // Reads a [[settings.poll.detail]] table, which describes an extra request for each item.
   HttpPoll take_detail(Settings& settings) const {
     HttpPoll detail = take_list(settings);
     detail.is_list = settings.has("items") || settings.has("paging");
@@ -242,6 +258,7 @@ class Reader {
                               lower(poll.path).find("expand") != std::string::npos;
   }
 
+  // Reads whether the items' modification times are really counters, and their UTC offset.
   static void take_since_clock(Settings& settings, HttpPoll& poll) {
     poll.since_is_counter = settings.boolean("since_is_counter", false);
     const std::string text = settings.text("since_offset", "");
@@ -275,6 +292,8 @@ class Reader {
     return poll;
   }
 
+  // Reads [settings.out.read], the request that fetches an object before an operation changes it.
+  // With `if_match` and no such table, the operation's own path is fetched.
   static void take_read(Settings& settings, HttpOut& out) {
     out.if_match = settings.boolean("if_match", false);
     if (auto table = settings.table("read")) {
@@ -301,6 +320,7 @@ class Reader {
     out.lookup_done = take_body_patterns(settings, "lookup_done");
   }
 
+  // Reads one [[settings.out]] table.
   HttpOut take_out(Settings settings, bool idempotent) const {
     HttpOut out;
     out.type = settings.required_text("type");
@@ -378,6 +398,7 @@ class Reader {
     return hook;
   }
 
+  // Reads a webhook's secrets and signature settings. `rules` arrives with the sender's defaults.
   void take_signature(Settings& settings, SignatureRules& rules) const {
     const json::Value* given = settings.value("secret_file");
     const bool several = given != nullptr && given->is(json::Type::array);
@@ -434,6 +455,7 @@ class Reader {
     return hook;
   }
 
+  // Checks the conditions that span several tables.
   static void check(Settings& settings, const HttpAdapterOptions& options) {
     if (options.polls.empty() && options.observes.empty() && options.out.empty() &&
         !options.webhook)

@@ -1,5 +1,9 @@
 // Parses the tables [settings.login] and [settings.oauth] of the `http` adapter, and its header
-// tables. login.hpp declares these functions.
+// tables. login.hpp declares these functions. Both tables produce an HttpLogin, which describes the
+// request that obtains a token or session cookies.
+//
+// The getters of Settings take a name and a default, and never fail. Settings::wrong() records an
+// error for the caller. take_file() reads a file path, relative to `directory`.
 #include <algorithm>
 
 #include "actors/adapters/http/login.hpp"
@@ -11,8 +15,9 @@ namespace {
 
 using json::Value;
 
-// Splits a URL into the login's server and path. A `login.path` that is already set is appended to
-// the URL's path. Otherwise, a trailing slash in the URL is kept, although parse_url() drops it.
+// Reads the URL in the setting `name`, and splits it into `login.server` and `login.path`. A
+// `login.path` that is already set is appended to the URL's path. Otherwise, a trailing slash in
+// the URL is kept, although parse_url() drops it.
 void take_login_url(Settings& settings, std::string_view name, HttpLogin& login) {
   const std::string text = settings.required_text(name);
   auto url = parse_url(text);
@@ -30,6 +35,7 @@ Value take_table(Settings& settings, std::string_view name) {
   return Value::object();
 }
 
+// Reads the settings for the signed JWT with which the OAuth client `client` proves its identity.
 HttpAssertion take_assertion(Settings& settings, const std::string& directory,
                              const std::string& client) {
   HttpAssertion assertion;
@@ -89,6 +95,9 @@ HttpLogin take_login(Settings& settings, const std::string& directory) {
   return login;
 }
 
+// Builds the token request of OAuth 2's client credentials grant. The client authenticates with a
+// secret in the body ("post"), a secret in a Basic header ("basic"), a signed JWT ("jwt") or its
+// TLS certificate ("certificate").
 HttpLogin take_oauth(Settings& settings, const std::string& directory) {
   HttpLogin login;
   take_login_url(settings, "token_url", login);

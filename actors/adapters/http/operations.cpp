@@ -36,14 +36,17 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
-// Beyond this number, the oldest unconfirmed operation is no longer checked, and its notice
+// The most operations that are looked up again because their call succeeded but no lookup has found
+// them yet. Beyond this number, the oldest one is dropped, and the operator's notice about it
 // remains.
 constexpr std::size_t unconfirmed_max = 1'000;
 constexpr std::size_t successes_max = 100;
 constexpr std::size_t wording_bytes_max = 1'024;
 // The time that one call of confirm_late() may spend on lookups.
 constexpr Millis confirming_time{500};
-// The longest delay after which a successful lookup is still attributed to the original call.
+// If a lookup finds an operation within this time after it was sent, the text of the send's
+// response is remembered as meaning success. After a longer time, a person may have entered the
+// data manually.
 constexpr Millis lookup_lag_max{60'000};
 
 // Builds a receipt with the status, the ETag, the Location and the body. The body is stored as
@@ -256,9 +259,10 @@ std::string wording_of(const Value& receipt) {
   return wording;
 }
 
-// Records that a response with this wording means success. Nothing is recorded if the lookup does
-// not use the operation's key, because it may have found another operation. Nothing is recorded
-// after a retry either, because the lookup may have found the result of an earlier attempt.
+// Records that a response with this wording (its text without IDs and times) means success, after a
+// lookup has found the operation. Nothing is recorded if the lookup does not use the operation's
+// key, because it may have found another operation. Nothing is recorded after a retry either,
+// because the lookup may have found the result of an earlier attempt.
 void learn_success(const HttpOut& out, const Effect& effect, const std::string& wording,
                    LookupEvidence& evidence) {
   if (wording.empty() || !looks_up_key(out) || effect.attempt > 1) return;
@@ -324,7 +328,7 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
   return calls.together([&] { return send_in_time(calls, out, effect); });
 }
 
-// The steps are:
+// Sends an operation whose type has a lookup (a request that checks whether it was applied):
 //
 //   1. learn_absence() may look the operation up before it is sent, to record the external
 //      system's normal "not found" response in `evidence.absent_form`.

@@ -131,7 +131,8 @@ constexpr std::uint64_t empty_pages_max = 1'000;
 
 }  // namespace
 
-// The parsed form of a page's mark. `link` is its path, if any, and `state` holds its JSON fields.
+// The parsed form of a mark, which is the text that identifies a page in the read position. `link`
+// is the page's path, if any, and `state` holds JSON fields such as the page number or offset.
 struct HttpPages::Mark {
   explicit Mark(const std::string& text) : link{text.starts_with('{') ? "" : text} {
     if (link.empty() && !text.empty()) state = json::parse(text).value_or(Value{});
@@ -142,7 +143,7 @@ struct HttpPages::Mark {
   std::uint64_t page_size(const HttpPoll& poll) const {
     return is_first() ? poll.page_size : number("size", 0);
   }
-  // Returns the mark's text without the fields that only step_back() needs.
+  // Returns the mark's text without the fields about the previous page, which step_back() uses.
   std::string plain() const {
     if (!link.empty() || is_first()) return link;
     Value rest = state;
@@ -200,8 +201,8 @@ Result<HttpPages::Request> HttpPages::request(const HttpPoll& poll, const Query&
 Result<HttpPages::Answer> HttpPages::ask(const HttpPoll& poll, const Request& request) {
   Answer answer;
   TRY_ASSIGN(answer.reply, calls_.call(request.call));
-  // A 404 ends the list only if a second request also gets it, and step_back() still finds the
-  // previous page.
+  // The page number may be past the end of the list. A 404 ends the list only if a second request
+  // also gets it, and if step_back() then still finds the previous page.
   if (answer.reply.status == 404 && request.may_be_past_end) {
     TRY_ASSIGN(answer.reply, calls_.call(request.call));
   }
@@ -243,7 +244,8 @@ Result<HttpPages::Answer> HttpPages::ask_page(const HttpPoll& poll, const Query&
                                               Mark& mark, Request& asked) {
   auto answer = ask(poll, asked);
   const std::uint64_t size = mark.number("most", 0);
-  // Only the second page has the offset `size` - 1, which is the last row of the first page.
+  // With offset paging, the second page starts at the first page's last row (offset `size` - 1). If
+  // the server has rejected exactly that request, it is repeated with the offset `size`.
   if (answer || answer.error().code != Errc::invalid_argument || !poll.group_by.empty() ||
       size != mark.number("offset", 0) + 1)
     return answer;
@@ -298,7 +300,8 @@ Result<bool> HttpPages::step_back(const HttpPoll& poll, const Query& question, M
     asked = std::move(again);
     return true;
   }
-  // An insertion has pushed items that were already read onto this page.
+  // `last` is the ID of the last item that was read. If it has moved from the previous page to this
+  // one, an insertion has pushed it here, and reading continues after it.
   const auto pushed = end ? std::nullopt : end_of_item(poll, open.answer.array(), last);
   if (!pushed || !has_more(open.answer, *pushed)) return order_changed(asked.name);
   open.begin = *pushed;
@@ -332,15 +335,16 @@ Result<void> HttpPages::open(const HttpPoll& poll, const Query& question, const 
   if (overlaps || !poll.group_by.empty()) TRY(cut_rows(poll, question, mark, opened));
   if (question.checks_shifts)
     opened.next = with_anchor(poll, mark, opened, shifted ? shifts + 1 : 0);
-  // The list's ETag says nothing about the responses of detail requests.
+  // The list's ETag is not kept if the items need detail requests, which it does not cover.
   if (mark.is_first() && opened.next.empty() && poll.details.empty())
     opened.etag = opened.answer.reply.headers.find("ETag").value_or("");
   open_ = std::move(opened);
   open_before_ = content;
   if (shifted) return {};
-  // Brent's algorithm (1980) detects a cycle of any length while storing only one address.
+  // Remembers one earlier request in `milestone_`, to detect links that form a loop. This is
+  // Brent's algorithm (1980), which finds a cycle of any length. `steps_` counts the pages so far.
   if (!again) steps_ = mark.is_first() ? 1 : steps_ + 1;
-  // The milestone moves whenever the page count is a power of two.
+  // The remembered request is replaced whenever the page count is a power of two.
   if (!again && (steps_ & (steps_ - 1)) == 0) milestone_ = address;
   return {};
 }
@@ -562,8 +566,10 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
   return {};
 }
 
-// `at` is a page's mark. In the middle of a page, it is "@<boot_>/<number_>/<byte offset> <mark>".
-// The offset is used only if this object still has that page open.
+// Returns the next batch of items from the position `at`. At the start of a page, `at` is the
+// page's mark (the text that identifies it). In the middle of a page, it is
+// "@<boot_>/<number_>/<byte offset> <mark>". The first two parts identify this object and its open
+// page. The offset is used only if they still match.
 Result<HttpPages::Piece> HttpPages::read(const HttpPoll& poll, const Query& question,
                                          const std::string& at, std::size_t messages_max) {
   const bool within = at.starts_with('@');

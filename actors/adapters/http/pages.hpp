@@ -75,8 +75,10 @@ struct HttpPoll {
   // placeholder instead.
   std::string parameter;
   std::uint64_t first_page = 1;
-  bool only_first = false;      // Reads only the first page.
-  std::uint64_t page_size = 0;  // If set, offsets are multiples of it, and pages do not overlap.
+  bool only_first = false;  // Reads only the first page.
+  // The number of items per page for offset paging, or 0. If it is set, offsets are multiples of
+  // it, and pages do not overlap.
+  std::uint64_t page_size = 0;
 
   bool follows_nested = true;     // Lists inside an item are read to their end.
   std::vector<HttpPoll> details;  // The requests that complete each item.
@@ -170,7 +172,9 @@ class HttpPages {
     Request request = {};
     WallTime now = {};
     std::optional<HighWater> since = {};
-    std::string counter = {};  // Replaces `since` if HttpPoll::since_is_counter is set.
+    // The greatest `since_field` value so far, if HttpPoll::since_is_counter is set. `since` is
+    // then unused.
+    std::string counter = {};
     std::string etag = {};
     // The content hash for each ID on this page whose item has no version field. It reveals two
     // different items with the same ID.

@@ -182,8 +182,10 @@ json::Array query_results_in(const Value& found,
   return results_in(found, may_be_one_object(found, identifies));
 }
 
-// Returns true if an echo of the request could satisfy every entry of `lookup_match`. That is the
-// case if each expected value occurs in the filter, and no pointer leads into a list.
+// Returns true if a server that only echoes the request could satisfy every entry of
+// `lookup_match`, the setting that pairs response fields with expected values. That is the case if
+// each expected value occurs in `filter` (the lookup's query and body), and no pointer leads into a
+// list.
 bool may_match_an_echo(const HttpOut& out, std::string_view filter) {
   return std::ranges::all_of(out.lookup_match, [filter](const auto& match) {
     const bool is_in_list = match.first.find("/0/") != std::string::npos;
@@ -203,8 +205,9 @@ bool addresses_one(std::string_view path, std::string_view filter, bool got_list
   if (has(path, "{key}")) return true;
   if (has(filter, "{key}") || !has_value(path)) return false;
   if (!got_list) return true;
-  // The response is a list. It describes one object only if the filter has no values and the path
-  // ends with the placeholder. For example, /orders/{subject}/shipments lists several objects.
+  // The response is a list. It describes one object only if the query and body (`filter`) use no
+  // values of the operation, and the path ends with the placeholder. For example,
+  // /orders/{subject}/shipments lists several objects.
   const std::string_view rest = path.substr(path.rfind('}'));
   return !has_value(filter) && rest.find('/') >= rest.size() - 1;
 }

@@ -179,7 +179,8 @@ Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::stri
     TRY_ASSIGN(const Value row, document_of(poll, *item));
     const std::string group = group_of(poll, row);
     const std::size_t index = cut.rows++;
-    // Skips the anchor. With `group_by`, all rows of the anchor's group are skipped.
+    // Skips the anchor, which is the last row that was read from the previous page. With
+    // `group_by`, all rows of the anchor's group are skipped.
     if (!past_anchor && group == anchor && (grouped || !found)) {
       found = true;
       cut.begin = cut.end = items.at();

@@ -49,8 +49,9 @@ struct Cut {
   std::size_t overlap = 0;  // The index of the row at which the next page must start.
   std::string anchor;       // The result of group_of() for that row.
 };
-// `anchor` is Cut::anchor from the previous page, or "" for the first page. Errors:
-// invalid_argument if rows have moved, or if the rows of a group are not adjacent.
+// Determines which rows of a page to read, and where the next page must start. `anchor` is
+// Cut::anchor from the previous page, or "" for the first page. Errors: invalid_argument if rows
+// have moved, or if the rows of a group are not adjacent.
 Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::string& anchor);
 
 }  // namespace mainstay::adapters

@@ -13,8 +13,8 @@
 
 namespace mainstay::adapters {
 
-// Errors: invalid_argument for a time in a format that cannot be sorted, such as 31.12.2026. Any
-// other text is accepted as a sortable token.
+// Checks that a "since" value can be sorted. Errors: invalid_argument for a time in a format that
+// cannot be sorted, such as 31.12.2026. Any other text is accepted as a sortable token.
 Result<void> check_since(const std::string& since);
 
 // Returns true if `a` is later than `b`. Times are compared as instants, numbers by value, and all
@@ -53,12 +53,13 @@ class HighWater {
  private:
   // Returns how far the value lies in the future, or nullopt if it is not a time.
   std::optional<Millis> ahead(const std::string& since) const;
-  // Returns true if `left_out_` is really a large counter instead of a future time.
+  // Returns true if the greatest ignored value is really a large counter instead of a future time.
   bool left_out_is_counter() const;
 
   std::int64_t now_millis_;
   std::chrono::seconds offset_;
-  // True if some number was plausible as a past Unix time.
+  // True if some added value was a number that is plausible as a past Unix time. Only then are
+  // larger numbers taken for future times instead of counters.
   bool has_unix_times_ = false;
   // The greatest value that is not in the future, and the greatest value that is.
   std::string past_;

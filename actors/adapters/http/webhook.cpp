@@ -119,8 +119,8 @@ void Webhook::expire() {
           503, "the cluster has not yet confirmed that it stored the message. Retry the request"));
       each.responder.reset();
     }
-    // A timed-out message that take() has returned is kept, because it may still be committed. The
-    // others are dropped, and their senders retry.
+    // Removes the messages whose requests have timed out, because their senders retry. A message
+    // that take() has already passed to the hub is kept, because it may still be committed.
     const auto gone = [this](const Waiting& each) {
       return !each.responder && each.taken.number > given_;
     };

@@ -70,14 +70,15 @@ void forget_idle_series(SeriesStates& series, std::vector<std::string>* unsaved)
 constexpr std::string_view rollback_node_prefix = "#counters:";
 constexpr std::size_t rollback_node_bytes_max = 64 * 1024;
 
-// Returns the name of that fake node, or "" if no series needs it.
+// Returns the name of a fake edge node that carries the counter states through a rollback to
+// release 0.5 (see above). Returns "" if no series needs it.
 std::string rollback_node_of(const SeriesStates& states) {
   json::Value kept = json::Value::object();
   std::size_t bytes = 0;
   for (const auto& [name, state] : states) {
     const auto series = CounterSeries::parse(state);
-    // Release 0.5 files its counts under the session of the current connection. A series that uses
-    // another session has separate totals, which that release does not touch.
+    // Release 0.5 files its counts under the session of the current connection. If the series keeps
+    // its totals under another session, that release does not touch them, so it is not stored here.
     if (!series || !series->exceeds_readings() || series->session() != series->connection) continue;
     bytes += name.size() + json::to_text(state).size();
     if (bytes > rollback_node_bytes_max) break;
@@ -201,7 +202,8 @@ std::vector<Acknowledgement> Arrivals::acknowledge(
   while (!waiting_.empty() && waiting_.front().number <= taken(position)) {
     Entry entry = std::move(waiting_.front());
     waiting_.pop_front();
-    // Reports with the same ID and version can differ in content, so the body's hash is compared.
+    // A message that was stored only in part gets no acknowledgement, so that its sender keeps it.
+    // It is recognized by its body's hash, because reports with the same ID and version can differ.
     if (!entry.acknowledgement.topic.empty() &&
         !truncated.body_hashes.contains(hex_of(xxh3_128(entry.message.body))))
       all.push_back(std::move(entry.acknowledgement));

@@ -22,8 +22,8 @@ namespace mainstay::adapters::mqtt {
 
 // The serialized state of each CounterSeries (counter_series.hpp), by name.
 using SeriesStates = std::map<std::string, json::Value>;
-// The size limit for the series in a position, which must fit into one record. The series that
-// changed most recently are kept.
+// The size limit for the counter states that the read position stores. The position must fit into
+// one record. Beyond this size, only the states that changed most recently are kept.
 inline constexpr std::size_t series_bytes_max = 400 * 1024;
 
 // The state of a counter series after one message. It is committed together with the message.

@@ -124,7 +124,8 @@ void CounterDoubts::judge_corrections(const CounterStep& step, std::vector<Notic
                      "Map 'cumulative' and 'extension.corrected' as the example does"});
 }
 
-// Pieces that are made without an order go to the next order, unless the counter is cleared first.
+// Raises a notice when the machine makes pieces while it has no order. The notice is withdrawn when
+// the next order starts and gets these pieces. It remains if the counter is cleared first.
 void CounterDoubts::judge_unassigned(const CounterStep& step, const CounterSeries& series,
                                      std::vector<Notice>& notices) {
   if (!last_ || last_->order != no_order) return;
@@ -181,8 +182,9 @@ std::optional<integration::RawMessage> CounterDoubts::judge(const CounterStep& s
                                                             const CounterSeries& series,
                                                             std::vector<Notice>& notices) {
   bool needs_kind = !step.is_declared && may_be_final(step, series, notices);
-  // After a failover, `peak_` is lost, so an upper bound replaces it. That is the current sum plus
-  // all downward corrections. corrected() holds twice their total, so it is multiplied by 0.5.
+  // `peak_` is the sum of the readings before a downward correction that the mapping has ignored.
+  // It is lost in a failover, so the first reading replaces it with an upper bound: the current sum
+  // plus all downward corrections. corrected() holds twice their total, so it is multiplied by 0.5.
   if (!last_ && step.loses_corrections && !series.corrected().is_zero()) {
     const Decimal falls = series.corrected().times(Decimal{5, 1}).value_or(series.corrected());
     if (const auto peak = sum_of_readings(step.readings).plus(falls)) peak_ = *peak;

@@ -265,8 +265,8 @@ void CounterSeries::forget_oldest_context() {
         return orders_.contains(a.first) && order_in(a.first) == order_in(b.first);
       });
   if (oldest == earlier_.end()) oldest = earlier_.begin();
-  // If the dropped context returns, its totals could repeat earlier ones unnoticed. Raising
-  // `returns_` gives their messages another version.
+  // If the dropped context returns, its totals could repeat earlier ones and be dropped as
+  // duplicates. `returns_` is part of the message version, so raising it prevents that.
   ++returns_;
   if (oldest->first != context_) orders_.erase(oldest->first);
   earlier_.erase(oldest);
@@ -310,8 +310,8 @@ void CounterSeries::enter(const std::string& context, const CounterReadings& rea
   if (earlier_.size() > earlier_contexts_max) forget_oldest_context();
 }
 
-// Returns true if any counter has returned from a dropout. That also counts as evidence for the
-// other counters that return with it.
+// Returns true if any counter has returned from 0 to about its earlier value. The 0 was then a
+// missing value (a dropout) and not a reset, also for the other counters that return with it.
 bool CounterSeries::ends_dropout(const CounterReadings& readings) const {
   return std::any_of(readings.begin(), readings.end(), [this](const auto& one) {
     const auto count = counts_.find(one.first);
@@ -395,7 +395,8 @@ std::vector<CounterJump> CounterSeries::advance(const std::string& context,
   return jumps;
 }
 
-// Records a downward correction. The fall is added twice, as corrected() explains.
+// Records a downward correction. `corrected_` grows by twice the fall, so that the total plus
+// `corrected_` rises and the hub sees the lower total as the newer update.
 CounterJump CounterSeries::correct(const std::string& counter, const Decimal& from,
                                    const Decimal& to) {
   ++returns_;
@@ -443,7 +444,7 @@ void CounterSeries::share_reset(const std::string& context, const std::string& o
   const auto highest = highest_count();
   if (highest == counts_.end() || !stays_in(context, order) || highest->second.carried) return;
   // `proof` is the reading of the highest counter. It proves a reset if it is positive and has
-  // fallen, either to half or less or after a bridged 0.
+  // fallen, either to half or less or directly after a 0 that bridge_zeros() replaced.
   const auto proof = readings.find(highest->first);
   if (proof == readings.end() || proof->second.value <= Decimal{} || !falls({*proof}) ||
       !(is_bridged(proof->first) || is_half_or_less(proof->second.value, highest->second.value)))
@@ -461,7 +462,8 @@ void CounterSeries::bridge_zeros(const std::string& context, const std::string& 
   const bool is_same_order = stays_in(context, order);
   const auto highest = highest_count();
   // `proof` is the reading of the highest counter, which decides whether the machine was reset.
-  // While it reads 0, a bridged counter that shows its old value again remains bridged.
+  // `bridged_` holds the counters whose 0 was replaced by their last value. While `proof` reads 0,
+  // such a counter stays in that set even if it shows its old value again.
   const auto proof = highest == counts_.end() ? readings.end() : readings.find(highest->first);
   const bool awaits_proof =
       is_same_order && proof != readings.end() && proof->second.value.is_zero();

@@ -79,7 +79,8 @@ class CounterSeries {
   // machine is returning to `order` after working on another order.
   bool resumes(const std::string& order);
   // If the highest counter shows that the machine was reset, this also treats the other counters as
-  // reset if they read 0 or are bridged. Call it before bridge_zeros().
+  // reset if they read 0, or if bridge_zeros() replaced their last 0. Call it before
+  // bridge_zeros().
   void share_reset(const std::string& context, const std::string& order,
                    const CounterReadings& readings);
   // Replaces each 0 with the counter's last value, unless a change of order explains the 0. The
@@ -149,7 +150,8 @@ class CounterSeries {
   // Switches to another context. For each counter, it decides whether the count continues, restarts
   // or resumes an earlier count.
   void enter(const std::string& context, const CounterReadings& readings, const std::string& order);
-  // Drops one entry of `earlier_`, preferably a context whose order has another entry.
+  // Drops the saved counts of one earlier job (context). It prefers a context whose order has
+  // another entry in `earlier_`.
   void forget_oldest_context();
   Counts::const_iterator highest_count() const;
   // Records a downward correction in `corrected_` and `returns_`, and returns its jump.
@@ -161,7 +163,8 @@ class CounterSeries {
   // At a change of order, subtracts the previous order's pieces that the counter still includes.
   // Returns false if there is nothing to subtract.
   bool inherit(const std::string& counter, const CounterReading& reading, bool had_order);
-  // Returns true if the first change after inherit() shows that the inherited value was only stale.
+  // Returns true if the counter's first change after a change of order shows that its old value was
+  // only stale, so that it must no longer be subtracted.
   bool ends_inheritance(const std::string& counter, const CounterReading& reading) const;
   // Returns the offset with which a counter continues an earlier order's total, or 0 if the machine
   // has not worked on this order before.

@@ -243,8 +243,8 @@ std::optional<integration::Notice> gap_before(const CounterStep& step, const Cou
         "counter_changeover", step.label,
         "the machine changed to this order while the adapter got no readings. Check the total of "
         "its previous order, which may lack the last pieces"};
-  // `unseen` keeps the readings in which a fall may hide lost pieces. It omits bridged counters,
-  // and with `is_watched` also the counters that read 0.
+  // `unseen` keeps the readings in which a fall may hide lost pieces. It omits the counters whose
+  // last 0 was replaced by their previous value, and with `is_watched` also those that read 0.
   CounterReadings unseen = step.readings;
   std::erase_if(unseen, [&](const auto& one) {
     return series.is_bridged(one.first) || (is_watched && one.second.value.is_zero());
@@ -357,10 +357,10 @@ void Counters::follow_history(const std::string& name, SparkplugEvent& event,
   add_offsets(series, rule, readings, event);
 }
 
-// The steps are:
+// Updates a machine's counter series with one event. Returns true if its totals start anew:
 //   1. If the machine has no series, create it and return.
 //   2. After a birth, report counts that may have been lost while no readings arrived.
-//   3. If the rule declares the kind of counter, bridge readings of 0.
+//   3. If the rule declares the kind of counter, replace each 0 with the last value.
 //   4. If the counts are final, store them as they are and return.
 //   5. If the edge node has reconnected and the machine has restarted, start another series.
 //   6. Otherwise, advance the series and log each irregular change.
@@ -379,12 +379,13 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
   CounterSeries& series = known->second;
   const bool is_birth = event.kind == SparkplugEvent::Kind::birth;
   if (is_birth) history_.insert_or_assign(name, series);
-  // The settings declare a reset, by a reconnection or by a session metric in a changed context. A
-  // 0 is then real, and is not bridged.
+  // The counters were certainly reset if the node has reconnected under resets = "on_connect", or
+  // if the rule has a session metric and the context has changed. A 0 is then not replaced.
   const bool is_reset =
       (rule.resets == CounterResets::on_connect && series.connection != event.session) ||
       (event.metrics.contains(rule.session) && !series.is_in(context));
-  // `doubts_` is not saved, so an entry shows that this adapter instance has seen the machine.
+  // Reports counts that may have been lost before this birth message. `doubts_` is held only in
+  // memory, so an entry in it shows that this adapter instance has seen the machine before.
   if (is_birth && !step.is_final)
     if (auto gap = gap_before(step, series, context,
                               doubts_.contains(name) && series.connection != event.session))
@@ -472,8 +473,8 @@ void Counters::count(const SparkplugEvent& whole, std::size_t rule_number, Count
   std::string suffix = rule_suffix(rule_number);
   const std::string name = rule.type + suffix + " " + event.path;
   const std::string obstacle = obstacle_of(event, rule);
-  // A skipped live reading is harmless once the next one arrives, so its notice is withdrawn then.
-  // Skipped history is lost, so its notice is never withdrawn.
+  // Reports why the machine is not counted. For a live reading, the notice is withdrawn when the
+  // next usable reading arrives. Skipped historical values are lost, so their notice stays.
   if (!event.historical || !obstacle.empty())
     report_uncounted(event.historical ? name + " (history)" : name, obstacle, counted);
   if (!obstacle.empty()) return;

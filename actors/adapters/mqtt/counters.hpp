@@ -61,7 +61,8 @@ class Counters {
                       Counted& counted);
   // Reports why a machine is not counted. An empty `why` withdraws the notice.
   void report_uncounted(const std::string& machine, std::string why, Counted& counted);
-  // Replaces add_up() for a historical event, and leaves the saved series unchanged.
+  // Adjusts the readings of a historical event, which a node measured while it was disconnected. It
+  // is called instead of add_up(), and leaves the saved series unchanged.
   void follow_history(const std::string& name, SparkplugEvent& event, const CounterRule& rule);
   // Returns the identifier of the event's order, `no_order` if the counts go to no record, or "" if
   // the order is unknown.
@@ -80,7 +81,8 @@ class Counters {
   std::set<std::string> correcting_;
   // For each series, the object that reports totals that depend on a guess.
   std::map<std::string, CounterDoubts> doubts_;
-  // The last reason that was reported for each machine.
+  // For each machine, the last reported reason why its production is not counted, or "" if it is
+  // counted. It prevents repeated notices.
   std::map<std::string, std::string> uncounted_;
   // A cache of each series' last context and the order that it maps to.
   std::map<std::string, std::pair<std::string, std::string>> orders_;

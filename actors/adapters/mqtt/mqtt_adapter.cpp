@@ -150,7 +150,8 @@ class MqttAdapter final : public Adapter,
   TruncatedMessages truncated_;
   MappingsByType mappings_;
   ArrivalPosition fetched_;  // The position that was passed to the last fetch.
-  // The next fetch collects messages until this time (see `small_position_bytes`).
+  // When the read position is large, the next fetch keeps collecting messages until this time, so
+  // that the position is rewritten less often.
   MonotonicTime collect_until_{};
   // The acknowledgements of committed reports that the broker has not confirmed yet.
   std::vector<Acknowledgement> to_publish_;
@@ -194,8 +195,8 @@ void MqttAdapter::announce_online() {
              sent.error().message);
 }
 
-// A broker publishes the will only after an unclean disconnect, so this publishes the offline state
-// explicitly.
+// Publishes that the adapter is going offline. The broker does this by itself (with the MQTT will)
+// only after an unclean disconnect.
 void MqttAdapter::announce_offline() {
   if (settings_.host_id.empty() || !source_ || !source_->connected()) return;
   const MqttMessage offline = state_.offline(wall_ms());
@@ -368,7 +369,8 @@ Result<void> MqttAdapter::acknowledge(const std::string& position) {
   return publish_acknowledgements();
 }
 
-// A lost acknowledgement is harmless, because the sender repeats its report.
+// Tells the senders of production reports that their reports are committed. A lost acknowledgement
+// is harmless, because the sender repeats its report.
 Result<void> MqttAdapter::publish_acknowledgements() {
   if (to_publish_.empty()) return {};
   if (!source_ || !source_->connected())
@@ -424,7 +426,8 @@ Result<json::Value> MqttAdapter::ask(const std::string& topic, const std::string
   calls_->run(sys::monotonic_now() + wait, [this, &answer_topic, &name, &value, &answer, is_query] {
     for (auto& received = calls_->received(); !received.empty(); received.pop_front()) {
       auto candidate = json::parse(received.front().payload);
-      // Skips a late response to an earlier status query, which does not refer to this job.
+      // The status "unknown" is a response to a status query. While waiting for the response to the
+      // operation itself, it can only be a late response to an earlier query, so it is skipped.
       if (!is_query && candidate && text_of(*candidate, "status") == "unknown") continue;
       if (received.front().topic == answer_topic && candidate && text_of(*candidate, name) == value)
         answer = std::move(*candidate);

@@ -94,7 +94,8 @@ struct MqttSettings {
   std::vector<ListRule> lists;
 };
 
-// Errors: invalid_argument, with a message that names the setting and the expected value.
+// Parses and validates the adapter's settings. Errors: invalid_argument, with a message that names
+// the setting and the expected value.
 Result<MqttSettings> read_settings(const integration::AdapterContext& context);
 
 }  // namespace mainstay::adapters::mqtt

@@ -23,7 +23,8 @@ namespace {
 constexpr std::uint64_t sequence_size = 256;
 // The most sessions that are remembered per node, to assign historical values to them.
 constexpr std::size_t sessions_max = 16;
-// After this many ineffective rebirth requests, the pause doubles each time, up to a limit.
+// After this many rebirth requests (requests to resend the full state) without effect, the pause
+// between requests doubles each time, up to `rebirth_slowdown_max` times the configured pause.
 constexpr unsigned prompt_requests_max = 5;
 constexpr int rebirth_slowdown_max = 32;
 
@@ -202,7 +203,8 @@ void SparkplugHost::name_birth(const SparkplugTopic& topic, const std::vector<Me
     const NamedMetric one = member_of(parent, metric);
     if (metric.alias) {
       device.aliases.insert_or_assign({parent.name, *metric.alias}, one.name);
-      // A member may also be sent without its template instance.
+      // A data message may also send a member of a template without the enclosing instance, so the
+      // alias is recorded at the top level too.
       device.aliases.try_emplace({"", *metric.alias}, one.name);
     }
     if (one.name.empty()) {
@@ -226,7 +228,8 @@ bool SparkplugHost::name_data(const SparkplugTopic& topic, const std::vector<Met
     NamedMetric one = member_of(parent, metric);
     if (const auto alias = device.aliases.find({parent.name, metric.alias.value_or(0)});
         one.name.empty() && metric.alias && alias != device.aliases.end()) {
-      if (alias->second.empty()) continue;  // name_birth() has reported this metric.
+      // The birth gave this metric no name, which name_birth() has reported.
+      if (alias->second.empty()) continue;
       one.name = alias->second;
     }
     if (!device.metrics.contains(one.name)) {
@@ -353,7 +356,8 @@ const SparkplugHost::MetricValue* SparkplugHost::value_at(const Device& device,
   return found;
 }
 
-// Applies current readings to the device, and returns one data event for each step.
+// Applies current readings to the device, and returns one data event for each of the consecutive
+// states into which steps_of() splits them.
 std::vector<SparkplugEvent> SparkplugHost::present_events(const SparkplugTopic& topic,
                                                           const Payload& payload, Device& device,
                                                           const Readings& readings) const {

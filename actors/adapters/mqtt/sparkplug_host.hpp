@@ -120,7 +120,8 @@ class SparkplugHost {
     bool awaits_birth = false;  // No birth has arrived since the last request.
     // The node sent its death message while a rebirth request was unanswered.
     bool died_on_request = false;
-    // The value for SparkplugEvent::resumes.
+    // The previous session, if the node ended it only because a rebirth was requested. It is copied
+    // to SparkplugEvent::resumes.
     std::optional<Session> resumes;
   };
   // A metric with its full name, such as "Press/Count/Good" for the member of a template.
@@ -149,7 +150,8 @@ class SparkplugHost {
   static NamedMetric member_of(const NamedMetric& parent, const Metric& metric);
   // Splits a message's readings into consecutive states of the device.
   static std::vector<Step> steps_of(const Readings& readings);
-  // remember() stores a value in `device.earlier`, and value_at() finds the value at a past time.
+  // remember() stores a metric's previous value in `device.earlier`. value_at() returns a metric's
+  // value at a past time, or nullptr if it is unknown.
   static void remember(Device& device, const std::string& name, const MetricValue& value);
   static const MetricValue* value_at(const Device& device, const std::string& name,
                                      std::uint64_t time);

@@ -14,8 +14,8 @@ namespace mainstay::adapters::odbc {
 
 namespace {
 
-// The extra wait beyond a timeout. The server cancels a slow statement itself, so a longer silence
-// means that the connection is dead.
+// How long the adapter waits for the driver beyond the configured timeout. The server cancels a
+// slow statement itself, so a longer silence means that the connection is dead.
 constexpr Millis answer_grace{1000};
 constexpr Millis disconnect_wait{1000};
 constexpr std::size_t abandoned_max = 8;

@@ -40,8 +40,9 @@ Dialect mysql_dialect() {
   dialect.call = "call {name}({parameters})";
   dialect.lock = "select get_lock(?, @@lock_wait_timeout)";
   dialect.unlock = "select release_lock(?)";
-  // Reports FLOAT as "real", and the precision of time types. `wanted` is the procedure's name
-  // without quotes, optionally with its schema.
+  // This query returns the type of each parameter of a procedure. It reports FLOAT as "real", and
+  // includes the precision of time types. `wanted` is the procedure's name without quotes,
+  // optionally with its schema.
   dialect.parameter_types =
       "select case when data_type in ('datetime', 'timestamp', 'time') then concat(data_type, '(', "
       "datetime_precision, ')') when data_type = 'float' then replace(dtd_identifier, 'float', "
@@ -55,7 +56,7 @@ Dialect mysql_dialect() {
       "e.engine = t.engine, (select replace(?, '`', '') as wanted) w where e.transactions = 'NO' "
       "and t.table_name = substring_index(wanted, '.', -1) and t.table_schema = if(instr(wanted, "
       "'.'), substring_index(wanted, '.', 1), database())";
-  // The numbers mean:
+  // These MySQL error numbers mark temporary failures:
   //   1021, 1114        The disk or table is full.
   //   1040, 1047, 1053  The server has too many connections, is not ready or is shutting down.
   //   1205, 1213        A lock wait timed out, or a deadlock occurred.

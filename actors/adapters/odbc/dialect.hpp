@@ -32,7 +32,7 @@ struct Dialect {
   bool pads_parameters = true;
   // A stored procedure can commit the caller's transaction.
   bool procedures_may_commit = true;
-  // An expression that shows how the column {0} would store a text, which is passed as the
+  // An SQL expression that shows how the column {0} would store a text, which is passed as the
   // parameter "?". The caller compares the result with the text to detect lost characters. The
   // expression is an aggregate, so it gives a result without reading any row. It is set only for
   // databases that silently replace unsupported characters.

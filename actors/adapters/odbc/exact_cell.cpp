@@ -111,8 +111,8 @@ Result<Cell> exact_cell(Connection& connection, const std::string& target, Colum
   return in_session_zone(connection, target, column, exact);
 }
 
-// Tries rounding and truncating the written number to 0, 1, 2, ... decimals. If no result equals
-// the stored number, the difference is assumed to be a trigger's deliberate change.
+// Returns true if the stored number is the written number, rounded or truncated to 0, 1, 2, ...
+// decimals. Any other difference is assumed to be a trigger's deliberate change.
 bool was_rounded(const Column& column, const Cell& stored, const Cell& written) {
   if ((column.kind != Kind::number && column.kind != Kind::real) || !stored || !written)
     return false;

@@ -24,9 +24,10 @@ bool is_object_name(std::string_view name) {
     if (c == '"' || c == '`' || c == '[') {
       at = name.find(c == '[' ? ']' : c, at + 1);
       if (at == std::string_view::npos) return false;
-      // Bytes with the high bit set belong to non-ASCII characters, which are allowed.
     } else if (!is_alphanumeric(c) && (static_cast<unsigned char>(c) & 0x80U) == 0 &&
                std::string_view{"_$#@."}.find(c) == std::string_view::npos) {
+      // The character is not allowed in an unquoted name. Bytes with the high bit set belong to
+      // non-ASCII characters, which are allowed.
       return false;
     }
   }
@@ -129,8 +130,8 @@ Poll read_poll(Settings& from) {
   return poll;
 }
 
-// Validates a source. A column of a line table (`in_line`) may also use "$id", or the name of a
-// field of the array item.
+// Validates a source, which is the text that says where a column's value comes from. A column of a
+// table of line items (`in_line`) may also use "$id", or the name of a field of the array item.
 void check_source(Settings& from, std::string_view setting, const std::string& source,
                   bool in_line) {
   if (source == "$key" || source == "$subject" || source == "$document") return;
@@ -208,6 +209,8 @@ Sources columns_from(Sources columns, const Sources& header) {
   return columns;
 }
 
+// Reads the setting `replace`, which names the columns that identify a document's row, so that a
+// later revision of the document updates that row.
 void read_replacement(Settings& from, Write& write) {
   for (const std::string& name : take_list(from, "replace")) {
     const auto column = std::ranges::find_if(

@@ -101,14 +101,17 @@ struct Write {
 
 struct OdbcSettings {
   ConnectionOptions connection;
-  std::string marker_name;  // The name from which the IDs of markers and locks are derived.
+  // The name from which the IDs of locks and of the rows in marker tables are derived. It defaults
+  // to the adapter's name.
+  std::string marker_name;
   std::vector<Poll> polls;
   std::vector<Write> writes;
   // Pairs of a kind of object and the query that lists it for reconciliation.
   std::vector<std::pair<std::string, std::string>> observe;
 };
 
-// Errors: invalid_argument, with a message that names the setting and the expected value.
+// Parses and validates the adapter's settings. Errors: invalid_argument, with a message that names
+// the setting and the expected value.
 Result<OdbcSettings> read_settings(const integration::AdapterContext& context);
 
 }  // namespace mainstay::adapters::odbc

@@ -1,6 +1,9 @@
 // Converts a PollPosition to and from JSON. Each function named *_value() writes one struct, and
-// the matching *_in() reads it. The JSON fields mirror the struct's members, which window.hpp
-// explains for Window. Small structs are stored as arrays of strings, and counts as strings.
+// the matching *_in() reads it. The JSON fields mirror the struct's members. Small structs are
+// stored as arrays of strings, and counts as strings.
+//
+// A Window (window.hpp) holds the version or time at which reading starts, together with the facts
+// about the table from which that start is computed and checked. This file only copies its fields.
 #include "actors/adapters/odbc/poll_position.hpp"
 
 #include <charconv>
@@ -72,8 +75,9 @@ TablePosition table_in(const Value& value) {
   return table;
 }
 
-// Parses the extension of a position that the adapter saved. A message type that was removed from
-// the adapter's definition keeps its position, in case it is added again.
+// Parses the second part of a saved read position (the extension), which holds the adapter's full
+// state. A message type that was removed from the adapter's definition keeps its position, in case
+// it is added again.
 Result<PollPosition> saved_position_in(const std::string& extension) {
   TRY_ASSIGN(const Value value, json::parse(extension));
   PollPosition position;

@@ -51,7 +51,8 @@ struct PollPosition {
   std::vector<ReadRow> read;  // The rows from the last page that must be marked as done.
 };
 
-// Errors: invalid_argument, with a message that shows an example of a valid position.
+// Parses a read position that the adapter saved or that an operator entered. Errors:
+// invalid_argument, with a message that shows an example of a valid position.
 Result<PollPosition> parse_poll_position(const std::string& text, const std::vector<Poll>& polls);
 std::string to_string(const PollPosition& position);
 

@@ -139,8 +139,9 @@ Result<void> PolledTable::choose_columns() {
 }
 
 Result<void> PolledTable::open_lines() {
-  // A header is identified by its key and its polling value. A header that changes before its lines
-  // are read then no longer matches, which leading_rows() detects.
+  // The query for line items identifies their parent row (the header) by its key and its polling
+  // value. A header that changes before its lines are read then no longer matches, which
+  // leading_rows() detects.
   std::vector<Column> identity = keys_;
   identity.push_back(column_);
   for (const PollLines& settings : poll_->lines) {
@@ -456,8 +457,8 @@ Result<bool> PolledTable::contradicts(const std::vector<std::string>& earlier) c
   if (earlier.size() != keys_.size() + 1) return false;
   TRY_ASSIGN(const std::vector<std::string> now, witness(earlier[0]));
   if (!now.empty()) return now != earlier;
-  // No single row has the version any more. That is normal after an update, which raises the row's
-  // version. Only a lower version indicates a restore.
+  // No single row has the saved version any more. That is normal after an update, which raises the
+  // row's version. A restore is indicated only if the saved row has a lower version than before.
   TRY_ASSIGN(
       const Row row,
       relation_.aggregate({{"max(" + qualified(relation_.dialect(), column_) + ")", column_}},
@@ -466,8 +467,9 @@ Result<bool> PolledTable::contradicts(const std::vector<std::string>& earlier) c
   return !version.empty() && is_before(*poll_, version, earlier[0]);
 }
 
-// The function locks the pending rows, reads them again, and updates only the rows whose content is
-// still the delivered content. A changed row stays pending, so it is delivered again.
+// Sets the status of the delivered rows in `read` to done. It locks the pending rows, reads them
+// again, and updates only the rows whose content is still the delivered content. A changed row
+// stays pending, so it is delivered again.
 Result<void> PolledTable::mark(std::span<const ReadRow> read) const {
   // Rows are updated one by one, because triggers may expect one row per statement. Only headers
   // with lines are marked together.

@@ -69,8 +69,9 @@ class PolledTable {
   // Returns the subset of `ids` for which the table has no row, regardless of status.
   Result<std::set<std::string>> without_rows(std::set<std::string> ids) const;
 
-  // The next six functions examine the polling column. They ignore the setting 'where', because a
-  // row may start to match it without getting another version.
+  // The next six functions examine the polling column, which holds each row's version or timestamp.
+  // They ignore the setting 'where', because a row may start to match it without getting another
+  // version.
 
   // Queries the highest value and the database's time. Survey::behind stays empty, because the
   // caller gets it from behind().

@@ -156,7 +156,8 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
     position.stopped = finding.why;
     return {};
   }
-  // The next pass will compare its survey with this summary of the rows below its window.
+  // Summarizes the rows below the next window. The next pass compares this summary with the table,
+  // to detect rows that have appeared there.
   next.behind = survey.behind;
   if (next.start != window.start) {
     TRY_ASSIGN(next.behind, table.behind(next.start));
@@ -166,8 +167,9 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
       is_before(poll, survey.behind.lowest, lowest_real_value(poll))) {
     TRY_ASSIGN(next.unset, table.count("<", lowest_real_value(poll)));
   }
-  // The witness is the highest version with the key of its row. If the previous witness no longer
-  // holds, the table was restored and is read again from the beginning.
+  // `witness` is the highest version together with the key of its row. If the row of the previous
+  // witness has a lower version, or another row has its version, the table was restored and is read
+  // again from the beginning.
   if (poll.mode == PollMode::version && !survey.newest.empty() && !next.start.empty()) {
     TRY_ASSIGN(next.witness, table.witness(survey.newest));
   }
@@ -261,8 +263,8 @@ void Poller::watch(const Poll& poll, const PolledRow& row) {
   watched.emplace(sys::monotonic_now(), Watched{row.key, row.lines});
 }
 
-// Delivers recently read headers again if they have gained lines. Fewer lines are ignored, because
-// the external system may be deleting the rows that are done.
+// Adds recently read header rows (such as orders) to `page` again if they have gained line items.
+// Fewer lines are ignored, because the external system may be deleting the rows that are done.
 Result<void> Poller::add_late_lines(const Poll& poll, std::size_t rows_max,
                                     integration::Page& page) {
   auto& watched = watched_[poll.type];
@@ -287,7 +289,8 @@ Result<void> Poller::add_late_lines(const Poll& poll, std::size_t rows_max,
       watched.emplace(now, Watched{key, header.lines});
       continue;
     }
-    // The checks become rarer, and end when the pause exceeds `watch_pause_max`.
+    // The header has no further lines to deliver. It is checked less and less often, and no longer
+    // once the pause exceeds `watch_pause_max`.
     header.lines = std::max(header.lines, lines);
     header.pause *= 4;
     const MonotonicTime due = now + header.pause;

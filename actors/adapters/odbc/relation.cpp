@@ -40,8 +40,10 @@ const Column* find_column(const std::vector<Column>& columns, std::string_view n
   return nullptr;
 }
 
-// The expression converts the instants two hours before and after the value to local time. The two
-// local times are less than four hours (14400 s) apart only if the clocks go back in between.
+// Returns a MySQL expression that gives the Unix time of a TIMESTAMP near the end of daylight
+// saving time, and NULL otherwise. It converts the instants two hours before and after the value to
+// local time. The two local times are less than four hours (14400 s) apart only if the clocks go
+// back in between.
 Expression repeated_instant(const Dialect& dialect, const Column& column) {
   return {fmt::format("if(timestampdiff(second, from_unixtime({0} - 7200), from_unixtime({0} + "
                       "7200)) < 14400, {0}, null)",
@@ -56,8 +58,9 @@ std::vector<Expression> expressions_of(const Dialect& dialect, const std::vector
   return expressions;
 }
 
-// The order must agree with the comparisons of Filter::after(), or pages would skip rows. MySQL
-// sorts an ENUM or SET by member number but compares it as text, so concat() turns it into text.
+// Builds the ORDER BY clause. The order must agree with the comparisons of Filter::after(), or
+// pages would skip rows. MySQL sorts an ENUM or SET by member number but compares it as text, so
+// concat() turns it into text.
 std::string order_by(const Dialect& dialect, const std::vector<Column>& columns) {
   std::string sorted;
   for (const Column& column : columns) {

@@ -85,7 +85,8 @@ class Relation {
   // Returns at most `rows_max` rows, sorted by `order`.
   Result<std::vector<Row>> first_rows(const std::vector<Column>& columns, const Filter& filter,
                                       const std::vector<Column>& order, std::size_t rows_max) const;
-  // `before` is put before the relation in the FROM clause, and `rest` after it.
+  // Returns at most `rows_max` rows of the given expressions. `before` is put before the relation
+  // in the FROM clause, and `rest` (such as WHERE and ORDER BY, with parameters) after it.
   Result<std::vector<Row>> first_rows(const std::vector<Expression>& expressions,
                                       const std::string& before, const Statement& rest,
                                       std::size_t rows_max) const;

@@ -1,11 +1,19 @@
 // The part of Writer (writer.hpp) that implements the setting `replace`. A document, such as an
 // order, is stored as one header row and its line items. When a later revision of the document
 // arrives, this code updates the header row and deletes the old lines. Writer then inserts the
-// revision's lines.
+// revision's lines. The entry points are replace_header() and delete_lines().
 //
-// `write_` holds the settings, and `effect_` is the outbound operation with the document.
-// `write_.replace` lists the columns that identify the header row, such as the order number. A
-// Relation runs SQL on one table. The marker table is the adapter's own table, which normally
+// The file uses these members of Writer:
+//
+//   write_       the settings, in which `replace` lists the columns that identify the header row
+//   effect_      the outbound operation with the document
+//   connection_  the database connection, on which a transaction is open
+//   dialect_     the kind of database
+//   header_id_   receives the header's generated ID, to which the lines may refer
+//   values_of()  takes the values of columns from the document, as Values (columns and cells)
+//   complete()   appends the configured constants to such Values
+//
+// A Relation runs SQL on one table. The marker table is the adapter's own table, which normally
 // records the performed operations.
 #include <fmt/format.h>
 
@@ -56,7 +64,8 @@ Result<void> Writer::claim_header(const Values& key, bool exists) {
                 {hash.name, json::Value::string(owner)}}));
     return {};
   }
-  // `allow_no_rows` is optional, so "== true" requires that it is set.
+  // If the row exists, it must belong to this document. If it is gone, the optional setting
+  // 'allow_no_rows' must be true.
   if (exists ? holds_value(hash, rows[0].at(0), owner) : write_.allow_no_rows == true) return {};
   return fail(Errc::invalid_argument,
               fmt::format("the row in table {} was removed, or belongs to another document with "
@@ -79,8 +88,8 @@ Result<Filter> Writer::replaceable(const Relation& table, Filter filter) const {
 }
 
 // Finds the header row of an earlier revision, locks it if it may still be replaced, and writes the
-// document's values into it. The row is updated in place, because the external system's own rows
-// may refer to it.
+// document's values into it. Returns false if there is no such row, so that the caller must insert
+// it. The row is updated in place, because the external system's own rows may refer to it.
 Result<bool> Writer::replace_header() {
   if (write_.replace.empty()) return false;
   TRY_ASSIGN(const Relation table, open_table());
@@ -137,6 +146,7 @@ Result<void> Writer::delete_lines(const LineTable& lines, bool has_header) {
   return not_replaced(table);
 }
 
+// Returns the error for an update or a deletion that had no effect.
 Failure Writer::not_replaced(const Relation& table) {
   return fail(Errc::invalid_argument,
               fmt::format("the database did not replace the rows of table {}. Check the table's "

@@ -84,7 +84,8 @@ Window next_window(const Poll& poll, const Window& window, const Survey& survey)
   // The start never passes a version that may still be committed.
   if (!survey.oldest_active.empty() && is_before(poll, survey.oldest_active, start))
     start = survey.oldest_active;
-  // Only the clock check below can move the start backwards.
+  // Here the start only moves forward. It can move backwards only through the comparison with the
+  // database's clock below.
   if (is_before(poll, next.start, start)) next.start = start;
   if (poll.mode != PollMode::timestamp) return next;
   // The start is never later than the database's time minus the overlap. This matters if the clock

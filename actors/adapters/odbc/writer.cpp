@@ -27,8 +27,9 @@ using integration::Verdict;
 constexpr std::size_t marker_key_bytes_max = 400;
 // The most rows to examine whose keys the collation treats as equal.
 constexpr std::size_t similar_rows_max = 100;
-// Prefixes for a marker's key column. The first says that the operation changed no row, so the
-// warning survives a crash after the commit. The second marks a procedure call that has started.
+// Prefixes for the key column of a marker, which is a row that records a performed operation. The
+// first says that the operation changed no row, so that the warning about this survives a crash
+// after the commit. The second marks a procedure call that has started.
 constexpr std::string_view no_row_prefix = "(no row) ";
 constexpr std::string_view start_prefix = "(started) ";
 
@@ -212,7 +213,8 @@ Result<Writer::Proof> Writer::find_marker(const std::string& marker) {
                rows.front().back().value_or("").starts_with(start_prefix)};
 }
 
-// A row is proof only if it contains every value that the query was given.
+// Runs the configured lookup query to find out whether the operation was applied. A row is proof
+// only if it contains every value that the query was given.
 Result<Writer::Proof> Writer::find_by_lookup() {
   Statement statement{write_.lookup};
   for (const std::string& source : write_.lookup_parameters) {
@@ -265,7 +267,7 @@ Result<bool> Writer::has_key() {
 // --- Writing ---
 
 Result<void> Writer::check_rollback(const std::string& table) {
-  // A single row that is its own proof needs no transaction.
+  // A write of a single row without a marker row or line items is atomic, so it needs no rollback.
   if (dialect_->lacks_rollback.empty() || (write_.marker_table.empty() && write_.lines.empty()))
     return {};
   TRY_ASSIGN(const Rows found, connection_.run({std::string{dialect_->lacks_rollback}, {{table}}}));
@@ -313,8 +315,8 @@ Result<Cell> Writer::insert(const Relation& table, Values values, const json::Ob
   TRY(complete(table, values, constants));
   TRY_ASSIGN(const std::vector<Row> before, read_counter(write_counter_));
   TRY_ASSIGN(Inserted inserted, table.insert(values.columns, values.cells, id_column));
-  // A count of zero is acceptable for the table that holds the proof, because write() reads that
-  // row back anyway.
+  // The database may report that it inserted no row. That is acceptable for the table with the
+  // operation's key column or marker row, because write() reads that row back anyway.
   const bool is_read_back =
       table.source() == (write_.key_column.empty() ? write_.marker_table : write_.table);
   if (inserted.rows != 0 || is_read_back || write_.allow_no_rows == true)
@@ -435,8 +437,8 @@ Result<void> Writer::call() {
 // Decides what it means if the configured statement changed no row. The result is success, success
 // with a warning (`changed_no_row_`), or an error.
 Result<void> Writer::check_row_count(const Rows& result) {
-  // The row count is used, except for a result set without a count, where any returned row
-  // suffices.
+  // `has_rows` is true if the statement had an effect. The reported row count decides this. If
+  // there is only a result set without a count, any returned row suffices.
   const bool has_rows =
       result.columns.empty() || result.affected >= 0 ? result.affected != 0 : !result.rows.empty();
   if (has_rows || write_.allow_no_rows == true || !counts_rows(write_.statement) ||
@@ -495,7 +497,8 @@ Result<void> Writer::call_with_start_marker() {
                           write_.marker_table, operation_id_));
 }
 
-// Taking the lock waits for any earlier attempt whose COMMIT the server has not executed yet.
+// Begins the transaction, locks the operation's key, and searches for the proof of an earlier
+// attempt. Taking the lock waits for any such attempt whose COMMIT the server has not executed yet.
 Result<Writer::Proof> Writer::lock_and_find() {
   TRY(open_session());
   TRY(connection_.begin());
@@ -530,7 +533,8 @@ Result<Writer::Proof> Writer::write() {
               "the transaction");
 }
 
-// Closing the connection rolls back and releases the lock.
+// Ends a failed attempt and returns its result. Closing the connection rolls back and releases the
+// lock.
 EffectResult Writer::failed(const Error& error) {
   connection_.close();
   return EffectResult::failed(

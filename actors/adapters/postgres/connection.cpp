@@ -135,6 +135,7 @@ SqlFailure Connection::Impl::broken(bool timed_out) {
   return failure;
 }
 
+// Connects and prepares the session. Returns the failure, or nullopt on success.
 std::optional<SqlFailure> Connection::Impl::connect() {
   // The hosts that have not timed out. While this is empty, the connection string's hosts are used.
   Hosts hosts;
@@ -151,6 +152,7 @@ std::optional<SqlFailure> Connection::Impl::connect() {
   return prepare_session();
 }
 
+// Starts connecting without waiting for the result.
 void Connection::Impl::start(const Hosts& hosts) {
   const std::string user_timeout = std::to_string((options.statement_timeout + grace).count());
   const std::string names_left = hosts.names();
@@ -191,7 +193,8 @@ void Connection::Impl::start(const Hosts& hosts) {
         handle.get(), [](void*, const char*) {}, nullptr);
 }
 
-// Each address gets the full timeout, as with libpq's own connect_timeout.
+// Waits until the started connection succeeds, is rejected or times out. Each address gets the full
+// timeout, as with libpq's own connect_timeout.
 Attempt Connection::Impl::finish_connecting() {
   short events = POLLOUT;
   std::string address;
@@ -217,6 +220,7 @@ Attempt Connection::Impl::finish_connecting() {
   }
 }
 
+// Sets the session's timeouts and formats, and starts to LISTEN. Returns nullopt on success.
 std::optional<SqlFailure> Connection::Impl::prepare_session() {
   const auto timeout = options.statement_timeout.count();
   const auto idle = std::max(idle_transaction_min, 2 * options.statement_timeout).count();
@@ -236,6 +240,7 @@ std::optional<SqlFailure> Connection::Impl::prepare_session() {
   return std::nullopt;
 }
 
+// Sends the buffered request to the server. Returns nullopt on success.
 std::optional<SqlFailure> Connection::Impl::flush(MonotonicTime deadline) {
   while (true) {
     const int left = PQflush(handle.get());

@@ -45,7 +45,7 @@ struct ReadPosition {
   bool has_history() const { return !history.system.empty(); }
 };
 
-// Errors: invalid_argument.
+// Parses the text form that the top of this file describes. Errors: invalid_argument.
 Result<ReadPosition> parse_read_position(std::string_view text);
 std::string to_string(const ReadPosition& position);
 

@@ -76,7 +76,8 @@ std::string hash_of_row(const OutboxRow& row) {
   return hex_of(xxh3_128(identity_of(row).second));
 }
 
-// Returns a row's entry for ReadPosition::recent_rows.
+// Returns a short hash of a row's position and identity. The read position stores such entries for
+// the last rows that were read (ReadPosition::recent_rows).
 std::string recent_entry(const OutboxPosition& at, const std::string& hash) {
   return fmt::format("{:08x},", crc32c(to_string(at) + hash, 0));
 }
@@ -319,12 +320,14 @@ Result<integration::Page> OutboxReader::read(ReadPosition& position, const Serve
   if (rows.empty()) return page;
   TRY_ASSIGN(std::vector<OutboxRow> later, rows_after(rows));
   page.more = rows.size() >= messages_max;
-  // If all earlier rows are consumed, the range of unacknowledged rows starts with this page.
+  // If acknowledge() has marked or deleted all earlier rows, the range of rows that still await
+  // this starts with this page.
   if (acknowledged_ == position.at) position.unacknowledged_after = position.at;
   position.at = rows.back().at;
   position.last_row = hash_of_row(rows.back());
   if (settings_.consumed == Consumed::keep) remember(rows, position.recent_rows);
-  // Rows that an earlier page has pulled forward are not delivered again.
+  // An earlier page may already have delivered some of these rows ahead of their position, to keep
+  // the order of events. They are not delivered again.
   const auto is_delivered = [this](const OutboxRow& row) {
     return delivered_early_.contains(identity_of(row));
   };
@@ -352,14 +355,14 @@ Result<integration::Page> OutboxReader::fetch(const std::string& position,
   }
   TRY(check_history(next, now));
   if (!next.has_history()) TRY(check_foreign_rows());
-  // A position without a history comes from an operator or an older release. It lacks the hash of
-  // its last row, so the hash is added.
+  // A position without the server's identity (`history`) comes from an operator or an older
+  // release. It also lacks the hash of its last row, so the hash is added.
   if (!next.has_history() && next.at != OutboxPosition{}) {
     TRY_ASSIGN(const std::vector<std::string> hashes, hashes_at(next.at));
     if (!hashes.empty()) next.last_row = hashes.back();
   }
-  // If the list of tables has changed, the earlier range of unacknowledged rows may cover rows that
-  // were never read, so it is dropped.
+  // The position records a range of rows that were read and must still be marked or deleted. If the
+  // list of tables has changed, that range may cover rows that were never read, so it is dropped.
   if (next.tables != tables_) next.unacknowledged_after = next.at;
   next.tables = tables_;
   next.history.system = now.history.system;

@@ -70,10 +70,11 @@ class OutboxReader {
   Connection& connection_;
   // A checksum of the outbox table names, as stored in ReadPosition::tables.
   const std::string tables_;
-  // The index in `history_columns` of the first query variant that the server has not rejected.
+  // Selects the query with which server() asks for the system identifier and the timeline. It is an
+  // index into `history_columns` (outbox_reader.cpp), and advances when the server rejects a query.
   std::size_t history_query_ = 0;
   bool held_back_ = false;
-  // The messages that were passed to keep().
+  // The messages, as ID@VERSION, whose rows acknowledge() must neither mark nor delete.
   std::set<std::string> kept_;
   // The last position up to which acknowledge() left no row to mark or delete.
   std::optional<OutboxPosition> acknowledged_;

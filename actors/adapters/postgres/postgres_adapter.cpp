@@ -43,7 +43,7 @@ const std::string& cell(const Table::Row& row, std::size_t column) {
   return row[column] ? *row[column] : empty;
 }
 
-// `Box` is OutboxTable or InboxTable.
+// Checks that each table in `boxes` is set up correctly. `Box` is OutboxTable or InboxTable.
 template <class Box>
 Result<std::vector<SetupCheck>> check_tables(Connection& connection,
                                              const std::vector<Box>& boxes) {
@@ -171,9 +171,9 @@ EffectResult PostgresAdapter::apply(const Effect& effect) {
           ". Check for a trigger that drops the row or moves it to another table");
 }
 
-// Sends BEGIN, INSERT and COMMIT separately, so that the outcome is unknown only if COMMIT gets no
-// response. By then the row is in the unique index, where lookup() detects it. Returns nothing if
-// no row was inserted and no committed row has the key.
+// Inserts the operation's row. BEGIN, INSERT and COMMIT are sent separately, so that the outcome is
+// unknown only if COMMIT gets no response. By then the row is in the unique index, where lookup()
+// detects it. Returns nothing if no row was inserted and no committed row has the key.
 std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
                                                         const Effect& effect) {
   // An open transaction can only be left over, for example from an unfinished observe(). Closing

@@ -14,7 +14,8 @@ namespace {
 
 constexpr Millis second{1000};
 
-// PostgreSQL's identifiers have at most 63 bytes.
+// Returns true for letters, digits and underscores that do not start with a digit. PostgreSQL's
+// identifiers have at most 63 bytes.
 bool is_identifier(std::string_view text) {
   const auto is_inner = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
   return !text.empty() && text.size() <= 63 &&

@@ -62,7 +62,8 @@ struct PostgresSettings {
   std::vector<std::pair<std::string, std::string>> observe;
 };
 
-// Errors: invalid_argument, with a message that names the setting and the expected value.
+// Parses and validates the adapter's settings. Errors: invalid_argument, with a message that names
+// the setting and the expected value.
 Result<PostgresSettings> read_settings(const integration::AdapterContext& context);
 
 }  // namespace mainstay::adapters::postgres

@@ -45,9 +45,9 @@ Result<integration::SetupCheck> check_table(Connection& connection, const Outbox
   return integration::SetupCheck{outbox.table, fmt::format("{}", fmt::join(problems, "; "))};
 }
 
-// EXPLAIN of the INSERT checks the columns, the permissions and the unique index without writing a
-// row. The values are DEFAULT, because the planner may test a NULL against the constraints of a
-// domain type.
+// Checks an inbox table by running EXPLAIN on the adapter's INSERT. This tests the columns, the
+// permissions and the unique index without writing a row. The values are DEFAULT, because the
+// planner may test a NULL against the constraints of a domain type.
 Result<integration::SetupCheck> check_table(Connection& connection, const InboxTable& inbox) {
   std::vector<std::string> columns;
   for (const std::string& name : {inbox.message, inbox.subject, inbox.document})

@@ -109,8 +109,8 @@ Result<std::optional<Value>> Effects::lookup(const Effect& effect) {
     return fail(
         Errc::invalid_argument,
         "the Tryton adapter does not support outbound operations of type '" + effect.type + "'");
-  // The operations from split_by_order() are performed in order, so the last shows whether all are
-  // done.
+  // An operation that covers several orders is performed as one part per order, in sequence. The
+  // last part therefore shows whether all are done.
   TRY_ASSIGN(const auto found, find(model, split_by_order(effect).back()));
   if (!found) return std::optional<Value>{};
   TRY_ASSIGN(Value receipt, receipt_of(model, *found));

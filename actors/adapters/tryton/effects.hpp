@@ -62,7 +62,8 @@ class Effects {
     Decimal quantity;
     // The ID of the order line, or 0. The planned move with this origin is filled first.
     Id origin = 0;
-    // The planned move that spread() assigned to the line, or 0 if no move has the item.
+    // The ID of the ERP's planned stock move that this line fills, as chosen by spread(). It is 0
+    // if no planned move has the item.
     Id move = 0;
   };
 

@@ -1,5 +1,8 @@
-// Implements the Tryton adapter's "note" operation, which attaches text to an order or a lot. An
-// Effect is one outbound operation.
+// Implements the Tryton adapter's "note" operation, which attaches text to an order or a lot. The
+// functions are members of Effects (effects.hpp), and an Effect is one outbound operation.
+//
+// `rpc_` calls the ERP. reference() returns the text that identifies the operation there. `note`
+// and `sale` are the names of Tryton models, and clause() and list() build a search filter.
 #include <algorithm>
 
 #include "actors/adapters/tryton/effect_documents.hpp"
@@ -25,6 +28,7 @@ Effects::Receipt Effects::write_note(const Effect& effect) {
   return *std::move(written);
 }
 
+// Returns the operation's receipt if the ERP has a note that ends with the operation's reference.
 Result<std::optional<Value>> Effects::find_note(const Effect& effect) {
   const std::string end = "\n" + reference(effect);
   // A backslash is LIKE's escape character, so it is replaced with the wildcard "_". The pattern

@@ -1,5 +1,14 @@
-// Implements the Tryton adapter's "order" operation, which creates and confirms a sales order. An
-// Effect is one outbound operation.
+// Implements the Tryton adapter's "order" operation, which creates and confirms a sales order. The
+// functions are members of Effects (effects.hpp), and an Effect is one outbound operation. They
+// use:
+//
+//   rpc_              the client that calls the ERP
+//   sale              the name of Tryton's model for a sales order
+//   reference()       the text that identifies the operation in the ERP
+//   find()            finds the record that carries that text
+//   lines_of()        resolves the document's lines to Tryton IDs, as Line objects
+//   is_over()         tests whether the order has reached its target state
+//   clause(), list()  build a Tryton search filter
 #include "actors/adapters/tryton/effect_documents.hpp"
 #include "actors/adapters/tryton/effects.hpp"
 

@@ -31,6 +31,8 @@ Result<void> Effects::report_notice(integration::Notice notice) const {
   return options_.notices->report({std::move(notice)});
 }
 
+// Returns true if the ERP has posted the reported total and, for a final report, completed the
+// order.
 bool Effects::Production::has_report() const {
   return posted >= good && (!is_final || text_at(order, "/state") == "done");
 }
@@ -111,8 +113,9 @@ Effects::Receipt Effects::confirm_output(const Production& job) {
   return receipt;
 }
 
-// Each iteration reads the order again and takes one step. The order goes through the states
-// "draft", "waiting", "assigned" and "running", and then its output is posted.
+// Brings the ERP's production order up to date with a report. Each iteration reads the order again
+// and takes one step. The order goes through the states "draft", "waiting", "assigned" and
+// "running", and then its output is posted.
 Effects::Receipt Effects::report_production(const Effect& effect) {
   for (std::size_t step = 0; step < steps_max; ++step) {
     TRY_ASSIGN(const Production job, production(effect.document));

@@ -33,8 +33,8 @@ namespace mainstay::adapters::tryton {
 using integration::Effect;
 using json::Value;
 
-// Advances the shipment's workflow from its current state, so a retry continues where an earlier
-// attempt stopped.
+// Picks, packs and completes the shipment. It advances the shipment's workflow from its current
+// state, so a retry continues where an earlier attempt stopped.
 Effects::Receipt Effects::ship(const Effect& effect) {
   TRY_ASSIGN(const Id shipment, claim_shipment(effect));
   for (std::size_t step = 0; step < steps_max; ++step) {
@@ -146,18 +146,20 @@ Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
   for (const Line& line : lines) by_item[line.product].push_back(pick_of(line));
   std::vector<Pick> picks;
   for (const auto& item : by_item) {
-    // Method 1. fits_mixed() succeeds only for an item that is planned in several units.
+    // If the item is planned in several units and its lines exactly fill the existing moves, the
+    // lines take the units of those moves. fits_mixed() returns nothing otherwise.
     const auto fitted = fits_mixed(item.second, present);
     if (!fitted) continue;
     picks.insert(picks.end(), fitted->begin(), fitted->end());
     std::erase_if(lines, [&item](const Line& line) { return line.product == item.first; });
   }
-  // Method 2.
+  // The remaining lines fill the outgoing moves in line order.
   auto divided = spread(lines, ordered);
   if (!divided && divided.error().code == Errc::invalid_argument) {
-    // Method 3. Lines that add up to the planned total of a unit get that unit, and lines with
-    // exactly the quantity of a move go first. That may leave only one unit for the other lines.
-    // The argument `true` makes each line prefer moves in its own unit.
+    // Filling the moves in line order has failed, so the units are inferred first. Lines that add
+    // up to the planned total of a unit get that unit, and lines with exactly the quantity of a
+    // move go first. That may leave only one unit for the other lines. The argument `true` makes
+    // each line prefer moves in its own unit.
     std::vector<Pick> open(lines.size());
     std::ranges::transform(lines, open.begin(), pick_of);
     for (const auto& [at, unit] : units_by_total(open, ordered)) {

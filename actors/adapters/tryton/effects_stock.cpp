@@ -229,7 +229,8 @@ Result<void> Effects::receive_into_bins(Id receipt, std::vector<InventoryMove> m
     // fits() tests whether the moves already match the goods. It compares `bin`, so that field gets
     // the destination here.
     move.bin = move.to;
-    // The first part updates the existing move, and each further part becomes a copy of it.
+    // `parts` are the received quantities, each assigned to one move. A move's first part updates
+    // the move itself, and each further part becomes a copy of it.
     std::optional<Value> first;
     for (const Line& part : parts) {
       if (part.move != move.id || part.quantity.is_zero()) continue;
@@ -276,7 +277,8 @@ Result<void> Effects::put_away(Id receipt, const Value& document) {
   TRY_ASSIGN(const Id company, rpc_.company());
   Value changes = Value::array();
   for (const InventoryMove& move : present) {
-    // The first part updates the existing move, and each further part becomes an additional move.
+    // `parts` are the received quantities, each assigned to one move. A move's first part updates
+    // the move itself, and each further part becomes an additional move.
     bool first = true;
     for (const Line& part : parts) {
       if (part.move != move.id || part.quantity.is_zero() || move.state == "done") continue;

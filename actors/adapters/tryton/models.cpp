@@ -30,7 +30,8 @@ const Fields stock_move_fields{"product.code",
                                "production_input",
                                "production_output"};
 
-// Describes embedded stock moves.
+// Describes stock moves that are embedded in their parent's document. The parameters are the fields
+// of ChildModel with the same names.
 ChildModel moves(std::string member, Fields links, std::string changed) {
   return {std::move(member), std::move(links), std::move(changed), "stock.move", stock_move_fields};
 }

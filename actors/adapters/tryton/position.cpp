@@ -31,7 +31,8 @@ ModelPosition parse_model(const Value& value) {
   model.watermark = text_of(value, "watermark");
   model.after = number_member(value, "after");
   model.high = text_of(value, "high");
-  // Both maps store their values as pairs: [version, modified] and [hash, ranges].
+  // The JSON object "seen" maps a row's ID to [version, modification time]. The object "swept" maps
+  // a block number to [hash, ID ranges].
   if (const Value* seen = json::find(value, "seen", Type::object))
     for (const auto& [id, of] : seen->members())
       model.seen[number_of(id)] = {text_at(of, "/0"), text_at(of, "/1")};

@@ -60,7 +60,8 @@ struct Position {
   std::string rights;
 };
 
-// An empty text means the initial position. Errors: invalid_argument.
+// Parses the JSON text of a read position. An empty text means the initial position. Errors:
+// invalid_argument.
 Result<Position> parse_position(const std::string& text);
 std::string to_text(const Position& position);
 
