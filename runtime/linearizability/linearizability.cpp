@@ -50,8 +50,8 @@ std::optional<Cell> after(const Call& call, const Cell& cell) {
   switch (call.answer) {
     case Call::Answer::none:
       return holds ? written(call, cell) : cell;
-    // A remove may be rejected because the record is absent, whatever its condition is.
     case Call::Answer::refused:
+      // A remove may be rejected because the record is absent, whatever its condition is.
       if (call.kind == Call::Kind::remove && cell.value == 0) return cell;
       return !holds ? std::optional{cell} : std::nullopt;
     case Call::Answer::done: {

@@ -27,14 +27,16 @@ constexpr Step steps_per_minute = Millis{60'000} / fine_step;
 constexpr Step steps_per_hour = 60 * steps_per_minute;
 constexpr Step steps_per_day = 24 * steps_per_hour;
 constexpr Step steps_per_coarse = coarse_step / fine_step;
-// Each message repeats the last few steps, so that a lost message leaves no gap.
+// A node sends its samples of this many latest steps in each message to the other nodes, so that a
+// lost message leaves no gap in their history.
 constexpr Step steps_sent = 3;
 // A received sample may be this many steps ahead, because another node can finish a step before
 // this node does.
 constexpr Step steps_ahead = 2;
 // A node is listed in `current_nodes` if it has a sample in this many of the latest shown steps.
 constexpr Step steps_current = 3;
-// A step is shown only after the other nodes' samples have had time to arrive.
+// The time that the other nodes' samples get to arrive. History::read() returns a step only when
+// this time has passed since the step ended.
 constexpr Millis arrival_time{2'500};
 
 void add_rates(AdapterRates& sum, const AdapterRates& more, double factor) {

@@ -123,7 +123,8 @@ std::string account_in(const Settings& settings, const json::Value& claims) {
   return account;
 }
 
-// Several users can have the same full name, so the account name is appended to it.
+// Returns the display name, such as "Ann Lee (alee)". Several users can have the same full name, so
+// the account name is appended to it.
 std::string name_in(const Settings& settings, const json::Value& claims) {
   std::string account = account_in(settings, claims);
   const std::string name = settings.name_claim.empty() ? line_at(claims, "name") : "";

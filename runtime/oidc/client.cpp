@@ -13,13 +13,13 @@ namespace mainstay::oidc {
 namespace {
 
 constexpr std::size_t running_steps_max = 32;
-// A problem is reported only after this many failures, because a single failure may be a transient
-// network fault.
+// Client::problem() reports a failing sign-in step only after this many failures in a row, because
+// a single failure may be a transient network fault.
 constexpr std::size_t failures_min = 2;
 constexpr Millis grants_cached{1'000};
 
-// Returns a generic message. The real error may quote the settings file, which not every caller may
-// see.
+// Returns a generic message for an invalid sign-in settings file. The real error may quote the
+// file, which not every caller may see.
 std::string invalid_settings() {
   return std::string{settings_file} +
          " is not valid. Run `mainstayd --config FILE --check-config` on the node";
@@ -64,14 +64,17 @@ bool Client::is_configured() const {
          std::filesystem::exists(std::filesystem::path{directory_} / settings_file, error);
 }
 
-// If the settings file is missing or invalid, the last valid settings apply, so a broken file locks
-// nobody out. A node that has never loaded settings accepts all sessions created by other nodes.
+// Checks that the groups which gave a user's session its rights are still configured with these
+// rights. If the settings file is missing or invalid, the last valid settings apply, so a broken
+// file locks nobody out. A node that has never loaded settings accepts all sessions created by
+// other nodes.
 bool Client::still_grants(const std::vector<std::string>& grants) {
   const auto is_granted = [this](const std::string& one) {
     return !grants_ || grants_->contains(one);
   };
   const std::lock_guard lock{mutex_};
-  // Only a positive result is served from the cache. For an unknown grant, the file is read again.
+  // A grant is a digest of one group's name and rights, and `grants_` caches the configured grants.
+  // If the cache has expired or lacks one of `grants`, the settings file is read again.
   if (clock_.monotonic() < grants_expiry_ && std::ranges::all_of(grants, is_granted)) return true;
   grants_expiry_ = clock_.monotonic() + grants_cached;
   if (const auto settings = load_settings(directory_).value_or(std::nullopt)) {

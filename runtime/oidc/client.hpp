@@ -65,7 +65,8 @@ class Client final : public Provider {
   std::atomic<bool> is_invalid_ = false;  // Whether the last load of the settings failed.
   std::mutex mutex_;
   Failures start_failures_, finish_failures_;
-  std::optional<std::set<std::string>> grants_;  // The group digests of the last valid settings.
+  // One digest of each group's name and rights, from the last valid settings file.
+  std::optional<std::set<std::string>> grants_;
   // The time until which `grants_` is used without reloading the settings.
   MonotonicTime grants_expiry_{};
   std::vector<std::future<void>> steps_;  // Destroying a future waits for its thread.

@@ -136,8 +136,9 @@ class Endpoints {
   }
 
  private:
-  // The certificate is the only proof of the provider's identity, so there is no way to skip its
-  // verification, and redirects are not followed.
+  // Sends one HTTPS request to the identity provider: a POST if `form` is given, and a GET
+  // otherwise. The TLS certificate is the only proof of the provider's identity, so there is no way
+  // to skip its verification, and redirects are not followed.
   Result<Reply> fetch(const std::string& url, const std::string& authorization = "",
                       const std::string& form = "") {
     curl_.reset();

@@ -43,7 +43,8 @@ Result<Rights> read_group(const std::string& file, const json::Member& group) {
   return rights;
 }
 
-// Editors add line ends and byte order marks, which are not part of the secret.
+// Reads the client secret from a file. Editors add line ends and byte order marks, which are not
+// part of the secret and are removed.
 Result<std::string> read_secret(const sys::Path& file) {
   TRY_ASSIGN(const std::string content, sys::read_text_file(file, settings_bytes_max));
   const std::string_view text = trimmed(content, " \t\r\n");

@@ -26,8 +26,8 @@ HealthVerdict verdict_of_report(const Candidate& one) {
   return {starts ? State::starting : State::working, starts ? "starting" : "running", one.detail};
 }
 
-// Determines the state. Also fills in `health.progress` and `health.report_age` from the nodes'
-// reports.
+// Returns the state of one service or adapter, with its cause and a detail. Also fills in
+// `health.progress` and `health.report_age` from the nodes' reports.
 HealthVerdict judge_health(Health& health, const RegionRole& role, const Freshness& freshness) {
   using State = Health::State;
   if (!freshness.is_current)

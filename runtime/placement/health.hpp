@@ -29,7 +29,8 @@ struct Freshness {
 };
 
 struct Health {
-  // The states are ordered from best to worst. `standby` means that the other region runs it.
+  // The states are ordered from best to worst. `standby` means that the other region runs the
+  // service or adapter.
   enum class State : std::uint8_t { working, starting, standby, paused, unknown, stopped };
   // A node that has a valid definition of this service or adapter.
   struct Host {
@@ -40,7 +41,8 @@ struct Health {
 
   Placement placed;
   std::string kind;
-  // True if it runs on every node that has its definition, and not only on one assigned node.
+  // True if the service runs on every node that has its definition, and not only on one assigned
+  // node.
   bool everywhere = false;
   std::map<std::uint64_t, Host> hosts;
   // The configuration errors in the definition, by node.

@@ -38,10 +38,14 @@ void LinkHistory::on_closed(const Process& process, MonotonicTime now) {
   Link& link = links_[process];
   const auto lasted = now - std::exchange(link.since, now);
   link.is_open = false;
-  // A link that stayed open for a long time after its probation returns to the shortest probation.
-  if (lasted > link.probation + link_remembered_for) link.probation = probation_min_;
-  // The link closed although it had outlasted its probation, so the probation is doubled. A link
-  // that closes for the first time has a probation of 0, and gets the shortest probation.
+  // After a link has closed, it must stay open for `probation` before its node is trusted again.
+  // This time is updated in two cases:
+  // - The link stayed open for a long time after its probation, so it returns to the shortest
+  //   probation.
+  // - The link closed although it had outlasted its probation, so the probation is doubled. A link
+  //   that closes for the first time has a probation of 0, and gets the shortest probation.
+  if (lasted > link.probation + link_remembered_for)
+    link.probation = probation_min_;
   else if (lasted >= link.probation)
     link.probation = std::clamp(2 * link.probation, probation_min_, link_remembered_for);
 }

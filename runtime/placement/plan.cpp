@@ -106,8 +106,9 @@ bool wants_away(const PlanInput& input, const Placement& row) {
 // Returns the node that the operator chose if it can run `row`. Otherwise, returns the least loaded
 // of the most preferred nodes, or null if no node can run it.
 const Node* choose(const PlanInput& input, const Placement& row, Load& load) {
-  // In a failback, the current node still works, so only a steady node with a better zone or
-  // priority qualifies. Otherwise every node that can run `row` qualifies.
+  // If the current node can still run `row`, the move is optional (a failback to a preferred node).
+  // Only a node with a better zone or priority then qualifies, and only if it has been available
+  // for long enough (`input.steady`). Otherwise every node that can run `row` qualifies.
   const bool is_failback = may_stay(input, row);
   const auto is_better = [&row, &load](const Node& one, const Node& other) {
     const auto ones = preference_of(one, row.name), others = preference_of(other, row.name);

@@ -14,7 +14,8 @@ std::optional<TakeOver> take_over_in(const record::StateReader& view,
   if (taken.region == 0) return std::nullopt;
   TakeOver found{taken.stamp, std::max(pairing.primary_since, pairing.paired_at), taken.region};
   // The remaining fields are filled in only if this region took over, and did so during the current
-  // pairing. After a later pairing, the peer is no longer the region that was lost.
+  // pairing. After a later pairing, the peer is no longer the region that was lost. `taken_at` and
+  // `paired_at` are the revisions of the take-over and of the pairing.
   if (taken.region != pairing.self || pairing.taken_at <= pairing.paired_at) return found;
   found.revision = pairing.taken_at;
   found.at = WallTime{Millis{static_cast<std::int64_t>(taken.millis)}};
@@ -32,6 +33,8 @@ RegionRole region_role(const record::StateReader& view) {
   // its last take-over.
   if (pairing.self == 0) return role;
   role.take_over = take_over_in(view, pairing);
+  // `primary_since`, `taken_at` and `paired_at` are revisions, not times. A move of the primary
+  // role counts only if it happened after the regions were paired.
   if (const auto moved = std::max(pairing.primary_since, pairing.taken_at);
       moved > pairing.paired_at)
     role.moved_at = moved;

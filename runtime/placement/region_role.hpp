@@ -34,12 +34,13 @@ struct TakeOver {
 
 // The default values describe a cluster that was never paired.
 struct RegionRole {
-  std::uint32_t number = 0;        // This region's number, or 0 without a peer.
-  record::Revision paired_at = 0;  // Both regions share the revisions up to this one.
+  std::uint32_t number = 0;  // This region's number, or 0 without a peer.
+  // The revision at which the regions were paired. Both regions share the revisions up to this one.
+  record::Revision paired_at = 0;
   bool is_standby = false;
   std::string primary;  // The name of the primary region.
-  // The version of the default home's record, which is unrelated to the Raft term. It changes with
-  // every hand-over and take-over.
+  // The version of the stored record that names the primary region (the default home's record). It
+  // changes with every hand-over and take-over, and is unrelated to the Raft term.
   record::Version term = 0;
   // The revision at which a hand-over or take-over last made this region the primary, or 0.
   record::Revision moved_at = 0;

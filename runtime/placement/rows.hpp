@@ -81,10 +81,11 @@ struct Candidate {
   std::string name;
   std::string kind;
   std::string hash;  // The hash of its definition.
-  // If true, it runs on every node that has its definition, and gets no placement.
+  // If true, the service runs on every node that has its definition, and gets no Placement row.
   bool everywhere = false;
-  // Its state on this node, such as "running" or "failed". The state is empty if it does not run
-  // there or the node reports no state. `detail` gives the reason.
+  // The state of the adapter, service or shard on this node, such as "running" or "failed". The
+  // state is empty if it does not run there or the node reports no state. `detail` gives the
+  // reason.
   std::string state;
   std::string detail;
   Progress progress = {};

@@ -27,8 +27,9 @@ bool is_regional_service(const record::StateReader& view, const Tables& tables,
   return found;
 }
 
-// Returns the shared pause flag. A row from an earlier pairing is ignored, because it was not
-// updated while the regions were unpaired.
+// Returns the field "paused" of a row in `shared_pauses`, or nullopt if the row is deleted or
+// unreadable. A row that was written before the regions were last paired (at the revision
+// `paired_at`) also gives nullopt, because it was not updated while the regions were unpaired.
 std::optional<bool> shared_state(const record::Record& record, const RegionRole& role) {
   if (record.tombstone || record.revision <= role.paired_at) return std::nullopt;
   const auto value = json::parse(record.value.view());

@@ -12,7 +12,8 @@
 
 namespace mainstay::placement {
 
-// The keys are adapter/<name> and service/<name>. Both regions may write.
+// The replicated collection of pauses. Its keys are adapter/<name> and service/<name>. Both regions
+// may write to it.
 inline constexpr const char* shared_pauses = "hub-pauses";
 
 record::Command declare_shared_pauses();

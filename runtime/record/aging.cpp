@@ -137,16 +137,17 @@ void forget_tombstone(ApplyContext& context, std::string_view collection, std::s
                       Revision revision) {
   const auto record = context.state.find_record(collection, key);
   if (!record || !record->tombstone || record->revision != revision) return;
-  // A later version must get a greater timestamp than the deletion, which the other region may
-  // still hold. The tombstone therefore stays until the cluster time has passed its timestamp.
+  // If the record is written again, that version must get a greater timestamp than the deletion,
+  // which the other region may still hold. The tombstone therefore stays until the cluster time has
+  // passed its timestamp.
   if (context.is_paired() && record->stamp.millis >= context.counters.stamp.millis) {
     context.state.put_expiry({record->stamp.millis + 1, Expiry::Kind::tombstone,
                               std::string{collection}, std::string{key}, revision});
     return;
   }
   // The other region has not acknowledged this deletion, and its commit is expiring. The tombstone
-  // is then the only trace of the deletion. It is kept for another window, so that the command
-  // `region unsent` can still list the deletion.
+  // is then the only trace of the deletion. It is kept for another retention window, so that the
+  // command `region unsent` can still list the deletion.
   if (keeps_for_peer(context) && record->origin_region == context.regions->pairing.self &&
       revision > context.regions->pairing.acknowledged) {
     context.state.put_expiry({context.counters.stamp.millis + context.long_window_ms(),
@@ -175,8 +176,9 @@ void age_change(ApplyContext& context, ExpiryBudget& budget, const Commit& commi
   const OpenCollection& collection = context.collections.find(change.collection);
   std::uint64_t history_ms =
       collection.declaration() == nullptr ? 0 : collection.declaration()->history_ms;
-  // A fence can be limited to some collections. It stores that list in special tombstones, called
-  // fence marks. These are kept for the long window, like the fence itself.
+  // A fence, which cancels a pending write, can be limited to some collections. It stores that list
+  // in special tombstones, called fence marks. Like the fence itself, these are kept for the
+  // retention window, but at least for 48 hours (long_window_ms()).
   if (context.options.version >= fence_marks_version &&
       is_fence_mark(change.collection, change.key))
     history_ms = context.long_window_ms();
@@ -244,7 +246,9 @@ std::optional<Commit> take_due_commit(ApplyContext& context, std::uint64_t until
   return is_due ? context.state.take_commit(UINT64_MAX) : std::nullopt;
 }
 
-// Used only by a mutant (a bug injected for tests).
+// Removes the tombstones of the commits up to `until_millis`, although the other region has not
+// acknowledged them. This is wrong on purpose, and only a mutant (a bug injected for tests) calls
+// it.
 void forget_held_tombstones(ApplyContext& context, std::uint64_t until_millis) {
   std::vector<Commit> due;
   context.state.scan_commits(context.counters.floor, [&](const Commit& commit) {
@@ -285,8 +289,10 @@ bool age_timeline(ApplyContext& context, ExpiredChanges& expired) {
   return false;
 }
 
-// Returns when a deduplication row expires. A fence is kept for the hold period in addition,
-// because the write that it must stop can arrive from the other region until then.
+// Returns the time at which the stored outcome of an idempotency key expires. A fence (a row that
+// blocks the key to cancel a write) is kept longer, by the time for which a region keeps
+// unacknowledged commits (`hold_ms`). The write that the fence must stop can arrive from the other
+// region until then.
 std::uint64_t operation_due(const ApplyContext& context, const Operation& row) {
   const bool is_held = keeps_for_peer(context) && row.outcome.refused == Errc::operation_fenced;
   return row.recorded_millis + context.long_window_ms() +
@@ -343,7 +349,7 @@ void expire_one(ApplyContext& context, ExpiryBudget& budget, const Expiry& expir
       return expire_operation(context, expiry.key);
     case Expiry::Kind::history:
       if (!forget_history(context, budget, expiry.collection, expiry.key, {expiry.revision}))
-        context.state.put_expiry(expiry);  // The next log entry continues.
+        context.state.put_expiry(expiry);  // The budget ran out, so a later log entry continues.
       return;
     case Expiry::Kind::tombstone:
       return forget_tombstone(context, expiry.collection, expiry.key, expiry.revision);
@@ -358,7 +364,8 @@ bool age_queue(ApplyContext& context) {
     const auto expiry = context.state.take_expiry(now);
     if (!expiry) return true;
     expire_one(context, budget, *expiry);
-    budget.take(1);  // Charged afterwards, so that each queue entry has budget to make progress.
+    // The entry is charged after its work, so that it always starts with some budget left.
+    budget.take(1);
   }
   return false;
 }

@@ -17,7 +17,8 @@ namespace mainstay::record {
 // fixed number for each cluster version. An overdue row remains valid until it is removed.
 void expire(ApplyContext& context);
 
-// Returns how many rows a superseded version counts as in the limit of expire().
+// Returns how many rows a superseded version counts as in the work limit of expire(). A large value
+// counts as several rows.
 inline std::size_t rows_of(const Record& version) {
   return 1 + version.value.size() / limits::expire_row_bytes;
 }

@@ -59,7 +59,8 @@ bool writes_time(const Action& action) {
   return action.collection == system_collection::time;
 }
 
-// Requires valid names and at most one action per record. A declaration must be the only action.
+// Returns whether the actions of one commit have valid names, and at most one action per record. A
+// declaration must be the only action.
 bool are_good_actions(std::span<const Action> actions) {
   for (const Action& action : actions) {
     if (!is_good_record(action.collection, action.key)) return false;
@@ -139,14 +140,16 @@ class CommandRunner {
   // recover from wrong clocks.
   void advance_time(const LogBatch& batch) {
     const std::uint64_t stored = context_.counters.stamp.millis;
-    // An entry is irregular if it follows an outage or a clock jump, or if it begins or ends a
-    // period of unreliable timestamps. Such events are recorded in the time state.
+    // A log entry is irregular if it follows an outage or a clock jump, or if it begins or ends a
+    // period of unreliable timestamps. write_time_state() records such events in a stored list, the
+    // time state.
     const bool is_irregular =
         context_.options.version >= majority_time_version &&
         changes_time_state(batch, context_.declarations.time(context_.state), stored);
     context_.wall_millis = batch.wall_millis;
-    // `steady_since` is 0 if the entry has no evidence about its time, as in release 0.5. Its time
-    // then counts as confirmed.
+    // `batch.proof` is the leader's evidence that the entry's time is correct. Its `steady_since`
+    // is 0 if there is no evidence, as in entries of release 0.5. The time then counts as
+    // confirmed.
     context_.is_time_confirmed = batch.proof.confirmed || batch.proof.steady_since == 0;
     if (batch.wall_millis > stored || (is_irregular && sets_time_back(batch, stored)) ||
         MUTANT(replicated_time_goes_back))
@@ -178,9 +181,10 @@ class CommandRunner {
       return refusal(Errc::conflict,
                      "regions need cluster version 3. Run `mainstay upgrade finalize` first");
     const auto known = context_.state.find_operation(command.operation);
-    // A fence also commits marks, which are records that store its scope and are replicated to the
-    // other region. No marks are committed if the fenced write has already succeeded. A write that
-    // this region has rejected still gets marks, because the other region must not apply it either.
+    // A fence, which cancels a pending write, also commits marks. Marks are records that list the
+    // collections that the fence covers, and are replicated to the other region. No marks are
+    // committed if the fenced write has already succeeded. A write that this region has rejected
+    // still gets marks, because the other region must not apply it either.
     if (command.kind == CommandKind::fence && (!known || known->outcome.refused))
       commit_fence_marks(draft_, command);
     if (known && !MUTANT(dedup_ignored) && !runs_again(command, *known))
@@ -205,8 +209,9 @@ class CommandRunner {
     context_.state.set_counters(context_.counters);
   }
 
-  // Must run after the commands. Otherwise, a jump of the replicated time could expire an
-  // idempotency key whose retry is in this same entry.
+  // Removes expired rows, such as old commits and idempotency keys. It must run after the commands.
+  // Otherwise, a jump of the replicated time could expire an idempotency key whose retry is in this
+  // same entry.
   void expire_rows() { expire(context_); }
 
  private:
@@ -228,9 +233,10 @@ class CommandRunner {
   static bool is_fenced(const Operation& known) {
     return known.outcome.refused == Errc::operation_fenced;
   }
-  // Returns whether the command must run although its idempotency key already has the row `known`.
-  // There are two such cases:
-  // - The row is a limited fence, and the command is another fence or a write outside the scope.
+  // Returns whether the command must run although its idempotency key already has the deduplication
+  // row `known`. A fence blocks an idempotency key to cancel a pending write. There are two cases:
+  // - The row is a fence that is limited to some collections, and the command is another fence or a
+  //   write outside these collections.
   // - The command is a fence, and the row is the rejection `wrong_region`. That rejection tells the
   //   client to retry in the other region, so the fence must replace it.
   bool runs_again(const Command& command, const Operation& known) const {
@@ -247,7 +253,8 @@ class CommandRunner {
     return context_.options.version >= fence_marks_version &&
            fenced_call(context_.state, action.collection, action.key, action.value.view());
   }
-  // Removes the row from the state hash and the count. remember_operation() then overwrites it.
+  // Subtracts the deduplication row `known` from the state hash and from the count of such rows.
+  // remember_operation() then overwrites the row.
   void drop_row(const std::string& operation, const Operation& known) {
     context_.subtract_hash(hash_of(operation, known));
     context_.counters.operations -= 1;
@@ -269,8 +276,9 @@ class CommandRunner {
     return outcome;
   }
 
-  // Runs a command that is neither a retry nor a fence, and commits it unless it is rejected or
-  // changes nothing. `is_injected_partial_commit` is always false outside tests.
+  // Runs a command that is neither a retry nor a fence (the cancellation of a write), and commits
+  // it unless it is rejected or changes nothing. `is_injected_partial_commit` is always false
+  // outside tests.
   Outcome run(const Command& command) {
     draft_.clear();
     if (context_.options.version >= authors_version)
@@ -288,8 +296,9 @@ class CommandRunner {
     return outcome;
   }
 
-  // Commits the steps after the first, one by one. The command ends early, but still succeeds, if a
-  // step is rejected or changes nothing, or if the log entry's read limit is reached.
+  // A command can be split into steps, each with its own commit. This function commits the steps
+  // after the first, one by one. The command ends early, but still succeeds, if a step is rejected
+  // or changes nothing, or if the log entry's read limit is reached.
   void run_later_steps(const Command& command, Outcome& outcome) {
     for (std::size_t step = 1;
          step <= command.steps.size() && context_.bytes_read < limits::entry_read_bytes_max;
@@ -370,8 +379,8 @@ class CommandRunner {
     return outcome;
   }
 
-  // Even a small command can read and parse large stored values, so the bytes read have their own
-  // limit.
+  // Returns whether the command has exceeded its limit on bytes read. This limit is separate from
+  // the command's size limit, because even a small command can read and parse large stored values.
   bool reads_too_much() const { return draft_.bytes_read() > limits::command_read_bytes_max; }
   static Outcome too_large(Part part, std::size_t position) {
     return refusal(Errc::too_large,

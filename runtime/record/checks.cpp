@@ -24,8 +24,8 @@ Outcome condition_rejection(Errc code, std::string detail, Version found = 0) {
   return outcome;
 }
 
-// Finding a field means scanning the fields before it. Each field condition therefore counts as
-// reading 1/8 of the record's value.
+// Each field condition counts as reading 1/8 of the record's value against the command's read
+// limit, because finding a field means scanning the fields before it.
 constexpr std::size_t lookup_part = 8;
 
 // Returns the reason why a field condition fails, or nullopt if all of them hold.

@@ -1,5 +1,12 @@
 // Besides Collections, this file implements Declarations (state_machine.hpp). That cache lasts
-// across log entries, and holds parsed declarations and other state that every entry needs.
+// across log entries, and holds parsed declarations and other state that every entry needs. Its
+// members are:
+// - `parsed_`: the parsed declaration of each collection, by name.
+// - `count_`: the number of collections.
+// - `index_work_`: the collections with an index that is being built or removed.
+// - `index_`: the log entry for which `count_` and `index_work_` are valid, or 0 before the first.
+// - `time_`, `window_ms_`, `regions_`: stored settings that are loaded on first use. time_changed()
+//   and regions_changed() discard them.
 #include "runtime/record/collections.hpp"
 
 #include "runtime/base/assert.hpp"

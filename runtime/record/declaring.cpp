@@ -44,7 +44,8 @@ Result<ActionResult> declare(Draft& draft, const Action& action) {
   Bytes text{to_json(declaration)};
   const auto& before = draft.found(action.collection, name);
   OpenCollection& collection = context.collections.find(name);
-  // An identical declaration changes nothing. The two flags are `created` and `changed`.
+  // An identical declaration changes nothing. The two `false` values are the result's flags
+  // `created` and `changed`.
   if (collection.has_row && is_live(before) && before->value == text)
     return ActionResult{before->version, false, false};
   // In a pair of regions, only the primary region may declare a replicated collection.
@@ -67,8 +68,9 @@ Result<ActionResult> undeclare(Draft& draft, const Action& action) {
   if (!collection.has_row || !is_live(before))
     return fail(Errc::not_found, "there is no collection '" + action.key + "'");
   TRY(check_may_declare(context, collection, nullptr));
-  // In earlier cluster versions, the text of a rejection is part of the state hash that replicas
-  // compare. Those versions must therefore keep using the general message below for ledgers too.
+  // A ledger with entries gets its own error message, but only from `declaration_change_version`
+  // on. In earlier cluster versions, the text of a rejection is part of the state hash that
+  // replicas compare, so they must keep using the general message below.
   if (collection.row.live > 0 && collection.declaration()->ledger &&
       context.options.version >= declaration_change_version)
     return fail(Errc::conflict,

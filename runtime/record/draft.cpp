@@ -322,7 +322,8 @@ void Draft::count(const StagedRecord& staged) {
   collection.changed = collection.has_row;
 }
 
-// A balance of zero is not stored.
+// Writes a staged ledger balance to the tables, and updates the state hash and the count of
+// balances. A balance of zero is erased instead of stored.
 void Draft::write_balance(const StagedBalance& staged) {
   const Decimal before = staged.before ? staged.before->quantity : Decimal{0, staged.now.scale()};
   if (before == staged.now) return;

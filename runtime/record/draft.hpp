@@ -41,7 +41,8 @@ struct ApplyContext {
   std::shared_ptr<const RegionState> regions;  // Null unless the cluster is or was paired.
   NodeId origin;                               // The node that sent the current batch.
   Bytes author;                                // The author of the next commit.
-  // The bytes of stored values that this entry's commands have read, which are limited.
+  // The bytes of stored values that this log entry's commands have read. The total is limited to
+  // limits::entry_read_bytes_max.
   std::size_t bytes_read = 0;
   // The number of rows that this entry has added and that will expire later. The entry may remove
   // twice as many expired rows.

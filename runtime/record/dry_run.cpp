@@ -96,7 +96,8 @@ Outcome rejected_in_dry_run(Errc code, std::string detail) {
   return outcome;
 }
 
-// The draft keeps references into the command, which must therefore outlive it.
+// Checks the command's conditions and stages its actions in the draft, without committing them. The
+// draft keeps references into the command, which must therefore outlive it.
 Outcome try_on_draft(Draft& draft, Command& command) {
   command.operation = "dry-run";
   if (const auto valid = validate(command); !valid)

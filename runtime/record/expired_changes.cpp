@@ -56,8 +56,9 @@ struct ExpiredSpan {
   std::uint64_t millis;
 };
 
-// Returns nullopt if the summary is outdated. This happens when an earlier cluster version has
-// expired commits without updating it.
+// Reads the range of expired commits that the stored summary covers. `floor` is the newest expired
+// revision. Returns nullopt if the summary does not end at `floor`, which happens when an earlier
+// cluster version has expired commits without updating it.
 std::optional<ExpiredSpan> expired_span(const StateReader& view, Revision floor) {
   const std::string row = expired_row(view, expired_span_name);
   if (expired_number(row, 0) != floor) return std::nullopt;
@@ -85,7 +86,8 @@ void ExpiredChanges::write(StateWriter& state) const {
 bool holds_changes_after(const StateReader& view, std::string_view collection, Revision after) {
   const Revision floor = view.counters().floor;
   if (after >= floor) return true;
-  // If a restore lies in between, the reader may have seen changes that the restore discarded.
+  // If the cluster was restored from a backup between the revisions `after` and `floor`, the reader
+  // may have seen changes that the restore discarded.
   if (last_restore(after) != last_restore(floor)) return false;
   const auto span = expired_span(view, floor);
   return span && after >= std::max(span->since, expired_number(expired_row(view, collection), 0));

@@ -24,8 +24,8 @@ namespace {
 // the marks.
 constexpr std::string_view fence_mark_start = "void/";
 constexpr std::size_t fence_pattern_bytes_max = 128;
-// This value of Outcome::position marks a limited fence. Earlier cluster versions ignore it, and
-// stop every write.
+// A fence's deduplication row has this value in Outcome::position if the fence is limited to some
+// collections. Earlier cluster versions ignore the value, and stop every write.
 constexpr std::uint32_t limited_fence_position = 1;
 
 std::string fence_mark_prefix(std::string_view operation) {
@@ -144,7 +144,8 @@ void commit_fence_marks(Draft& draft, const Command& fence) {
   for (const RecordCheck& check : fence.checks)
     if (is_fence_pattern(check) && patterns.size() < limits::transaction_actions_max)
       patterns.insert(check.key);
-  // An unlimited fence needs a mark only to reach the other region. Its pattern is "*".
+  // A fence without patterns stops every write with its idempotency key. It needs a mark (a
+  // replicated tombstone) only to reach the other region, and that mark has the pattern "*".
   if (patterns.empty() && !context.is_paired()) return;
   if (patterns.empty()) patterns.emplace("*");
   std::vector<Action> marks;

@@ -9,8 +9,9 @@ namespace mainstay::record {
 
 namespace {
 
-// The number of rows that one step of a review reads. This number affects the replicated state, so
-// only a new cluster version may change it.
+// The number of rows that one step of a review reads. A review queues a collection's old versions
+// again after its history period was shortened. This number affects the replicated state, so only a
+// new cluster version may change it.
 constexpr std::size_t review_step_rows = 32;
 
 // Returns when an old version expires. Its history period begins when its successor is written.
@@ -102,8 +103,9 @@ KeptUntil kept_until(ApplyContext& context, const Expiry& expiry) {
   const auto until = [&bytes](std::uint64_t millis) {
     return KeptUntil{millis, bytes / limits::expire_row_bytes};
   };
-  // A tombstone's period begins with the deletion itself. If the record has been written again
-  // since, the tombstone is no longer its current version, and the result is 0.
+  // A tombstone is kept for the collection's history period, counted from the deletion itself. If
+  // the record has been written again since, the tombstone is no longer its current version, and
+  // the result is 0.
   if (expiry.kind == Expiry::Kind::tombstone)
     return until(later->revision == expiry.revision ? period_end(context, expiry.collection, *later)
                                                     : 0);

@@ -87,7 +87,7 @@ void work_on(ApplyContext& context, OpenCollection& collection, IndexBudget& bud
     if (is_dropped(index)) {
       const std::size_t most = budget.records;
       const std::size_t erased = context.state.erase_index_rows(collection.row.id, index.id, most);
-      index.ready = erased < most;  // If no rows are left, the index state is erased below.
+      index.ready = erased < most;  // A dropped index is `ready` once all its rows are gone.
       budget.take(erased, 0);
     } else {
       build(context, collection, index, budget);

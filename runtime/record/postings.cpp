@@ -73,8 +73,8 @@ Result<ActionResult> post_entry(Draft& draft, const Action& action, std::size_t 
              parse_entry(*declaration.ledger, action.key, action.value.view()));
   Bytes text{to_json(entry)};
   const auto& before = draft.found(action.collection, action.key);
-  // Posting an identical entry again succeeds without any change. The two flags are `created` and
-  // `changed`.
+  // Posting an identical entry again succeeds without any change. The two `false` values are the
+  // result's flags `created` and `changed`.
   if (is_live(before) && !MUTANT(post_twice_moves_twice)) {
     if (before->value == text) return ActionResult{before->version, false, false};
     return fail(Errc::conflict, "entry '" + action.key + "' exists with other content");
@@ -103,8 +103,9 @@ bool breaks_bound(const Draft::StagedBalance& balance) {
   return is_guarded(ledger, dimensions_of(ledger, balance.position));
 }
 
-// Returns the first violation of a bound, with the index of the last action that lowered the
-// balance. It runs after all actions, so a balance may drop below its bound within a command.
+// Returns the first balance that falls below its ledger's `never_below` bound, with the index of
+// the last action that lowered it. The check runs after all actions, so a balance may drop below
+// its bound temporarily within a command.
 std::optional<GuardBroken> check_guards(const Draft& draft) {
   if (MUTANT(guard_not_checked)) return std::nullopt;
   for (const Draft::StagedBalance& each : draft.balances()) {

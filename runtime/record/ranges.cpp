@@ -109,7 +109,8 @@ class RangeScan {
     return prefix;
   }
 
-  // The digest includes the index's JSON pointer, because the index can be declared again with a
+  // Collects the keys of the records that have the indexed value `range_.match`. The range's digest
+  // also includes the index's JSON pointer, because the index can be declared again with a
   // different pointer.
   Result<void> scan_index() {
     const auto named = std::ranges::find(declared_.indexes, range_.index, &IndexDeclaration::name);

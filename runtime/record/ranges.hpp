@@ -22,7 +22,8 @@ namespace mainstay::record {
 
 // From this version on, a command can have range conditions and steps.
 inline constexpr ClusterVersion serial_turns_version = 5;
-// This number affects the replicated state, so only a new cluster version may change it.
+// The most range conditions in one command. This number affects the replicated state, so only a new
+// cluster version may change it.
 inline constexpr std::size_t command_ranges_max = 1'000;
 
 inline bool has_ranges_or_steps(const Command& command) {

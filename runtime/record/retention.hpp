@@ -17,9 +17,10 @@ inline constexpr ClusterVersion retention_setting_version = 3;
 // the next log entry on.
 inline constexpr const char* retention_key = "retention";
 
-// These numbers affect the replicated state, so only a new cluster version may change them. The
-// minimum is two hours, because idle services and adapters save their position in the change feed
-// only once an hour. A window of one hour would expire the positions of healthy readers.
+// The bounds of the retention window, in hours. These numbers affect the replicated state, so only
+// a new cluster version may change them. The minimum is two hours, because idle services and
+// adapters save their position in the change feed only once an hour. A window of one hour would
+// expire the positions of healthy readers.
 inline constexpr std::uint64_t retention_hours_min = 2;
 inline constexpr std::uint64_t retention_hours_max = 720;
 inline constexpr std::uint64_t retention_hour_ms = 3'600'000;

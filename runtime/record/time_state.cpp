@@ -37,8 +37,9 @@ bool is_behind(const LogBatch& batch, std::uint64_t stored_millis) {
   return stored_millis > time_tolerance_ms && batch.wall_millis < stored_millis - time_tolerance_ms;
 }
 
-// Returns whether more than `time_gap_ms_min` lies between the stored time and the start of the
-// time that the leader has observed.
+// Returns whether this log entry follows time that no leader observed. That is the case if the
+// leader's observation (`steady_since`) began more than `time_gap_ms_min` after the stored cluster
+// time.
 bool follows_gap(const LogBatch& batch, std::uint64_t stored_millis) {
   return batch.proof.steady_since > stored_millis + time_gap_ms_min && !MUTANT(time_gap_ignored);
 }
@@ -56,8 +57,9 @@ bool requests_reset(const LogBatch& batch) {
   return false;
 }
 
-// Returns how many of the newest gaps still delay expiry. It walks back from `now` and adds up the
-// observed time between the gaps, until that time fills `window`.
+// A gap is time that no leader observed, such as an outage. Returns how many of the newest gaps
+// still delay the expiry of old data. It walks back from `now` and adds up the observed time
+// between the gaps, until that time fills the retention window (`window`).
 std::size_t gaps_in_window(const std::vector<Gap>& gaps, std::uint64_t now, std::uint64_t window) {
   std::size_t count = 0;
   std::uint64_t seen = 0;
@@ -245,8 +247,8 @@ TimeState time_state_after(const LogBatch& batch, const StateReader& view, TimeS
   const bool misdated = is_misdated(batch, stored);
   if ((misdated || follows_jump(batch, stored)) && !is_still_uncertain(state))
     begin_uncertain(state.uncertain, uncertain_from(batch, view, state, window_ms));
-  // A correctly dated entry closes the span. After a forward jump, this can be the span that was
-  // just opened.
+  // A log entry with a reliable timestamp closes the open span of unreliable timestamps. After a
+  // forward jump of the clocks, this can be the span that was just opened.
   if (!misdated && is_still_uncertain(state)) {
     state.uncertain.back().until = std::max(stored, batch.wall_millis);
     state.uncertain.back().revision = counters.revision;

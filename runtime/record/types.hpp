@@ -271,10 +271,9 @@ struct Change {
   std::string collection;
   std::string key;
   Version version = 0;
-  Revision previous =
-      // The revision of the replaced version, which has moved to the history. It is 0 if there was
-      // none.
-      0;
+  // The revision of the replaced version, which has moved to the history. It is 0 if there was
+  // none.
+  Revision previous = 0;
 
   bool operator==(const Change&) const = default;
 };

@@ -20,8 +20,9 @@ constexpr const char* version_range_key = "versions";
 // range of a region that was never restored (see peer_may_have_next_version()).
 constexpr Version version_range_offset_max = restored_revisions / 2;
 
-// Only users' collections and declarations need ranges, because clients make conditional writes
-// only to these.
+// Returns whether the collection's record versions use a separate number range in each region and
+// restored cluster. Only users' collections and declarations need ranges, because clients make
+// conditional writes only to these.
 bool has_version_ranges(std::string_view collection) {
   return collection == system_collection::collections || !is_internal(collection);
 }
@@ -43,8 +44,9 @@ bool peer_may_have_next_version(const ApplyContext& context, const std::optional
 
 }  // namespace
 
-// Two restores of the same backup have the same revisions, so the offset is derived from the
-// current time, which makes their ranges differ.
+// Stores the offset at which a restored cluster's range of record versions starts. Two restores of
+// the same backup have the same revisions, so the offset is derived from the current time, which
+// makes their ranges differ.
 void choose_version_range(Draft& draft) {
   const ApplyContext& context = draft.context();
   const Revision restored = last_restore(context.counters.revision);

@@ -58,9 +58,9 @@ bool peer_is_receiving(const Status& status) {
   return status.unacknowledged_ms < status.pairing.times.lease_ms;
 }
 
-// Returns whether the region service is discarding the peer's pages to prepare a take-over. The
-// service then reports `silent` with a detail. A `silent` fault that the status derives from the
-// records has no detail.
+// Returns whether the region service is discarding the other region's commits to prepare an
+// automatic take-over. The service then reports the cause `silent` with a detail. A `silent` fault
+// that the status derives from the records has no detail.
 bool is_cut_off(const Fault& fault) {
   return fault.cause == Cause::silent && !fault.detail.empty();
 }
@@ -370,8 +370,9 @@ Plan plan_home(const record::StateReader& view, std::uint64_t now_millis,
   const record::Pairing& pairing = planner.pairing();
   const bool is_default = collection == record::default_home;
   const char* reason = planner.giving_obstacle();
-  // Each later test overrides the earlier ones, so the most basic mistake determines the code.
-  // Collections named "hub-…" are internal, and cannot have their own home.
+  // `reason` is the code to report if the state machine rejects the move. Each later test overrides
+  // the earlier ones, so the most basic mistake determines the code. Collections named "hub-…" are
+  // internal, and cannot have their own home.
   if (record::home_of(planner.status().homes, collection).holder != pairing.self)
     reason = "not_holder";
   if (!is_default && (collection.starts_with("hub-") || !view.find_collection(collection)))

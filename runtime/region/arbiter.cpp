@@ -26,16 +26,17 @@ namespace mainstay::region {
 
 namespace {
 
-// A conditional write fails only if the peer has just written, so the second attempt usually
-// succeeds.
+// The most attempts to read and update the arbiter's record in one round. The conditional write
+// fails only if the other region has just written, so the second attempt usually succeeds.
 constexpr int round_attempts_max = 3;
 constexpr std::size_t arbiter_id_bytes_max = 64;
 // If the peer kept working for longer than this while its writes did not arrive here, there is no
 // automatic take-over, and an operator must decide. If the lease is longer, it is used as the limit
 // instead.
 constexpr std::uint64_t missed_work_ms_max = 30'000;
-// Storing `in_step_` takes a commit, so it is updated only after the peer's counter has advanced by
-// this much.
+// `in_step_` holds the peer's heartbeat counter as of the last time when this region was up to date
+// with the peer's writes. Storing it takes a commit, so it is updated only after the counter has
+// advanced by this much.
 constexpr std::uint64_t in_step_renewals = 4;
 
 // The arbiter's record, from the point of view of this region.
@@ -109,7 +110,7 @@ std::optional<ArbiterCall> ArbiterRounds::next_call(const Moment& moment) {
   return ArbiterCall{moment.pairing.id};
 }
 
-// Decides what to write after the record has been read:
+// Decides what to write to the arbiter's record after it has been read:
 //
 //   1. Compare the peer's counter with the earlier rounds, to decide whether to take over.
 //   2. End the round without a write if the peer has marked this region as lost, or if this
@@ -263,7 +264,8 @@ void ArbiterRounds::on_answer(Result<ArbiterAnswer> answer) {
 void ArbiterRounds::finish(std::optional<Fault> fault) {
   stage_ = Stage::idle;
   fault_ = std::move(fault);
-  // Being marked as lost is a fault, but it is also a verdict, which denies the lease.
+  // If the peer has marked this region as lost, the round has a fault, but it also yields a result
+  // (`verdict_`) that denies the lease. Any other fault yields no result.
   if (fault_ && fault_->cause != Cause::marked_lost) return;
   verdict_ = pending_;
   last_arbiter_ = pending_.arbiter;

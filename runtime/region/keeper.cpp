@@ -68,13 +68,15 @@ std::optional<record::Command> Keeper::next_command(const Moment& moment) {
   is_beating_ = true;
   const std::optional<Verdict> verdict = std::exchange(verdict_, std::nullopt);
   if (read_override(moment.view, pairing) == Override::none) return heartbeat(moment, verdict);
-  // During an override, keep the verdict that end_override() is waiting for.
+  // While an operator overrides the arbiter, the heartbeat names no arbiter. The arbiter's verdict
+  // is kept only if it allows the override to end, because end_override() waits for such a verdict.
   if (verdict && verdict->ends_override) verdict_ = verdict;
   return record::region_heartbeat();
 }
 
-// An arbiter round starts only after a heartbeat has been committed, so that a region that cannot
-// commit does not appear alive.
+// After a committed heartbeat, starts a round, in which this region reports to the arbiter that it
+// is alive. The round waits for the commit, so that a region that cannot commit does not appear
+// alive.
 void Keeper::on_committed(const Result<record::Outcome>& outcome) {
   if (!std::exchange(is_beating_, false) || !outcome || outcome->refused) return;
   may_end_override_ = may_set_times_ = true;
@@ -149,8 +151,9 @@ void Keeper::fill(Report& report, const record::Pairing& pairing) const {
   else if (rounds_.fault())
     report.arbiter = rounds_.fault();
   else if (rounds_.has_result())
-    // The last round succeeded. If the region still uses another arbiter, it is not enrolled with
-    // this one. Otherwise, report any obstacle to an automatic take-over.
+    // The last exchange with the configured arbiter succeeded. If the lease still depends on
+    // another arbiter, the fault is `not_enrolled`. Otherwise, the report names any obstacle to an
+    // automatic take-over.
     report.arbiter = pairing.arbiter.empty() || pairing.arbiter == rounds_.last_arbiter()
                          ? rounds_.obstacle()
                          : std::optional{Fault{Cause::not_enrolled}};

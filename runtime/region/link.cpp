@@ -12,11 +12,12 @@ namespace mainstay::region {
 namespace {
 
 constexpr Millis unpaired_interval{250};
-// The sleep is limited, because nothing wakes the link when an operator shortens the lease.
+// The longest time between two calls of Link::step(). It is limited, because nothing wakes the link
+// when an operator shortens the lease.
 constexpr Millis link_sleep_max{2'000};
-// Each report costs a commit. A change that affects only a fault's detail text is therefore stored
-// at most once per `detail_interval`. A change of the clock offset is stored only if it reaches
-// `clock_offset_step_ms`.
+// Storing the link's status row (the report) costs a commit. A change that affects only a fault's
+// detail text is therefore stored at most once per `detail_interval`. A change of the clock offset
+// is stored only if it reaches `clock_offset_step_ms`.
 constexpr Millis detail_interval{60'000};
 constexpr std::int64_t clock_offset_step_ms = 100;
 constexpr Millis cleanup_interval{60'000};
@@ -29,8 +30,9 @@ bool differs_only_in_details(const Report& a, const Report& b) {
          a.peer_duties == b.peer_duties && a.in_step == b.in_step;
 }
 
-// Returns whether the page shows that the peer has acknowledged nothing further, and still depends
-// on the arbiter for its lease.
+// Returns whether this batch of the other region's commits (a page) shows that the region is still
+// isolated. That is the case if it has acknowledged no further commits of this region, and still
+// depends on the same arbiter for its lease.
 bool is_still_cut_off(const Bytes& encoded, const record::Pairing& pairing) {
   const auto page = record::decode_page(encoded);
   return page && page->pairing == pairing.id && page->acknowledged <= pairing.acknowledged &&
@@ -81,7 +83,8 @@ std::optional<record::Command> Link::next_upkeep(const Moment& moment) {
   return next_cleanup(moment);
 }
 
-// Returns the command that stores the report, if the report has changed enough.
+// Returns the command that stores the link's status row (the report), if the status has changed
+// enough.
 std::optional<record::Command> Link::next_report(const Moment& moment) {
   if (moment.now < report_at_) return std::nullopt;
   const Replicator& replicator = parts_->replicator;
@@ -114,8 +117,9 @@ std::optional<record::Command> Link::next_cleanup(const Moment& moment) {
 
 void Link::on_page(std::uint64_t ticket, const Bytes& encoded) {
   --outstanding_;
-  // The pages of a peer that is cut off are discarded. The acknowledgement of a merged page could
-  // later renew the peer's lease, so a take-over requires a silence period without any merge.
+  // A peer is cut off if it has reached neither this region nor the arbiter for a full lease
+  // period. Its pages (batches of commits) are then discarded. The acknowledgement of a merged page
+  // could later renew the peer's lease, so a take-over requires a silence period without any merge.
   if (parts_->cut_off && is_still_cut_off(encoded, *parts_->cut_off))
     parts_->replicator.on_fetch_failed(ticket, Fault{Cause::silent, cut_off_detail});
   else

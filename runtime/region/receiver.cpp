@@ -32,15 +32,15 @@ void add_duties(const record::StateReader& view, const placement::Tables& tables
   }
 }
 
-// Returns whether the duty is a shard other than the first. Its name then has a suffix such as
-// ".1".
+// Returns whether the name belongs to a shard (a part of the durable actors of one kind) other than
+// the first. Such a name has a suffix such as ".1".
 bool is_further_shard(const std::string& duty) {
   return placement::definition_name(duty) != duty;
 }
 
-// Returns whether an operator has paused the duty for both regions. Such a pause is a replicated
-// row, which is read directly here. The peer's list of duties shows the pause only later, or never
-// if the peer is lost.
+// Returns whether an operator has paused this adapter or service (`duty`) for both regions. Such a
+// pause is a replicated row, which is read directly here. The peer's list of duties shows the pause
+// only later, or never if the peer is lost.
 bool is_paused_in_both(const record::StateReader& view, const std::string& duty) {
   for (const placement::Tables& tables : {placement::adapters, placement::services})
     if (const std::string prefix = fmt::format("{} ", tables.one); duty.starts_with(prefix))

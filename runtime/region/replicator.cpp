@@ -20,9 +20,11 @@ namespace mainstay::region {
 
 namespace {
 
-// Pages are large, because a region catches up at one page per round trip.
+// The size of the batches of commits (pages) that are requested from the other region. Pages are
+// large, because a region catches up at one page per round trip.
 constexpr std::size_t requested_page_bytes = limits::mib;
-// A larger page may be in transit for too long to give a useful sample of the peer's clock.
+// Only a response up to this size is used to measure the other region's clock. A larger one may be
+// in transit for too long to give a useful sample.
 constexpr std::size_t clock_sample_bytes_max = 64 * limits::kib;
 constexpr std::size_t clock_samples_min = 3;
 constexpr std::size_t clock_samples_max = 8;
@@ -121,9 +123,10 @@ std::optional<Fetch> Replicator::next_fetch(const Moment& moment) {
   fetch.request.bytes = requested_page_bytes;
   if (fetch.request.after == merge_end_) fetch.after_millis = merge_end_millis_;
   asked_after_ = fetch.request.after;
-  // The peer has reported a rollback of this region at the position `disputed_`, but this node may
-  // only have been lagging. Once the link commits a command, this node has caught up with its
-  // cluster. Two commits are required, because the first may have started before the peer's report.
+  // The peer has claimed that this region was rolled back to older data, because of a request for
+  // the commits after the revision `disputed_`. This node may only have been lagging, however. Once
+  // the link commits a command, this node has caught up with its cluster. Two commits are required,
+  // because the first may have started before the peer's claim.
   is_position_confirmed_ = disputed_ == asked_after_ && commits_ >= 2;
   return fetch;
 }
@@ -159,8 +162,9 @@ void Replicator::on_merged(const Result<record::Outcome>& outcome) {
   if (merge_fault_) must_back_off_ = true;
 }
 
-// One working endpoint is enough, so a fault is reported only after all endpoints have failed. An
-// error response is preferred to `unreachable`, because it is more informative.
+// Records that a request to one of the peer's nodes (endpoints) has failed, and switches to the
+// next node. One working endpoint is enough, so a fault is reported only after all endpoints have
+// failed. An error response is preferred to `unreachable`, because it is more informative.
 void Replicator::note_failure(Fault fault) {
   endpoint_ = (endpoint_ + 1) % endpoints_;
   if (!worst_failure_ ||
@@ -182,7 +186,8 @@ void Replicator::note_success() {
   has_result_ = true;
 }
 
-// Network delay only lowers a sample, so the largest sample is the most accurate.
+// Each sample is the peer's time in a response minus this region's time on arrival. Network delay
+// only lowers a sample, so the largest sample is the most accurate.
 std::optional<std::int64_t> Replicator::clock_offset_ms() const {
   if (clock_samples_.size() < clock_samples_min) return std::nullopt;
   return std::ranges::max(clock_samples_);

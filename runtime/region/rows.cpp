@@ -34,7 +34,8 @@ void set_fault(json::Value& row, const char* name, const std::optional<Fault>& f
                      {"detail", json::Value::string(fault->detail.substr(0, detail_bytes_max))}}));
 }
 
-// A cause name that this release does not recognize is replaced by `unknown`.
+// Reads the fault in the field `name` of `row`. A cause name that this release does not recognize
+// is replaced by the cause `unknown`.
 std::optional<Fault> stored_fault(const json::Value& row, const char* name, Cause unknown) {
   const json::Value* fault = row.find(name);
   if (fault == nullptr) return std::nullopt;

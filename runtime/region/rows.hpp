@@ -72,14 +72,14 @@ struct Report {
   // The reason why the arbiter cannot be used or would allow no automatic take-over, if there is
   // one.
   std::optional<Fault> arbiter;
-  // As last reported by the peer. Release 0.6 reports none.
+  // The peer's adapters and services, as the peer last reported them. Release 0.6 reports none.
   std::optional<Duties> peer_duties = {};
   InStep in_step = {};
 
   bool operator==(const Report&) const = default;
 };
-// Returns an empty Report if the stored report is from an earlier pairing, or was copied from the
-// peer.
+// Reads the stored Report. Returns an empty Report if the stored one is from an earlier pairing, or
+// was copied from the peer.
 Report read_report(const record::StateReader& view, const record::Pairing& pairing);
 record::Action put_report(const record::Pairing& pairing, const Report& report);
 

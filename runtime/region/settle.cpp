@@ -71,7 +71,8 @@ json::Value conflict_value(const record::Conflict& conflict, const record::Pairi
        {"loser", version_value(conflict.loser, pairing)}});
 }
 
-// The values are copied as text, because as nested fields they could exceed the JSON depth limit.
+// The losing and the current record value are inserted as JSON text and not parsed, because as
+// nested fields they could exceed the JSON depth limit.
 std::string conflict_with_values(const record::StateReader& view,
                                  const record::Conflict& conflict) {
   const record::Pairing pairing = record::read_pairing(view);

@@ -32,8 +32,9 @@ bool is_service_running(const Status& status) {
          status.pairing.times.lease_ms;
 }
 
-// The link counts as up only if pages have arrived recently. The region service's report supplies
-// the reason if they have not.
+// Returns the reason why replication from the other region does not work, or nullopt if it works.
+// The link counts as up only if the peer's commits have arrived recently. The region service's
+// stored `report` supplies the reason if they have not.
 std::optional<Fault> link_fault_of(const Status& status, const Report& report) {
   const record::Pairing& pairing = status.pairing;
   if (status.now_millis < pairing.paused_until_millis) return Fault{Cause::paused};
@@ -64,8 +65,9 @@ std::optional<Fault> arbiter_fault_of(const Status& status, const Report& report
   if (!report.has_arbiter || pairing.arbiter.empty() || pairing.arbiter == changing_arbiter)
     return Fault{Cause::not_enrolled};
   if (pairing.peer_arbiter != pairing.arbiter) return Fault{Cause::peer_not_enrolled};
-  // With default times, the pair switches to shorter times once both regions use the arbiter. The
-  // standby counts as enrolled only when it has these times.
+  // Unless an operator has set the lease and silence times, the pair switches to shorter defaults
+  // once both regions use the arbiter. The standby region counts as enrolled (using the arbiter)
+  // only when it has these shorter times.
   const bool awaits_times =
       record::home_of(status.homes, record::default_home).times.are_defaults &&
       pairing.peer_version >= record::region_times_version &&
@@ -162,8 +164,8 @@ class ProblemFinder {
         "Restore the link before the hold ends. Afterwards, one region must join again");
   }
 
-  // A link that is not up has already been reported. A link that is up may still work in only one
-  // direction.
+  // Reports a peer that has stopped acknowledging this region's writes, although its own writes
+  // still arrive. check_link() has already reported a link that is not up.
   void check_acknowledgements() {
     if (status_.link != LinkState::up || status_.unacknowledged_ms <= lag_ms_max) return;
     const std::uint64_t seconds = status_.unacknowledged_ms / 1000;
@@ -185,8 +187,8 @@ class ProblemFinder {
                       "taken over, run `mainstay region resume`",
                       peer_));
     const std::size_t borrowed = status_.borrowed_homes();
-    // Borrowed homes are a problem only if they come from a take-over, and the peer has returned
-    // since.
+    // A borrowed home is a right to write that belongs to the peer, but that this region holds. It
+    // is a problem only if it comes from a take-over, and the peer has returned since.
     const bool is_from_take_over = status_.pairing.taken_at != 0 && status_.is_primary() &&
                                    status_.pairing.taken_at >= status_.pairing.primary_since;
     if (borrowed == 0 || !is_from_take_over || status_.pairing.awaits_return()) return;
@@ -197,8 +199,9 @@ class ProblemFinder {
         "Run `mainstay region hand-over --back` in this region");
   }
 
-  // After a manual take-over, the peer can become a second primary until this region has marked it
-  // as lost at the arbiter.
+  // Reports a take-over that the peer has not acknowledged yet. An automatic take-over is always
+  // reported. A manual one is reported until this region has marked the peer as lost at the
+  // arbiter, because the peer can become a second primary until then.
   void check_take_over(const record::StateReader& view) {
     const record::Pairing& pairing = status_.pairing;
     if (!pairing.awaits_return() || !status_.taken_over_millis) return;

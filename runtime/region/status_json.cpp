@@ -1,5 +1,10 @@
-// Converts the status of a pair of regions to the JSON response of GET /v1/region
-// (schemas/openapi.yaml).
+// Defines to_json() of status.hpp, which converts the status of a pair of regions to the JSON
+// response of GET /v1/region (schemas/openapi.yaml).
+//
+// `status.pairing` is the stored state of the pair. The peer is the other region, and the link
+// replicates commits between the two. A home is the right to write to a collection, which a region
+// can use only while it has a lease. The hold is how long a region keeps commits that the peer has
+// not acknowledged. The arbiter is an optional third cluster that allows an automatic take-over.
 #include <algorithm>
 
 #include "runtime/base/time_text.hpp"

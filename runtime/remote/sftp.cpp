@@ -180,7 +180,9 @@ std::string Sftp::url_of(const std::string& path) const {
   return base_ + percent_encode(below_root(path), "/");
 }
 
-// If the configured file cannot be read or filtered, its own path is returned.
+// Builds an in-memory copy of the configured known_hosts file that has only this server's keys, and
+// returns the path of that copy. If the configured file cannot be read or the copy cannot be made,
+// the configured path is returned.
 std::string Sftp::known_hosts_file() {
   auto text = sys::read_text_file(options_.known_hosts, key_file_bytes_max);
   if (!text) return options_.known_hosts;
@@ -272,9 +274,10 @@ Result<SftpFile> Sftp::inspect(const std::string& directory, const std::string& 
   return SftpFile{name, bytes, std::to_string(bytes) + "-" + std::to_string(time), false};
 }
 
-// The names are listed first, so a file that is created between the two listings is left for the
-// next call. The long format is not standardized, so each name that it does not describe is queried
-// separately.
+// Lists a directory with two requests: one for the names, and one for the long format (like `ls
+// -l`). The names are listed first, so a file that is created between the two listings is left for
+// the next call. The long format is not standardized, so each name that it does not describe is
+// queried separately.
 Result<std::vector<SftpFile>> Sftp::list(const std::string& directory, bool exactly,
                                          std::vector<std::string>* others) {
   TRY_ASSIGN(const std::string names, listing(directory, true));
@@ -380,7 +383,8 @@ Result<void> Sftp::write(const std::string& path, std::string_view content,
   if (done || done.error().code == Errc::not_found || done.error().code == Errc::unauthorized ||
       done.error().code == Errc::deadline_exceeded)
     return done;
-  // SFTP does not rename onto an existing file, so that may be the cause.
+  // The write has failed. SFTP does not rename onto an existing file, so an existing `path` may be
+  // the cause.
   const auto is_there = exists(path);
   if (!is_there) return done;
   const bool is_full =

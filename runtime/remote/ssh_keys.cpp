@@ -18,7 +18,7 @@ namespace mainstay::remote {
 
 namespace {
 
-// In order of preference.
+// The supported types of host keys, in order of preference.
 constexpr std::array<std::string_view, 6> host_key_types = {
     "ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa",
     "ssh-dss"};
@@ -40,7 +40,8 @@ std::vector<std::string_view> split_at(std::string_view text, std::string_view s
   return parts;
 }
 
-// A hashed name has the form "|1|SALT|HMAC-SHA1(SALT, name)". The salt and the hash are in base64.
+// Returns whether a hashed host name in known_hosts stands for `name`. A hashed name has the form
+// "|1|SALT|HMAC-SHA1(SALT, name)". The salt and the hash are in base64.
 bool matches_hash(std::string_view hashed, const std::string& name) {
   const std::vector<std::string_view> parts = split_at(hashed, "|");
   if (parts.size() != 3) return false;

@@ -33,7 +33,7 @@ bool Deferral::defers_sending(NodeId to, std::span<const consensus::Message> mes
   const auto node = nodes_.find(to);
   if (node == nodes_.end() || !may_wait(to)) return false;
   // The follower needs each entry at once if commits depend on it. In every `race_every_ticks`-th
-  // tick, all followers get that treatment.
+  // tick, all followers get their entries at once, so that a faster follower can be discovered.
   const bool needs_entries = node->second.is_in_quorum || now_ % race_every_ticks == 0;
   std::size_t bytes = 0;
   for (const consensus::Message& message : messages) {

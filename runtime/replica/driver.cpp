@@ -130,8 +130,8 @@ void Driver::receive(NodeId from, wire::Body body) {
     reach_.heard(from, clock->sent_micros == 0);
 }
 
-// The batch is decoded first, because an entry that replicas cannot decode must never enter the
-// log.
+// Queues a batch of writes for the next log entry, or sends a rejection to its sender. The batch is
+// decoded first, because an entry that replicas cannot decode must never enter the log.
 void Driver::propose(NodeId from, std::uint64_t id, Bytes batch) {
   deferral_.note_client(from ? from : options_.core.id);
   wire::ProposeReply refusal{id};
@@ -164,7 +164,8 @@ void Driver::ask_read_point(std::uint64_t context) {
 std::vector<NodeId> Driver::responsive_nodes(const consensus::Status& status) const {
   std::vector<NodeId> nodes{status.id};
   for (const consensus::MemberStatus& member : status.members) {
-    // `releases_` has every peer that has ever connected, so this peer has disconnected.
+    // `releases_` has every peer that has ever connected. A peer that is in `releases_` but not in
+    // `connected_` has therefore disconnected.
     const bool link_lost = releases_.contains(member.id) && !connected_.contains(member.id);
     if (member.id != status.id && member.recently_active && member.match > 0 && !link_lost)
       nodes.push_back(member.id);
@@ -172,7 +173,8 @@ std::vector<NodeId> Driver::responsive_nodes(const consensus::Status& status) co
   return nodes;
 }
 
-// Errors: busy if waiting will help, and conflict if the operator has to act.
+// Proposes the membership change that an operator has requested. Errors: busy if waiting will help,
+// and conflict if the operator has to act.
 Result<consensus::Index> Driver::change_membership(const wire::AdminRequest& request) {
   const consensus::Status status = core_->status();
   // An uncommitted membership may still be lost, so neither a success nor a rejection may be based
@@ -187,8 +189,8 @@ Result<consensus::Index> Driver::change_membership(const wire::AdminRequest& req
   return index;
 }
 
-// No response is sent. The joining node repeats its request until the leader starts replicating to
-// it.
+// Handles a node's request to join the cluster. No response is sent. The joining node repeats its
+// request until the leader starts replicating to it.
 void Driver::join(NodeId from, const consensus::Member& member) {
   if (core_->role() != CoreRole::leader || from != member.id) return;
   const consensus::Status status = core_->status();
@@ -397,9 +399,10 @@ void Driver::take_committed(std::vector<Entry> entries) {
   apply_held();
 }
 
-// Passes the held entries to the applier. They wait while a snapshot is being written to the log,
-// and while this node is suspect. A suspect node that is installing a snapshot need not wait,
-// because the snapshot replaces the corrupted data.
+// Passes the committed entries in `held_` to the applier, which updates the records. They wait
+// while a snapshot is being written to the log, and while this node is suspect (its previous
+// process stopped because of corruption). A suspect node that is installing a snapshot need not
+// wait, because the snapshot replaces the corrupted data.
 void Driver::apply_held() {
   const bool waits = (suspect() && installing_ == 0) ||
                      std::any_of(in_flight_.begin(), in_flight_.end(),
@@ -453,9 +456,10 @@ void Driver::send_frames(NodeId to, std::vector<Message> messages) {
   effects_.send(to, incarnation, std::move(frame));
 }
 
-// Every entry costs each node a flush and several wake-ups, however small it is. Proposals are
-// therefore batched until the previous entry is committed. They wait at most one tick, so that
-// distant or slow members do not limit the rate.
+// Returns whether the queued writes may become a log entry at this point. Every entry costs each
+// node a flush and several wake-ups, however small it is. Proposals are therefore batched until the
+// previous entry is committed. They wait at most one tick, so that distant or slow members do not
+// limit the rate.
 bool Driver::may_propose() const {
   return !proposals_.empty() && core_->role() == CoreRole::leader &&
          in_flight_.size() < options_.persists_in_flight_max &&
@@ -536,7 +540,8 @@ void Driver::judge(const std::optional<record::Verdict>& verdict) {
     return std::find(nodes.begin(), nodes.end(), options_.core.id) != nodes.end();
   };
   const bool differs = includes_this_node(verdict->differing);
-  // A suspect node can discard its data if a majority agrees without it.
+  // A node is suspect if its previous process stopped because of corruption. Such a node can
+  // discard its data if a majority agrees without it.
   const bool is_dispensable = suspect() && !no_majority_ && !includes_this_node(verdict->agreeing);
   if (quarantined_ || (!differs && !is_dispensable)) return;
   if (!is_dispensable && !damaged_ && differs_by_release(*verdict)) {

@@ -42,14 +42,16 @@ class Effects {
   virtual void pull(const consensus::SnapshotMeta& snapshot,
                     NodeId source) = 0;  // Completed by Driver::snapshot_received().
   virtual void send(NodeId to, Incarnation incarnation, wire::Body body) = 0;
-  // Responds to this node's gateway.
+  // Delivers the response to a proposed batch to this node's gateway, which forwards its clients'
+  // writes.
   virtual void batch_answered(const wire::ProposeReply& reply) = 0;
   // Delivers the results of Driver::ask_read_point().
   virtual void read_points(std::vector<consensus::ReadState> points) = 0;
   // Responds to this node's admin actor.
   virtual void administered(const wire::AdminReply& reply) = 0;
   virtual void leader_changed(const LeaderChanged& change) = 0;
-  // The node must discard its data and rejoin, unless Driver::holds_lost_writes() is true.
+  // Reports that this node's data is no longer trusted, for the reason `evidence`. The node must
+  // discard its data and rejoin, unless Driver::holds_lost_writes() is true.
   virtual void quarantined(const std::string& evidence) = 0;
   virtual void drain() = 0;  // An operator has asked this node to drain.
   virtual void end_drain() {}
@@ -84,7 +86,8 @@ struct DriverOptions {
   std::string release;  // This node's release.
   // Returns whether a rolling upgrade is in progress. An empty function means never.
   std::function<bool()> upgrading;
-  // Must not block. An empty function means that the log has no size limit.
+  // Returns the used and the maximum size of the Raft log. It must not block. An empty function
+  // means that the log has no size limit.
   std::function<store::StoreUsage()> log_usage;
   // If false, the node defers no work and never skips ticks, like release 0.7. Only the simulator
   // uses that.
@@ -114,7 +117,8 @@ class Driver {
   // Requests the commit index for linearizable reads (Raft's ReadIndex). `context` identifies the
   // request in Effects::read_points().
   void ask_read_point(std::uint64_t context);
-  // An empty `from` means this node's admin actor.
+  // Starts an operator's request, such as a membership change or a leadership transfer. `from` is
+  // the node that sent it, or empty for this node's admin actor.
   void administer(NodeId from, const wire::AdminRequest& request);
   // Handles a node's request to join the cluster.
   void join(NodeId from, const consensus::Member& member);
@@ -181,7 +185,8 @@ class Driver {
     record::ClusterVersion version = 0;  // 0 unless the request changes the cluster version.
   };
 
-  // Returns the index of the proposed entry, or 0 if no change is needed.
+  // Proposes the membership change that `request` asks for. Returns the index of the proposed
+  // entry, or 0 if no change is needed.
   Result<consensus::Index> change_membership(const wire::AdminRequest& request);
   // Takes one Ready from the core, and starts its sends, its log write and its other effects.
   void take_ready();
@@ -288,7 +293,9 @@ class Driver {
   consensus::Index checked_index_ = 0;
   bool hashes_agree_ = true;
   bool no_majority_ = false;
-  std::uint32_t suspect_ticks_;  // The ticks left as a suspect node, or 0 if it is not suspect.
+  // The ticks for which this node still holds back because its data may be corrupted (see
+  // DriverOptions::suspect), or 0.
+  std::uint32_t suspect_ticks_;
   // The ticks left in which this node may set a new cluster's first version, or 0.
   std::uint32_t founding_ticks_;
   bool damaged_ = false;  // True if a scrub found this node's data corrupted.

@@ -1,5 +1,11 @@
-// The part of the Driver that starts administrative requests (drain, leadership transfer,
-// membership and version changes), and responds once their result is known.
+// The part of the Driver (driver.hpp) that starts administrative requests (drain, leadership
+// transfer, membership and version changes), and responds once their result is known. It uses these
+// members:
+// - `core_`: the Raft core.
+// - `effects_`: sends the responses, and starts or ends a drain of this node.
+// - `admin_`: the started requests that wait for their result. Each AdminWait has the requesting
+//   node (empty for this node), the request's ID, and the log index and term of the change.
+// - `version_`: the cluster version that this node has applied.
 #include <utility>
 
 #include "runtime/replica/driver.hpp"
@@ -8,6 +14,8 @@ namespace mainstay::replica {
 
 using consensus::CoreRole;
 
+// Starts a request from the node `from`. It responds at once if the result is already known, and
+// otherwise adds the request to `admin_`.
 void Driver::administer(NodeId from, const wire::AdminRequest& request) {
   AdminWait wait{from, request.id, 0, core_->term()};
   if (request.kind == wire::AdminRequest::Kind::drain) {  // Any node handles this itself.
@@ -67,7 +75,8 @@ std::optional<Result<void>> Driver::result_of_transfer(const AdminWait& wait,
                                   ". Retry the request");
 }
 
-// A membership change succeeds once it is committed, even if it has removed this node. A version
+// Returns the result of a membership or cluster version change, or nullopt while it is pending. A
+// membership change succeeds once it is committed, even if it has removed this node. A version
 // change must also be applied, because the state machine may still ignore it.
 std::optional<Result<void>> Driver::result_of_change(const AdminWait& wait,
                                                      const consensus::Status& status) const {

@@ -1,6 +1,11 @@
-// The part of the Driver that handles a conflict between this node's log and the leader's log
-// (consensus::Conflict). Such a conflict means that some node was rolled back to an older copy of
-// its data.
+// The part of the Driver (driver.hpp) that handles a conflict between this node's log and the
+// leader's log (consensus::Conflict). Such a conflict means that some node was rolled back to an
+// older copy of its data. It uses these members:
+// - `core_`: the Raft core, which detects the conflict.
+// - `quarantined_`: whether this node is out of service, so that it neither votes nor campaigns.
+// - `lost_writes_`: if not empty, explains why this node holds writes that the cluster has lost.
+// - `logged_conflict_`: the term of the last conflict that was logged.
+// - `effects_`: tells the rest of the node about the quarantine.
 #include <fmt/format.h>
 
 #include "runtime/base/log.hpp"

@@ -1,5 +1,12 @@
-// The part of the Driver that keeps the log from filling up, and that proposes the entries which
-// drive the expiry of old rows.
+// The part of the Driver (driver.hpp) that keeps the Raft log from filling up, and that proposes
+// the entries which drive the expiry of old rows. Besides the Raft core (`core_`), it uses these
+// members:
+// - `in_flight_`: the log writes that are in progress.
+// - `admitted_bytes_`: the size of received entries whose log write has not started.
+// - `has_proposed_`: whether writes were proposed since a check entry was last due.
+// - `postponed_ticks_`: for how many ticks the due check entry has been postponed.
+// - `last_entry_millis_`: the time in the last entry that this node proposed.
+// - `version_`: the cluster version that this node has applied.
 #include <algorithm>
 #include <utility>
 

@@ -1,4 +1,10 @@
-// The part of the Driver that lets an idle node skip ticks, and that speeds up elections.
+// The part of the Driver (driver.hpp) that lets an idle node skip ticks, and that speeds up
+// elections. Both apply only if `options_.saves_wakeups` is set. Besides the Raft core (`core_`),
+// it uses these members:
+// - `idle_ticks_`: the consecutive ticks with no activity except heartbeats.
+// - `in_flight_`, `held_`, `proposals_`, `admin_`: unfinished log writes, committed entries that
+//   wait to be applied, queued writes, and administrative requests that wait for their result.
+// - `ticks_to_check_`: the ticks until the nodes' state hashes are next compared.
 #include <algorithm>
 
 #include "runtime/consensus/quorum.hpp"
@@ -6,6 +12,8 @@
 
 namespace mainstay::replica {
 
+// Returns how many ticks may pass before the next call of tick(). The result is 1 unless the node
+// is idle.
 std::uint32_t Driver::ticks_to_sleep() const {
   // The node skips ticks only after it has been idle for this many. Its latest status is then
   // published, and a busy node keeps measuring how late its ticks arrive.

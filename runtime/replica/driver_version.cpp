@@ -1,4 +1,11 @@
-// The part of the Driver that changes the cluster version.
+// The part of the Driver (driver.hpp) that changes the cluster version, a replicated number that
+// determines which data formats the nodes write. Besides the Raft core (`core_`), it uses these
+// members:
+// - `version_`: the cluster version that this node has applied.
+// - `version_known_at_`: the log index that this leader must have applied before `version_` is
+//   certain to be current.
+// - `known_leader_`: the leader and the term that the Driver last saw.
+// - `founding_ticks_`: the ticks left in which this node may set a new cluster's first version.
 #include "runtime/replica/driver.hpp"
 #include "runtime/replica/version_change.hpp"
 #include "runtime/wire/codec.hpp"
@@ -18,7 +25,8 @@ Result<consensus::Index> Driver::request_version(record::ClusterVersion to) {
   return change_version(to);
 }
 
-// Returns the index of the entry, or 0 if the cluster already has that version.
+// Proposes the log entry that changes the cluster version to `to`. Returns the index of the entry,
+// or 0 if the cluster already has that version.
 Result<consensus::Index> Driver::change_version(record::ClusterVersion to) {
   if (to == version_) return consensus::Index{0};
   if (to == 0) return fail(Errc::invalid_argument, "the cluster version must be at least 1");

@@ -44,8 +44,8 @@ bool LearnerPace::paces(NodeId node, const consensus::Membership& members) const
   return member != nullptr && member->role == consensus::MemberRole::learner;
 }
 
-// While appends are held for a learner, later appends must be held too. An append that overtook
-// them would be rejected.
+// While append messages are held back for a learner, later appends must be held too. An append that
+// overtook them would be rejected.
 bool LearnerPace::applies_to(const consensus::Message& message,
                              const consensus::Membership& members) const {
   return message.type == consensus::MessageType::append &&

@@ -14,8 +14,8 @@ namespace mainstay::replica {
 
 namespace {
 
-// A mark is taken after each 1/64 of RetentionPolicy::bytes_min, so the retained size is accurate
-// to that amount.
+// `marks_` records the running total of the applied entries' sizes at intervals of 1/64 of
+// RetentionPolicy::bytes_min. The retained size of the log is accurate to that amount.
 constexpr std::uint64_t marks_per_retention = 64;
 // The log retains one byte for this many bytes in the record store.
 constexpr std::uint64_t store_per_retained_byte = 16;
@@ -74,9 +74,10 @@ void LogKeeper::serve_older_releases(bool wanted, consensus::Index applied) {
     older_from_ = applied;
 }
 
-// Returns the last entry that the policy does not retain. It is the latest of three limits: the
-// size limit, the limit on the number of entries, and the cut for older releases once that is
-// durable.
+// Returns the last log entry that the policy does not retain. It is the latest of three limits: the
+// size limit, the limit on the number of entries, and `older_from_`. That last index removes a
+// cluster version change which older releases cannot read, and applies once the records are durable
+// up to it.
 consensus::Index LogKeeper::beyond_retention(const LogNeeds& needs) {
   const std::uint64_t kept_bytes = std::clamp(needs.record_bytes / store_per_retained_byte,
                                               policy_.bytes_min, policy_.bytes_max);
@@ -86,8 +87,8 @@ consensus::Index LogKeeper::beyond_retention(const LogNeeds& needs) {
       {marks_.front().index, by_entries, older_from_ <= needs.durable ? older_from_ : 0});
 }
 
-// Returns the first entry that a hold keeps, or 0 if there is none. Holds are ignored once the log
-// is too large.
+// Returns the first log entry that must be kept because it is still needed (a hold), or 0 if there
+// is none. Holds are ignored once the log is too large.
 consensus::Index LogKeeper::first_held(const LogNeeds& needs) const {
   if (needs.log_bytes >
       std::clamp(needs.record_bytes, policy_.held_bytes_min, policy_.held_bytes_max))

@@ -29,14 +29,15 @@ using std::chrono::duration_cast;
 constexpr Millis clock_tolerance{record::time_tolerance_ms};
 // Before cluster version 3, a jump of the clocks by more than this is not followed.
 constexpr Millis unfollowed_jump_min{record::time_gap_ms_min};
-// A report is usually delayed by less than this.
+// A peer's report of its clock is usually delayed by less than this.
 constexpr Millis report_delay_max{500};
-// Release 0.5 reports its clock every five seconds.
+// A peer's clock is ignored once its last report is older than this. Release 0.5 reports its clock
+// only every five seconds.
 constexpr Millis report_age_max{15'000};
 // Within this distance of the majority, a node uses its own clock, which it can read exactly.
 constexpr Millis own_clock_distance_max{1'000};
 constexpr std::chrono::hours jump_shown_for{24};
-// The year 2200. WallTime ends in 2262.
+// Reported times are capped at the year 2200, because WallTime ends in 2262.
 constexpr std::uint64_t reported_millis_max = 7'258'118'400'000;
 
 Micros offset_of(Micros since_1970, MonotonicTime now) {
@@ -112,6 +113,7 @@ void MajorityClock::update(const std::vector<NodeId>& voters, const StoredTime& 
   limit_step(now);
 }
 
+// Computes `held_back_`, by which this leader dates its log entries earlier than the cluster time.
 // Before cluster version 3, rows expire as soon as an entry's time is past their retention. A node
 // cannot distinguish a long outage from wrong clocks, so the entries' time catches up with the
 // clocks only gradually.

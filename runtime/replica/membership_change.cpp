@@ -98,8 +98,9 @@ Change plan_request(const Membership& current, const wire::AdminRequest& request
   return fail(Errc::invalid_argument, "expected a request to add, remove or promote a member");
 }
 
-// A membership takes effect as soon as it is appended to the log. Without a responding quorum of
-// its voters, it could be neither committed nor undone.
+// Checks that a majority of the voters in `next` are responding. A membership takes effect as soon
+// as it is appended to the log. Without a responding quorum of its voters, it could be neither
+// committed nor undone.
 Result<void> check_majority(const Membership& next, const std::vector<NodeId>& active) {
   std::string silent;
   const std::vector<NodeId> voters = next.voters();

@@ -19,7 +19,8 @@ namespace {
 
 constexpr std::size_t row_streams_max = 16;
 constexpr std::size_t chunks_kept = limits::snapshot_chunks_in_flight_max;
-// The final request (the farewell) asks for 0 bytes, and its offset is one of these values.
+// The receiver's final request (the farewell) asks for 0 bytes. Its offset is one of these values,
+// and tells the source whether the received rows were corrupted.
 constexpr std::uint64_t farewell_plain = 0, farewell_corrupted = 1;
 
 // Describes the stream for ChunkWindow. Its size is unknown, and its ID is unique to this attempt.

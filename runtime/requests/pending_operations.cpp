@@ -45,7 +45,7 @@ std::optional<OutgoingBatch> PendingOperations::next_batch(MonotonicTime now,
   std::size_t bytes = 0;
   while (!queue_.empty() && flight.operations.size() < limits::batch_commands_max) {
     const auto at = operations_.find(queue_.front());
-    // Skip an operation that has finished, or that is already in another flight.
+    // Skip a write that has finished, or that has already been sent in another batch.
     if (at == operations_.end() || at->second.flight != 0) {
       queue_.pop_front();
       continue;
@@ -103,7 +103,7 @@ void PendingOperations::refused(std::uint64_t sequence, Errc why, MonotonicTime 
   }
   if (why == Errc::invalid_argument) refuse_as_invalid(at->second, sequence);
   requeue(sequence, at->second);
-  // A rejected batch is in no log, so its Flight need not be kept.
+  // A rejected batch is in no log and can never be applied, so its entry in `flights_` is removed.
   flights_.erase(at);
   not_before_ = now + options_.retry_pause;
 }
@@ -212,7 +212,7 @@ void PendingOperations::refuse_for_space(const Flight& flight, std::uint64_t seq
     if (is_older_leader || record::needs_space(operation.command))
       finish(id, fail(Errc::storage_full, disk_full_text));
     else
-      operation.flights = 0;  // It is in no log, so its next rejection is also definite.
+      operation.flights = 0;  // The write is in no log, so its next rejection is also definite.
   }
 }
 
@@ -231,8 +231,8 @@ void PendingOperations::refuse_as_invalid(const Flight& flight, std::uint64_t se
   }
 }
 
-// Moves the flight's unfinished operations to the front of the queue, in order. The flight is kept,
-// because its batch may still be applied.
+// Moves the unfinished writes of a sent batch (`flight`) to the front of the queue, in order. The
+// flight is kept, because its batch may still be applied.
 void PendingOperations::requeue(std::uint64_t sequence, Flight& flight) {
   if (flight.state == Flight::State::unanswered) --unanswered_;
   flight.state = Flight::State::superseded;
@@ -244,7 +244,7 @@ void PendingOperations::requeue(std::uint64_t sequence, Flight& flight) {
   }
 }
 
-// Returns whether all operations of the flight have finished.
+// Returns whether all writes of this sent batch have finished.
 bool PendingOperations::idle(const Flight& flight) const {
   return std::none_of(flight.operations.begin(), flight.operations.end(),
                       [this](OperationId id) { return operations_.count(id) != 0; });

@@ -79,7 +79,8 @@ std::size_t ReadBatcher::waiting() const {
   return count;
 }
 
-// Abandons the outstanding round, and queues its reads again.
+// Abandons the outstanding request for the leader's commit index (the round), and queues its reads
+// again.
 void ReadBatcher::take_back() {
   if (!asked_) return;
   Round round = std::move(*asked_);
@@ -94,8 +95,9 @@ void ReadBatcher::again(std::vector<Read> reads) {
                 std::make_move_iterator(reads.end()));
 }
 
-// Completes the reads of a round whose index has been applied. If the round was requested too long
-// ago, its reads go through one more round, but only once.
+// Completes the reads that share one request for the leader's commit index (a round), after this
+// node has applied that index. If the round was requested too long ago, its reads go through one
+// more round, but only once.
 void ReadBatcher::serve(Round round, MonotonicTime now) {
   const bool fresh = now - round.asked < options_.fresh_for;
   std::vector<Read> second_round;

@@ -44,8 +44,9 @@ void WritePace::sent(std::size_t work, MonotonicTime now) {
   if (period_) period_->sent += work;
 }
 
-// Work that took longer than `log_time` earns only partial credit, because the applier may report a
-// whole window at once.
+// Records applied work as credit, which raises the amount of work that may be in the log. Work that
+// took longer than `log_time` earns only partial credit, because the applier may report all work in
+// flight at once.
 void WritePace::applied(std::size_t work, MonotonicTime sent_at, MonotonicTime now) {
   in_flight_ -= work;
   credit_ += credits_.emplace_back(now, work_within(log_time, work, now - sent_at)).second;

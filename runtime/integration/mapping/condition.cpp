@@ -6,6 +6,10 @@
 //
 // "equals" and "in" compare with constants, and "same" compares with another rule's result. holds()
 // evaluates a condition. cover() collects the document values that it could read.
+//
+// The Compiler methods at the end are declared in compiler.hpp. `text` is the condition's JSON, and
+// `location` is its place in the mapping, for error messages. enter() checks the size limits and
+// increments the nesting depth `depth_`.
 #include <algorithm>
 
 #include <fmt/format.h>

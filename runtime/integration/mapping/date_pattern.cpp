@@ -166,7 +166,8 @@ class PatternParser {
 
   // Parses Unix time, in milliseconds (%Q) or seconds (%s).
   bool epoch(bool millis) {
-    // A smaller nonzero value is rejected, because it is probably in seconds, not milliseconds.
+    // A nonzero count of milliseconds below this value (March 1973) is rejected, because it is
+    // probably a count of seconds.
     constexpr std::uint64_t millis_min = 100'000'000'000;
     const auto count = take_digits(rest_, 1, millis ? 14 : 11);
     if (!count || (millis && *count > 0 && *count < millis_min)) return false;
@@ -249,8 +250,9 @@ std::string sign_text(char sign, const DateParts& parts) {
       return offset_text(parts.offset.value_or(seconds{0}));
     case 's':
       return std::to_string(epoch_of(parts));
-    // %Q, which adds the first three digits of the fraction as milliseconds.
     default:
+      // The only remaining specifier is %Q, the Unix time in milliseconds. The first three digits
+      // of the fraction are the milliseconds.
       return std::to_string(epoch_of(parts) * 1'000 + digits_at(parts.fraction + "000", 0, 3));
   }
 }

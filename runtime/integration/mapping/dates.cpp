@@ -220,8 +220,9 @@ Result<std::string> date_text(std::string_view given, const DateForm& form, bool
   const std::chrono::sys_seconds moment =
       parts->offset ? std::chrono::sys_seconds{local.time_since_epoch() - *parts->offset}
                     : form.zone->moment_of(local);
-  // The result is a guess if the local time was skipped, so that the assumed offset does not apply.
-  // It is also a guess if the same local time occurs again with the offset after a clock change.
+  // The result is a guess in two cases. A clock change may have skipped the local time, so that the
+  // UTC offset that the conversion assumed is not in effect at `moment`. Or a clock change may
+  // repeat the local time with another offset.
   if (is_guess != nullptr && !parts->offset && parts->has_time &&
       (!form.as || form.as->has_time())) {
     const seconds assumed = local.time_since_epoch() - moment.time_since_epoch();

@@ -1,11 +1,15 @@
+// A mapping is a JSON template that converts a document to records, or a record to outbound
+// operations ("effects"). This file has two classes.
+//
 // Reader compiles the mapping's JSON into a Content, which holds trees of rules (rule.hpp). It uses
 // rules::Compiler for the individual rules, and wrong() builds its errors.
 //
 // Compiled evaluates those rules for a document. A Scope is the current position in the document,
 // and a Budget limits the work per document. Compiled can also compute the "coverage", which is the
 // set of document values that any rule could read. Values outside the coverage are reported as
-// unmapped, unless the mapping lists them in "drop". The free functions at the end expose such
-// details of a compiled mapping, and return a default for any other kind of Mapping.
+// unmapped, unless the mapping lists them in "drop". The free functions at the end (declared in
+// reads.hpp and definition_tables.hpp) expose such details of a compiled mapping, and return a
+// default for any other kind of Mapping.
 #include "runtime/integration/mapping/mapping.hpp"
 
 #include <algorithm>
@@ -109,7 +113,8 @@ bool reads_write_metadata(const Value& rule, bool is_key) {
 
 class Reader {
  public:
-  // `units` is null if the mapping is parsed without an adapter definition.
+  // Compiles the mapping's JSON `text`. `units` is the [units] table of the adapter's definition.
+  // The pointer is null if the mapping is parsed without an adapter definition.
   Result<Content> read(const Value& text, const Value* units) {
     TRY(check_members(text, "the mapping",
                       {"mapping", "version", "description", "when", "records", "effects", "trace",
@@ -343,8 +348,9 @@ class Compiled final : public Mapping {
     });
   }
 
-  // Evaluates only the trace ID and the records' keys and sequences, without their values. If any
-  // key fails, the result has no records.
+  // Identifies the records that a document would write, without computing their values. It
+  // evaluates only the trace ID and each record's key and sequence (version order). If any key
+  // cannot be evaluated, the result has no records.
   Mapped names(const Scope& scope) const {
     Mapped named;
     if (content_.trace) named.trace = text(*content_.trace, scope, true).value_or("");

@@ -1,5 +1,11 @@
-// The mapping language's exact numeric rules: $decimal, $sum, $product and $unit. In each rule,
-// make() computes the value, and cover_parts() collects the document values that it could read.
+// The mapping language's exact numeric rules: $decimal, $sum, $product and $unit. A mapping is a
+// JSON template that converts an input document into an output value. It is compiled into a tree of
+// Rule objects (rule.hpp).
+//
+// A rule's make() computes its output at a position in the document (Scope), or returns nullopt for
+// "no value". cover_parts() marks the input values that the rule could read, so that the remaining
+// values can be reported as unmapped. where() returns the JSON pointer to the rule's input, and
+// refuse() returns an error that rejects the document.
 #include <algorithm>
 
 #include "runtime/base/decimal.hpp"
@@ -46,6 +52,8 @@ Result<std::string> number_text(const Value& value, const NumberStyle& style = {
   return number;
 }
 
+// Implements $decimal, which parses a number with the separators in `style`, and formats it as
+// `form` specifies.
 class DecimalOf final : public Rule {
  public:
   DecimalOf(RulePtr value, NumberStyle style, Form form)
@@ -67,7 +75,9 @@ class DecimalOf final : public Rule {
     if (coverage.points == nullptr) return;
     Coverage own;
     value_->cover(scope, own);
-    // Records the expected decimal mark for each document value that reaches this rule unchanged.
+    // `coverage.points` collects the decimal mark that the mapping expects in each document value.
+    // A value is entered only if it is this rule's input as it stands, without a conversion in
+    // between.
     const std::optional<Value> input = value_->eval(scope).value_or(std::nullopt);
     for (const Value* read : own.all())
       if (input == *read) coverage.points->emplace(read, style_.point);
@@ -117,10 +127,11 @@ class Total final : public Rule {
   const Form form_;
 };
 
+// Implements $unit, which converts the amount `value` from the unit `from` to the unit `to`.
 class UnitOf final : public Rule {
  public:
-  // `item` produces the record with the item's own conversion factors. If it is null, only the
-  // standard unit table is used.
+  // `item` is a rule that produces the record of a stock item, which lists item-specific units such
+  // as boxes. If `item` is null, only the standard unit table is used.
   UnitOf(RulePtr value, RulePtr from, RulePtr to, RulePtr item, Form form)
       : value_{std::move(value)},
         from_{std::move(from)},
@@ -166,6 +177,11 @@ class UnitOf final : public Rule {
 };
 
 // --- Compiling the rules ---
+//
+// Below, `text` is the rule's JSON in the mapping, and `location` is its path there. wrong()
+// returns a configuration error for a location. The Compiler compiles nested rules, and reads a
+// rule's options: flag() reads a boolean, word() a string, and count() an integer with an upper
+// limit.
 
 Result<Form> form_of(Compiler& compiler, const Value& text, const std::string& location) {
   Form form;

@@ -101,7 +101,8 @@ Result<Quotient> quotient_of(const std::string& number, std::string_view from, s
       return Quotient{{number, factor->above}, {factor->below}};
   const auto one = factor_of(from, own), other = factor_of(to, own);
   if (one && other) return Quotient{{number, one->above, other->below}, {one->below, other->above}};
-  // No factor applies. convert() then reports the error, or handles units with an offset.
+  // No conversion factor links the two units. convert() then either reports the error, or converts
+  // between units with an offset, such as degrees Celsius.
   TRY_ASSIGN(const std::string converted, convert(number, from, to, own, {6, Rounding::half_even}));
   return Quotient{{converted}, {}};
 }

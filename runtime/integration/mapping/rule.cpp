@@ -66,8 +66,8 @@ std::vector<std::string> steps_of(std::string_view pointer) {
   for (std::size_t at = 0; at < pointer.size(); ++at) {
     if (pointer[at] == '/') {
       steps.emplace_back();
-      // In a JSON pointer, "~1" stands for '/' and "~0" for '~'.
     } else if (pointer[at] == '~') {
+      // In a JSON pointer, "~1" stands for '/' and "~0" for '~'.
       ++at;
       steps.back() += pointer[at] == '1' ? '/' : '~';
     } else {

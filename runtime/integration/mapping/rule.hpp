@@ -52,7 +52,8 @@ class Coverage {
     if (value != nullptr) read_.insert(value);
   }
   bool has(const Value* value) const { return read_.count(value) != 0; }
-  // If set, it receives each path that a rule copies, and whether the path matched a value.
+  // If not null, this map receives each path in the mapping that copies a document value, such as
+  // "/order". An entry is true if the path has matched a value.
   std::map<std::string, bool>* paths = nullptr;
   // Counts one step of the traversal. Returns false when the step limit is reached.
   bool step() {
@@ -61,7 +62,8 @@ class Coverage {
   }
   const std::unordered_set<const Value*>& all() const { return read_; }
 
-  // If set, it receives the decimal mark of each value that a $decimal rule reads unchanged.
+  // If not null, this map receives the decimal mark ('.' or ',') that a $decimal rule expects in
+  // each document value that it reads directly.
   std::unordered_map<const Value*, char>* points = nullptr;
 
  private:

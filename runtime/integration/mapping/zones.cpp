@@ -29,9 +29,9 @@ class DatabaseZone final : public Zone {
   const absl::TimeZone zone_;
 };
 
-// Requires an initial capital letter, which all zone names have. This excludes the other files in
-// the database's directory, which differ between machines ("localtime") or count leap seconds
-// ("right/…").
+// Returns whether `name` has the form of a time zone name, which always starts with a capital
+// letter. This excludes the other files in the tz database's directory, which differ between
+// machines ("localtime") or count leap seconds ("right/…").
 bool is_zone_name(std::string_view name) {
   const auto good = [](char c) {
     return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||

@@ -17,7 +17,9 @@ namespace {
 
 using json::Value;
 
-// These prefixes are in key order, which scan_conflicts() relies on.
+// The key prefixes in the collection _conflicts: conflicts that expire automatically, conflicts
+// that wait for a decision, and the losing values. They are in key order, which scan_conflicts()
+// relies on.
 constexpr std::string_view expiring_prefix = "auto-";
 constexpr std::string_view open_prefix = "open-";
 constexpr std::string_view losing_value_prefix = "value/";
@@ -28,8 +30,8 @@ std::string losing_value_key(std::string_view id) {
   return std::string{losing_value_prefix}.append(id);
 }
 
-// Returns the prefix, followed by the time in 12 hexadecimal digits and 16 digits of a hash that
-// identifies the losing version.
+// Returns the ID of a conflict. It consists of "open-" or "auto-", the time at which the conflict
+// was found in 12 hexadecimal digits, and 16 digits of a hash that identifies the losing version.
 std::string conflict_id(const Conflict& conflict) {
   std::string identity = conflict.collection;
   for (const std::string& part :

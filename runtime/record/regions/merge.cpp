@@ -138,7 +138,8 @@ class CommitMerger {
     return {};
   }
 
-  // The greater timestamp wins, and the greater region number breaks a tie.
+  // Returns whether the other region's change wins against the local version `before`. The greater
+  // timestamp wins, and the greater region number breaks a tie.
   bool wins(const PageChange& change, const Before& before) const {
     if (!before) return true;
     if (MUTANT(region_tie_keeps_own)) return change.stamp > before->stamp;
@@ -180,8 +181,8 @@ class CommitMerger {
     return {};
   }
 
-  // If both regions posted the same ledger entry, it counts once and appears in the change feed
-  // once.
+  // Stages a ledger entry from the other region. If both regions posted the same entry, it counts
+  // once and appears in the change feed once.
   Result<void> stage_entry(OpenCollection& collection, const Action& action,
                            const PageChange& change, const Before& before) {
     const LedgerDeclaration& ledger = *collection.declaration()->ledger;
@@ -256,7 +257,8 @@ class CommitMerger {
         rule_for_losers(collection.name, *collection.declaration(), context_.options.version);
     if (!rule || MUTANT(region_loser_not_recorded)) return;
     const ConflictVersion kept{winner.stamp, winner.origin_region, winner.tombstone};
-    // Identical values are normally no conflict. They are kept for note_late_work() to examine.
+    // A losing version with the same value as the winner is normally no conflict. It is kept in
+    // `equals_`, because note_late_work() may report it as a lost update after a take-over.
     if (change.value == winner.value) {
       if (!winner.tombstone && !is_internal(collection.name))
         equals_.push_back({&change, *rule, kept, winner.revision != winner.created_revision});
@@ -277,9 +279,9 @@ class CommitMerger {
            });
   }
 
-  // Returns whether this region has also run the turn that made this commit. In that case, it has
-  // already made the same changes to the actor's message queue, so none of the commit's changes to
-  // that queue wins.
+  // Returns whether this region has also run the turn (one run of a durable actor's handler) that
+  // made this commit. In that case, it has already made the same changes to the actor's message
+  // queue, so none of the commit's changes to that queue wins.
   bool is_repeated_turn() const {
     const auto is_mail = [](const PageChange& one) {
       return one.collection.starts_with("hub-mail-");
@@ -313,8 +315,9 @@ class CommitMerger {
         note(ConflictReason::concurrent_write, *equal.change, equal.rule).winner = equal.winner;
     }
     if (!is_turn) return;
-    // The finished sentence is stored, so that release 0.7.0 can show it. All replicas must store
-    // the same text, so only a new cluster version may change it.
+    // The conflict's detail is stored as a finished sentence and not as JSON, so that release 0.7.0
+    // can show it. All replicas must store the same text, so only a new cluster version may change
+    // it.
     for (const PageChange* change : winners_)
       if (context_.collections.find(change->collection).declaration()->ledger)
         note(ConflictReason::late_turn, *change, ConflictRule::home_region).detail =
@@ -351,14 +354,15 @@ class CommitMerger {
            });
   }
 
-  // Records a conflict for each change of a write that this region had ruled out, because the
-  // client may have sent a replacement. The write is still applied, because the other region's
-  // later commits may depend on it.
+  // Records a conflict for each change of a write that this region had cancelled (fenced) or
+  // rejected, because the client may have sent a replacement. The write is still applied, because
+  // the other region's later commits may depend on it.
   void note_fenced_writes() {
     for (const PageChange* change : winners_) note_fenced(*change, commit_.operation);
   }
 
-  // Records a conflict if the change adds a call to a durable actor that this region has fenced.
+  // Records a conflict if the change adds a call to a durable actor, although this region has
+  // cancelled (fenced) that call.
   void note_fenced_call(const PageChange& change) {
     if (context_.options.version < fence_marks_version) return;
     if (const auto operation =
@@ -372,8 +376,8 @@ class CommitMerger {
                   {"region", json::Value::string(context_.regions->pairing.self_name)}});
   }
 
-  // Returns whether `known` is a fence that is limited to collections which do not cover this
-  // commit.
+  // Returns whether the deduplication row `known` is a fence (a cancellation of the write) that is
+  // limited to collections which do not cover this commit.
   bool is_outside_fence(const Operation& known) const {
     return context_.options.version >= fence_marks_version && is_limited_fence(known) &&
            !covers_writes(fenced_scope(context_.state, commit_.operation), commit_.changes);

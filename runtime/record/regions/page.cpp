@@ -49,7 +49,8 @@ class PageMaker {
   }
 
  private:
-  // Returns whether the page has room for more.
+  // Extends the page by one commit, unless that would exceed the size limit. Returns whether the
+  // page has room for more.
   Result<bool> add(const Commit& commit) {
     TRY_ASSIGN(PageCommit own, own_part(commit));
     if (!own.changes.empty()) {

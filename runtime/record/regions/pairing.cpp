@@ -81,7 +81,7 @@ void home_members(Row& row, Visit visit) {
   visit("default_times", row.times.are_defaults);
 }
 
-// Fields that are zero, false or empty are omitted.
+// Writes each visited field to `row`. Fields that are zero, false or empty are omitted.
 struct RegionRowWriter {
   Value* row;
 
@@ -177,8 +177,9 @@ Home home_of_row(const Value& row) {
   return home;
 }
 
-// Replication and the integration hub call this function very often, and the rows rarely change
-// between calls. Each thread therefore caches the rows that it parsed last.
+// Reads the stored pairing with the other region. Replication and the integration hub call this
+// function very often, and the rows rarely change between calls. Each thread therefore caches the
+// rows that it parsed last.
 Pairing read_pairing(const StateReader& view) {
   const auto row = view.find_record(system_collection::regions, pairing_key);
   if (!row || row->tombstone) return {};
@@ -236,8 +237,9 @@ TakeOver last_take_over(const StateReader& view) {
   const TakeOver own = read_pairing(view).taken_before_removal;
   const auto row = find_value(view, system_collection::homes, default_home);
   if (!row) return own;
-  // The peer may have overwritten the default home in a hand-over, before it learned of the
-  // take-over.
+  // The take-over is stored twice: in this region's own pairing row (`own`), and in the replicated
+  // row of the default home (`shared`). The later one counts, because the other region may have
+  // overwritten the default home in a hand-over, before it learned of the take-over.
   const TakeOver shared = home_of_row(*row).taken;
   return own.stamp > shared.stamp ? own : shared;
 }
@@ -289,13 +291,14 @@ FeedMark mark_at(const StateReader& view, Revision revision) {
   if (!view.find_record(system_collection::regions, pairing_key)) return {0, revision};
   if (const auto then = pairing_at(view, revision))
     return {then->self, revision, then->peer, then->is_paired() ? then->position : 0};
-  // The pairing's state at that revision has expired, so the mark gets no revision of the peer.
+  // The pairing's state at that revision has expired, so it is unknown how far the other region's
+  // commits had been merged. The mark therefore holds only this region's revision.
   const Pairing now = read_pairing(view);
   return {revision < now.started_at ? 0 : now.self, revision};
 }
 
-// Translates a mark into a local revision. A mark from this region, or from before any pairing, is
-// used as it is.
+// Translates a reader's position in the change feed (`mark`) into a revision of this region. A mark
+// from this region, or from before any pairing, is used as it is.
 Revision resume_after(const StateReader& view, const FeedMark& mark) {
   if (mark.region == 0) return mark.revision;
   const Pairing pairing = read_pairing(view);

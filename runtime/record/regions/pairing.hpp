@@ -52,7 +52,8 @@ inline constexpr const char* progress_key = "progress";
 // The key of the default home in system_collection::homes.
 inline constexpr const char* default_home = "_default";
 
-// These numbers affect the replicated state, so only a new cluster version may change them.
+// The other region's changes are not merged while its clock is ahead by more than this. This number
+// and the next two affect the replicated state, so only a new cluster version may change them.
 inline constexpr std::uint64_t peer_clock_ahead_ms_max = 3'600'000;
 // The clocks of successive leaders in one region may differ by this much. If the time steps back
 // further, the lease ends.

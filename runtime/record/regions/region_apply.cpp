@@ -56,8 +56,8 @@ Revision store_region_state(Draft& draft, RegionState before, RegionState after,
                             const std::string& operation, std::span<const Action> with = {}) {
   ApplyContext& context = draft.context();
   if (context.options.version < distinct_histories_version) after.distinct_since = 0;
-  // Replicas with release 0.7.0 neither read nor write a home's `times`, so all replicas must omit
-  // them in this cluster version.
+  // Replicas with release 0.7.0 neither read nor write a home's `times` (the wanted lease and
+  // silence times). All replicas must therefore omit that field before `region_times_version`.
   if (context.options.version < region_times_version)
     for (RegionState* state : {&before, &after})
       for (auto& [name, home] : state->homes) home.times = {};
@@ -118,8 +118,9 @@ Result<Revision> run_region_command(Draft& draft, const Command& command) {
   TRY(check_callers_rows(with));
   TRY_ASSIGN(RegionState after,
              after_command(context.state, before, command, region_moment(context)));
-  // A different ID means a new pairing. The new peer starts from a backup, and thus with this
-  // region's cluster version, so version ranges apply from the start.
+  // A different pairing ID means that the cluster has just been paired. Its peer starts from a
+  // backup, and thus with this region's cluster version. Both regions therefore use separate ranges
+  // of record version numbers from the start, which `distinct_since` records.
   if (after.pairing.id != before.pairing.id) after.distinct_since = after.pairing.paired_at;
   return store_region_state(draft, before, std::move(after), command.operation, with);
 }

@@ -70,8 +70,9 @@ Command unpair_copy() {
   return region_command(region_verb::unpair_copy);
 }
 
-// The encoded page follows the first action. It is split over several actions, because the size of
-// an action's value is limited.
+// Builds the command that merges a page (a batch of the other region's commits). The encoded page
+// follows the first action. It is split over several actions, because the size of an action's value
+// is limited.
 Command merge_page(const Page& page) {
   Command command =
       region_command(page.commits.empty() ? region_verb::merge_nothing : region_verb::merge);

@@ -45,8 +45,8 @@ namespace {
 constexpr std::size_t arbiter_bytes_max = 128;
 constexpr std::uint64_t lease_ms_min = 100;
 constexpr std::uint64_t pairing_time_ms_max = 366ULL * 24 * 3'600'000;
-// If the version clock is ahead of the cluster time by more than this, a wrong clock has advanced
-// it, and it is reset.
+// The version clock (`stamp_floor`) gives record versions their timestamps. If it is ahead of the
+// cluster time by more than this, a wrong clock has advanced it, and it is reset.
 constexpr std::uint64_t version_clock_ahead_ms_max = 2 * peer_clock_ahead_ms_max;
 
 Failure region_conflict(std::string message) {
@@ -60,9 +60,10 @@ std::uint64_t lease_time(const Pairing& pairing, const RegionMoment& now) {
   return now.millis;
 }
 
-// Advances the version clock and `beat_millis` at the start of every command. An expired lease is
-// cleared, so that it stays expired even if the clock later goes back. If most nodes' clocks do not
-// confirm the time, only the version clock advances.
+// Runs at the start of every region command. It advances the clock for record versions
+// (`stamp_floor`) and the time of the last command (`beat_millis`). An expired lease is cleared, so
+// that it stays expired even if the clock later goes back. If most nodes' clocks do not confirm the
+// time, only `stamp_floor` advances.
 void advance_clocks(Pairing& pairing, const RegionMoment& now) {
   pairing.stamp_floor = version_stamp(pairing, now.revision, now.stamp);
   if (pairing.stamp_floor.millis > now.stamp.millis + version_clock_ahead_ms_max)
@@ -146,8 +147,9 @@ Result<void> check_times(const PairingTimes& times) {
   return {};
 }
 
-// Applies the part of a change of times that is safe regardless of the peer's times: a longer
-// silence time and a shorter lease.
+// Applies a requested change of the pair's lease length and silence time (the wait before a
+// take-over), but only the part that is safe regardless of the peer's settings: a longer silence
+// time and a shorter lease.
 void tighten_times(RegionState& state, const RegionMoment& now) {
   const WantedTimes wanted = home_of(state.homes, default_home).times;
   Pairing& pairing = state.pairing;
@@ -158,9 +160,9 @@ void tighten_times(RegionState& state, const RegionMoment& now) {
   pairing.lease_until_millis = std::min(pairing.lease_until_millis, now.millis + wanted.lease_ms);
 }
 
-// Applies the wanted times completely, once the peer has applied their safe part (tighten_times()).
-// The wanted times are stored in the default home's record. The peer knows them if it wrote that
-// record or has acknowledged it.
+// Applies a requested change of the lease length and silence time completely, once the peer has
+// applied its safe part (tighten_times()). The requested times are stored in the default home's
+// record. The peer knows them if it wrote that record or has acknowledged it.
 void adopt_times(const StateReader& view, RegionState& state, const RegionMoment& now) {
   tighten_times(state, now);
   const WantedTimes wanted = home_of(state.homes, default_home).times;
@@ -264,8 +266,9 @@ class RegionRules {
     return {};
   }
 
-  // Runs on a restored backup of the first region, so `pairing_` is still that region's view. The
-  // roles of self and peer are swapped here.
+  // Turns this cluster into the second region of the pair. It runs on a restored backup of the
+  // first region, so `pairing_` is still that region's view. The roles of self and peer are swapped
+  // here.
   Result<void> join() {
     TRY(check_join(text("name"), number("copied_until")));
     Pairing next = lineage();
@@ -327,7 +330,8 @@ class RegionRules {
     return {};
   }
 
-  // If a home were given to an unreachable peer, neither region could write to it.
+  // Checks that the peer is reachable before it gets a home (a right to write). Otherwise neither
+  // region could write to the home's collections.
   Result<void> check_peer_can_receive() const {
     if (pairing_.peer_has_merged && !pairing_.is_peer_silent(now_.millis)) return {};
     return region_conflict("cannot give a home to " + peer() +
@@ -421,7 +425,8 @@ class RegionRules {
     TRY(check_times({pairing_.times.hold_ms, wanted.lease_ms, wanted.silence_ms}));
     TRY(check_holder(state_, default_home, now_, "change the times of the pair"));
     WantedTimes& stored = state_.homes[default_home].times;
-    // Default times never replace times that an operator has chosen.
+    // A switch to the default lease and silence times never replaces times that an operator has
+    // chosen.
     if (wanted.are_defaults && !stored.are_defaults)
       return region_conflict("an operator has set the times of this pair");
     stored = wanted;

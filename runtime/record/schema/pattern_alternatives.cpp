@@ -240,8 +240,9 @@ class AlternativeMerger {
 
 std::map<std::size_t, char> lost_capitals(const std::vector<PatternToken>& tokens,
                                           const TokenMatches& matches) {
-  // The bug needs both a letter in either case and a case-sensitive token. If the whole pattern
-  // ignores case, every class with the lowercase letter also has the uppercase letter.
+  // In the old RE2, `a|[aA]` does not match "A". This bug needs both a token that matches a letter
+  // in either case and a case-sensitive token. If the whole pattern ignores case, every class with
+  // the lowercase letter also has the uppercase letter.
   const auto has = [&](const auto& test) {
     return std::any_of(tokens.begin(), tokens.end(), test);
   };

@@ -188,8 +188,9 @@ class ClassTranslator {
                                              unicode->name, new_characters_)
                                : fmt::format("[{}]", text));
     }
-    // A character of a new case pair is matched case-sensitively, so that its partner does not
-    // match.
+    // Unicode 15.1 made a few more pairs of characters equal when case is ignored
+    // (`new_case_pairs`). If the token lists only one character of such a pair, that character is
+    // matched case-sensitively, so that its partner does not match.
     const std::vector<CodeRange> halves = case_pair_halves(token, true);
     for (const CodeRange& half : halves) result.push_back(case_sensitive(half.first));
     const std::vector<CodeRange> rest = ranges_without(token.ranges, halves);

@@ -64,11 +64,13 @@ PatternPart either(const PatternPart& a, const PatternPart& b) {
           std::max(a.longest, b.longest), a.from_start && b.from_start};
 }
 
-// `most` is `without_end` for an unbounded repetition.
+// Returns the size of `part` repeated from `least` to `most` times. `most` is `without_end` for an
+// unbounded repetition.
 PatternPart repeated(const PatternPart& part, std::size_t least, std::size_t most) {
   const std::size_t copies = most == without_end ? std::max<std::size_t>(least, 1) : most;
   const std::size_t all = product(part.all, copies);
-  // If the subexpression has a fixed length, only one copy is active at a time.
+  // If the subexpression has a fixed length, a partial match is in only one of its repeated copies
+  // at a time.
   const std::size_t at_once = part.spread() == 1 ? std::min(all, part.at_once) : all;
   const std::size_t longest = part.longest == 0 ? 0 : product(part.longest, most);
   return {all, at_once, product(part.shortest, least), longest, part.from_start && least > 0};

@@ -403,7 +403,8 @@ class CompiledSchema final : public Schema {
   SchemaNodes nodes_;
 };
 
-// The cast is safe, because CompiledSchema is the only implementation of Schema.
+// Returns the compiled subschemas of `schema`. The cast is safe, because CompiledSchema is the only
+// implementation of Schema.
 const SchemaNodes& nodes_of(const Schema& schema) {
   return static_cast<const CompiledSchema&>(schema).nodes();
 }

@@ -106,7 +106,8 @@ class Check {
   bool is_exhausted() const { return exhausted_; }
 
  private:
-  // Records a violation unless a trial is running or one is already recorded. Always returns false.
+  // Records a violation, unless one is already recorded or the current subschema is allowed to fail
+  // (see trial()). Always returns false.
   bool wrong(std::string message) {
     if (trials_ == 0 && !first_) first_ = Violation{path_, std::move(message)};
     return false;
@@ -184,8 +185,8 @@ class Check {
                  schema.types_text);
   }
 
-  // Checks `const` and `enum`. Within a trial, the message is not built, because it would be
-  // discarded.
+  // Checks the keywords `const` and `enum`. While a subschema that is allowed to fail is being
+  // tried (`trials_` is not 0), the message is not built, because it would be discarded.
   bool fixed(const SchemaNode& schema, const Value& value) {
     if (schema.constant && *schema.constant != value)
       return trials_ == 0 && wrong("is not " + json::to_text(*schema.constant));

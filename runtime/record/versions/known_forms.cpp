@@ -1,5 +1,6 @@
-// Returns the tables of own_versions.hpp, which list the cluster versions that this release
-// supports.
+// Defines known_forms() (version.hpp) and version_releases() (version_releases.hpp). They return
+// the tables of own_versions.hpp, which have one element for each cluster version from 2 on: its
+// conversion of stored records, and the first release that supports it.
 #include "runtime/record/versions/own_versions.hpp"
 #include "runtime/record/versions/version_releases.hpp"
 

@@ -95,8 +95,9 @@ class Tracer {
   void gather() {
     begin();
     for (std::size_t i = 0; i < names_.size() && !is_full(); ++i) follow(names_[i]);
-    // For a lot that the order only used, just its production order is added. A lot serves many
-    // orders, and its reports and moves would swamp the trace.
+    // `used_` holds the lots that the traced records only consumed or shipped. For each such lot,
+    // only the production order that made it is added. A lot serves many orders, and its production
+    // reports and stock moves would swamp the trace.
     for (const Name& lot : used_)
       for (const std::string& key : keys_at(lot.field, lot.text)) {
         const RecordName job{lot.field.collection, key};
@@ -118,8 +119,8 @@ class Tracer {
     }
     const bool is_name = !names_.empty();
     take_rows(key_);
-    // If the key is no known business number, the records that were found so far provide the
-    // numbers.
+    // If the traced key is not a known business number (such as an order number), the trace
+    // continues with the business numbers in the records that were found so far.
     if (!is_name)
       for (const RecordName& record : std::set<RecordName>{records_}) climb_from(record);
     if (!is_name || named_.contains({lot_field(), key_})) follow_lot();
@@ -192,7 +193,8 @@ class Tracer {
     return lots;
   }
 
-  // Returns false if the name is already known, or the limit is reached.
+  // Queues an identifier in `names_`, so that gather() follows it. Returns false if the identifier
+  // is already known, or if the trace already has `names_max` identifiers.
   bool add_name(Name name) {
     if (named_.contains(name)) return false;
     if (named_.size() == names_max) return complete_ = false;
@@ -226,8 +228,9 @@ class Tracer {
     take_rows(name.text);
   }
 
-  // Returns the keys of the records that refer to `name`. While a collection is exported,
-  // `hub-references` lists the references in arrays, which avoids a scan.
+  // Returns the keys of the records whose field `relation.from` refers to the identifier `name`. A
+  // field inside an array has no index. If an adapter exports the collection `relation.to`, the hub
+  // lists such references in `hub-references`, which avoids a scan.
   std::vector<std::string> parts_of(const Relation& relation, const std::string& name) {
     if (!relation.from.index.empty()) return keys_at(relation.from, name);
     if (facts_of(relation.to.collection) != relation.from.collection) return {};
@@ -294,8 +297,9 @@ class Tracer {
         }
   }
 
-  // Returns the records that a message wrote, or the record that caused an operation. An old,
-  // shrunk operation names the collection in the field "in".
+  // Returns the records that an inbound message wrote, or the record that caused an outbound
+  // operation. An old operation whose row was shrunk to save space names the collection in the
+  // field "in".
   static std::vector<RecordName> records_of(const Value& row) {
     std::vector<RecordName> records;
     const auto add_reference = [&records](const Value& reference) {
@@ -354,7 +358,9 @@ class Tracer {
                          const std::string_view stored = record.value.view();
                          search_cost_ += array_search_record_cost + stored.size();
                          if (search_cost_ > array_search_cost_max) return complete_ = false;
-                         // An escape sequence can hide the text.
+                         // Only a record whose stored JSON contains the wanted text is parsed. A
+                         // record with a backslash is parsed too, because an escape sequence can
+                         // hide the text.
                          const bool may_match = stored.find(quoted) != std::string_view::npos ||
                                                 stored.find('\\') != std::string_view::npos;
                          return !may_match || (!is_full() && examine(key));
@@ -400,7 +406,8 @@ class Tracer {
 
   void went_out(const Value& row) {
     const std::string state = text_of(row, "state");
-    // `member` names the row's time field for the event. Only the last event has the outcome.
+    // Builds the fields of one event of the outbound operation. `member` names the row's field that
+    // holds the event's time. `last` is set for the final event, which carries the outcome.
     const auto event = [&](const char* member, bool last) {
       Value value = Value::object({{"effect", json::string_value(text_of(row, "key"))}});
       if (last && row.find("receipt") != nullptr) value.set("receipt", *row.find("receipt"));

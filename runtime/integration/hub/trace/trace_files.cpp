@@ -56,8 +56,9 @@ std::optional<TraceVerdict> verdict_of_uncollected(const record::StateReader& vi
                                                    const EffectRow& effect) {
   const std::string file = text_of(effect.receipt, "file");
   if (file.empty()) return std::nullopt;
-  // The first delivery worker records the uncollected files. `names` is only a sample of them, and
-  // starts with the `overdue` ones.
+  // The adapter's first delivery worker records the written files that the external system has not
+  // collected. `files.names` lists only some of them. Its first `files.overdue` entries are the
+  // overdue files.
   const LeftFiles files = files_left_on(view, effect.adapter, lane_path(0));
   const auto index = static_cast<std::size_t>(
       std::find(files.names.begin(), files.names.end(), file) - files.names.begin());

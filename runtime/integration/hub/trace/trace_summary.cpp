@@ -329,8 +329,8 @@ class TraceReader {
     return subjects;
   }
 
-  // Adds the dead letters about exporting this record. With `only_open`, it adds only open
-  // conflicts.
+  // Adds the dead letters that the adapter created when it failed to export this record. With
+  // `only_open`, it adds only the open dead letters of the class `conflict`.
   void add_export_letters(const std::string& adapter, const std::string& collection,
                           const std::string& record_key, bool only_open) {
     scan_by(hub_.view, hub::letters, "subject", record_key, adapter + "/",

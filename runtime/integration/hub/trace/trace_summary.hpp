@@ -37,7 +37,9 @@ struct TraceStep {
 
   // These fields are set only for a dead letter.
   std::string direction = {}, group = {}, letter_class = {};
-  bool is_mention = false;  // Whether only its text mentions the document.
+  // Whether the dead letter is in the trace only because its text mentions the document.
+  bool is_mention = false;
+  // The adapters whose external systems lack the document because of this dead letter.
   std::vector<std::string> not_sent_to = {};
 };
 std::string_view to_string(TraceStep::Kind kind);

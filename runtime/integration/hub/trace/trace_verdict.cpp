@@ -1,5 +1,11 @@
 // Derives the verdict of a document's trace (such as "blocked" or "done") from its steps, and
-// describes each step in a sentence.
+// describes each step in a sentence. This file defines judge_trace(), sentence_of() and to_string()
+// from trace_summary.hpp.
+//
+// A TraceStep is a received message, a record write, a dead letter or an outbound operation
+// (`kind`). Its `items` are the occurrences that were merged into it. `why` is a code for the
+// reason of a wait, `is_stalled` means that the wait needs an operator, and `is_mention` marks a
+// dead letter that only mentions the document in its text.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -56,6 +62,8 @@ std::string operation_sentence(const TraceStep& step) {
   return what + " has not been sent yet: " + wait_reason(step);
 }
 
+// Returns the reason of a verdict that `step` has caused: `code`, the step's details as parameters,
+// and a sentence that describes the step.
 cluster::CodedText verdict_about(const char* code, const TraceStep& step) {
   using json::Value;
   json::Object params{{"adapter", Value::string(step.adapter)}, {"type", Value::string(step.type)}};
@@ -86,6 +94,8 @@ int urgency_of(const TraceStep& step) {
   return step.state == StepState::pending ? 1 : 0;
 }
 
+// Returns the verdict for a step that delays the document: "blocked" if the step has failed or is
+// stalled, and "in_progress" otherwise.
 TraceVerdict verdict_of_open(const TraceStep& step) {
   if (step.state == StepState::failed)
     return {"blocked",
@@ -107,6 +117,8 @@ bool is_superseded(const TraceStep& discarded, const std::vector<TraceStep>& ste
   });
 }
 
+// Returns the verdict for a trace in which nothing is waiting: "discarded" if a step was discarded
+// and not superseded, and "done" otherwise.
 TraceVerdict verdict_of_finished(const std::vector<TraceStep>& steps) {
   std::set<std::string> receivers;
   for (const TraceStep& step : steps) {
