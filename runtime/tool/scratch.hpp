@@ -14,7 +14,7 @@ namespace mainstay::tool {
 // directories that killed commands left in the same parent. Fails with `io_error`.
 Result<std::filesystem::path> make_own_directory(const std::string& parent);
 
-// Owns such a directory, and removes it on destruction.
+// Owns a directory from make_own_directory(), and removes it on destruction.
 class Scratch {
  public:
   explicit Scratch(std::filesystem::path path);

@@ -17,7 +17,7 @@ constexpr Millis attempt_max{350};
 client::Options options_of(std::vector<config::Endpoint> endpoints, std::size_t home) {
   client::Options options{std::move(endpoints)};
   options.home = home;
-  // Return to the home node soon after a failover.
+  // After a failover to another node, the client soon returns to its preferred node (`home`).
   options.away_max = Millis{1500};
   options.answer_slack = Millis{0};
   options.pause_max = Millis{10};

@@ -216,9 +216,8 @@ Result<void> CrashImages::see_file(const RecordHeader& header, const std::string
   }
   TRY(sys::File::open(content(header.file), sys::File::Mode::create));
   live_names_[name] = header.file;
-  // The name of a newly created file is made durable at once. Its path may lead through a directory
-  // whose rename is not durable yet. A crash image has the file under this path even if the image
-  // loses that rename.
+  // A crash image always contains a newly created file, under the path at which it was created.
+  // This holds even if that path includes a renamed directory and the image loses the rename.
   names_[name] = header.file;
   // For this operation, `header.offset` holds the size of the file.
   return resize(content(header.file), header.offset);
@@ -292,7 +291,8 @@ class Fates {
     return fate.torn && fate.seen == fate.kept + 1 && random_.between(0, 1) == 1;
   }
 
-  // Announces the next unsynced write. The fate of a block is drawn when it is first written.
+  // Starts the next unsynced write. At the first write to a block, this chooses at random how many
+  // of that block's writes survive.
   void next_write(std::uint64_t offset, std::uint64_t bytes) {
     for (std::uint64_t block = offset / image_block_bytes;
          block <= (offset + bytes - 1) / image_block_bytes; ++block) {

@@ -54,7 +54,7 @@ class Evidence {
 
 }  // namespace mainstay::torture
 
-// Released names that remain for compatibility.
+// Old names that remain for compatibility with earlier releases.
 namespace mainstay::torture {
 inline constexpr auto& findings_told_max = findings_kept_max;
 }  // namespace mainstay::torture

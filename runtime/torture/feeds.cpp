@@ -110,8 +110,8 @@ class FeedReader final : public Worker {
     const std::uint64_t of = number_at(change, "of");
     if (revision > last) return;
     evidence_.count_examined(check::feed);
-    // After a complete commit, the next change must be position 0 of a later revision. Within a
-    // commit, it must have the next position.
+    // The first change of a commit must have index 0 (`position`) and a later revision than the
+    // previous commit. Each further change must have the same revision and the next index.
     const bool in_order = left_ == 0 ? revision > revision_ && position == 0
                                      : revision == revision_ && position == position_ + 1;
     if (!in_order)
@@ -147,8 +147,8 @@ class FeedReader final : public Worker {
   const Millis stuck_max_;
   // The revision after which the next request continues.
   std::uint64_t next_ = 0;
-  // The revision and position of the last change, and the number of changes that its commit still
-  // has.
+  // The revision of the last change seen, its index within its commit, and the number of changes in
+  // that commit that have not been seen yet.
   std::uint64_t revision_ = 0, position_ = 0, left_ = 0;
   // The number of all changes seen, and of those in the collection "torture-set".
   std::uint64_t changes_ = 0, set_changes_ = 0;

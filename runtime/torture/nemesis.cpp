@@ -179,8 +179,8 @@ bool Nemesis::make_well(Millis patience) {
   const bool well = wait_until(patience, [&] {
     for (std::uint32_t node = 1; node <= lab_.nodes(); ++node)
       if (!ready(node)) return false;
-    // A node that was added again may still be a learner. The next fault could then break the
-    // quorum.
+    // All nodes must be voters. If a node that rejoined the cluster were still a learner, the next
+    // fault could break the quorum.
     return all_voters() && std::ranges::all_of(clusters, has_caught_up);
   });
   if (well) faulty_disk_ = rolled_back_ = 0;
@@ -365,7 +365,8 @@ bool Nemesis::drain_in_turn(const std::vector<std::uint32_t>& nodes, InjectedFau
     if (interrupted_) return false;
     drain(node, struck);
     if (make_well(well_within)) continue;
-    // Draining another node could break the quorum.
+    // The cluster has not recovered. The remaining nodes are not drained, because that could break
+    // the quorum.
     evidence_.wrong(
         check::recovers,
         fmt::format("at least one node was still behind or not ready {} s after the test drained "

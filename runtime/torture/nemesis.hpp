@@ -164,7 +164,7 @@ class Nemesis {
   // A Promise is a log index and a term that a node has acknowledged, and that must therefore
   // survive a crash.
   struct Promise {
-    // The number of recorded disk operations from which this must hold.
+    // The log entry and the term must survive any crash after this many recorded disk operations.
     std::uint64_t position = 0;
     std::uint64_t index = 0, term = 0;
   };
@@ -192,8 +192,8 @@ class Nemesis {
   // Copies the node's data to `image`. Returns the reason for a failure, or "" on success.
   std::string take_disk_image(std::uint32_t node, const std::filesystem::path& image);
   void roll_back(InjectedFault& struck, const std::filesystem::path& image);
-  // Waits until all nodes except `absent` have every committed entry. Returns the index of such an
-  // entry, or 0 if they do not catch up.
+  // Waits until all nodes except `absent` have applied every entry that was committed before the
+  // call. Returns a log index at or after those entries, or 0 on failure.
   std::uint64_t replicate_without(std::uint32_t absent);
   // Returns the index of the last log entry that the node has applied, or 0 if it does not respond.
   std::uint64_t applied_by(std::uint32_t node);
@@ -217,8 +217,8 @@ class Nemesis {
   // Waits until this region is the primary and accepts writes to the collections that it owns (its
   // homes). Reports a violation otherwise.
   void await_primary(InjectedFault& struck, std::uint32_t region);
-  // Checks after a fault that both regions catch up, and that the primary accepts writes to its
-  // homes.
+  // Checks after a fault that both regions catch up, and that the primary accepts writes to the
+  // collections that only it may write (its homes).
   void await_regions(const InjectedFault& struck);
   // Returns the nodes of the only cluster, or of the primary region.
   std::vector<std::uint32_t> leading_cluster() const;
@@ -258,12 +258,13 @@ class Nemesis {
   SeededRandom random_;
   std::vector<InjectedFault> struck_;
   std::string one_version_;  // Why the cluster version cannot be changed. It is empty if it can.
-  // The nodes that may store data of a cluster version above 1. An earlier release cannot start on
-  // them.
+  // The nodes whose data may have a cluster version above 1. The earlier of the two tested releases
+  // cannot start on such data.
   std::set<std::uint32_t> later_data_;
   // The node that may exit because of an injected disk fault, or 0.
   std::uint32_t faulty_disk_ = 0;
-  // The node that may exit to set its rolled-back data aside, or 0.
+  // The node whose disk was reset to an earlier image, or 0. This node is allowed to exit, which it
+  // does to move its outdated data aside.
   std::uint32_t rolled_back_ = 0;
   std::uint32_t primary_ = north;  // The region that should currently be the primary.
   Millis skipped_{0};  // How far the simulated time of all nodes is ahead of this machine's clock.
@@ -275,7 +276,7 @@ class Nemesis {
 
 }  // namespace mainstay::torture
 
-// Released names that remain for compatibility.
+// Old names that remain for compatibility with earlier releases.
 namespace mainstay::torture {
 using Struck = InjectedFault;
 }  // namespace mainstay::torture

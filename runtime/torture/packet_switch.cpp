@@ -19,7 +19,7 @@ namespace mainstay::torture {
 namespace {
 
 constexpr std::size_t packet_bytes_max = 65'536;
-// The most packets read from one host before the next is served.
+// The maximum number of packets to read from one host before the switch moves on to the next host.
 constexpr std::size_t batch_packets_max = 64;
 // When this many bytes are delayed, further packets are dropped, as in a router.
 constexpr std::size_t waiting_bytes_max = 64U << 20U;

@@ -140,7 +140,8 @@ Millis draw_length(FaultKind kind, Random& random) {
     case FaultKind::zone_one_way:
     case FaultKind::zone_link:
       return Millis{random.between(4000, 8000)};
-    // Some of these faults are shorter than a region's lease, and some are longer.
+    // The duration of these faults is sometimes shorter than a region's lease, and sometimes
+    // longer.
     case FaultKind::region_kill:
     case FaultKind::link_cut:
     case FaultKind::link_one_way:

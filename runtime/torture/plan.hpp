@@ -62,7 +62,7 @@ enum class FaultKind : std::uint8_t {
   // The following faults affect the region of the fault's node.
   region_kill,    // Kills all nodes of the region, and restarts them without a take-over.
   link_cut,       // Drops all packets between the regions.
-  link_one_way,   // Drops them in one direction only.
+  link_one_way,   // Drops the packets between the regions in one direction only.
   link_firewall,  // Blocks the region's connections to its peer, but not those from the peer.
   hand_over,      // Makes the primary hand its write rights (homes) over to its peer.
   take_over,      // Cuts off and kills the primary, which returns after its peer has taken over.

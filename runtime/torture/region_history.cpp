@@ -166,8 +166,9 @@ void RegionHistory::judge_conflicts(const RegionContents& contents) const {
   }
 }
 
-// Checks that only one region at a time increments the counter. The only exception is a take-over.
-// The lost region's last increments may not have been replicated, so the survivor repeats them.
+// Checks that only one region at a time increments the counter, so that no two writes give it the
+// same value. A value may repeat only after a take-over, because the surviving region may lack the
+// failed region's last increments.
 void RegionHistory::judge_homes(const RegionContents& contents) const {
   const std::set<std::string> losers(contents.losers.begin(), contents.losers.end());
   std::map<std::pair<std::uint64_t, std::uint64_t>, std::string> by_era_and_count;

@@ -41,8 +41,8 @@ struct RegionWrite {
   std::string key;       // The collection and the key.
   std::string id;        // A unique ID that is stored in the value. It is empty for a deletion.
   std::string replaces;  // The ID of the replaced version. It is empty if the record did not exist.
-  // Only for writes to the counter that has a home. `count` is its new value, and `era` is the
-  // number of earlier take-overs.
+  // These fields are set only for writes to the test counter that one region at a time may write.
+  // `count` is the counter's new value, and `era` is the number of take-overs before the write.
   std::uint64_t count = 0, era = 0;
 
   bool has_home() const { return count != 0; }
@@ -72,8 +72,9 @@ class RegionHistory {
   // ledger accounts. Transactions are numbered from 1.
   void add_transaction(std::uint32_t region, const std::string& from, const std::string& to,
                        std::int64_t quantity);
-  // Each transaction stores its number in two records. This checks the two numbers that a client of
-  // `region` has read from the other region's records.
+  // Each transaction stores its number in two records. A client of `region` has read the numbers
+  // `first` and `second` from the records that the other region writes. This checks that they are
+  // equal, and not lower than in the previous read.
   void see_pair(std::uint32_t region, std::uint64_t first, std::uint64_t second);
 
   // Records that the region has stopped and that its peer is going to take over. This starts a new
@@ -106,8 +107,9 @@ class RegionHistory {
   std::map<std::string, RegionWrite> versions_;  // The acknowledged writes, by ID.
   // For each version's ID, the regions that replaced it.
   std::multimap<std::string, std::uint32_t> replaced_in_;
-  // For each region, the number of its acknowledged transactions, and the number of the peer's
-  // transaction that it has shown last.
+  // Both are indexed by region. `transactions_` counts the transactions that the region has
+  // acknowledged. `pair_seen_` is the number of the peer's transaction that a client last read
+  // there.
   std::array<std::uint64_t, 2> transactions_{}, pair_seen_{};
   // The expected balance of each ledger account.
   std::map<std::string, std::int64_t> balances_;

@@ -241,7 +241,8 @@ RegionLoad::RegionLoad(RegionPair& regions, Millis client_pace, Evidence& eviden
 void RegionLoad::check() {
   for (const auto& worker : workers_) {
     worker->finish(0);
-    // The next worker may count records that the other region has written.
+    // Waits for replication, because the next worker's check may count records that the other
+    // region has written.
     if (const auto caught_up = regions_.catch_up(interrupted_); !caught_up)
       return evidence_.wrong(check::equal, caught_up.error().message);
   }

@@ -192,8 +192,8 @@ void Nemesis::await_primary(InjectedFault& struck, std::uint32_t region) {
                     region_name(region), primary_within.count() / 1000, to_string(struck.fault)));
 }
 
-// Checks after a fault that both regions catch up, and that the primary accepts writes to its
-// homes.
+// Checks after a fault that both regions catch up, and that the primary accepts writes to the
+// collections that only it may write (its homes).
 void Nemesis::await_regions(const InjectedFault& struck) {
   RegionPair& regions = *options_.regions;
   for (const std::uint32_t region : {north, south}) regions.set_down(region, false);

@@ -16,7 +16,7 @@ namespace mainstay::torture {
 namespace {
 
 constexpr const char* json_type = "application/json";
-constexpr std::size_t rows_listed_max = 5;  // The most rows that one finding names.
+constexpr std::size_t rows_listed_max = 5;  // The maximum number of rows that one violation names.
 constexpr Millis list_patience{20'000};
 
 std::string record_target(const std::string& collection, const std::string& key) {

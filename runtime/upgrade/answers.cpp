@@ -45,10 +45,10 @@ const Parts& parts_in(const Answers& answers, const std::string& read) {
 
 }  // namespace
 
-// Picks a commit from the retained revisions, which are those above `floor`, with the random number
-// `chance`. When a cluster is restored from a backup, its revision numbers skip a large range, so
-// the drawn revision may have no commit. The draw is then repeated in the newer half of the range.
-// `newest` is the size of the range.
+// Uses the random number `chance` to pick one of the retained commits, whose revisions are above
+// `floor`. A restore from a backup skips many revision numbers, so the picked revision may have no
+// commit. The function then picks again from the newer half of the range. `newest` is the number of
+// revisions in the current range.
 record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance) {
   const record::Counters counters = view.counters();
   for (std::uint64_t newest = counters.revision - counters.floor; newest > 0; newest /= 2)

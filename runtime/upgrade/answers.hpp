@@ -30,10 +30,10 @@ struct ShadowRead {
 // if none is found.
 record::Revision draw_commit(const record::StateReader& view, std::uint64_t chance);
 
-// Returns the reads for the first record that a commit changed. first_difference() skips a read
-// whose response a concurrent write has changed, but it cannot notice a response that changed and
-// then changed back. The reads are therefore chosen so that this cannot happen. Returns no reads if
-// the commit is no longer retained.
+// Returns the GET requests with which nodes are compared, all for the first record that the commit
+// changed. The requests are chosen so that a response cannot change and then change back, because
+// first_difference() would not notice such concurrent writes. Returns no requests if the commit is
+// no longer retained.
 std::vector<ShadowRead> shadow_reads(const record::StateReader& view, record::Revision revision);
 
 // The checksums of one response, keyed by the path of the JSON field, such as "/versions/time".

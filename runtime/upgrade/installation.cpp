@@ -142,7 +142,8 @@ Result<void> Installation::choose(const std::string& release) {
   return change([&](Choice& choice) {
     // Choosing another release while this one is on trial abandons the trial. The records that the
     // trial wrote must then be rebuilt, starting from the last log entry before the trial.
-    // `recompute` holds the index of that entry. end_trial() clears it, so it is set afterwards.
+    // `choice.recompute` holds the index of that entry. It is assigned last, because end_trial()
+    // clears it.
     const bool goes_back = choice.trial == release_ && release != release_;
     const std::uint64_t recompute = goes_back ? choice.applied : choice.recompute;
     choice.settled = release;

@@ -105,7 +105,8 @@ Judgement compare_speeds(const std::vector<Window>& node,
       judgement.verdict = Verdict::slower;
       break;
     }
-    // The node counts as good only if it is significantly faster than the old latencies plus 25%.
+    // The verdict stays `as_good` only if the new latencies are significantly lower than the old
+    // latencies plus 25%.
     if (rank_chance(series->after, shifted_values(series->before, as_good_by)) > as_good_chance)
       judgement.verdict = Verdict::unclear;
   }

@@ -357,8 +357,8 @@ std::optional<record::ClusterVersion> version_needed_by(const std::string& relea
                                                         const Facts& facts) {
   const record::ClusterVersion known = version_known_by(release);
   // This program may be a tool that is older than the cluster. It then does not know the cluster
-  // versions of newer releases, so `known` may be too low. In that case, no lowering is needed
-  // unless `release` is older than the release that some node runs.
+  // versions of newer releases, so `known` may be too low. In that case, the cluster version is
+  // lowered only if some node runs a release that is newer than `release`.
   if (facts.version > record::newest_version() &&
       std::none_of(facts.hosts.begin(), facts.hosts.end(),
                    [&release](const Host& host) { return is_older(release, host.release); }))
@@ -444,8 +444,8 @@ Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint
                          ? ". To raise the cluster version, run `mainstay upgrade finalize`"
                          : ""));
   // A downgrade gets neither a rehearsal (a trial run on a copy of the data) nor shadow reads (a
-  // comparison of both releases' responses). The older release has already served here, and need
-  // not support what a later one added.
+  // comparison of both releases' responses). The older release has already run in this cluster, and
+  // it may lack features that a later release added.
   const bool is_later = is_older(plan.from, to) && !version_needed_by(to, facts);
   plan.rehearse = is_later && !wish.skip_rehearsal;
   plan.shadow_reads = is_later && !wish.skip_shadow_reads;

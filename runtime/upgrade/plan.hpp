@@ -103,7 +103,8 @@ struct Host {
   std::string differs = {};  // Describes a shadow read to which another node responded differently.
   std::vector<Window> windows = {};  // The measurements, oldest first.
   bool preparing = false;  // The node is creating the snapshot that a rollback would need.
-  // Set if the rehearsal is waiting for writes, or has replayed only a few.
+  // A note that the rehearsal is waiting for writes to replay, or has replayed only a few writes.
+  // It is empty otherwise.
   std::string rehearsal_note = {};
 
   bool operator==(const Host&) const = default;
@@ -179,7 +180,7 @@ std::optional<record::ClusterVersion> next_version(const Plan& plan, const Facts
 
 }  // namespace mainstay::upgrade
 
-// Released names that remain for compatibility.
+// Old names that remain for compatibility with earlier releases.
 namespace mainstay::upgrade {
 using Wish = UpgradeRequest;
 }  // namespace mainstay::upgrade

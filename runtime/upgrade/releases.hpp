@@ -29,7 +29,8 @@ sys::Path program_of(const sys::Path& directory, const std::string& release);
 
 // A release on trial must become ready within this time at its first start.
 inline constexpr Millis trial_ready_max{45'000};
-// A release on trial that has been ready is abandoned after more than this many unexpected exits.
+// Once a release on trial has become ready, it may exit unexpectedly this many times. One more such
+// exit abandons the trial.
 inline constexpr std::uint64_t trial_ends_max = 2;
 
 // The contents of the file `release.json` in the data directory.

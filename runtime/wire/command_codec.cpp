@@ -313,11 +313,13 @@ std::string seal_without_steps(const record::Batch& batch) {
              : seal_batch<schema::Batch, schema::Command>(batch);
 }
 
-// Encodes a batch in which some commands have range checks or steps. These fields need cluster
-// version 5 (`serial_turns_version`). The version may have been lowered while such a command
-// waited, and the older format cannot hold the fields. The command must not run without them, so it
-// gets a condition that never holds, and is rejected. If the command is a retry of one that has
-// already run, deduplication still returns the stored outcome.
+// Encodes a batch in which some commands have range checks or `steps`, which split a command into
+// several transactions. These fields need cluster version 5 (`serial_turns_version`).
+//
+// The version may have been lowered while such a command waited, and the older format cannot hold
+// the fields. The command must not run without them, so it gets a condition that never holds, and
+// is rejected. If the command is a retry of one that has already run, deduplication still returns
+// the stored outcome.
 std::string seal_with_steps(const record::Batch& batch) {
   if (batch.version >= record::serial_turns_version)
     return seal_batch<schema::SteppedBatch, schema::SteppedCommand>(batch);

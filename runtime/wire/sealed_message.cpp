@@ -6,8 +6,8 @@
 namespace mainstay::wire {
 
 kj::ArrayPtr<capnp::word> StringBuilder::allocateSegment(unsigned minimum) {
-  // The first segment is the string itself. Any further segment means that the estimate was too
-  // small.
+  // The first segment uses the memory of the output string `bytes_`. A further segment is needed
+  // only if the size estimate was too small.
   if (!started_ && minimum <= words_) {
     started_ = true;
     return {reinterpret_cast<capnp::word*>(bytes_.data() + message_offset), words_};
@@ -20,8 +20,8 @@ kj::ArrayPtr<capnp::word> StringBuilder::allocateSegment(unsigned minimum) {
 std::size_t StringBuilder::words_needed() {
   std::size_t words = 0;
   for (const auto& segment : getSegmentsForOutput()) words += segment.size();
-  // The used words of all segments are enough for a single segment. They even include the extra
-  // words for pointers between segments, which a single segment does not need.
+  // The sum of the used words is enough to hold the message in a single segment. It may be slightly
+  // too high, because it includes the pointers between segments.
   return words + 1;
 }
 

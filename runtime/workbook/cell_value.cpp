@@ -190,8 +190,11 @@ SheetCell serial_cell(double serial, const NumberFormat& format, bool is_1904,
   const std::int64_t steps_per_day = day_ms / step;
   const std::int64_t ms = std::llround(serial * static_cast<double>(steps_per_day)) * step;
   std::int64_t days = ms / day_ms;
-  // The number is shown without a date if it is a duration, a time of day with no real date (at
-  // most day 60), or a fraction of a day in a format that may mean either.
+  // The number is shown without a date in three cases:
+  //
+  //   - The format is a duration.
+  //   - The format is a time of day, and the day is at most 60, which is taken as no real date.
+  //   - The format may mean a date or a time, and the number is less than one day.
   if (format.kind == FormatKind::duration ||
       (format.kind == FormatKind::time && days <= missing_leap_day) ||
       (format.kind == FormatKind::date_or_time && days == 0))
@@ -287,8 +290,8 @@ NumberFormat NumberFormat::built_in(std::uint64_t id) {
   const auto in = [id](std::uint64_t first, std::uint64_t last) {
     return id >= first && id <= last;
   };
-  // IDs 9 and 10 are percentages. The IDs in the two lines after them are numbers with 0 and with 2
-  // decimal places.
+  // IDs 9 and 10 are percentages. IDs 1, 3, 37 and 38 are numbers without decimal places. IDs 2, 4,
+  // 39 and 40 have two decimal places.
   if (in(9, 10)) return {.display = {.is_scaled = true}};
   if (id == 1 || id == 3 || in(37, 38)) return {.display = {0}};
   if (id == 2 || id == 4 || in(39, 40)) return {.display = {2}};

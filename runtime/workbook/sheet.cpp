@@ -112,7 +112,9 @@ class Unmerger {
     // A range's top left cell supplies the value for its later rows.
     for (const SheetCell& cell : row.cells)
       if (const auto open = open_.find(cell.column); open != open_.end()) open->second.value = cell;
-    if (row.cells.empty()) return;  // An otherwise empty row only makes the row above it taller.
+    // A row with no values of its own only makes the merged cells above it taller, so their values
+    // are not copied into it.
+    if (row.cells.empty()) return;
     for (const auto& [column, open] : open_) {
       if (open.range.top == row.number || !open.value) continue;
       row.cells.push_back(*open.value);

@@ -25,9 +25,10 @@ std::string sheet_names(const std::vector<SheetEntry>& sheets) {
   return text::quoted_names(names);
 }
 
-// Ranks how well a sheet matches the expected table. The fields are compared in their order. All
-// sheets that have more than half of the expected columns rank equally. A sheet with a single
-// column is assumed to contain notes, unless the caller requires certain columns.
+// Ranks how well a sheet matches the expected table. The members are compared in the order of their
+// declaration. A sheet with more than half of the expected columns counts as having all of them. A
+// sheet with a single column counts as notes and not as a table, unless the caller requires certain
+// columns.
 struct SheetFit {
   std::size_t expected_columns = 0;
   bool is_table = false;

@@ -194,7 +194,8 @@ class RegionDrill {
       obstacle = found ? "" : found.error().message;
       for (auto duty = duties_.begin(); duty != duties_.end() && obstacle.empty(); ++duty) {
         const auto seen = found->find(duty->first);
-        // A duty that had paths before the drill must report paths here too.
+        // An adapter that reported `paths` (its source and destinations) before the drill must also
+        // report some in this region.
         if (seen == found->end() || !shows_life(seen->second, age_max) ||
             (items_at(seen->second, "paths").empty() && !items_at(duty->second, "paths").empty()))
           obstacle = fmt::format("{} did not work in region {} within --wait-max: {}", duty->first,

@@ -209,8 +209,8 @@ void AdapterCheck::check_waiting_messages() {
       messages.push_back({message.id, message.version, message.type, adapter_.decode(message)});
     add_messages("source of " + type, messages);
     // A message's version starts with "=" if it is a hash of the content. If the message's ID is
-    // that same hash, the item has no ID of its own. An item that changes from A to B and back to A
-    // would then look like a duplicate of its first message.
+    // that same hash, the polled item has no ID of its own. If such an item changed from A to B and
+    // back to A, the third message would be dropped as a duplicate of the first.
     if (std::ranges::any_of(messages, [](const auto& one) { return one.version == "=" + one.id; }))
       add(CheckResult::warning, "source of " + type,
           "an item has no ID, so its return to an earlier state would be dropped. Set 'id'");

@@ -14,7 +14,7 @@ Result<int> print_when_started(Run& run, json::Value asked, const std::string& h
 
 }  // namespace mainstay::tool
 
-// Released names that remain for compatibility.
+// Old names that remain for compatibility with earlier releases.
 namespace mainstay::tool {
 inline constexpr auto& tell_begin = print_when_started;
 }  // namespace mainstay::tool

@@ -281,9 +281,9 @@ Result<int> reopen(Run& run, const FlowOptions& options) {
                 "the discrepancy is open again");
 }
 
-// Returns true if a replay by filters skips this dead letter. It skips a letter whose `barrier`
-// demands an explicit confirmation. It also skips a letter that is not inbound and has a truncated
-// body, which the presence of `body_hash` indicates.
+// Returns true if this dead letter is skipped when letters are selected for replay by filters. A
+// letter is skipped if its `barrier` demands an explicit confirmation. A letter that is not inbound
+// is also skipped if it stores only part of its body, in which case it has a `body_hash`.
 bool is_skipped_by_filters(const json::Value& letter) {
   return text_of(letter, "barrier").starts_with("confirm:") ||
          (letter.find("body_hash") != nullptr && text_of(letter, "direction") != "in");

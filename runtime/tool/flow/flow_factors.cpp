@@ -8,7 +8,8 @@ namespace mainstay::tool {
 
 namespace {
 
-// Deletes the factor `mistyped`, if one is given, and lists the item's earlier factors.
+// Lists the unit conversion factors that the item `key` had earlier. If `mistyped` names one of
+// these factors, that factor is deleted first.
 Result<int> show_factors(Run& run, const std::string& key, const std::string& mistyped) {
   const std::string target = "/v1/items/" + http::percent_encode(key) + "/factors";
   if (!mistyped.empty() && !run.plan)

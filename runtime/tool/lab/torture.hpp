@@ -11,7 +11,7 @@
 
 namespace mainstay::tool {
 
-// The command-line options that both commands have.
+// The command-line options that `mainstay torture` and `mainstay upgrade exercise` share.
 struct OwnCluster {
   std::uint64_t seed = 0;  // The value 0 selects a random seed.
   std::string directory;   // If this is empty, the run uses torture-SEED in the current directory.
@@ -38,7 +38,7 @@ void add_exercise_command(CLI::App& upgrade, Run& run);
 
 }  // namespace mainstay::tool
 
-// Released names that remain for compatibility.
+// Old names that remain for compatibility with earlier releases.
 namespace mainstay::tool {
 inline constexpr auto& tell_faults = print_faults;
 }  // namespace mainstay::tool

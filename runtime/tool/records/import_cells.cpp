@@ -214,8 +214,8 @@ void ImportSource::check_codes(const json::Value& value, bool has_dimensions) {
   }
 }
 
-// Warns about the date cells of a workbook row, which may be converted codes or may hide a time of
-// day.
+// Warns about the date cells of a workbook row. The spreadsheet may have turned a code into a date,
+// or the cell's format may hide a time of day.
 void ImportSource::check_dates(const text::TableRow& row) {
   for (const std::size_t at : row.dates) {
     const std::string& title = std::get<text::Table>(reader_).columns()[at];
@@ -239,11 +239,11 @@ void ImportSource::check_dates(const text::TableRow& row) {
 void ImportSource::check_separators(const text::TableRow& row) {
   if (!row.fault.empty() || row.is_note) return;
   if (!row.doubt.empty()) note("quote", row.doubt + repair_advice(options_), row.line);
-  // `surplus` is a row's number of extra fields, and `wide` is the line to report, or 0. A row is
-  // reported if its surplus exceeds the smallest surplus so far. A row with a new minimum shows
-  // that the earlier rows were too wide, so the first line with the previous minimum is reported.
-  // For example, if lines 2, 3 and 4 have the surpluses 1, 0 and 1, line 3 reports line 2, and line
-  // 4 reports itself.
+  // `surplus` is a row's number of extra fields, and `wide` is the line to warn about, or 0. A row
+  // gets a warning if it has more extra fields than the narrowest row so far. If a row is narrower
+  // than all earlier rows, those rows were too wide, and the first of the narrowest among them gets
+  // the warning. For example, let lines 2, 3 and 4 have 1, 0 and 1 extra fields. Reading line 3
+  // then gives a warning about line 2, and reading line 4 gives one about line 4.
   std::uint64_t wide = row.surplus > least_surplus_ ? row.line : 0;
   if (least_surplus_line_ == 0 || row.surplus < least_surplus_) {
     wide = std::exchange(least_surplus_line_, row.line);
@@ -392,8 +392,8 @@ Result<void> ImportSource::read_cells(json::Value& row) {
       const auto& schema = options_.declaration.schema;
       if (const auto data = json::parse(cell.text()); !data)
         note_cell(column, cell.text(), "is not valid JSON, so it is imported as text");
-      // check() returns a violation. The parsed value is used unless the schema rejects it and
-      // accepts the text.
+      // The cell stays text only if the schema rejects the parsed value but accepts the text.
+      // check() returns the violation, so a true result means a rejection.
       else if (!schema || !schema->check(*data) || schema->check(cell))
         cell = *data;
     } else {

@@ -216,7 +216,8 @@ Result<ImportSource> ImportSource::of_table(ImportOptions options, Result<text::
   if (!result.options_.keep_totals) result.report_.emplace(table.columns().size());
   const std::string key = as_written(result.options_.key);
   const std::string& first = table.columns().front();
-  // An apostrophe before the key's or the first title marks a file from `export --spreadsheet`.
+  // `export --spreadsheet` puts an apostrophe before the title of the key column. A file is taken
+  // for such an export if the title of its key column or of its first column starts with one.
   result.has_text_cells_ =
       (key.starts_with('\'') || (first.starts_with('\'') && !first.ends_with('\''))) &&
       !result.options_.key.starts_with('\'');

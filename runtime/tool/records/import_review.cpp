@@ -25,7 +25,8 @@ namespace {
 
 // One request for a single record costs about as much as listing this many records.
 constexpr std::uint64_t records_per_read = 100;
-// print_reversed() always searches a ledger of up to this many entries.
+// print_reversed() scans a whole ledger for reversals. It may skip a larger ledger, but never one
+// with at most this many entries.
 constexpr std::uint64_t entries_searched_min = 200'000;
 constexpr std::size_t reviewed_lines_named_max = 20, reviewed_fields_max = 200;
 constexpr std::size_t reviewed_value_bytes_max = 40;

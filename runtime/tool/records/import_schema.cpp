@@ -59,7 +59,8 @@ void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportO
     }
     cause->second = {};
     if (const auto next = schema.check(row); next && next->pointer == violation->pointer) {
-      // Null is rejected too. Restoring the cell makes the error describe the user's input.
+      // The schema rejects null too. The empty cell is put back, so that the error describes the
+      // user's input.
       cause->second = json::Value::string("");
       return;
     }
@@ -149,13 +150,14 @@ json::Value content_of_row(json::Value row, const ImportOptions& options, bool i
     fit_to_schema(row, *schema, options, is_table);
   else
     row.erase(options.key);
-  // An indexed key field is put back, unless the schema then reports a violation.
+  // If an index uses the key field, that field is put back into the row. It is removed again if the
+  // row then violates the schema.
   if (indexed_key && row.find(options.key) == nullptr) {
     row.set(options.key, *indexed_key);
     if (schema != nullptr && schema->check(row)) row.erase(options.key);
   }
-  // A ledger entry loses the posting time and its empty cells. An empty `data` cell stays unless
-  // the schema rejects it.
+  // Removes the posting time and the empty cells from a ledger entry. An empty `data` cell is
+  // removed only if the schema rejects it.
   if (options.ledger && is_table)
     std::erase_if(row.members(), [&](const auto& field) {
       const auto& [name, cell] = field;

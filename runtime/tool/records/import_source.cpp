@@ -155,8 +155,9 @@ Result<json::Value> ImportSource::typed(const std::string& column, const std::st
   // The two readings: with a decimal point, and with a decimal comma. Either one may fail.
   const auto with_point = integration::plain_number(field, {'.', has_group ? signs[group] : ','});
   const auto with_comma = integration::plain_number(field, {',', has_group ? signs[group] : '.'});
-  // Programs write measured values as 1.5e+06, which is accepted. The form 1.5E+06 comes from a
-  // spreadsheet that has dropped digits.
+  // A number such as 1.5e+06 is accepted, because programs write measured values in this form. The
+  // form 1.5E+06, with a capital E, is not accepted here, because spreadsheets write it when they
+  // drop digits.
   if (value && !with_point && !text::is_cut_number(field) && options_.decimal != "comma")
     return value;
   if (!options_.decimal.empty()) {
@@ -204,7 +205,7 @@ Result<json::Value> ImportSource::object_of(text::TableRow row) const {
     return fail(Errc::invalid_argument, location + "this row contains totals and is not a record");
   for (const std::string& column : options_.json_columns) {
     json::Value* field = object.find(column);
-    // The column was named twice, and its cell has already been converted.
+    // If --as-json names a column twice, the first pass has already converted or removed its cell.
     if (field == nullptr || !field->is(json::Type::string)) continue;
     if (field->text().empty()) {
       object.erase(column);  // An empty cell means that the field is absent.

@@ -174,8 +174,9 @@ class ImportSource {
   bool has_text_cells_ = false;
   std::optional<Line> ahead_;  // The line that has_more() has read ahead.
   ImportPosition position_;
-  // The position's hash as release 0.6 computed it, so that its saved positions are accepted too.
-  // That release rejected a row with a remark in a cell beside the table, and hashed the error.
+  // A second hash of the lines read so far, computed as in release 0.6, so that an import which
+  // that release began can still be resumed. Release 0.6 rejected a row that had a remark in a cell
+  // beside the table, and included the error message in its hash.
   std::string released_last_;
   std::map<std::string, Note> notes_;  // The warnings, by topic.
   std::vector<bool> is_number_;  // For each column of the last row, whether its cell is numeric.

@@ -10,7 +10,9 @@ struct Rewording {
   std::string_view current, released;
 };
 
-// If you reword the message of a rejected line, change `current`. Never change `released`.
+// Each pair has the `current` wording of an error message and its wording in release 0.5.0
+// (`released`). If you reword the message of a rejected line, change `current`. Never change
+// `released`, because the hashes in saved import positions depend on it.
 constexpr Rewording rewordings[] = {
     {". Set the encoding of the file. These encodings can read the bytes: ",
      "; other encodings read the same bytes, set encoding to the one that is meant: "},

@@ -257,7 +257,8 @@ Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outc
   // item's value.
   if (!options_.ledger && round != Round::anew && revision <= began_.again) {
     TRY_ASSIGN(const bool undone, changes_.undid(revision, item.key, item.value()));
-    // The line is written again if an earlier import wrote it, or if the record has changed during
+    // The record no longer has the line's value if `undone` is true. The line is then written again
+    // in two cases. Either the outcome came from an earlier import, or the record changed during
     // this run, for example through an earlier line with the same key.
     if (undone && (is_of_earlier_import || changes_.is_newer(item.key, began_.again))) {
       again_.push_back(&item);

@@ -60,12 +60,13 @@ class ImportWriter {
   // rounds.
   enum class Round : std::uint8_t {
     first,  // Uses the line's own key, so that the writes of an interrupted run are not repeated.
-    // Resends lines that were rejected, or that an earlier import wrote and that have changed
-    // since. The key also depends on `Begin::first`, so earlier imports have not used it.
+    // The second round. It resends the rejected lines, and the lines whose records have changed
+    // since an earlier import wrote them. The idempotency key also depends on the revision at which
+    // this import began (`Begin::first`), so earlier imports have not used it.
     again,
-    // Resends lines whose outcome in the round `again` may be a stored outcome from an interrupted
-    // run of this import. The idempotency key depends on `Begin::again`, the revision at which this
-    // run began.
+    // The last round. It resends a line if the node's response in the round `again` may be an
+    // outcome that an interrupted run of this import stored. The idempotency key is new, because it
+    // depends on the revision at which this run began (`Begin::again`).
     anew,
   };
   using Items = std::vector<const ImportItem*>;

@@ -124,8 +124,8 @@ Result<int> balances(Run& run, const LedgerOptions& options) {
   if (!items.empty())
     for (const auto& [name, value] : items.front().members())
       if (name != "quantity" && name != "revision")
-        // A dimension named "revision" is returned as "dimensions[revision]", because the name is
-        // taken.
+        // Each balance has its own field "revision". The API therefore returns a dimension with
+        // that name as "dimensions[revision]".
         columns.push_back({name == "dimensions[revision]" ? "revision" : name, name});
   columns.push_back({"QUANTITY", "quantity"});
   columns.push_back({"REVISION", "revision"});

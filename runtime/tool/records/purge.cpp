@@ -119,9 +119,9 @@ bool turn_page(const json::Value& page, json::Value& request) {
   return next != nullptr;
 }
 
-// The sums over all pages of a purge. `unfinished` counts the records that were kept because they
-// are unfinished or have recent related records. `refused` counts the records that the node kept
-// for a stated reason, and `timers` counts the pending timers that the purge deletes.
+// The totals over all pages of a purge. `unfinished` counts the records that were kept because they
+// are unfinished or have recent related records. `refused` counts the records that the node refused
+// to purge, each with a reason. `timers` counts the pending timers that the purge deletes.
 struct PurgeTotals {
   std::map<std::string, std::uint64_t> collections;
   std::uint64_t records = 0, scanned = 0, unfinished = 0, refused = 0, timers = 0;

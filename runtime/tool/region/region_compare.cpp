@@ -97,8 +97,8 @@ struct Candidate {
   std::string collection, key;
   ItemStates seen;
   int quiet_rounds = 0;
-  // True for a declaration whose collection could not be compared yet, because the two regions
-  // declare it differently.
+  // True if this item is a declaration, and the collection's contents have not been compared yet.
+  // That happens if one region lacks the collection, or if it is a ledger in only one region.
   bool has_unlisted_contents = false;
 };
 
@@ -288,8 +288,9 @@ class RegionComparer {
     return list_both(listed_balances, collection);
   }
 
-  // Compares one list of the two regions, and adds the items that differ to `candidates_`. The two
-  // lists are read alternately, so that only about one page of unmatched items is kept in memory.
+  // Compares the two regions' lists of one kind of item, such as records, and adds the items that
+  // differ to `candidates_`. The lists are read alternately, so that only about one page of
+  // unmatched items is kept in memory.
   Result<void> list_both(const ListedKind& kind, const std::string& collection) {
     std::map<std::string, ItemStates> unmatched;
     // The paging cursor of each region. It is "" before the first page, and nullopt after the last.

@@ -128,10 +128,14 @@ backup::Clusters successors_of(backup::Storage& repository, ClusterId origin) {
 }
 
 // Reads the archived log after the restore point, up to entry `last`. Returns writes that list the
-// outbound operations sent in that period. Warns about revoked tokens that become valid again, but
-// does not revoke them, because their replacements are lost and the operator could be locked out.
-// Delayed writes of the other region are added to `loss`. They need no --accept-loss, because the
-// state at the restore point is intact and the backups still contain them.
+// outbound operations sent in that period.
+//
+// Warns about revoked tokens that become valid again. It does not revoke them, because their
+// replacements are lost and the operator could be locked out.
+//
+// The other region may have made writes before the restore point that an outage delayed until after
+// it. A description of them is added to `loss`. They need no --accept-loss, because the state at
+// the restore point is intact and the backups still contain them.
 Result<std::vector<record::Action>> review_undone_log(const Run& run, const OpenedSource& source,
                                                       const RestoreSource& options,
                                                       const record::StateReader& restored,
@@ -140,9 +144,9 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
   TRY_ASSIGN(const auto keys, backup::read_key_file(options.selection.identity));
   const ClusterId origin = source.rebuild.plan().set.cluster;
   backup::Clusters later = successors_of(*source.repository, origin);
-  // `later` lists the clusters that earlier restores created from this one. That list could grow
-  // between the restores of two nodes, which would then write different rows. It is therefore used
-  // only for a single node.
+  // `later` lists the clusters that earlier restores created from this one. If several nodes are
+  // restored, the list could grow between their restores, and the nodes would then write different
+  // rows. The list is therefore used only when a single node is restored.
   if (!is_single_node && !later.empty()) {
     later.clear();
     print_notice(run,
@@ -177,9 +181,9 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
                  "has started, run `mainstay token revoke {0}`",
                  id));
   std::vector<record::Action> rows;
-  // The rows that list the outbound operations sent after the restore point are returned only for a
-  // backup of cluster version 5 or later. Release 0.7.0 thus restores the same state from an older
-  // backup.
+  // The returned rows list the outbound operations that were sent after the restore point. They are
+  // left out for a backup from before cluster version 5, so that this release and release 0.7.0
+  // restore the same state from such a backup.
   constexpr std::uint32_t data_format_of_version_5 = 6;
   if (source.rebuild.manifest().data_format >= data_format_of_version_5)
     for (auto& [key, row] : log.operations) rows.push_back(std::move(row));
@@ -195,7 +199,8 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
 //
 //   1. It imports the backup and replays the archived log up to the restore point.
 //   2. It checks that any loss was accepted, either in `options` or in the `plan`.
-//   3. It reviews the undone log, unless this is a drill or the cluster joins as a second region.
+//   3. It scans the log after the restore point, for example for sent outbound operations. This
+//      is skipped for a drill, and for a cluster that joins as a second region.
 //   4. It makes the final writes, which pause the adapters, and stores the first membership.
 //
 // `plan` is null unless the restore follows a plan file.
@@ -252,7 +257,8 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
     return actions;
   };
   const auto first_membership = [&config, plan, &formed](const record::Counters& last) {
-    // Nodes that share a plan start with placeholder members until all of them are running.
+    // If a plan restores several nodes, they do not know each other's incarnations yet. Their first
+    // membership therefore has placeholders, which are replaced when all nodes are running.
     if (plan == nullptr || plan->nodes.size() == 1) return formed.initial;
     return consensus::restored_placeholders(listed_in(config), last.applied_index, last.hash);
   };

@@ -17,8 +17,9 @@ Result<void> check_target(const config::Config& config, const backup::Manifest& 
 void warn_of_little_room(const Run& run, const config::Config& config,
                          const backup::Manifest& manifest);
 
-// When root runs the restore, creates a missing data directory that the node's user owns.
-// `configuration` is the node's configuration file, whose owner helps to guess that user.
+// If root runs the restore and the data directory is missing, creates the directory and makes the
+// node's user its owner. `configuration` is the node's configuration file, whose owner helps to
+// guess that user.
 Result<void> make_data_directory(const Run& run, const std::filesystem::path& directory,
                                  const std::filesystem::path& configuration);
 

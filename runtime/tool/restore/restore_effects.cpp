@@ -32,7 +32,8 @@ Result<bool> RestoreEffects::was_purged(const std::string& key, std::uint64_t re
       return Failure{mark.error()};
     return false;
   }
-  // The purge marker remains when its key is reused, so its revision must be compared.
+  // The marker of an old purge remains when a new record reuses the key. Only a marker that is
+  // newer than `revision` therefore counts.
   TRY_ASSIGN(const std::uint64_t purged,
              config::parse_integer(header_of(*mark, "Mainstay-Revision")));
   if (purged > revision) keys_["purged records are not restored"].push_back(key);

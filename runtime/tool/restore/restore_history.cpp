@@ -133,9 +133,10 @@ Result<std::uint64_t> revision_before(Run& run, const std::string& operation) {
 struct VersionByTime {
   // False if the history has no version from that time or earlier.
   bool is_retained = false;
-  // It is empty if the version is a deletion, or is not retained.
+  // The version's value. It is empty if the version is a deletion, or is not retained.
   std::optional<json::Value> value;
-  // The write time of the next version. If there is none, it is the time that was searched for.
+  // The write time of the record's next version. If there is no later version, this is the time
+  // that was searched for.
   WallTime first_later;
   WallTime written = {};  // The version's write time. It is set only if `is_retained` is true.
 };
@@ -159,9 +160,10 @@ Result<VersionByTime> version_at(Run& run, const std::string& collection, const 
   return found;
 }
 
-// Asks the node for the record's value at time `at`. Fails with `unsupported` in two cases. The
-// node may run release 0.5, which cannot read by time. Or its clock may be far ahead of this
-// machine's, so that it cannot recognize writes that are wrongly dated in the future.
+// Asks the node for the record's value at time `at`. Fails with `unsupported` if the node runs
+// release 0.5, which cannot read by time. Also fails with `unsupported` if the node's clock is far
+// ahead of this machine's, because the node then cannot recognize writes that are wrongly dated in
+// the future.
 Result<std::optional<json::Value>> record_by_node(Run& run, const std::string& collection,
                                                   const std::string& key, WallTime at) {
   TRY_ASSIGN(const ClusterTime time, read_cluster_time(run));
@@ -243,8 +245,8 @@ Result<std::optional<json::Value>> OverwrittenWrites::correct(
   if (newest == newest_.end()) return in_history;
   const Loser& loser = newest->second;
   TRY_ASSIGN(const VersionByTime own, version_at(run, collection_, key, at_));
-  // The local history has a version that was written after the losing write and by the restore
-  // point. That version is the value to restore.
+  // If the local version at the restore point is newer than the write that lost the conflict, the
+  // local version is the value to restore.
   if (own.written > loser.written) return in_history;
   TRY_ASSIGN(const json::Value conflict, run.get("/v1/conflicts/" + loser.conflict));
   const json::Value* lost = json::find(conflict, "/loser");

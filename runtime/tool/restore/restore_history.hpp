@@ -43,7 +43,8 @@ Result<std::optional<json::Value>> record_written_by(Run& run, const std::string
 // the older value A for that time.
 class OverwrittenWrites {
  public:
-  // Finds such writes from before the restore point. Warns if more writes may still arrive.
+  // Finds the other region's writes that were made by the restore point but lost a conflict here.
+  // Warns if more of that region's writes may still arrive.
   static Result<OverwrittenWrites> find(Run& run, const std::string& collection,
                                         const backup::Moment& moment);
   // Returns the record's value at the restore point, given its value `in_history` in the local

@@ -30,9 +30,9 @@ std::set<std::uint64_t> peer_ids_of(const config::Config& config) {
   return ids;
 }
 
-// Returns true if the user asked for a time that the archived log does not pass. Writes that are
-// archived afterwards may then still have been made before that time, and so belong to the restore
-// point.
+// Returns true if the restore point is a time, and the archived log ends at or before that time.
+// Writes from before that time may then still reach the archive later, and they belong in the
+// restore.
 bool ends_before_time(const OpenedSource& source) {
   return source.moment.at && source.rebuild.plan().end.at <= *source.moment.at;
 }
@@ -118,9 +118,9 @@ Result<std::string> added_since_plan(const Run& run, const RestorePlan& plan,
   if (files.end.entry > plan.archive_end)
     return fmt::format("the plan ends with entry {}, but the repository now has entries up to {}",
                        plan.archive_end, files.end.entry);
-  // The archived log has not grown since the plan was made. Writes may still exist after a gap in
-  // the log, or in a later cluster that was restored from this one. A plan that already accepts a
-  // loss is not checked for such writes.
+  // The archived log has not grown since the plan was made. The restore may still miss writes that
+  // follow a gap in the log, or that were made in a cluster restored from this one. These two cases
+  // are checked only if the plan does not already accept a loss.
   if (!plan.loss.empty()) return std::string{};
   return files.hole ? loss_text(latest, files.hole) : latest.successor;
 }
@@ -134,7 +134,8 @@ Result<void> check_founder_is_new(backup::Storage& repository, const std::string
   TRY_ASSIGN(const auto root, repository.list(""));
   const bool is_in_repository =
       std::ranges::count(root, plan_marker(plan), &backup::StorageEntry::name) != 0;
-  // A marker file next to the plan counts only if it names this plan's cluster.
+  // A marker file next to the plan shows that the plan was used only if the file contains the ID of
+  // this plan's new cluster.
   if (!is_in_repository && (!marker || !marker->starts_with(to_string(plan.new_cluster))))
     return {};
   return fail(

@@ -112,8 +112,9 @@ Result<bool> is_after_own_backup(const Run& run, const RecordsOptions& options) 
          !end_text(source).empty();
 }
 
-// Returns the result of `from_backup` if a backup is named, and otherwise that of `from_history`.
-// The history is also preferred if the backup ends before the restore point.
+// Returns the result of `from_history` if the user gave no backup source, and otherwise that of
+// `from_backup`. If the running cluster's backups end before the restore point, `from_history` is
+// tried first even with a backup source.
 template <class T>
 Result<T> read_past(const Run& run, const RecordsOptions& options,
                     const std::function<Result<T>()>& from_history,
@@ -187,9 +188,11 @@ Result<void> check_undone_turns(Run& run, const std::string& kind, const std::st
           " had timers, messages or other writes. To restore the state alone, add --state-only");
 }
 
-// Returns the value that the restore undoes. That is the record's current value, or its last value
-// if it is deleted. Without --state-only, the function fails if an actor of a deleted kind wrote
-// that last value, because the side effects of that actor's handler cannot be checked.
+// Returns the value that the restore replaces. That is the record's current value or, for a deleted
+// record, its last value.
+//
+// That last value may be the state of an actor whose kind no longer exists. The function then fails
+// unless --state-only is given, because the side effects of that actor's handler cannot be checked.
 Result<json::Value> undone_value(Run& run, const RecordsOptions& options,
                                  const RecordToRestore& record, const json::Value& check) {
   if (record.version != 0) return json::parse(record.now);

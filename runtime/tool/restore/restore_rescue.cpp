@@ -74,7 +74,8 @@ Result<void> check_rescue(backup::Storage& repository, const std::string& data,
 }
 
 Result<void> check_rescue_on_copy(backup::Storage& repository, const std::string& data) {
-  // The rescue creates a missing repository, and an empty one has nothing to compare.
+  // There is nothing to compare if the repository is empty or missing. A missing repository is not
+  // an error, because the rescue creates it.
   const auto root = repository.list("");
   if (root ? root->empty() : root.error().code == Errc::not_found) return {};
   if (!root) return Failure{root.error()};

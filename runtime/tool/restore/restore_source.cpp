@@ -242,9 +242,9 @@ Result<ChosenCluster> choose_cluster(backup::Storage& repository, const RestoreS
   // `source.related` starts with the running cluster. That cluster is preferred to the default.
   for (const ClusterSeen& one : clusters)
     if (!source.related.empty() && one.cluster == source.related.front()) latest = &one;
-  // The user must choose a cluster if there is no default. A cluster with an unreadable folder
-  // (`closed`) may be the right one, so it forces a choice too, unless the caller has limited the
-  // candidates with `source.related`.
+  // The user must choose a cluster if there is no default. The user must also choose if a cluster's
+  // folder is unreadable (`closed`), because that cluster may be the right one. Unreadable folders
+  // are ignored if `source.related` already limits the candidates.
   if (latest == nullptr || (!closed.empty() && source.related.empty())) {
     std::string choices = clusters_text(clusters);
     for (const ClusterId cluster : closed) choices += ", " + to_string(cluster) + " (not readable)";
@@ -299,8 +299,9 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
   // True if the user gave no restore point. If the user has named a backup, that backup is then
   // restored alone, without later log entries.
   const bool is_set_alone = moment_text(asked).empty();
-  // True if the user asks for the latest data, or for a time after a cluster that was restored from
-  // this one had taken over. The chosen cluster's backups lack the writes of that successor.
+  // A successor is a cluster that was restored from the chosen one. The chosen cluster's backups
+  // lack the successor's writes. This matters if the user asks for the latest data, or for a time
+  // after the successor's first backup (`succeeded_at`).
   const bool misses_successor = chosen.succeeded_at && source.selection.set.empty() &&
                                 (is_set_alone || (asked.at && *asked.at > *chosen.succeeded_at));
   if (!source.selection.set.empty() && is_set_alone) moment.entry = sets.front().entry;

@@ -74,7 +74,7 @@ struct OpenedSource {
   backup::Rebuild rebuild;
   // The error of the first file that was skipped as unusable, or "" if none was.
   std::shared_ptr<const std::string> damage;
-  // If a later cluster has the latest data, a warning that names that cluster.
+  // A warning that a newer cluster, which it names, has the latest data. It is empty otherwise.
   std::string successor = {};
   // If the data may come from a clone of the cluster, a warning about that.
   std::string rival = {};

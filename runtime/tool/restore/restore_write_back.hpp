@@ -19,7 +19,8 @@ struct RecordToRestore {
   std::string now, then;      // The current value and the value at the restore point, as JSON text.
 };
 
-// Writes earlier values back in transactions. Version conditions protect concurrent changes.
+// Writes earlier values back in transactions. Each write is conditional on the record's version, so
+// that it cannot overwrite a concurrent change.
 class WriteBack {
  public:
   // `run` and `collection` must outlive this object.

@@ -196,7 +196,8 @@ ssize_t do_write(int fd, const void* bytes, std::size_t count) {
   const std::uint32_t file = number_of(fd);
   const ssize_t done = ::syscall(SYS_write, fd, bytes, count);
   if (file != 0 && done > 0)
-    // The write began `done` bytes before the file position that it has left.
+    // The write has advanced the file position by `done` bytes, so subtracting them gives its
+    // offset.
     record(RecordKind::write, file, static_cast<std::uint64_t>(::lseek(fd, 0, SEEK_CUR) - done),
            bytes, static_cast<std::uint64_t>(done));
   return done;
