@@ -24,7 +24,8 @@ namespace mainstay::replica {
 class WallBound {
  public:
   static constexpr std::uint64_t margin_ms = 60ULL * 60 * 1000;
-  // The allowance grows by this multiple of the time spent as the leader.
+  // While this node is the leader, the upper bound on the proposed time grows additionally by this
+  // multiple of the elapsed time.
   static constexpr std::uint64_t catch_up_rate = 24;
 
   // Returns the time to propose. `wall_millis` is this node's clock. `replicated_millis` is the

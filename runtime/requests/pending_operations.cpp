@@ -90,7 +90,8 @@ void PendingOperations::accepted(std::uint64_t sequence, std::uint64_t term, std
   at->second.term = term;
   at->second.index = index;
   --unanswered_;
-  // The reply arrived after this node had already applied that log position, or a later term.
+  // This node has already applied the batch's log index, or an entry of a later term, so the
+  // batch's unfinished operations are queued again.
   if (term < applied_term_ || index <= applied_index_) requeue(sequence, at->second);
 }
 
@@ -163,7 +164,8 @@ std::size_t PendingOperations::expire(MonotonicTime now) {
     }
   }
   forget_idle_flights();
-  // Without a leader, next_batch() does not run, so finished operations must be removed here.
+  // next_batch() normally removes the IDs of finished operations from the queue. It does not run
+  // without a leader, so they are removed here too.
   if (queue_.size() > 2 * operations_.size() + queued_dead_max)
     std::erase_if(queue_, [this](OperationId id) { return operations_.count(id) == 0; });
   return unknown;

@@ -92,8 +92,9 @@ class PendingOperations {
   void leader_changed(MonotonicTime now);
 
   // Reports that this node has applied the log up to `index`, whose entry has the term `term`.
-  // `outcomes` belongs to the batches of this node and boot. `jumped` is true if a snapshot was
-  // installed, so that entries were skipped. Returns the number of completed operations.
+  // `outcomes` holds the results of the batches that this node has sent since it started. `jumped`
+  // is true if a snapshot was installed, so that entries were skipped. Returns the number of
+  // completed operations.
   std::size_t applied(std::uint64_t index, std::uint64_t term,
                       const std::vector<record::BatchOutcome>& outcomes, bool jumped,
                       MonotonicTime now);
@@ -133,9 +134,9 @@ class PendingOperations {
     enum class State { unanswered, accepted, superseded } state = State::unanswered;
   };
 
-  // Marks the flight as superseded, and queues its unfinished operations again.
+  // Marks a sent batch as superseded, and queues its unfinished operations again.
   void requeue(std::uint64_t sequence, Flight& flight);
-  // Returns whether all operations of the flight have finished.
+  // Returns whether all operations of this sent batch have finished.
   bool idle(const Flight& flight) const;
   void forget_idle_flights();
   // Keeps an operation that needs disk space out of the next batch while most disks are nearly
@@ -143,7 +144,8 @@ class PendingOperations {
   bool hold(OperationId id, Operation& operation);
   void refuse_as_invalid(const Flight& flight, std::uint64_t sequence);
   void refuse_for_space(const Flight& flight, std::uint64_t sequence);
-  // Finishes the flight's operations with their outcomes, and returns how many were finished.
+  // Completes the operations of a sent batch with their outcomes, and returns how many were
+  // completed.
   std::size_t complete(Flight& flight, const record::BatchOutcome& outcome);
   void finish(OperationId id, Result<record::Outcome> result);
 
@@ -155,13 +157,13 @@ class PendingOperations {
   // No batch is sent before this time.
   MonotonicTime not_before_{};
   MonotonicTime full_until_{};  // Until this time, most nodes are assumed to lack disk space.
-  // The number of flights in the state `unanswered`.
+  // The number of sent batches that the leader has neither accepted nor rejected yet.
   std::size_t unanswered_ = 0;
   std::map<OperationId, Operation> operations_;  // oldest first
   std::deque<OperationId> queue_;  // May contain finished operations, which are skipped.
   // Operations that next_batch() skips and then returns to the front of the queue.
   std::vector<OperationId> held_;
-  // The flights by sequence number.
+  // The sent batches, by sequence number.
   std::map<std::uint64_t, Flight> flights_;
 };
 

@@ -29,7 +29,8 @@ struct ReadBatcherOptions {
   // on which every round takes longer than this.
   Millis round_timeout{100};
   Millis retry_pause{10};  // The pause after a rejection.
-  // If a round's result is used later than this after its request, its reads need a second round.
+  // The maximum age of a read index, counted from its request. If the index is older by the time
+  // that it can be used, the waiting reads request a new one, but only once.
   Millis fresh_for{200};
   Millis round_timeout_max{5'000};
 };
@@ -50,13 +51,16 @@ class ReadBatcher {
   // `done` is called exactly once, from a later call on this object.
   void add(MonotonicTime deadline, ReadHandler done);
 
-  // Returns the context of the round that the caller must request, if one is due.
+  // If a request for the leader's commit index is due, returns its ID (the context). The caller
+  // must then send that request.
   std::optional<std::uint64_t> next_round(MonotonicTime now);
 
-  // Reports the response to a round. An index of 0 means that it was rejected.
+  // Reports the leader's commit index in response to the request `context`. An index of 0 means
+  // that the request was rejected.
   void read_point(std::uint64_t context, std::uint64_t index, MonotonicTime now);
 
-  // Repeats the outstanding round, because the previous leader may never respond.
+  // Requests the leader's commit index again if a request is outstanding, because the previous
+  // leader may never respond.
   void leader_changed();
 
   // Reports that this node has applied the log up to `index`.
@@ -67,7 +71,8 @@ class ReadBatcher {
   void expire(MonotonicTime now);
 
   std::size_t waiting() const;
-  // Returns whether a round is outstanding. A read that arrives meanwhile must wait for it to end.
+  // Returns whether a request for the leader's commit index (a round) awaits its response. A read
+  // that arrives meanwhile must wait for the next round.
   bool is_asking() const { return asked_.has_value(); }
   // The number of rounds that were started, and how often reads had to be queued for another round.
   std::uint64_t rounds() const { return rounds_; }
@@ -86,11 +91,12 @@ class ReadBatcher {
   };
 
   void adapt_timeout(Millis took);
-  // Abandons the outstanding round, and queues its reads again.
+  // Abandons the outstanding request for the leader's commit index, and queues its reads again.
   void take_back();
-  // Puts the reads at the front of the queue for the next round.
+  // Puts the reads at the front of the queue for the next request for the leader's commit index.
   void again(std::vector<Read> reads);
-  // Completes the reads of a round whose index has been applied, or queues them for a second round.
+  // Completes the reads of `round`, after this node has applied the round's read index. If the
+  // round was requested too long ago, its reads are queued for one more round instead.
   void serve(Round round, MonotonicTime now);
   // Fails and removes the reads that are past their deadline.
   static void give_up(std::vector<Read>& reads, MonotonicTime now);
@@ -102,9 +108,9 @@ class ReadBatcher {
   std::uint64_t repeated_ = 0;
   Millis round_timeout_;  // The timeout of the outstanding round.
   MonotonicTime not_before_{};
-  // The reads that wait for the next round.
+  // The reads that wait for the next request for the leader's commit index.
   std::vector<Read> queue_;
-  // The outstanding round.
+  // The request for the leader's commit index that awaits its response.
   std::optional<Round> asked_;
   std::multimap<std::uint64_t, Round> confirmed_;  // Keyed by read index.
 };

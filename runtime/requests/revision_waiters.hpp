@@ -61,8 +61,8 @@ class RevisionWaiters {
   };
   using Waiters = std::map<std::uint64_t, Waiter>;
 
-  // Removes a waiter from all tables and returns its handler. This must precede the call, because a
-  // handler may call add().
+  // Removes a waiter from all tables and returns its handler. The waiter must be removed before its
+  // handler runs, because the handler may call add().
   RevisionHandler take(Waiters::iterator at);
   // Completes a waiter whose deadline has passed.
   void give_up(std::uint64_t id);

@@ -21,8 +21,8 @@ double work_within(Millis span, std::size_t work, std::chrono::duration<double> 
 }  // namespace
 
 void WritePace::queued(std::size_t work, MonotonicTime now) {
-  // An empty queue restarts the detection of overload. During an overload, it does so only after
-  // `calm_time`.
+  // Overload detection restarts if the write finds the queue empty. During an overload, the queue
+  // must also not have been saturated for `calm_time`.
   if (queued_ == 0 && (!is_overloaded() || now - last_saturated_ > calm_time)) reset();
   if (period_) count_empty_time(now);
   queued_ += work;
@@ -44,9 +44,9 @@ void WritePace::sent(std::size_t work, MonotonicTime now) {
   if (period_) period_->sent += work;
 }
 
-// Records applied work as credit, which raises the amount of work that may be in the log. Work that
-// took longer than `log_time` earns only partial credit, because the applier may report all work in
-// flight at once.
+// Records applied work as credit, which raises the limit on work in flight. Work that took longer
+// than `log_time` counts only in proportion, as the part done within `log_time`. The reason is that
+// the applier may report all work in flight at once.
 void WritePace::applied(std::size_t work, MonotonicTime sent_at, MonotonicTime now) {
   in_flight_ -= work;
   credit_ += credits_.emplace_back(now, work_within(log_time, work, now - sent_at)).second;
@@ -85,8 +85,8 @@ void WritePace::reset() {
 }
 
 bool WritePace::is_full() const {
-  // Without an overload, the burst limit applies only while a period is running, which means that
-  // writes are finishing.
+  // Without an overload, the limit `burst_work_max` applies only while a measurement period is
+  // running. A running period shows that writes are being applied.
   return is_overloaded() ? queued_ >= queue_max_ : period_ && queued_ >= burst_work_max;
 }
 

@@ -28,10 +28,12 @@ namespace mainstay::requests {
 
 class WritePace {
  public:
-  // A linearizable read that waits more than 200 ms must contact the leader again, so `log_time` is
-  // well below that.
+  // The log should hold about `log_time` of work, and an overloaded queue at most `queue_time` of
+  // work. Throughput is measured once per `period`. `log_time` is well below 200 ms, because a
+  // linearizable read that waits longer than that must contact the leader again.
   static constexpr Millis log_time{100}, queue_time{250}, period{500};
-  // An overload ends when the queue has been frequently empty for this long.
+  // An overload ends after this long without a saturated measurement period, which is one in which
+  // the queue was mostly non-empty.
   static constexpr Millis calm_time{2000};
   // The queue's limit until an overload is detected. It corresponds to half of the gateway's buffer
   // memory.
@@ -42,7 +44,7 @@ class WritePace {
       : window_min_{window_min}, queue_min_{queue_min} {}
 
   // Report each write with queued() when it arrives, and with sent() or dropped() when it leaves
-  // the queue. may_send() returns whether the window has room.
+  // the queue. may_send() returns whether the work in flight is below its limit (the window).
   void queued(std::size_t work, MonotonicTime now);
   void dropped(std::size_t work) { queued_ -= work; }
   bool may_send(MonotonicTime now);
@@ -75,9 +77,10 @@ class WritePace {
   std::size_t queued_ = 0, in_flight_ = 0;
   std::deque<std::pair<MonotonicTime, double>> credits_;  // Recently applied work, oldest first.
   double credit_ = 0;                                     // The sum of `credits_`.
-  // The measurement period, which begins and ends when a write is applied.
+  // The current period for measuring throughput. Only applied() starts and completes a period.
   std::optional<Period> period_;
-  // The number of periods in which the queue grew or was full. Two mean an overload.
+  // The number of measurement periods in which the queue grew or was full. Two such periods mean an
+  // overload.
   int growing_periods_ = 0;
   std::size_t queue_max_ = 0;  // The queue's limit during an overload.
   MonotonicTime last_sent_;

@@ -67,9 +67,9 @@ void WriteQueues::send(WritePace& pace, QueuedWrite write, MonotonicTime now) {
                   });
 }
 
-// Returns the slots of applied writes to their windows. An abandoned write, whose client has timed
-// out, keeps its slot until its batch has been applied or given up. Otherwise, clients with short
-// deadlines could fill the log.
+// Stops counting applied writes against their class's limit on work in flight. A write whose client
+// has timed out (`abandoned_`) still counts until its batch has been applied or given up.
+// Otherwise, clients with short deadlines could fill the log.
 void WriteQueues::free_slots(MonotonicTime now) {
   for (; !abandoned_.empty() && operations_.is_settled_before(abandoned_.front().sequence_end);
        abandoned_.pop_front())

@@ -30,7 +30,7 @@ class WriteQueues {
   WriteQueues(const WriteQueues&) = delete;
   WriteQueues& operator=(const WriteQueues&) = delete;
 
-  // Returns the writes that have left their queues.
+  // Returns the tracker of the writes that have left their queues.
   PendingOperations& operations() { return operations_; }
 
   // Returns whether further requests of this class should be rejected. add() accepts them
@@ -58,8 +58,8 @@ class WriteQueues {
     WritePace* pace = nullptr;
     std::size_t work = 0;
     MonotonicTime sent_at;
-    // Set if the client has timed out. The sequence number of the write's batch is below this
-    // value.
+    // An exclusive upper bound for the sequence number of the write's batch. It is set only if the
+    // client has timed out.
     std::uint64_t sequence_end = 0;
   };
   void send(WritePace& pace, QueuedWrite write, MonotonicTime now);

@@ -52,8 +52,8 @@ std::string choose(const sys::Path& releases, const std::vector<std::string>& in
     const auto good =
         upgrade::check_start(upgrade::program_of(releases, release),
                              upgrade::program_of(releases, choice.settled), arguments);
-    // The settled release rejects the configuration too. The trial release will report the error,
-    // and this does not count as one of its starts.
+    // The previous (settled) release rejects the configuration too. The trial release is started to
+    // report the error, and this does not count as one of its starts.
     if (good && !*good) return release;
     // An error means that only the trial release rejects the configuration, so it is rolled back.
     if (!good) {
@@ -67,7 +67,8 @@ std::string choose(const sys::Path& releases, const std::vector<std::string>& in
   if (!choice.failed.empty() && choice.failed != before.failed)
     report(LogLevel::warn,
            "rolling back from release " + choice.failed + " to " + release + ": " + choice.why);
-  // A trial that has never become ready gets a time limit, after which the process is ended.
+  // A release on trial that has never become ready gets a time limit, after which the process is
+  // ended.
   const bool must_be_ready = release == choice.trial && !choice.ready;
   sys::end_after(must_be_ready ? upgrade::trial_ready_max : Millis{0});
   return release;

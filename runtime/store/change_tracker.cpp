@@ -157,8 +157,8 @@ bool ChangeTrackers::begin(Index applied) {
   return !receivers_.empty();
 }
 
-// If the old value cannot be decoded, the note gets a zero hash. The backup detects that wrong hash
-// when it checks the state hash.
+// Records a changed row with the hash of its old value. If that value cannot be decoded, the hash
+// is zero. The backup detects this wrong hash when it checks the state hash.
 void ChangeTrackers::note(std::uint8_t table, std::string_view key, std::string_view old) {
   rows_ += static_cast<char>(table);
   append_little(rows_, static_cast<std::uint16_t>(key.size()));

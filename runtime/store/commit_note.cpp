@@ -16,7 +16,8 @@ std::string note_of(Incarnation incarnation, consensus::Index index, consensus::
   return fmt::format("{} {:08x}\n", note, crc32c(note));
 }
 
-// Returns 0 unless the note is intact and names an entry of this log.
+// Returns the log index that commit-note.txt records. Returns 0 if that file is missing or
+// corrupted, or if the entry is not in this log.
 consensus::Index noted_index(NodeStore& store) {
   const auto text = sys::read_file(store.directory() / commit_note_name, limits::kib);
   if (!text || text->size() < 2 * note_digits + 1) return 0;
@@ -36,7 +37,7 @@ CommitNote::CommitNote(const NodeStore& store) : incarnation_{store.identity().i
   if (opened) file_ = std::move(*opened);
 }
 
-// A failed write leaves an older note, which is still true.
+// Errors are ignored. After a failed write, the file names an older entry, which is committed too.
 void CommitNote::write(consensus::Index index, consensus::Term term) {
   if (file_) static_cast<void>(file_->write_at(0, note_of(incarnation_, index, term)).has_value());
 }

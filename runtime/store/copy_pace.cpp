@@ -10,8 +10,8 @@ namespace mainstay::store {
 
 namespace {
 
-// Clients count as writing for this long after the applied index last moved, because the index also
-// stands still during a large batch.
+// Clients are assumed to be still writing for this long after the applied index last changed,
+// because the index also stands still while a large batch is applied.
 constexpr Millis counts_as_written_for{500};
 constexpr int samples_averaged = 32;
 // The CPUs are contended if the thread waits for more than an eighth of its running time. With a

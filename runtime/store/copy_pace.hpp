@@ -45,7 +45,7 @@ class CopyPace {
   // The total CPU time of the copy.
   Micros worked_{0};
   std::uint64_t applied_ = 0;
-  // Clients count as writing until this time.
+  // Until this time, the copy assumes that clients are writing.
   MonotonicTime written_until_;
   MonotonicTime next_check_;
 };

@@ -42,8 +42,8 @@ class EarlierRows {
   // Starts the copy of the state after the log entry `moment`. `last_names` holds the name of each
   // table's last row in that state.
   void begin(consensus::Index moment, std::vector<std::string> last_names);
-  // Processes the flusher's notes, and discards the rows before `position`, which the copy has
-  // passed. Errors: storage_full, io_error.
+  // Stores the old row values that the flusher has queued. Discards the rows before `position`,
+  // because the copy has already read them. Errors: storage_full, io_error.
   Result<void> update(const std::string& position);
   // Returns the first stored row whose name is not less than `name`.
   Result<std::optional<Row>> first_from(const std::string& name);
@@ -54,8 +54,8 @@ class EarlierRows {
     Row row;
   };
 
-  // Moves the notes that the copy still needs from `notes_` to `rows_`. If `rows_` then exceeds the
-  // memory limit, move_to_file() moves its rows to `file_`.
+  // Moves the old row values that the copy still needs from the queue `notes_` to `rows_`. If
+  // `rows_` then exceeds the memory limit, move_to_file() moves its rows to `file_`.
   void take_notes();
   Result<void> open_file();
   Result<void> move_to_file();
@@ -78,7 +78,7 @@ class EarlierRows {
   // The earlier values by row name.
   std::map<std::string, std::string> rows_;
   std::size_t row_bytes_ = 0;
-  lmdb::Env file_;  // If a row is both here and in `rows_`, the value here is older and applies.
+  lmdb::Env file_;  // Its values are older than those in `rows_`, and take precedence.
   MDB_dbi table_ = 0;
 };
 

@@ -176,9 +176,9 @@ Result<MemoryRows> Flusher::rows_over(const lmdb::Txn& txn) {
   return published_;
 }
 
-// Adds up the flushed tables that read views still keep in memory. The limit is slightly more than
-// two full tables (17/8), so that a single view holding two tables does not slow down the other
-// views.
+// Returns true if the flushed tables that read views still keep in memory are within a limit. The
+// limit is slightly more than two full tables (17/8), so that a single view holding two tables does
+// not slow down the other views.
 bool Flusher::may_pin() {
   const Guard guard{mutex_};
   std::size_t pinned = 0;
@@ -206,8 +206,9 @@ Result<void> Flusher::after_flush(const Action& action) {
   return between_flushes(action);
 }
 
-// First limits the size of new tables, and flushes the existing tables in pieces, because they may
-// be large. Only then does each flush become a single commit.
+// Runs `action` while each flush is a single LMDB commit. The existing memory tables may be too
+// large for that. The function therefore first limits the size of new tables, and flushes the
+// existing ones in several commits.
 Result<void> Flusher::with_whole_commits(const Action& action) {
   const auto set = [this](bool small, bool whole) {
     const Guard guard{mutex_};

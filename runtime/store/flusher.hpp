@@ -42,8 +42,8 @@ class Flusher {
   // Sets the counters with which LMDB was opened. REQUIRES: all rows are flushed, and the thread is
   // not running.
   void reset(const record::Counters& counters);
-  // Limits the size of the memory tables to what `bytes` of free disk space can take when they are
-  // flushed.
+  // Limits the size of the memory tables, so that flushing them needs at most `bytes` of disk
+  // space.
   void fit_into(std::uint64_t bytes);
 
   struct Room {
@@ -58,8 +58,8 @@ class Flusher {
 
   // Writes all published rows to LMDB.
   Result<void> flush();
-  // Works like flush(), and also stops the thread. The caller then owns the environment until its
-  // next call.
+  // Works like flush(), and also stops the thread. The caller then has exclusive use of the LMDB
+  // environment until it calls the flusher again.
   Result<void> flush_and_stop();
   // Call this about once per second. It starts a flush and a checkpoint if they are due.
   Result<void> tick();
@@ -145,7 +145,7 @@ class Flusher {
 
   // The last step that was published, frozen, flushed, and included in a checkpoint.
   Step published_step_ = 0, frozen_step_ = 0, flushed_step_ = 0, checkpoint_step_ = 0;
-  // The steps up to which a flush and a checkpoint have been requested.
+  // The values of the publish() counter up to which a flush and a checkpoint have been requested.
   Step flush_wanted_ = 0, checkpoint_wanted_ = 0;
 
   std::unique_ptr<TableFlush> flush_;  // The flush of the frozen table.

@@ -31,8 +31,8 @@ void RecordStore::Impl::cancel_copies() {
 FrozenRows::FrozenRows(RecordStore::Impl& store, std::size_t memory_bytes)
     : store_{store}, earlier_{std::make_shared<EarlierRows>(store.options, memory_bytes)} {}
 
-// Frees the earlier values here. The flusher may hold the last reference to them, and should not
-// have to close a large file.
+// cancel() frees the saved old row values on this thread. The flusher may hold the last reference
+// to `earlier_`, and should not have to close its large file.
 FrozenRows::~FrozenRows() {
   earlier_->cancel(copy_cancelled());
   const std::lock_guard guard{store_.mutex};

@@ -73,7 +73,8 @@ class FrozenRows {
   // The name (table number and key) of each table's last row at the moment of the copy. Rows after
   // these were added later.
   std::vector<std::string> last_names_;
-  std::uint8_t table_ = 0;  // With `key_`, the first row that next() may still return.
+  // The table of the next row to read. `key_` is the key at which next() continues.
+  std::uint8_t table_ = 0;
   std::string key_;
   std::uint64_t rows_read_ = 0;  // The rows returned from `table_` so far.
 };

@@ -13,7 +13,7 @@
 namespace mainstay::store {
 namespace {
 
-// Written in this order.
+// The two copies of the identity file, in the order in which they are written.
 constexpr const char* file_names[] = {"identity.json", "identity-copy.json"};
 constexpr std::string_view phase_names[] = {"initialising", "ready", "starting over"};
 
@@ -21,8 +21,8 @@ Failure corrupted_identity(std::string_view why) {
   return fail(Errc::corrupt, fmt::format("identity.json is corrupted: {}", why));
 }
 
-// Returns the checksum of the formatted values. They are separated by newlines, which only the last
-// value can contain.
+// Returns the checksum of the identity file's fields, joined by newlines. The joined text is
+// unambiguous, because only the last field can contain a newline.
 std::string check_of(std::uint32_t format, const IdentityFile& file) {
   const std::string all =
       fmt::format("{}\n{}\n{}\n{:016x}\n{}\n{}", format, to_string(file.identity.cluster),

@@ -49,7 +49,7 @@ class LogCache {
                                                        std::size_t bytes_max) const;
   // Returns the indexes of the entries that change the membership, in ascending order.
   const std::deque<consensus::Index>& memberships() const { return memberships_; }
-  // Returns an index after which no entry changes the cluster version.
+  // Returns an upper bound for the index of the last entry that changed the cluster version.
   consensus::Index version_changed() const { return version_changed_; }
 
  private:

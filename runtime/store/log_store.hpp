@@ -69,7 +69,7 @@ class LogStore final : public consensus::LogReader {
   std::optional<consensus::Membership> membership_at(consensus::Index index) const;
   consensus::SnapshotMeta snapshot() const override;
   std::vector<consensus::Entry> membership_entries() const override;
-  // Returns the index of the last entry that changed the cluster version, or a later index.
+  // Returns an upper bound for the index of the last entry that changed the cluster version.
   // Thread-safe.
   consensus::Index version_changed() const;
 

@@ -80,7 +80,8 @@ std::string read_lost_writes(const std::filesystem::path& directory, Incarnation
   const std::filesystem::path file = directory / lost_writes_name;
   const auto text = sys::read_file(file, mark_bytes_max);
   if (!text && text.error().code == Errc::not_found) return {};
-  // A file for another incarnation is no mark. A malformed file is a mark with a generic text.
+  // A file that names another incarnation is ignored. A malformed file still marks the directory,
+  // and gets a generic explanation.
   if (text && text->starts_with(mark_heading)) {
     const std::string heading = fmt::format("{}{}\n", mark_heading, incarnation.value);
     if (!text->starts_with(heading)) return {};

@@ -17,7 +17,8 @@ inline constexpr const char* lost_writes_name = "lost-writes.txt";
 Result<void> mark_lost_writes(const std::filesystem::path& directory, Incarnation incarnation,
                               const std::string& evidence);
 
-// Returns the evidence, or "" if the directory is not marked. An unreadable file counts as a mark.
+// Returns the explanation stored in lost-writes.txt, or "" if no such file marks this incarnation.
+// An unreadable file counts as a mark.
 std::string read_lost_writes(const std::filesystem::path& directory, Incarnation incarnation);
 
 // Returns instructions that explain to an operator how to handle a marked directory.

@@ -195,7 +195,8 @@ MemoryCursor::MemoryCursor(const MemoryRows* rows, Table table, std::string_view
     if (cursor->layer->table) move(*cursor, cursor->layer->table->first_from(table, from));
 }
 
-// Moves the cursor to the first node, starting at `from`, that has a value at its layer's moment.
+// Moves the cursor to the first node at or after `from` that is visible to this reader. Keys that
+// were first written after `layer->moment` are skipped.
 void MemoryCursor::move(LayerCursor& cursor, const MemoryTable::Node* from) const {
   cursor.node = nullptr;
   for (; from != nullptr && from->key().starts_with(prefix_); from = from->next()) {

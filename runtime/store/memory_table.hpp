@@ -59,7 +59,8 @@ class MemoryTable {
 
   // --- For the writer thread only ---
   void put(Table table, std::string_view key, std::string_view value);
-  // Returns a moment that includes all rows written so far, and none of the rows written later.
+  // Returns a version number (a moment) for value_at(). A read at that moment sees all rows written
+  // so far, and none of the rows written later.
   Moment end_moment() { return moment_++; }
   // Returns a modifiable lower bound for the keys of `table` that are not erased, both in memory
   // and in LMDB. The `commits` and `expiry` tables are queues, whose first row is erased again and

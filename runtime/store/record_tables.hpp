@@ -161,10 +161,11 @@ class TableRows : public Interface {
   // Returns the row with this key, or the next row. Verifies the neighbours of a missing key, as
   // find() does.
   std::optional<Row> first_from(Table table, lmdb::Cursor& cursor, std::string_view key) const;
-  // Returns true if the row's key starts with `prefix`. Any other row is verified, so that a
-  // corrupted key cannot end a scan early.
+  // Returns true if the row's key starts with `prefix`. If it does not, the row's checksum is
+  // verified, so that a corrupted key cannot end a scan early.
   bool begins_with(Table table, const Row& row, std::string_view prefix) const;
-  // Returns the record's entry in `history_fronts_`, or 0 if it has none.
+  // Returns a cached lower bound for the revisions of the record's old versions that are stored
+  // under its key (`history_fronts_`), or 0 if none is cached.
   record::Revision history_front(std::string_view collection, std::string_view key) const;
   // Returns the lowest revision >= `from` among the record's old versions that the `history` table
   // stores under the record's key, or 0 if there is none.
@@ -207,7 +208,7 @@ class TableWriter final : public TableRows<record::StateWriter> {
   void finish();
   // Returns the collections whose records were written.
   std::set<std::string, std::less<>>& changed() { return changed_; }
-  // Only test mutants use this method (late_rows.hpp).
+  // Writes the rows that a bug injected by tests has delayed (late_rows.hpp).
   void write_late_rows();
   // Replaces a row of `records` or `history` with its converted form, and updates the state hash.
   void replace_version(Table table, std::string_view key, const record::Record& record);

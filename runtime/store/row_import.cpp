@@ -249,10 +249,10 @@ Result<void> RowImport::Impl::settle_pairing() const {
   return run(std::move(batch));
 }
 
-// Applies the caller's last actions, in as many additional entries as they need.
+// Applies the actions that `last_actions` returns, in as many additional log entries as they need.
 Result<void> RowImport::Impl::run(const LastActions& last_actions) const {
   TRY_ASSIGN(const TableWriter* view, writer());
-  // The number of actions after which a further entry begins. It is high enough for an ordinary
+  // A new log entry is started after this many actions. The limit is high enough for an ordinary
   // restore to need only one entry, so that the tools of all releases write the same state.
   constexpr std::size_t entry_actions_max = 16 * limits::transaction_actions_max;
   record::Batch all = batch_of(last_actions(*view), view->counters()), some;

@@ -103,7 +103,8 @@ Result<void> SealedFile::put(std::string_view data) {
   std::uint64_t sector = first;
   begun_.append(data.substr(0, content_bytes - begun_.size()));
   append_sector(written_, sector, begun_);
-  // The position does not advance, so `data` is removed from `begun_` again.
+  // This write does not advance the position, so the bytes that were just appended to `begun_` are
+  // removed again.
   begun_.resize(position_ % content_bytes);
   for (std::size_t at = content_bytes - begun_.size(); at < data.size(); at += content_bytes)
     append_sector(written_, ++sector, data.substr(at, content_bytes));

@@ -20,7 +20,8 @@ namespace {
 
 constexpr const char* made_ending = ".snap";
 constexpr const char* part_ending = ".part";
-// This is a directory, so that LMDB can open the copy as an environment.
+// The snapshot copy is written to this subdirectory, because LMDB opens an environment by its
+// directory.
 constexpr const char* copying_name = "copying";
 constexpr const char* data_name = "data.mdb";
 // Dirty pages on the same disk delay flushes of the Raft log. A large copy therefore bypasses the
@@ -239,7 +240,8 @@ Result<void> SnapshotFiles::stage_chunk(const SnapshotMeta& meta, std::uint64_t 
   TRY(file.write_at(offset, data));
   receiving_ = meta.id;
   const std::uint64_t end = offset + data.size();
-  // The file is written to the disk each time that it passes a multiple of `dirty_part_bytes_max`.
+  // The file's dirty pages are written to disk whenever its size crosses a multiple of
+  // `dirty_part_bytes_max`.
   if (end / dirty_part_bytes_max == offset / dirty_part_bytes_max) return {};
   auto written = file.write_back(end);
   // The kernel reports a write error only once, so a later sync would succeed although bytes are

@@ -27,7 +27,8 @@ class Watermark {
     const std::uint64_t pages = reusable(records);
     // This is the space that is available regardless of which file grows.
     const std::uint64_t for_both = disk_free + std::min(reusable(log), pages);
-    // If the log itself is nearly out of space, further free pages of the records do not help.
+    // If the log is nearly out of space, the record store's additional free pages do not count,
+    // because the log cannot use them.
     if (disk_free + reusable(log) < min_ / 2) return for_both;
     // Otherwise, the free pages of the records count, but only in part, because checkpoints hold
     // some of them while clients write. Half of them are deducted, but at most `min_` bytes.

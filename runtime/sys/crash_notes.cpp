@@ -67,8 +67,8 @@ SuspectPtr CrashNotes::running(const std::string& name, std::uint64_t releases) 
 }
 
 SuspectPtr CrashNotes::loading(const std::string& name) const {
-  // A crash during loading gets the highest release count, so the note never appears to predate a
-  // release from quarantine.
+  // A note about a crash during loading gets the maximum count of releases from quarantine. A lower
+  // count would suggest that an operator has released the culprit since the crash.
   return suspect(name, {true, UINT64_MAX, false, ""}, {});
 }
 

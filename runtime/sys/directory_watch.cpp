@@ -19,8 +19,8 @@ DirectoryWatch::~DirectoryWatch() {
 Result<void> DirectoryWatch::watch(const Path& directory) {
   if (descriptor_ < 0) descriptor_ = ::inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
   if (descriptor_ < 0) return Failure{system_error("watch", directory, errno)};
-  // The same directory keeps its watch descriptor, but the path may refer to another directory by
-  // this time.
+  // inotify returns the existing watch descriptor if the directory is already watched. If the path
+  // now refers to another directory, the descriptor differs, and the old watch is removed.
   const int watched = ::inotify_add_watch(
       descriptor_, directory.c_str(),
       IN_OPEN | IN_MODIFY | IN_CLOSE | IN_MOVE | IN_DELETE | IN_EXCL_UNLINK | IN_ONLYDIR);

@@ -38,8 +38,8 @@ bool is_error_value(std::string_view cell) {
   // LibreOffice writes errors such as Err:502.
   if (cell.starts_with("Err:5")) return is_whole_number(cell.substr(4));
   if (cell.size() < 3 || !cell.starts_with('#')) return false;
-  // Without a typical ending, the value must have no digit, space or lowercase letter, and must not
-  // be a color such as #FFF.
+  // A cell that ends in '!', '?' or "##" is an error value. Any other cell counts only if it has no
+  // digit, space or lowercase letter, and is not a color such as #FFF.
   return cell.ends_with('!') || cell.ends_with('?') || cell.ends_with("##") ||
          (cell.find_first_of("0123456789 abcdefghijklmnopqrstuvwxyz") == cell.npos &&
           cell.find_first_not_of("#ABCDEF") != cell.npos);
@@ -160,8 +160,9 @@ ChanceUtf8 chance_utf8_in(std::string_view bytes) {
     if (kind == LineBytes::invalid && found.invalid_line == 0) found.invalid_line = line;
     bytes.remove_prefix(end);
   }
-  // A text that is entirely valid UTF-8 is reported only if no line is convincing. A text with
-  // invalid lines is reported if the doubtful lines outnumber the convincing ones.
+  // `sure` counts the lines that look like intended UTF-8, and `doubtful` those that seem valid
+  // only by chance. A text without invalid lines is reported only if `sure` is 0. Any other text is
+  // reported if `doubtful` exceeds `sure`.
   return (found.invalid_line == 0 ? sure == 0 : doubtful > sure) ? found : ChanceUtf8{};
 }
 

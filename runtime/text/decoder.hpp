@@ -91,7 +91,7 @@ class Decoder {
 
 }  // namespace mainstay::text
 
-// Released names that remain for compatibility.
+// Aliases that keep code written for earlier releases compiling.
 namespace mainstay::text {
 using Said = EncodingHints;
 }  // namespace mainstay::text

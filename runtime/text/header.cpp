@@ -179,8 +179,9 @@ std::vector<std::size_t> note_columns(const std::vector<Cells>& rows, const Head
   for (std::size_t i = 0; form.ignores_unused && names.size() > 2 && i < names.size(); ++i) {
     const bool is_apart = (i == 0 || names[i - 1].empty()) && cell_at(names, i + 1).empty();
     if (names[i].empty() || !is_apart || is_known(names[i], form)) continue;
-    // A note may continue with more text in the cells below it, so only a figure there counts as
-    // data. Below any other heading, every different value counts as data.
+    // If the heading is an explicit note, such as "Note: …", its text may continue in the cells
+    // below, so only a number or date there counts as data. Below any other heading, every value
+    // that differs from the heading counts as data.
     const bool is_explicit_note = introduces_note(names[i]);
     const auto is_value = [&](const Cells& row) {
       const std::string cell = cell_at(row, i);

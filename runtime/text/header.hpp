@@ -23,10 +23,11 @@ struct Header {
 // the column group is put in front of it, as in "Closing Qty". Names can still repeat afterwards.
 Header header_around(const std::vector<Cells>& rows, std::size_t at, const TableForm& form);
 
-// Returns true if the form requires or expects a column of this name.
+// Returns true if `form.required` or `form.expected` lists a column of this name.
 bool is_known(const std::string& name, const TableForm& form);
-// Returns true if the caller lists its columns, does not list this name, and wants faults in other
-// columns ignored.
+// Returns true if this column is unused and its faults may be ignored. That requires
+// `form.ignores_unused` and a list of expected columns, and the name must be neither expected nor
+// required.
 bool is_unused(const std::string& name, const TableForm& form);
 // Returns how many of the `wanted` names occur in `names`.
 std::size_t count_found(const Cells& names, const std::vector<std::string>& wanted);

@@ -120,8 +120,8 @@ bool has_amount(const std::vector<std::string>& fields) {
                      [](const std::string& field) { return amount_in(field).has_value(); });
 }
 
-// Returns true if the row contains only an end-of-form mark, or only the label of a total without
-// amounts.
+// Returns true if the row contains only an end mark such as "以下空白" ("blank below"), or only the
+// label of a total without amounts.
 bool is_closing_row(const std::vector<std::string>& fields, std::size_t label) {
   if (fields.size() < 2 || std::count(fields.begin(), fields.end(), "") + 1 != std::ssize(fields))
     return false;
@@ -234,24 +234,28 @@ RowVerdict ReportRows::judge_totals(const Fields& fields, std::size_t label) con
   // the label, such as "A" in "Subtotal A", and must match a field of the record above. A label
   // without a group must stand out instead, by a gap or by being in the first column.
   const bool is_named = group->empty() ? stands_out : names_group(*group);
-  // The label also marks a total in two other cases:
+  // The label also marks a total in two other cases. `gap` means that the row lacks a field that
+  // all earlier records have, and `group` is the "A" in "Subtotal A".
   //
-  //   - It has a clear word such as "subtotal", and the row has a gap or the label has no group.
-  //   - The file has had totals before, and the row has a gap. A label such as "Total Care"
-  //     must then match the sum of more than one record.
+  //   - The label has a clear word such as "subtotal", and there is a gap or no group.
+  //   - The file has had totals before, and there is a gap. For a label such as "Total Care",
+  //     the amounts must then be the sums of more than one record.
   const bool is_labelled = is_named || (is_clear && (gap || group->empty())) ||
                            (has_subtotals_ && gap && (summed > 1 || !text.starts_with("total ")));
-  // Any record can repeat the amount of the single record above, so matching sums need a further
-  // sign. An earlier total in the file or a word for "subtotal" is enough. Otherwise, a label
-  // without a group must match several records, and have a gap or a clear word. A label with a
-  // group needs a gap, or must match several records and be in the first column.
+  // An ordinary record can equal the single record above by chance, so matching sums need further
+  // evidence. An earlier total in the file or a word for "subtotal" is enough. Otherwise it depends
+  // on whether the row lacks a usual field (`gap`), and whether the label names a group, like "A"
+  // in "Total A":
+  //
+  //   - No group: several records must be summed, and there must be a gap or a clear total word.
+  //   - A group: there must be a gap, or several summed records and a label in the first column.
   const bool is_confirmed =
       has_subtotals_ || has_subtotal_word ||
       (group->empty() ? summed > 1 && (gap || is_clear) : gap || (summed > 1 && stands_out));
   if (summed != 0 && is_labelled && is_confirmed) return {true};
-  // The row is not skipped, but may get a warning (a doubt). If its amounts are sums of the records
-  // above, a weak sign from the label is enough for that. Otherwise, the label must also stand out,
-  // by an empty field in the row or by being in the first column.
+  // The row is not skipped, but may get a warning (`doubt`). If its amounts are sums of the records
+  // above, weak evidence from the label is enough for the warning. Otherwise, the row must also
+  // lack a usual field, or have its label in the first column.
   const bool is_suspect =
       summed != 0
           ? is_clear || is_named || (stands_out && (summed > 1 || has_subtotals_))

@@ -44,14 +44,16 @@ class ReportRows {
     void add(const Fields& fields);
   };
 
-  // Judges a row whose only distinct text is in the column `label`, and which has amounts.
+  // Decides whether a row with amounts is a total. `label` is the only column whose text differs
+  // from the record above.
   RowVerdict judge_totals(const Fields& fields, std::size_t label) const;
   // `is_set_apart` is true if an empty line precedes the row.
   RowVerdict judge_signature(const Fields& fields, bool is_set_apart) const;
   // Returns how many records above add up to the row's amounts, or 0. With `in_any_column`, one
   // matching amount is enough.
   std::uint64_t records_summed(const Fields& fields, bool in_any_column = false) const;
-  // Returns true if a row that has passed as a record may still be a total (RowVerdict::is_sum).
+  // Returns true if a row that was classified as a record may nevertheless be a total
+  // (RowVerdict::is_sum).
   bool resembles_sum(const Fields& fields) const;
   // Returns true if `name`, such as "a" from "Subtotal A", matches a field of the record above.
   bool names_group(std::string_view name) const;

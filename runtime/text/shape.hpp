@@ -14,11 +14,12 @@ namespace mainstay::text {
 
 struct Shape {
   char separator = ',';
-  std::vector<std::string> columns;  // The column names, from the form or from the header.
-  std::size_t begin = 0;             // The offset at which the header row begins.
-  std::size_t end = 0;               // The offset after the header row.
-  std::uint64_t lines = 0;           // The number of line ends before `end`.
-  std::uint64_t header_line = 0;     // The header's line number, or 0 if there is no header.
+  // The column names, from TableForm::columns or from the header.
+  std::vector<std::string> columns;
+  std::size_t begin = 0;          // The offset at which the header row begins.
+  std::size_t end = 0;            // The offset after the header row.
+  std::uint64_t lines = 0;        // The number of line ends before `end`.
+  std::uint64_t header_line = 0;  // The header's line number, or 0 if there is no header.
   bool is_renamed = false;  // True if the column names differ from the fields of the header row.
   std::vector<std::size_t> notes = {};  // The columns that hold a note beside the table.
   std::uint64_t notes_end = 0;          // The last line that was examined for notes.

@@ -68,7 +68,8 @@ bool is_title_row(const SheetSample& rows, std::size_t at) {
     return false;
   // If the wider row is the last row, only a single cell above three or more cells is a title.
   if (wider + 1 == rows.end()) return width == 1 && wider->cells.size() > 2;
-  // More than half of the rows from `wider` on must be wider.
+  // `wider` is the first following row with more cells than this one. More than half of the rows
+  // from there on must have more cells too.
   if (std::count_if(wider, rows.end(), is_wider) * 2 <= rows.end() - wider) return false;
   const bool has_number = std::any_of(wider->cells.begin(), wider->cells.end(),
                                       [](const SheetCell& cell) { return cell.is_number; });

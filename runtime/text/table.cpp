@@ -197,8 +197,8 @@ Result<std::optional<TableRow>> Table::read() {
     pass_empty_lines();
     const std::string_view left = std::string_view{text_}.substr(at_);
     if (left.empty() && ended_) return std::optional<TableRow>{};
-    // An oversized buffer is parsed as if the text ended there. An unclosed quote then becomes the
-    // fault of one row, instead of making the buffer grow without limit.
+    // If the buffer exceeds `row_bytes_max`, it is parsed as if the text ended there. An unclosed
+    // quote then makes only one row invalid, instead of making the buffer grow without limit.
     const bool too_long = left.size() > row_bytes_max;
     auto found = left.empty() ? std::nullopt : scan_row(left, ended_ || too_long, form);
     if (!found) {
@@ -248,8 +248,8 @@ std::string Table::fault_of(TableRow& row, std::string_view text) const {
                     "starts a quoted field that looks like several rows, but it is read as one "
                     "value. If the quote is part of a value, enclose that value in quotes and "
                     "write the quote twice";
-  // A single unnamed column is read under the name "". With several of them, a value in one is a
-  // fault, unless it may be ignored as a note.
+  // If only one column has no name, it is read under the name "". If several have none, a value in
+  // any of them makes the row invalid, unless the value may be ignored as a note.
   const auto nameless = std::count(form_.columns.begin(), form_.columns.end(), std::string{});
   for (std::size_t i = 0; nameless > 1 && i < width; ++i) {
     if (!form_.columns[i].empty() || row.fields[i].empty()) continue;

@@ -203,7 +203,7 @@ std::string table_line(const std::vector<std::string>& fields, char separator = 
 
 }  // namespace mainstay::text
 
-// Released names that remain for compatibility.
+// Aliases that keep code written for earlier releases compiling.
 namespace mainstay::text {
 using NumberLook = NumberDisplay;
 }  // namespace mainstay::text

@@ -22,7 +22,7 @@ int note_distrust(int trusted, X509_STORE_CTX* check);
 
 }  // namespace mainstay::tls
 
-// Released names that remain for compatibility.
+// Aliases that keep code written for earlier releases compiling.
 namespace mainstay::tls {
 inline constexpr auto& tell_distrust = capture_distrust;
 }  // namespace mainstay::tls

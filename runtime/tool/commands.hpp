@@ -164,7 +164,7 @@ void add_completion_commands(CLI::App& app, Run& run);
 
 }  // namespace mainstay::tool
 
-// Released names that remain for compatibility.
+// Aliases that keep code written for earlier releases compiling.
 namespace mainstay::tool {
 inline constexpr auto& tell_notice = print_notice;
 inline constexpr auto& tell_plan = print_plan;

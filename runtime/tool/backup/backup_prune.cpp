@@ -89,9 +89,9 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Storage& reposito
     print_notice(run,
                  "warning: '" + repository.text() +
                      "' contains no backups. If it is a share or a disk, check that it is mounted");
-  // `lineage` shows which clusters were replaced or retired. It is empty if that cannot be
-  // determined, and then no cluster loses all its backups. The loop below reports a folder that
-  // cannot be read.
+  // `lineage` shows which clusters were replaced or retired. If that cannot be determined, it is
+  // empty, and pruning then keeps some backups of every cluster. The loop below reports a folder
+  // that cannot be read.
   const auto lineage = backup::survey_clusters(repository).value_or(backup::Clusters{});
   const WallTime now = end_of_window(run, repository, clusters);
   backup::Pruning all;

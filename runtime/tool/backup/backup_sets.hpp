@@ -57,7 +57,7 @@ Result<std::uint64_t> free_bytes_at(std::filesystem::path path);
 
 }  // namespace mainstay::tool
 
-// Released names that remain for compatibility.
+// Aliases that keep code written for earlier releases compiling.
 namespace mainstay::tool {
 using BackupPlace = BackupSelection;
 }  // namespace mainstay::tool

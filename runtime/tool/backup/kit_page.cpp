@@ -118,8 +118,8 @@ std::string needed(const Kit& kit) {
   return text;
 }
 
-// Returns a shell command that packs this node's files and encrypts them with `age`. It uses only
-// the keys whose private key is not stored on the nodes.
+// Returns a shell command that packs this node's files and encrypts them with `age`. It encrypts
+// only with public keys whose private key is not stored on the nodes.
 std::string seal_command(const Kit& kit) {
   std::string command = "tar -cz";
   for (const std::string& file : kit.files) command += " " + shell_word(file);

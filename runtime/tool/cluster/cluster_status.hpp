@@ -33,7 +33,7 @@ struct NodeStatus {
   json::Value answered;
   std::string problem;  // The reason why there is no view, or why it is ignored.
   bool of_another_cluster = false;
-  bool ready = false;                  // Always false for a node without a view.
+  bool ready = false;                  // Always false if the node returned no view of the cluster.
   std::vector<cluster::Check> checks;  // The checks from /readyz.
   std::string metrics;  // The metrics in Prometheus text format, if they were requested.
 };

@@ -90,8 +90,9 @@ Result<RestartStep> restart_step(const ClusterStatus& seen, const cluster::Membe
   return RestartStep{member.id, with_placeholder(command, "{host}", host)};
 }
 
-// Orders the restarts. Nodes that are not ready voters come first, because their restart does not
-// affect the quorum and may repair them. The leader comes last, so that leadership moves only once.
+// Orders the restarts. Learners and nodes that are not ready come first, because their restart does
+// not affect the quorum and may repair them. The leader comes last, so that leadership moves only
+// once.
 Result<std::vector<RestartStep>> plan_restart(const ClusterStatus& seen,
                                               const RestartOptions& options) {
   const cluster::ClusterView* view = seen.newest();

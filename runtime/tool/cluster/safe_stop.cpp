@@ -48,7 +48,8 @@ bool voter_takes_part(const ClusterStatus& seen, const cluster::ClusterView& lea
                       const cluster::MemberView& member) {
   const NodeStatus* node = responding_node(seen, member.id);
   const cluster::ClusterView* own = node != nullptr && node->view ? &*node->view : nullptr;
-  // The node's own response can rule it out. Another incarnation means that it has lost its data.
+  // The member does not count if its node reports that it is not ready, or reports another
+  // incarnation. Another incarnation means that the node has lost its data.
   if (own != nullptr && (!node->ready || own->incarnation != member.incarnation)) return false;
   // Only a leader of release 0.6.0 or later sets `voters`. Such a leader also reports for each
   // member whether it keeps up.
@@ -244,7 +245,8 @@ Result<bool> poll_until(const Run& run, Millis longest,
                         const std::function<Result<bool>(Millis)>& attempt) {
   const MonotonicTime began = run.world.clock.monotonic();
   for (Millis paused{};; paused += safe_stop_poll_interval) {
-    // The sum of the pauses is a lower bound, so that the loop also ends if the clock stands still.
+    // The elapsed time is at least the sum of the pauses, so that the loop also ends if the clock
+    // stands still.
     const Millis passed =
         std::max(paused, std::chrono::duration_cast<Millis>(run.world.clock.monotonic() - began));
     TRY_ASSIGN(const bool done, attempt(passed));

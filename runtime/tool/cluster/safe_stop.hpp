@@ -30,8 +30,8 @@ Result<ClusterStatus> fetch_cluster_status(Run& run, bool metrics = false);
 Result<bool> poll_until(const Run& run, Millis longest,
                         const std::function<Result<bool>(Millis)>& attempt);
 
-// The result of decide_stop(). `allowed` can be true for a negative `answer` because of
-// `accept_gap`.
+// The result of decide_stop(). With `accept_gap`, `allowed` can be true even if `answer` says that
+// the stop is unsafe.
 struct StopDecision {
   bool allowed = false;
   cluster::StopSafety answer;

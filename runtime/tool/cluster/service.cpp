@@ -123,8 +123,8 @@ Result<int> list_service_letters(Run& run, const ServiceOptions& options) {
                               {"KEY", "key"}, {"VERSION", "version"}, {"ERROR", "error"}};
   if (!found.empty() && found.back().find("method") != nullptr)
     columns.insert(columns.end() - 1, {Column{"METHOD", "method"}, Column{"SENDER", "sender"}});
-  // A report is a dead letter that only warns the operator. If its key is "*", it can carry a JSON
-  // array in its body. The table has no column for the body, so the user is pointed to --json.
+  // A dead letter with the key "*" can be a report to the operator that has a JSON array as its
+  // body. The table has no column for the body, so the user is pointed to --json.
   const auto has_list = [](const json::Value& one) {
     return text_of(one, "key") == "*" && text_of(one, "body").starts_with('[');
   };
@@ -223,7 +223,8 @@ Result<int> change_service_letters(Run& run, const ServiceOptions& options, cons
     TRY_ASSIGN(const bool is_done, retry_letter_group(run, options.service, ids));
     if (is_done) continue;
     for (const std::string& id : ids) {
-      // The service may have processed a letter of an earlier retry meanwhile.
+      // `not_found` is ignored. If the letter was already retried earlier, the service may have
+      // processed it meanwhile.
       auto changed = change_one(id);
       if (!changed && changed.error().code != Errc::not_found) return changed;
     }

@@ -57,8 +57,8 @@ std::string reason_of(const NodeStatus& node) {
   return state + (state == "not ready" && !failing.empty() ? ": " + failing : "");
 }
 
-// Returns the cell for the state hash comparison. It is "-" if the node has no leader, or lags so
-// that it has not compared its own hash yet.
+// Returns the text for the HASHES column, which shows whether the nodes' state hashes agree. It is
+// "-" if the node has no leader, or lags and has not compared its own hash yet.
 std::string hashes_of(const NodeStatus& node) {
   const ClusterView& view = *node.view;
   if (!view.hashes_agree) return "DIFFER";
@@ -73,8 +73,8 @@ bool awaits_first_comparison(const NodeStatus& node) {
   return node.ready && node.view && node.view->leader && hashes_of(node) == "-";
 }
 
-// Returns true if too few voters have enough disk space to form a quorum. All writes except deletes
-// then fail, although the nodes are ready.
+// Returns true if the voters with enough disk space are too few to form a quorum. All writes except
+// deletes then fail, although the nodes are ready.
 bool is_storage_full(const ClusterStatus& seen) {
   const ClusterView* newest = seen.newest();
   if (newest == nullptr) return false;
@@ -300,8 +300,8 @@ Result<int> show(Run& run, const StatusOptions& options) {
   TRY_ASSIGN(client::Session * session, run.session());
   for (std::uint64_t shown = 1;; ++shown) {
     ClusterStatus seen;
-    // A single status for a person waits briefly for the first hash comparison, so that the HASHES
-    // column does not show "-" for a node that has just started.
+    // Without --watch and --json, the command waits briefly for the first hash comparison, so that
+    // the HASHES column does not show "-" for a node that has just started.
     const bool may_wait = !options.watch && !run.json;
     TRY(poll_until(run, may_wait ? std::min(deadline, first_comparison_wait) : Millis{0},
                    [&](Millis) -> Result<bool> {

@@ -67,8 +67,8 @@ Result<int> list_tokens(Run& run) {
   std::vector<Column> columns{{"ID", "id"},           {"NAME", "name"},
                               {"ROLE", "role"},       {"COLLECTIONS", "collections"},
                               {"CREATED", "created"}, {"EXPIRES", "expires"}};
-  // These columns appear only if a token uses them, so that the table stays unchanged for existing
-  // scripts.
+  // These columns appear only if some token has the field, so that the table stays unchanged for
+  // existing scripts.
   for (const auto& extra : {std::pair{"READ", "read"},
                             {"AUDIT", "audit"},
                             {"SUBJECT", "subject"},

@@ -163,8 +163,8 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
   TRY(own.inspect_hosts(NodeStart::all, true));
   TRY(check_hosts_may_start(run, own, site));
   auto other = inspect_other_region(run, site);
-  // A problem in the other region must not block the start of this region's stopped nodes (a
-  // repair). In that case, the error is returned at the end.
+  // If the other region cannot be inspected, the deployment normally fails here. If it starts
+  // stopped nodes of this region (a repair), it continues, and returns the error at the end.
   if (!other && !own.is_repair()) return Failure{other.error()};
   // `peer` is null if the site has no other region, or if that region could not be inspected.
   Deployment* peer = other && *other ? &**other : nullptr;
@@ -212,9 +212,9 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
                           options.directory + " already holds the files of the cluster '" +
                           own.name() + "'");
   if (options.output.empty()) return update_site(run, own, site, settings.backup);
-  // With --output, an Ansible playbook sets up the hosts. It takes no backup to confirm a newly
-  // defined share (a backup directory that all hosts have mounted). The hosts check the shares
-  // themselves, so the shares are recorded as checked here.
+  // With --output, an Ansible playbook sets up the hosts. A new share (a backup directory that all
+  // hosts have mounted) is normally confirmed by taking a backup, but the playbook takes none. The
+  // hosts check the shares themselves, so the shares are recorded as checked here.
   TRY_ASSIGN(const auto shares, new_shares_of(site, own.folder()));
   for (const SiteBackup& one : shares) site.shares.insert(one.storage.url);
   TRY(site.save());

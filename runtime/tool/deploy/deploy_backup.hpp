@@ -49,8 +49,8 @@ Result<std::vector<std::string>> define_backup(const backup::StorageOptions& sto
 // Checks that this machine can read the repository, which every restore needs.
 Result<void> check_repository(const backup::StorageOptions& storage);
 
-// Returns the shares that `folder` defines and that no deployment has checked yet. Fails with
-// `conflict` if one of them does not exist on this machine.
+// Returns the backup repositories on shared mounts that `folder` defines and that no deployment has
+// checked yet. Fails with `conflict` if one of them does not exist on this machine.
 Result<std::vector<SiteBackup>> new_shares_of(const DeployedSite& site,
                                               const std::filesystem::path& folder);
 

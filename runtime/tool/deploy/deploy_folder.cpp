@@ -92,8 +92,8 @@ Result<void> inherit_settings(const fs::path& file, const std::vector<json::Valu
     json::Object shared;
     for (const json::Member& option : section.second.members()) {
       const std::string at = fmt::format("/{}/{}", section.first, option.first);
-      // These settings are specific to a node. A single existing node does not show whether its
-      // listen address is specific, so that address is not copied either.
+      // Settings that are specific to a node are not copied. With only one existing node, it is
+      // unknown whether all nodes share its listen address, so that address is not copied either.
       const bool is_own = at == "/tls/certificate" || at == "/tls/key" ||
                           at.ends_with("advertise") ||
                           (at.ends_with("listen") && others.size() == 1);
@@ -185,7 +185,8 @@ std::vector<DefinitionDirectory> definition_directories(const fs::path& folder,
 
 }  // namespace
 
-// This function follows symbolic links, because their targets do not exist on the host.
+// Symbolic links are replaced by the files that they point to, because those files do not exist on
+// the host.
 Result<void> copy_definitions(const fs::path& from, const fs::path& to) {
   TRY(sys::make_directory(to));
   std::error_code error;
@@ -346,8 +347,8 @@ void adopt_node_ids(const fs::path& folder, std::vector<DeployHost>& hosts) {
 Result<void> pack(const fs::path& folder, const DeployHost& host,
                   const std::vector<fs::path>& packages, bool named_only, const fs::path& parcel) {
   const fs::path settings = parcel / "etc";
-  // With --output, the parcels stay in the deployment directory for Ansible, so `parcel` may still
-  // hold the files of an earlier run.
+  // With --output, each host's directory of files (`parcel`) stays in the deployment directory for
+  // Ansible, so it may still hold the files of an earlier run.
   for (const fs::path& earlier : {settings, parcel / "packages"}) {
     std::error_code error;
     fs::remove_all(earlier, error);

@@ -65,9 +65,9 @@ Result<void> pack(const std::filesystem::path& folder, const DeployHost& host,
 // `invalid_argument` or `io_error`.
 Result<void> copy_definitions(const std::filesystem::path& from, const std::filesystem::path& to);
 
-// Adds services/ and adapters/ of `folder` to a parcel, at the paths that `configuration` names.
-// Hidden files, editors' backup files and Python's caches are omitted. Fails with
-// `invalid_argument` or `io_error`.
+// Copies services/ and adapters/ of `folder` into the directory that is sent to a host (the
+// parcel), at the paths that `configuration` names. Hidden files, editors' backup files and
+// Python's caches are omitted. Fails with `invalid_argument` or `io_error`.
 Result<void> pack_definitions(const std::filesystem::path& folder,
                               const config::Config& configuration,
                               const std::filesystem::path& parcel);

@@ -26,15 +26,15 @@ constexpr int exit_unreachable = 255, exit_refused = 3, exit_other_ca = 4, exit_
 constexpr int exit_no_room = 6;
 constexpr std::size_t detail_lines_max = 30;
 
-// The local shell command. $1 is the parcel, $2 the login and $3 the remote command. $4 and $5 are
-// the files for its standard output and standard error.
+// The local shell command. $1 is the directory of files to send, $2 the SSH login and $3 the remote
+// command. $4 and $5 are the files for the remote command's standard output and standard error.
 constexpr const char* command_here =
     R"sh(tar -C "$1" --owner=0 --group=0 --sparse -c . | )sh"
     R"sh(ssh -o BatchMode=yes -o ConnectTimeout=10 "$2" "$3" >"$4" 2>"$5")sh";
 
-// Returns the shell command that runs on the host. It unpacks the parcel from standard input into a
-// temporary directory, and runs host.sh there, with sudo unless the user is root. The parcel
-// contains keys, so a trap removes the directory at the end, even if the connection breaks.
+// Returns the shell command that runs on the host. It unpacks the tar archive on standard input
+// into a temporary directory, and runs host.sh there, with sudo unless the user is root. The
+// archive contains keys, so a trap removes the directory at the end, even if the connection breaks.
 std::string command_there(const std::string& arguments) {
   const std::string script = "sh \"$d/host.sh\" " + arguments;
   return R"sh(d=$(mktemp -d) && trap 'rm -rf "$d"' EXIT && tar -C "$d" -x || exit 6; )sh"

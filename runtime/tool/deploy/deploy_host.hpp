@@ -20,10 +20,10 @@ bool repairs_node(const std::vector<std::string>& steps);
 // Returns true if these steps restart a node that is ready, and thus serving clients.
 bool restarts_ready_node(const std::vector<std::string>& steps);
 
-// Sends the parcel to the host, runs host.sh in it, and returns the steps that the script reports.
-// `scratch` is a directory for the output of ssh. Each error names the host:
+// Sends the directory of files `parcel` to the host, runs host.sh in it, and returns the steps that
+// the script reports. `scratch` is a directory for the output of ssh. Each error names the host:
 //
-//   unavailable    the host is unreachable or cannot store the parcel
+//   unavailable    the host is unreachable or cannot store the files
 //   conflict       the script rejects the deployment
 //   wrong_cluster  the host has another CA
 //   not_ready      the host's node is not safe to stop

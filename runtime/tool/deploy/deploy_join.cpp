@@ -203,8 +203,8 @@ class SiteJoin {
   }
 
   // Returns true if this site's hosts already hold the data of the region that the peer is paired
-  // with. The copy of the data is then skipped. --replace forces a new copy only if that region is
-  // not replicating, so that the same command can be repeated safely.
+  // with. The data is then not copied again. --replace forces a new copy only if that region is not
+  // replicating, so that the same command can be repeated safely.
   bool has_joined() const {
     if (!pair_.paired) return false;
     const bool replaces = rebuild_.options.replace;
@@ -360,7 +360,8 @@ class SiteJoin {
   // Writes the link's files into both deployment directories, and installs them on the peer's
   // hosts.
   Result<void> define_link() {
-    // A pair that was set up manually has its token only on the hosts.
+    // If the regions were paired manually, the link's token exists only on the hosts, so a new one
+    // is created.
     if (const sys::Path file = peer_.directory / link_token_file; !std::filesystem::exists(file))
       TRY(client_.create_token({"link", "--role", "region"}, file));
     TRY(write_link(site_));

@@ -45,8 +45,9 @@ struct SiteRebuild {
   Result<void> check_hosts(const HostSurveys& others) const;
   // Returns the repository and the key for reading the backups of a cluster.
   Result<RestoreSource> source_of(const SiteBackup& backup, const std::string& cluster) const;
-  // Works like source_of(), for the repository of `folder` that has the latest data. Fails with
-  // `precondition_failed` if another repository may have later writes.
+  // Works like source_of(), but chooses the repository with the latest data among those that the
+  // deployment directory `folder` defines. Fails with `precondition_failed` if another repository
+  // may have later writes.
   Result<RestoreSource> furthest_source(const std::filesystem::path& folder,
                                         const std::string& cluster) const;
 

@@ -148,15 +148,16 @@ Result<void> Deployment::write_files(const DeploySettings& settings) {
   if (settings.is_rebuilt) TRY(note_written(move_folder_to(folder_, site_.hosts)));
   TRY(note_written(complete_folder(*run_, folder_, settings.cluster, site_.hosts)));
   TRY(note_written(apply_site_options(settings.sites, folder_, site_.hosts)));
-  // The rest sets up the directories of definitions and the backups. It is skipped for a cluster
-  // that never used --backup or a rebuild, because changing those settings would restart its nodes.
+  // The rest of the function sets up the directories for service and adapter definitions, and the
+  // backups. It is skipped for a cluster that never used --backup, --restore or --join, because
+  // changing those settings would restart its nodes.
   if (!defines_backup && !settings.is_rebuilt && !site_.has_backups && site_.cluster.empty())
     return {};
   TRY(note_written(enable_definitions(folder_, site_.definitions)));
   if (defines_backup)
     TRY(note_written(define_backup(settings.backup, folder_, site_.peer, site_.directory)));
   for (const SiteBackup& one : backups_in(folder_).value_or(std::vector<SiteBackup>{})) {
-    // A repository with an absolute path instead of a URL is a share.
+    // A repository with an absolute path instead of a URL is a directory on a shared mount.
     if (!one.storage.url.starts_with('/')) continue;
     if (one.storage.url == settings.backup.url) asked_share_ = one.storage.url;
     shares_ += (shares_.empty() ? "" : "\n") + one.storage.url;
@@ -254,7 +255,7 @@ std::string Deployment::cluster_of_majority(const std::vector<HostSteps>& truste
   return {};
 }
 
-// Asks every host for its steps, and then decides on the hosts that returned an error:
+// Collects the planned steps from every host, and then handles the hosts that returned an error:
 //
 //   1. If a host has another CA, the function may start over once, as described below.
 //   2. The failed hosts are dropped if `may_leave_out` is set, all of them are merely unavailable,
@@ -360,7 +361,7 @@ Result<void> Deployment::roll_out(NodeStart start) {
 Result<int> Deployment::write_playbook() {
   // The host script examines the backup directory in `asked_share_` (from --backup) on every run,
   // and fails if it is missing. The playbook must also work in later runs, when that network share
-  // may be down, so no directory is named.
+  // may be down, so `asked_share_` is cleared.
   asked_share_.clear();
   std::string inventory = "[mainstay]\n";
   for (const HostSteps& each : hosts_) {
@@ -423,8 +424,9 @@ Result<void> Deployment::make_parcel(const HostSteps& each, bool named_only,
   const bool shares_unit = !site_.definitions.empty() && !fs::exists(folder_ / "unit.conf");
   TRY_ASSIGN(const std::string unit,
              read_optional_text((shares_unit ? site_.definitions : folder_) / "unit.conf"));
-  // host.sh reads these small files from the parcel, and its opening comment describes them.
-  // `group` is the administrator's group ID, which lets that user read the backups on a share.
+  // host.sh reads these small files from the directory that is sent to the host, and its opening
+  // comment describes them. `group` is the administrator's group ID, which lets that user read the
+  // backups on a shared mount.
   const std::string group = shares_.empty() || ::geteuid() == 0 ? "" : std::to_string(::getegid());
   for (const auto& [name, content] :
        {std::pair{"unit.conf", unit}, std::pair{"share", shares_},

@@ -66,8 +66,8 @@ class Deployment {
   bool is_repair() const;
   // Waits about a minute at most until all nodes are ready. Fails with `not_ready` otherwise.
   Result<void> wait_until_ready() const;
-  // Writes an Ansible playbook and each host's parcel into the deployment directory, instead of
-  // changing the hosts. Returns the exit code.
+  // Writes an Ansible playbook and the files for each host into the deployment directory, instead
+  // of changing the hosts. Returns the exit code.
   Result<int> write_playbook();
 
   // document() and report() describe the written files and the steps of each host, as JSON and as
@@ -87,7 +87,8 @@ class Deployment {
   Result<void> write_files(const DeploySettings& settings);
   // Adds `files` to `made_`, or passes on their error.
   Result<void> note_written(const Result<std::vector<std::string>>& files);
-  // Writes the host's parcel. With `named_only`, the packages are empty files with the right names.
+  // Writes the files that are sent to the host into the directory `parcel`. With `named_only`, the
+  // packages are empty files with the right names.
   Result<void> make_parcel(const HostSteps& each, bool named_only,
                            const std::filesystem::path& parcel);
   // If the leader runs release 0.5, waits until `node` is safe to stop. With a later leader, the
@@ -95,7 +96,8 @@ class Deployment {
   Result<void> wait_until_old_leader_allows_stop(NodeId node) const;
   // Runs the host script on one host, and returns the steps that it reports.
   Result<std::vector<std::string>> run_on(const HostSteps& each, DeployMode mode, NodeStart start);
-  // Returns the cluster ID that a majority of all hosts hold, or "". Only `trusted` hosts count.
+  // Returns the cluster ID that a majority of all hosts hold, or "". Only the hosts in `trusted`,
+  // which have accepted the deployment directory's CA, count towards that majority.
   std::string cluster_of_majority(const std::vector<HostSteps>& trusted) const;
 
   const Run* run_;
@@ -107,7 +109,7 @@ class Deployment {
   // The backup repositories that are directories (shares), and the marker files that identify them.
   // Each string has one path per line.
   std::string shares_, share_marks_;
-  std::string asked_share_;  // The share that --backup names.
+  std::string asked_share_;  // The backup directory on a shared mount that --backup names.
   std::vector<std::filesystem::path> packages_;
   // The files of the deployment directory that were created or changed.
   std::vector<std::string> made_;

@@ -28,7 +28,7 @@ HostSeen inspect_data(const std::string& data_directory);
 
 }  // namespace mainstay::tool::doctor
 
-// Released names that remain for compatibility.
+// Aliases that keep code written for earlier releases compiling.
 namespace mainstay::tool::doctor {
 inline constexpr auto& look_at_data = inspect_data;
 inline constexpr auto& look_at_host = inspect_host;

@@ -137,8 +137,8 @@ Result<int> examine(Run& run, const DoctorOptions& options) {
     own.push_back(doctor::problem_of(finding));
   const auto findings =
       doctor::merge_problems(std::move(own), evidence, from_node, doctor::conditions());
-  // Any finding above a note makes the cluster unhealthy. An early warning, such as a disk
-  // forecast, still `passes`, which means that the exit code stays 0.
+  // Any finding more severe than `note` clears `healthy`. An early warning, such as a disk
+  // forecast, leaves `passes` true, so that the exit code stays 0.
   bool healthy = true, passes = true;
   for (const doctor::Problem& finding : findings) {
     if (finding.severity == doctor::Severity::note) continue;
