@@ -38,8 +38,9 @@ class Program {
   // Returns whether the method's turns are likely to read no records, so that several can be sent
   // at once.
   virtual bool can_group(const std::string& /*method*/) const { return false; }
-  // Runs several turns at once, and returns the final protocol messages of the first few. The entry
-  // is null for a turn that needs a read. If the program dies, no turn counts as failed.
+  // Runs several turns at once, and returns their final protocol messages in order. The result may
+  // cover only the first few turns, and has null for a turn that needs to read a record. If the
+  // program dies, no turn counts as failed.
   virtual json::Array run_group(json::Array&& /*turns*/) { return {}; }
 };
 

@@ -82,7 +82,7 @@ class Worker final : public Program {
   bool accepts_groups_ = false;
   // For each method that this process has run, whether all of its turns have ended without a read.
   std::map<std::string, bool> is_groupable_;
-  Launch launched_;   // The launch of the last start.
+  Launch launched_;   // The Launch with which the latest process was started.
   std::string hash_;  // The hash of the running process's program.
   MonotonicTime started_at_;
   // The delay before another attempt to start a changed program. It is 0 unless that start has

@@ -14,8 +14,9 @@ namespace {
 
 using doctor::Problem;
 
-// Relates two space-separated lists of finding codes. It applies to two findings with the same
-// subject, or if the first finding is about the entire cluster.
+// A row of a table of related findings. `first` and `second` are space-separated lists of finding
+// codes. The row applies to a finding from each list if both have the same subject, or if the
+// finding from `first` is about the entire cluster.
 struct Relation {
   std::string_view first, second;
 };

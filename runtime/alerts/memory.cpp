@@ -47,8 +47,9 @@ void Memory::observe(const std::vector<doctor::StoppedWork>& stopped, WallTime n
   Stops next;
   for (const doctor::StoppedWork& work : stopped) {
     const std::string subject = work.subject();
-    // Failed work is dated at the current time instead. After an outage, all work briefly appears
-    // as failed while it starts, and the last check is too old to be the stop time.
+    // For a failed adapter or service, the stop time is now, and not the time of the last check.
+    // After an outage, all of them briefly appear as failed while they start, and the last check is
+    // too old to be the stop time.
     const WallTime ran =
         work.cause == doctor::StoppedWork::Cause::failed ? now : checked_.value_or(now);
     std::uint64_t since = 0;

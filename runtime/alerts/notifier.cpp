@@ -183,8 +183,8 @@ void Notifier::notify() {
     observe({diagnosis_from_memory(survey, parts_.clock->wall()), now, parts_.is_current()});
   if (!definition_) return;
   const Peers peers = merge_peer_statuses(survey);
-  // Just after the definition changes, the other nodes may not have reported their changed
-  // receivers yet, so the comparison waits for `delay`.
+  // Just after the definition changes, the other nodes may not have reported their new channel
+  // addresses yet. The addresses are therefore compared only after `delay`.
   is_outvoted_ = now - changed_ >= definition_->delay &&
                  std::ranges::any_of(definition_->channels, [&peers](const Channel& one) {
                    return is_outvoted(one, peers);

@@ -315,8 +315,8 @@ std::vector<Notice> Tracker::due(const Channel& channel, const Definition& defin
   bool is_due = false;
   for (const auto& [id, alert] : alerts_) {
     const auto next = next_notice(alert, channel, definition, now);
-    // A notice that has waited a quarter of its time is sent early, together with a notice that is
-    // due.
+    // A notice can be sent early, once a quarter of its waiting time has passed. That happens only
+    // together with another notice that is due.
     if (!next || next->waited < next->wait / 4) continue;
     is_due = is_due || next->waited >= next->wait;
     const doctor::Problem& problem = alert.problem;
@@ -340,8 +340,9 @@ void Tracker::record_sent(const Channel& channel, const std::vector<Notice>& not
       alert.summary = notice.summary;
     }
     Sent& sent = alert.sent[channel.name];
-    // `updates` counts the notices that follow each other closely, and lengthens growth_wait(). The
-    // entry's time always increases, because the nodes keep the entry with the later time.
+    // `updates` counts the notices that were sent in quick succession, and lengthens growth_wait().
+    // The new entry always gets a later time than the old one, because the nodes keep the later of
+    // two entries when they merge them.
     const bool is_update =
         !sent.resolved && age_of_notice(alert.sent, channel.name, now) < 2 * growth_wait_max;
     sent = {std::max(sys::millis_of(now), sent.time_ms + 1),
@@ -402,8 +403,9 @@ std::set<std::string> Tracker::merge(const json::Value& theirs, const Definition
         alert.node = NodeId{number_at(item, "node")};
       }
       if (sent.time_ms <= alert.sent[channel].time_ms) continue;
-      // Release 0.7.0, whose entries have no extent, sent no reminders for warnings. Its old
-      // entries get the current time, so that the upgrade itself does not make a reminder due.
+      // An entry without `extent` comes from release 0.7.0, which sent no reminders for warnings.
+      // If such an entry is old, it gets the current time, so that the upgrade itself does not make
+      // a reminder due.
       if (!sent.extent && !is_critical(alert.problem) && !channel.starts_with(owed_prefix) &&
           age_of(sent.time_ms, now) > resolved_kept)
         sent.time_ms = sys::millis_of(now);

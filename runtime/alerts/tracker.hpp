@@ -73,7 +73,8 @@ class Tracker {
     // The last notice to each channel, by channel name. tracker.cpp also keeps bookkeeping entries
     // here, whose keys start with a control character.
     std::map<std::string, Sent> sent;
-    // The size of the problem at the last reading that had it. It is UINT64_MAX before that.
+    // The size of the problem at the last reading that reported it, or UINT64_MAX until there is
+    // such a reading.
     std::uint64_t extent = UINT64_MAX;
 
     // Sets `extent`. If the problem has shrunk, it also lowers `Sent::extent`, against which later

@@ -38,7 +38,8 @@ std::vector<std::string> key_prefixes_of(const record::StateReader& view, const 
     const bool skips =
         step > single_steps_max && (first_non_name_character == 0 || slash == std::string::npos);
     const std::size_t last = skips ? first_non_name_character : slash;
-    // Without a place to cut (`last` is npos or too large), the next step reads the following key.
+    // If the key has no position at which to cut it (`last` is npos or too large), no keys are
+    // skipped and the next step reads the following key.
     if (last >= limits::record_key_bytes_max - 1) continue;
     after.resize(last + 1);
     if (!skips) prefixes.push_back(after);

@@ -25,8 +25,8 @@ Filter::Match holds_text(const Filter::Condition& condition, const std::string& 
       (text + condition.text).find_first_of("eE") != std::string::npos ||
       json::Value::number(text) != condition.value)
     return no;
-  // A whole number such as "10.00" is a clear match. A fraction with other digits, such as "1.10"
-  // for 1.1, is doubtful.
+  // The two values are numerically equal. A whole number such as "10.00" is a clear match. A
+  // fraction that is spelled differently, such as "1.10" for 1.1, is doubtful.
   return text.find_first_not_of(".0", text.find('.')) == std::string::npos ? yes : doubtful;
 }
 

@@ -73,7 +73,7 @@ void net_moves(Flows& moves, Flows& corrections) {
   offset(moves, without(&Flow::document, without(&Flow::order)), corrections, by(&Flow::item));
 }
 
-// How merged() combines the `rest` of several flows.
+// How merged() combines the unmatched quantities (Flow::rest) of several flows.
 enum class Merge : char { sum, largest, smallest };
 
 // Combines the flows that have the same label, document, item and unit into one flow.
@@ -144,7 +144,8 @@ Flows ProductionBook::uses() {
   // belong to no job.
   std::erase_if(unreported_issues, [](const Flow& flow) { return flow.document.empty(); });
   at_line = std::move(unreported_issues);
-  // A job's documented use is the larger of its reports and the quantity in its order.
+  // A job's documented use of the lot is the quantity in its reports or the quantity in its
+  // finished order, whichever is larger.
   append(listed, merged(std::move(finished), Merge::sum, &Flow::key));
   listed = merged(std::move(listed), Merge::largest, &Flow::document);
   Flows credits = listed;

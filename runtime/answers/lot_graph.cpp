@@ -29,7 +29,7 @@ void read_move_data(Raw data, LotMove& move) {
   });
 }
 
-// Returns true if an input line states a quantity of zero.
+// Returns true if a line in a production record's input materials states a quantity of zero.
 bool lists_nothing(Raw input) {
   const auto quantity = Decimal::parse(input["quantity"].text());
   return quantity && quantity->is_zero();
@@ -346,9 +346,9 @@ void LotGraph::add_move(const record::StateReader& view, std::string_view key, c
     if (from.type == Side::supplier && move.reason != "opening") known.is_purchased = true;
     const bool is_back =
         move.reason == "return" || move.reason == "consumption" || !move.reverses.empty();
-    // Goods from a supplier count as bought unless the move names a job. They count as made if
-    // their lot number changes, or if they come from production or a subcontractor and are not
-    // merely coming back (`is_back`).
+    // Goods from a supplier count as bought unless the move names a job. Other goods count as made
+    // if their lot number changes. They also count as made if they come from production or a
+    // subcontractor, unless they are merely coming back (`is_back`).
     if (from.side == Side::supplier && move.job.empty()) {
       insert(known.bought, item);
     } else if (from.lot != to.lot ||
@@ -429,8 +429,8 @@ bool LotGraph::is_supplied_by_customer(const LotMove& move, const std::string& i
       move.to.lot.empty())
     return false;
   const Lot& known = lot(move.to.lot);
-  // The goods cannot be a return if the lot had not yet gone to any customer, and the plant neither
-  // bought this item under the lot number nor makes the item.
+  // The goods cannot be a return if all of this holds: the lot had not yet gone to any customer,
+  // the plant did not buy this item under the lot number, and the plant does not make the item.
   return at < known.first_departure && !known.bought.contains(item) && !products_.contains(item);
 }
 
@@ -456,8 +456,9 @@ integration::DatedAmounts LotGraph::shipped_with_lot(const std::string& shipment
 bool LotGraph::is_leftover(const std::string& number, const std::string& name) {
   const Job& known = job(number);
   const auto& makers = lot(name).makers;
-  // The lot is a product if one of its items is the order's own item, or if the order is a maker of
-  // that item without having taken at least as much of it as came out.
+  // The lot is a product if one of its items is the item that the order produces. It is also a
+  // product if the order made one of its items, and either received none of that item or moved out
+  // more than it received.
   for (const std::string& item : lot(name).items) {
     if (known.items.contains(item)) return false;
     if (!makers.contains({item, number})) continue;
@@ -486,7 +487,7 @@ std::set<std::string> LotGraph::outputs_of(const std::string& number) {
   for (const auto& receipt : known.received)
     if (const auto& [name, supplier] = receipt.first; known.contractors.contains(supplier))
       (is_leftover(number, name) ? leftovers : outputs).insert(name);
-  // An order with no other output is rework, so the material that it moved out is its product.
+  // An order with no other output is rework, so its leftover material counts as its product.
   return outputs.empty() ? leftovers : outputs;
 }
 
@@ -550,7 +551,8 @@ std::set<std::string> LotGraph::users_without_lot(const std::string& item, const
   const std::set<const Job*> planned(uses.planned.begin(), uses.planned.end());
   const std::set<const Job*> reported(uses.reported.begin(), uses.reported.end());
   const std::set<const Job*> moved(uses.moved.begin(), uses.moved.end());
-  // The jobs for which only the order mentions the item, and without a lot.
+  // Find the jobs whose order lists the item without a lot, and that have no report or issue for
+  // it.
   for (const Job* user : uses.listed) {
     Period active = user->events;
     if (user->is_dated || active.is_empty()) active.add(user->stated);
@@ -566,8 +568,9 @@ std::set<std::string> LotGraph::users_without_lot(const std::string& item, const
       continue;
     const Job* user = jobs_.contains(number) ? &jobs_.at(number) : nullptr;
     const bool is_reported = reported.contains(user), is_moved = moved.contains(user);
-    // Skip the job if another source names the lot. Either its issues lack the lot but its reports
-    // name it, or the reverse, or only its order names a lot.
+    // Skip the job if another of its records names a lot of the item. That is so if all its reports
+    // of the item name a lot, if all its issues do, or if its order is the only record that names
+    // one.
     if ((is_reported && !bare.is_reported) || (is_moved && !has_bare_move) ||
         (planned.contains(user) && !is_reported && !is_moved))
       continue;

@@ -62,9 +62,8 @@ struct LotMove {
   std::string reverses;  // The key of the move that this one corrects, wholly or in part.
 };
 
-// Resets the type of a stock location to `untyped` if the move consumes or produces goods there.
-// Such goods would wrongly count as on hand or as missing, so the location's type is treated as
-// unclear.
+// Changes the type of a stock location to `untyped` if the move consumes or produces goods there.
+// With the type `stock`, such goods would wrongly count as on hand or as missing.
 void doubt_types(LotMove& move, const Move& entry);
 
 class LotGraph {
@@ -154,14 +153,15 @@ class LotGraph {
   // Returns true if a receipt from a customer brings material that the customer provides, rather
   // than returned goods.
   bool is_supplied_by_customer(const LotMove& move, const std::string& item, WallTime at);
-  // Finds lots that may hold the same goods under another number. For a move that writes goods off,
-  // returns the lots under which they may have been booked in again. For a move that books found
-  // goods in, returns the used lots under which they may have been written off, but only if
-  // `looks_back` is set.
+  // Finds lots that may hold the same goods under another number. For a write-off, it returns the
+  // lots under which the goods may have been booked in again. For a move that books found goods in,
+  // it returns the lots under which they may have been written off. That second search requires
+  // `looks_back`, and covers only lots that went to production or to a customer.
   std::set<std::string> counterparts_of(const LotMove& move, const Move& entry, WallTime at,
                                         bool looks_back) const;
-  // Returns the used lots that may be earlier numbers of this lot. Such a lot was either relabeled
-  // as this lot, or its only receipt was reversed during the period `life`.
+  // Returns the lots that may be earlier numbers of this lot, and that went to production or to a
+  // customer. Such a lot was either relabeled as this lot, or its only receipt was reversed during
+  // the period `life`.
   std::set<std::string> former_lots(const std::string& name, const std::string& item,
                                     const Period& life);
   // Returns true if two similar lot numbers, each with its own origin, may be two deliveries of one
@@ -223,8 +223,8 @@ class LotGraph {
   struct Adjustment {
     std::string lot, item;
     Decimal quantity;
-    // A find brings goods in from that location, and a write-off takes goods there. `is_counted`
-    // means that the move's reason is a stock count.
+    // `is_find` is true if goods come from the `loss` location, and false if they are written off
+    // to it. `is_counted` means that the move's reason is a stock count.
     bool is_find = false, is_counted = false;
   };
 
@@ -265,7 +265,8 @@ class LotGraph {
   std::map<std::string, Decimal, std::less<>> unreversed_;
   std::set<std::string>
       inexact_;  // Moves whose reversal does not mirror them exactly, or was itself reversed.
-  // Lots with a reversed move, and the period from a receipt to its reversal.
+  // The lots that have a reversed move. For a reversed receipt, the value is the period from the
+  // receipt to its reversal.
   std::map<std::string, Period> reversed_lots_;
   std::unordered_map<std::string, Uses> uses_;  // By item.
   std::unordered_map<std::string, integration::DatedAmounts> shipped_with_lot_;

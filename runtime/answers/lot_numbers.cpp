@@ -56,9 +56,10 @@ std::set<std::string> LotGraph::counterparts_of(const LotMove& move, const Move&
   return names;
 }
 
-// Returns the used lots that were relabeled as this lot, directly or in several steps. For a
-// purchased lot, it also returns lots of the same item whose only receipt was reversed during
-// `life`, because the goods may have been received again under this number.
+// Returns the lots that were relabeled as this lot, directly or in several steps. For a purchased
+// lot, it also returns lots of the same item whose only receipt was reversed during `life`, because
+// the goods may have been received again under this number. Only lots that went to production or to
+// a customer are returned.
 std::set<std::string> LotGraph::former_lots(const std::string& name, const std::string& item,
                                             const Period& life) {
   std::set<std::string> names;

@@ -95,8 +95,8 @@ void LotTrace::convert(const std::string& lot, Flow& flow, const record::Record&
   flow.rest = flow.amount = flow.stated.value_or(Decimal{});
   if (flow.unit == common) return;
   const auto converted = [&]() -> Result<Decimal> {
-    // Converting millionths keeps twelve decimal places instead of six. times({1, 6}) below divides
-    // by a million again.
+    // A conversion keeps six decimal places. Multiplying the amount by a million first keeps
+    // twelve. times({1, 6}) below divides by a million again.
     TRY_ASSIGN(const Decimal millionths, flow.amount.times({1'000'000, 0}));
     WallTime at = integration::fact_time(flow.time, stored);
     // If the item's factor has changed, use the pack size with which this lot arrived.
@@ -287,8 +287,8 @@ void LotTrace::read_move(const std::string& lot, const std::string& key,
     if (!is_source && (begins_lot(move) || move.from.side == Side::customer))
       arrivals_.moves.emplace_back(flow).document = move.job;
     if (is_source) enter_source(lot, move, flow);
-    // The loop skips an end of the move that has no lot number, so such an end is booked together
-    // with the other end.
+    // The loop visits only those ends of the move that have a lot number. An end without one is
+    // therefore booked when the other end is visited.
     if (is_source || move.from.lot.empty()) enter_return(lot, move, flow);
     if (!is_source || move.to.lot.empty()) enter_target(lot, move, flow);
   }
@@ -305,8 +305,8 @@ void LotTrace::close_accounts(const std::string& lot) {
   if (accounts.is_opening_stock()) origin = Origin::opening;
   if (accounts.has_origin()) origin = Origin::proven;
   const LotAccounts::Findings found = accounts.close();
-  // If no move shows the lot's arrival, negative stock is expected. The missing origin is then the
-  // only gap that is reported.
+  // If no move shows the lot's arrival, negative stock is expected and is not reported. The missing
+  // origin has its own gap.
   if (origin != Origin::missing)
     for (const Flow& flow : found.overdrawn) add_remainder(overdrawn_gap, lot, flow);
   for (const Flow& flow : found.at_suppliers) add_remainder(supplier_gap, lot, flow);
@@ -404,8 +404,9 @@ void LotTrace::check_plans(const std::string& lot) {
                 plan.document, lot);
 }
 
-// Reports material that was used without an issue, if the ledger still shows stock of it. A use
-// with no issue at all is a gap, and a partial difference is only a variance.
+// Reports material that was used without a stock move into production (an issue), if the ledger
+// still shows stock of it. If none of the used quantity was issued, that is a gap. If only part of
+// it was, that is just a variance.
 void LotTrace::check_issues(const std::string& lot, const Flows& unbooked) {
   for (const Flow& use : unbooked) {
     const auto totals = trace_.totals.find({use.item, lot, use.unit});
@@ -504,8 +505,8 @@ void LotTrace::follow_use(const std::string& lot, const Flow& use, bool is_conve
     doubtful.insert(outputs.begin(), outputs.end());
   else
     std::erase_if(doubtful, [&](const std::string& one) {
-      // Purchased material that was moved out again is probably just a spare, if the order has a
-      // real product.
+      // A purchased lot that the order moved out again is probably just unused material, if the
+      // order also made a new product.
       const bool may_be_spare = graph_.lot(one).is_purchased && job.moved_out.contains(one);
       return outputs.contains(one) || (may_be_spare && graph_.has_new_product(use.document));
     });

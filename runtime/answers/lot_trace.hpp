@@ -129,7 +129,7 @@ class LotTrace : public Question {
   // Items that a job received without reporting their use, so that some may have stayed at the
   // production line indefinitely.
   std::set<std::string> unreported_;
-  // Maps another possible number of a reached lot to that lot.
+  // Maps a lot number that may be another number for an affected lot to that affected lot.
   std::map<std::string, std::string> renumbered_;
   // The earliest time at which any reached lot may have been in the plant.
   WallTime first_arrival_ = WallTime::max();

@@ -150,9 +150,9 @@ bool LotTrace::is_missed(const record::Record& mark, bool is_of_job) {
       [&](Raw lot) { is_named = is_named || spellings_.contains(plain_spelling(lot.text())); });
   Period used = period_of(row["time"].text(), mark);
   if (row["start"].is_string()) used.add(period_of(row["start"].text(), mark));
-  // The mark lists the items that had no lot in the record. Such an item counts if it is affected
-  // and its life overlaps the record's time. An item that only a production order listed
-  // (`listed_by`) does not count if the job has recorded a lot for it.
+  // The mark lists the items that had no lot in the purged record. Such an item counts if its
+  // affected lots may have been in the plant at the record's time. An item that only a production
+  // order listed (`listed_by`) does not count if the job has recorded a lot for it.
   row["items"].items([&](Raw item) {
     const Period life = is_of_job ? life_at_line(item.text()) : life_of(item.text());
     is_named = is_named || (trace_.items.contains(item.text()) && life.meets(used) &&

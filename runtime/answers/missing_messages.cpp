@@ -93,8 +93,9 @@ std::vector<std::string> stopped_sources(const record::StateReader& view, WallTi
     const bool is_removed = health.kind.empty() && health.hosting.mistakes.empty();
     const auto source = record::find_value(view, integration::hub::paths,
                                            integration::path_key(name, integration::source_path));
-    // Skips a removed adapter that never had a source. Before release 0.8.0, the source's target
-    // was not stored, so adapters that were removed before then are skipped too.
+    // Skips a removed adapter that never received messages, and so has no stored `target` for its
+    // source. Releases before 0.8.0 did not store that field, so adapters that were removed before
+    // then are skipped too.
     if (is_removed && (!source || source->find("target") == nullptr)) continue;
     const bool lacks_lost_messages =
         integration::is_recovering(view, name) ||
@@ -114,8 +115,8 @@ bool may_write(const integration::Definitions* definitions, std::string_view ada
   const auto* definition =
       definitions == nullptr ? nullptr : integration::definition_named(*definitions, adapter);
   if (definition == nullptr) return true;
-  // An adapter that is defined without a source receives nothing. A dead letter with a type must be
-  // from an earlier definition, whose targets are unknown.
+  // An adapter that is defined without a source receives nothing. If its dead letter has a message
+  // type, it must be from an earlier definition, which may have written to any collection.
   if (!definition->source) return !type.empty();
   const auto& types = definition->source->types;
   return std::ranges::any_of(types, [&](const auto& one) {

@@ -33,8 +33,8 @@ struct Progress {
   // `is_known` is false if the progress cannot be determined. The other flags are true if any line
   // has a shipped quantity, has an open quantity, or is closed short.
   bool is_known = true, has_shipped = false, has_open = false, is_closed_short = false;
-  // Lines have different units, so the order's percentage is the mean of each line's shipped share.
-  // `shares` is the sum of these shares, and `due_lines` is their number.
+  // Lines have different units, so the order's percentage is the mean of the fraction shipped on
+  // each line. `shares` is the sum of these fractions, and `due_lines` is their number.
   double shares = 0, due_lines = 0;
   // The order's requested date, which applies to lines without their own date.
   std::string requested;
@@ -59,7 +59,8 @@ struct Progress {
   // Returns the name of the progress, such as "partial", for an order with this stored status.
   std::string name(const std::string& status) const;
   const std::string& due() const { return first_due.empty() ? requested : first_due; }
-  // An order with an open quantity never shows 100, even after rounding.
+  // Returns the percentage of the order that has been shipped. If any quantity is open, the result
+  // is below 100, even after rounding.
   long percent() const;
 };
 

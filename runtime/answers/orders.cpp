@@ -123,8 +123,8 @@ class Orders final : public Question {
   }
 
   // If the order is a copy that cannot be found through the index on `customer_reference`,
-  // remembers it in `copies_`. The searches for the ends of "copy_of" and "customer_reference"
-  // avoid parsing most orders.
+  // remembers it in `copies_`. To avoid parsing most orders, it first searches their text for the
+  // last letters of the field names "copy_of" and "customer_reference".
   void note_copy(std::string_view key, const record::Record& record) {
     const std::string_view stored = record.value.view();
     if (stored.find("y_of\"") == stored.npos &&
@@ -308,8 +308,8 @@ class Orders final : public Question {
     if (progress.is_known) {
       apply_responses(order, responses);
       // A `derived` order has line quantities that the hub computed earlier. They are cleared and
-      // computed again, unless the caller may not read the shipments. They are then the best
-      // evidence.
+      // computed again. If the caller may not read the shipments, the earlier quantities are kept
+      // as the best evidence.
       if (is_derived && links_.contains("shipments")) integration::forget_lines(order);
       integration::Uncounted uncounted;
       if (!progress.shipments.empty()) fill_lines(order, progress.shipments, *units_, uncounted);
@@ -508,7 +508,8 @@ class Orders final : public Question {
   bool finds_copies_ = false;  // True if `customer_reference` has an index.
   // Maps an original's key to its copy's key, for the copies that no index finds.
   std::unordered_map<std::string, std::string> copies_;
-  // The codes that make a dead letter relevant. If the set is empty, all dead letters are relevant.
+  // A dead letter is relevant to this query if it mentions one of these codes, such as an order
+  // number. If the set is empty, all dead letters are relevant.
   std::set<std::string> subjects_;
   std::map<std::string, Links> links_;  // One entry for each collection that the caller may read.
   // The keys of the orders for which the ERP counts less than was shipped. The map's key is a field

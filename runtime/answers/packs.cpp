@@ -94,7 +94,8 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
   // `stocked` only the arrivals that may still be in stock. Goods without a lot are assumed to
   // leave first in, first out, so only their newest arrivals remain.
   std::map<Decimal, WallTime> arrived, stocked;
-  // The sizes of the periods with outgoing moves, from the period being visited to the newest.
+  // The pack sizes that applied whenever goods were moved away, in the period being visited or
+  // later.
   std::set<Decimal> issued_later;
   bool is_doubtful = false;
   Decimal rest = stock_by_unit[unit];
@@ -122,9 +123,9 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
     if (stocked.empty() || rest > Decimal{}) stocked.emplace(size, period->first);
     if (lot.empty() || lot == "-") rest = rest.minus(period->second.arrived).value_or(rest);
   }
-  // Return the size that all arrivals share, or else the size that the remaining stock shares, or
-  // else no size. In the last case, the result is also doubtful if no arrival is known and goods
-  // were moved away under several sizes.
+  // If all boxes arrived with one pack size, return that size. Otherwise, return the size of the
+  // boxes still in stock, if they have only one. Failing that, return no size. That result is also
+  // doubtful if no arrival is known and goods were moved away under several sizes.
   if (arrived.size() == 1 && !stock_by_unit[unit].is_negative() &&
       (!is_repacked || arriving.size() == 1))
     return {arrived.begin()->second};

@@ -22,7 +22,8 @@ namespace mainstay::answers {
 class Packs {
  public:
   struct Size {
-    // The time whose factor applies. If it is unset, each move uses the factor of its own time.
+    // The pack size is the item's conversion factor at this time. If it is unset, each move uses
+    // the factor of its own time.
     std::optional<WallTime> at;
     // True if the size applies only to the remaining stock, because earlier boxes had other sizes.
     bool is_only_of_stock = false;
@@ -49,8 +50,9 @@ class Packs {
   };
   using Periods = std::map<WallTime, Flows>;
 
-  // Returns the factor periods up to `until` in which boxes arrived from outside, either into
-  // `lots` or into lots that were relabelled as them.
+  // Returns the periods up to `until` in which boxes arrived from outside the plant. Each period
+  // has one conversion factor. Arrivals count for `lots`, and for any lot that was relabelled as
+  // one of them.
   std::set<WallTime> arrivals_of(const std::string& item, std::set<std::string> lots,
                                  const std::string& unit, WallTime until) const;
 

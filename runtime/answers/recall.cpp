@@ -153,7 +153,8 @@ void Recall::balance(const std::string& lot) {
   }
   for (Flow& flow : book.returns) entries_.push_back({Kind::returned, &lot, &flow});
   for (Flow& flow : book.passed_on) {
-    flow.document = flow.order = "";  // These fields refer to the next customer.
+    // These two fields describe the delivery to the next customer.
+    flow.document = flow.order = "";
     entries_.push_back({Kind::passed_on, &lot, &flow});
   }
 }

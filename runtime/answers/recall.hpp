@@ -46,7 +46,8 @@ class Recall final : public LotTrace {
     std::size_t position = 0;  // For a shipment line, the order in which it was read.
   };
   struct Customer {
-    // The systems that hold its orders, and its names in them.
+    // The external systems that hold the customer's orders, and the customer's names in those
+    // systems.
     std::set<std::string> systems, names;
     std::set<std::string> shipments;
     std::map<std::pair<std::string, std::string>, Totals> totals;  // By item and unit.
@@ -100,7 +101,7 @@ class Recall final : public LotTrace {
   std::map<std::string, std::string>
       originals_;  // Maps a copy's system and shipment number to the original's shipment number.
   std::map<std::string, std::set<std::string>> without_lot_;  // Shipment numbers, by item.
-  // The position of each line, by shipment key and lot.
+  // The order in which the shipment lines were read (Entry::position), by shipment key and lot.
   std::multimap<std::string, std::size_t> positions_;
   std::set<std::string> copied_;  // The keys of the shipments that have a copy.
   std::vector<Entry> entries_;
@@ -115,7 +116,7 @@ class Recall final : public LotTrace {
   std::map<std::string, std::vector<const Flow*>> unknown_;
   // The parties that the shipments name for each flow in `unknown_`.
   std::map<const Flow*, Parties> of_shipments_;
-  // The customers of the orders, by number and key.
+  // The customer of each order, by order number and then by the order's record key.
   std::map<std::string, std::map<std::string, std::string>> of_orders_;
   // The numbers of the orders that were needed to find a customer.
   std::set<std::string> asked_orders_;

@@ -158,9 +158,10 @@ void Recall::take_possible_copy(const std::string& key) {
     const std::string lot = named_lot(text_of(line, "lot")), item = text_of(line, "item");
     const bool is_reached = trace().books.contains(lot);
     has_lot = has_lot || is_reached;
-    // If the two documents agree, the original accounts for every item whose lot it names. If they
-    // differ, it accounts only for its affected lots that have left. An item is also accounted for
-    // if the ledger shows its lot for this shipment.
+    // Decide whether the item is already counted, so that the copy's lines for it must be skipped.
+    // If the copy agrees with its original, the original's line only needs to name a lot. If they
+    // differ, that lot must be affected and must have left the plant. The item is also counted if
+    // the ledger shows its lot for this shipment.
     if ((agrees ? !lot.empty() : is_reached && has_left) ||
         !graph().shipped_with_lot(number, item).empty())
       counted.insert(item);

@@ -39,8 +39,9 @@ constexpr Gap unsearched{"unsearched",
 // The system prefixes of a collection are found by walking its keys, skipping all further keys of
 // each prefix found. This constant limits the number of keys visited.
 constexpr std::size_t walked_keys_max = 200'000;
-// After this many keys without a system prefix, the walk also skips number series. For example,
-// after M-17 it skips all keys that begin with M-1.
+// A walk over a collection's keys looks for system prefixes such as "erp/". After this many keys
+// without one, it also skips runs of similar keys. For example, after M-17 it skips all keys that
+// begin with M-1.
 constexpr std::size_t plain_keys_max = 1000;
 
 std::string folded_name(std::string_view name) {
@@ -136,8 +137,8 @@ class Search final : public Question {
   // scan finds the next item, and the second scan looks for the lot under it. Returns true when the
   // lot was found or no items remain.
   bool search_next_item() {
-    // Before the first item, stop unless the hits identify an order or a shipment. Without such a
-    // hit, all documents are scanned anyway, and that scan finds the lot.
+    // This search is needed only if the hits identify an order or a shipment. Otherwise, all
+    // documents are scanned anyway, and that scan finds the lot.
     if (last_item_.empty() && !(is_identified() && asker().may_see("stock_moves"))) return true;
     // A balance's key starts with the item and the lot, each followed by a zero byte. Appending
     // 0xff skips the remaining balances of the last item.
@@ -289,7 +290,8 @@ class Search final : public Question {
              (hit.match == Match::key &&
               (is_master_data(hit.collection) || hit.collection == "lot_status"));
     };
-    // If the text matched a whole key or value, it is not just the beginning of a purged key.
+    // If the search text matched a whole key or value, only a purged key that equals it matters.
+    // Otherwise, any purged key that begins with it does.
     const bool is_whole = !hits_.empty() && hits_.front().match <= Match::field;
     for (const auto& [collection, prefix] : prefixes_)
       if (is_whole)

@@ -85,8 +85,8 @@ void Stock::plan_dimensions() {
   set_columns(columns);
 }
 
-// Adds the ledger's current balances to the holdings. Returns true when all are added. A time
-// slice ends only between two items, so that goods that move meanwhile count exactly once.
+// Adds the ledger's current balances to the holdings. Returns true when all are added. A time slice
+// ends only between two items, so that goods that are moved between two slices count exactly once.
 bool Stock::sum_balances() {
   const std::string& wanted = dimensions_.front().wanted;
   const bool may_pause = dimensions_.front().name == "item";
@@ -129,8 +129,8 @@ void Stock::note_netted_locations() {
           query_.ledger);
 }
 
-// Returns the holding to which the position contributes, and creates it if necessary. Returns
-// null if the position is not part of the result. Also sets `item_` and `unit_`.
+// Returns the holding to which the balance with the key `position` contributes, and creates it if
+// necessary. Returns null if that balance is not part of the result. Also sets `item_` and `unit_`.
 Stock::Holding* Stock::holding_at(std::string_view position) {
   std::string location;
   group_.clear();
@@ -182,7 +182,8 @@ void Stock::apply_sizes(Holding& holding) {
     for (const auto& one : amounts)
       sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
     if (std::ranges::all_of(sums, [](const auto& one) { return one.second.is_zero(); })) continue;
-    // Skips a lot whose units cancel out, as when it was repacked and then issued in full.
+    // Skips a lot whose amounts in different units add up to zero, as when it was repacked and then
+    // issued in full.
     if (const auto left = units().total(holding.item, amounts, base);
         sums.size() > 1 && left && left->is_zero())
       continue;
@@ -198,8 +199,8 @@ void Stock::apply_sizes(Holding& holding) {
   }
 }
 
-// Adds a gap if the total depends on a factor that had already been replaced when the item's
-// first entry was committed. That factor may have been a mistake that was then corrected.
+// Adds a gap if the total depends on a conversion factor that had already been replaced when the
+// item's first entry was committed. That factor may have been a mistake that was then corrected.
 void Stock::check_factors(const Holding& holding, const std::string& unit, const Decimal& total) {
   integration::DatedAmounts corrected = holding.amounts;
   for (auto& one : corrected) one.at = std::max(one.at, first_commits_[holding.item]);
@@ -235,8 +236,8 @@ void Stock::convert(Holding& holding) {
 // `group` is the holding's key in `holdings_`.
 void Stock::add_to_rows(const std::string& group, Holding& holding) {
   if (query_.in_base_units || is_mixed(holding.amounts)) convert(holding);
-  // Missing opening stock or a negative quantity suggests that an undated entry belongs to the
-  // period.
+  // An undated entry that was committed after the cut-off may have happened before it. That is
+  // likely if the entry is opening stock, or if a quantity is negative without it.
   bool is_doubtful = holding.lacks_opening;
   for (const integration::DatedAmount& part : holding.amounts) {
     is_doubtful = is_doubtful || part.amount.is_negative();

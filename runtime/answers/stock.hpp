@@ -39,7 +39,7 @@ class Stock final : public Question {
   Stock(Asker who, StockQuery query, CutOff cut_off);
 
  private:
-  // A result row's dimension values, in the format of a position, and a quantity for that row.
+  // A result row's dimension values, each followed by a zero byte, and a quantity for that row.
   using Sum = std::pair<std::string, Decimal>;
   // One dimension of the ledger. `wanted` is the value that the query filters by, or "". `is_kept`
   // means that the dimension is a column of the result. `is_item` and `is_unit` are set only if
@@ -54,10 +54,11 @@ class Stock final : public Question {
     integration::DatedAmounts amounts;
     // True if the item's factors have changed, so that its amounts are kept per period.
     bool has_periods = false;
-    // With `has_periods`, the amounts by lot and by whether their location is outside the plant.
+    // The amounts by lot, and by whether their location is outside the plant. It is used only if
+    // `has_periods` is true.
     std::map<std::pair<std::string, bool>, integration::DatedAmounts> lots;
     std::string undated;  // An undated entry that was committed after the cut-off.
-    // True if that entry is opening stock.
+    // True if the entry in `undated` is opening stock, which the holding's amounts therefore lack.
     bool lacks_opening = false;
     // True if the holding has opening stock, or entries that no adapter posted.
     bool is_loaded = false;
@@ -70,7 +71,8 @@ class Stock final : public Question {
     record::Revision revision = 0;
     // True if an adapter posted the entry. Such entries have the field `data.origin`.
     bool is_from_hub = false;
-    // The net quantity of the entries dated before this one, and the ID of one of them to report.
+    // The net quantity of the entries dated before this opening stock, and the ID of one such entry
+    // to report.
     Decimal stock_before = {};
     std::string earlier_move = {};
   };

@@ -159,7 +159,9 @@ void Stock::sum_entry(std::string_view id, const record::Record& entry) {
                             : committed;
   if (original_) {
     const auto own = time_of_entry(id, Raw{original_->value.view()}["data"]);
-    // If the original has no time, its reversal must not count before the original's commit.
+    // A reversal without a time takes its original's time. If the original has no time and was
+    // committed after the cut-off, the reversal's own time is ignored too, so that the reversal
+    // does not count without its original.
     if (!time || (!own && posted >= cut_off_.until)) time = own;
   }
   if ((time ? cut_off_.moment_of(*time) : posted) >= cut_off_.until) {
@@ -216,9 +218,8 @@ void Stock::note_opening_times(std::string_view id, const record::Record& entry,
 // an opening stock on 1 March probably includes a receipt of 20 February, which would then count
 // twice.
 //
-// Of the entry and the opening stock, the one that was committed later decides. If an adapter
-// posted it (it has `data.origin`), nothing is reported, because a person has then decided to count
-// both.
+// An entry is not reported if an adapter posted whichever of the two was committed later (it has
+// `data.origin`). A person has then decided to count both.
 void Stock::plan_earlier_moves() {
   then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
     if (entry.revision > revision_) return;
@@ -257,8 +258,8 @@ void Stock::note_undated(std::string_view id) {
   target->lacks_opening = move_.field("data")["reason"].text() == "opening";
 }
 
-// Returns the position at one end of the current entry. Dimensions that the query ignores are
-// empty.
+// Returns the balance key for one end of the current entry. Dimensions that the query ignores are
+// empty in it.
 std::string_view Stock::position_at(std::string_view end) {
   position_.clear();
   for (const Dimension& one : dimensions_) {

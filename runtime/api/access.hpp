@@ -59,9 +59,9 @@ struct Principal {
 
   // Checks that the role is sufficient for the route, and sets `is_changing`. Errors: forbidden.
   Result<void> enter(const Access& access);
-  // Returns true if `calls` permits a request to this route for the actor kind, regardless of the
-  // role and the collections. An empty `kind` matches any kind. The route's handler checks the
-  // method.
+  // Returns true if the token's list of permitted actor methods (`calls`) allows a request to this
+  // route for the actor kind. The role and the collections are ignored. An empty `kind` matches any
+  // kind. The route's handler checks which actor method is called.
   bool enters_by_calls(const Access& access, std::string_view kind) const;
   bool has_call(const std::string& kind, const std::string& method) const;
   // Checks that the client has at least this role. Errors: forbidden, with a message that names the

@@ -180,8 +180,8 @@ record::Command forget_actor_shards(const record::StateReader& view,
     row.name = placement::shard_name(deletion.kind, shard);
     if (!deletion.is_standby) remove(placement::shared_pauses, "service/" + row.name);
     const placement::Placement before = placement::find_placement(view, tables, row.name);
-    // A shard needs no write if it has no node, unless the primary region must still clear its
-    // pause.
+    // A shard without a node needs no write. The exception is a paused shard in the primary region,
+    // whose pause must still be cleared.
     if (before.node == 0 && (!before.paused || deletion.is_standby)) continue;
     row.epoch = before.epoch + 1;
     row.releases = before.releases;

@@ -253,9 +253,9 @@ void store_actor_message(const CallPtr& call, const std::shared_ptr<const wire::
                                     });
 }
 
-// Sends the call to its shard's runner. For speed, the first attempt does not read the store. Only
-// if it finds no runner does the node read the reason, and then retry with `is_patient` set, which
-// waits for a runner.
+// Sends the call to its shard's runner. For speed, the first attempt does not read the store. If it
+// finds no runner, the node looks up the reason in the store. It then retries with `is_patient`
+// set, which waits for a runner.
 void route_actor_call(const CallPtr& call, const std::shared_ptr<const wire::ActorCall>& frame,
                       bool is_patient) {
   auto done = [call, frame, is_patient](wire::ActorReply reply) {

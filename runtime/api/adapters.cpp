@@ -288,7 +288,7 @@ void ask_command(const CallPtr& call) {
   const auto asked = [&]() -> Result<Asked> {
     TRY(has_plan ? check_query(call->request, {"dry_run"}) : check_query(call->request, {}));
     TRY(need_flows(call->principal, {hub::commands}));
-    // A dry run of a repair lists discrepancies, so it needs access to them.
+    // A dry run of a repair lists discrepancies, so the caller must be allowed to read them.
     TRY_ASSIGN(const bool is_plan, asks_for_plan(call->request));
     if (is_plan) TRY(need_flows(call->principal, {hub::discrepancies}));
     return asked_of(*call, wrong_at);

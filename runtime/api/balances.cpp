@@ -176,7 +176,7 @@ Result<Plan> plan_of(const LedgerDeclaration& ledger, const BalanceRequest& requ
   return plan;
 }
 
-// Returns the prefix of all positions that can match. It consists of the filter values for the
+// Returns the key prefix of all balances that can match. It consists of the filter values for the
 // leading dimensions.
 std::string prefix_of(const Plan& plan) {
   std::string prefix;
@@ -188,8 +188,8 @@ std::string prefix_of(const Plan& plan) {
   return prefix;
 }
 
-// Returns the group that the position belongs to, or nullopt if the position does not match the
-// filters.
+// Returns the group of the balance with the key `position`, or nullopt if the balance does not
+// match the filters.
 std::optional<std::string> group_of(const Plan& plan, std::string_view position) {
   std::string group;
   for (const Plan::Dimension& dimension : plan.dimensions) {
@@ -216,8 +216,8 @@ void append_group(std::string& out, const Plan& plan, std::string_view group, co
          "\",\"revision\":" + std::to_string(sum.revision) + "}";
 }
 
-// Returns the balance's unit of measure if the unit is a dimension that the result does not keep,
-// and otherwise "". Only then can a total mix units, such as boxes and pieces.
+// Returns the balance's unit of measure, or "" unless the result sums over the unit dimension. Only
+// such a result can mix units, such as boxes and pieces, in one total.
 std::string_view unit_of(const Plan& plan, std::string_view position) {
   for (const Plan::Dimension& dimension : plan.dimensions) {
     const std::size_t end = position.find('\0');
@@ -240,15 +240,16 @@ Result<void> add(GroupTotal& sum, const Balance& balance, std::string_view unit,
   return {};
 }
 
-// Returns the first `count` values of a position, or all of them if it has fewer.
+// Returns the first `count` dimension values of a balance's key, or all of them if it has fewer.
 std::string_view leading_values(std::string_view position, std::size_t count) {
   std::size_t size = 0;
   while (count != 0 && size < position.size()) count -= position[size++] == '\0' ? 1 : 0;
   return position.substr(0, size);
 }
 
-// Returns true if the cursor can come from this query. A cursor from a different grouping would
-// start in the middle of a total. A cursor beyond the filtered range would give an empty last page.
+// Returns true if this query could have produced the cursor. A cursor from a different grouping
+// would start in the middle of a total. A cursor beyond the filtered range would give an empty last
+// page.
 bool is_own_cursor(const Plan& plan, std::string_view cursor) {
   if (!cursor.ends_with('\0') ||
       static_cast<std::size_t>(std::count(cursor.begin(), cursor.end(), '\0')) != plan.kept)
@@ -319,7 +320,8 @@ class OrderedGroups {
 Result<std::string> ordered_page(const record::StateReader& view, const BalanceRequest& request,
                                  const Plan& plan, Page& page, bool& mixes_units) {
   OrderedGroups groups{plan, page, mixes_units};
-  // No value contains the byte 0xff, so this key sorts after every position of the cursor's group.
+  // No dimension value contains the byte 0xff, so this key sorts after the keys of all balances in
+  // the cursor's group.
   const std::string after = request.after.empty() ? "" : request.after + '\xff';
   view.scan_balances(request.collection, prefix_of(plan), after,
                      [&](std::string_view position, const Balance& balance) {

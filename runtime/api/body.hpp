@@ -81,7 +81,7 @@ Result<void> check_no_members(const http::Request& request, std::string& wrong_a
 
 }  // namespace mainstay::api
 
-// Released names that remain for compatibility.
+// Aliases for names that earlier releases published. They remain for compatibility.
 namespace mainstay::api {
 using Place = BodyLocation;
 }  // namespace mainstay::api

@@ -27,8 +27,9 @@ using http::Response;
 // An idle stream sends a heartbeat at this interval. A waiting reader also checks this often that
 // its node is still up to date.
 constexpr Millis heartbeat{5000};
-// If the feed's filter discarded all recent changes, the next read waits for this time or for this
-// many revisions, instead of running for every change.
+// If the feed's filter discarded all recent changes, the feed is not read again for every change.
+// The next read waits until `feed_poll_interval` has passed or `feed_poll_revisions` more revisions
+// exist.
 constexpr Millis feed_poll_interval{20};
 constexpr record::Revision feed_poll_revisions = 64;
 

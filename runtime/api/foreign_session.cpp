@@ -12,8 +12,8 @@ namespace {
 // have been merged here. last_restore() returns the start of a revision's range.
 bool is_of_peer(const record::Pairing& pairing, record::Revision own, record::Revision token) {
   if (!pairing.is_paired()) return false;
-  // Before the first merge, the peer's range is unknown. The peer has joined by a restore, so its
-  // revisions are higher than this region's.
+  // Before the first merge, the range of the peer's revision numbers is unknown. The peer has
+  // joined by a restore, which moves it to a higher range than this region's.
   if (pairing.position == 0) return token > own;
   return record::last_restore(token) == record::last_restore(pairing.position);
 }

@@ -55,8 +55,8 @@ Millis clock_as_written(const TimeParts& time) {
   return time.unix_time() + time.offset;
 }
 
-// Returns the common prefix of all index keys for times in this second. Zero seconds are left out,
-// because a stored time may omit them.
+// Returns the common prefix of all index keys for times in this second. If the seconds are 00, they
+// are left out, because a stored time may omit them.
 std::string key_of_clock(Millis clock) {
   const auto day = std::chrono::floor<std::chrono::days>(clock);
   const std::chrono::year_month_day date{std::chrono::sys_days{day}};
@@ -101,7 +101,8 @@ bool has_undated_text(const SeekIndex& seek) {
     // After the tag byte, an ISO date has four digits and a '-'.
     if (key.size() < 6 || key[5] != '-' || !all_digits(key.substr(1, 4))) return true;
     // Three more samples look for a month without the leading zero, as in 2026-9-5. Such a date
-    // sorts directly after the year followed by one of these prefixes.
+    // sorts directly after "2026-", "2026-1" or "2026-2", where 2026 stands for the current key's
+    // year.
     for (const char* month : {"-", "-1", "-2"})
       if (const std::string one = seek(key.substr(0, 5) + month);
           !one.empty() && text::is_local_date(std::string_view{one}.substr(1)))
@@ -236,8 +237,8 @@ std::string IndexBound::blank_warning(const SeekIndex& seek) const {
 
 // Warns if stored times near the bound are compared with it as text, and the result may be wrong.
 // It samples the index at several distances from the bound, because another zone shifts the text by
-// some hours. The warning is a "mismatch" only if the bound has a zone and all samples lack one, or
-// the reverse. A plain date among the samples also makes it a "doubt".
+// some hours. The warning is a "mismatch" if the bound has a zone and all samples lack one, or the
+// reverse. Otherwise, or if any sample is a plain date, it is a "doubt".
 std::string IndexBound::time_warning(const SeekIndex& seek, bool is_upper) const {
   if (!time_) return {};
   const TimeParts& bound = *time_;

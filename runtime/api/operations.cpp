@@ -134,7 +134,8 @@ std::optional<record::Operation> operation_for_caller(const Principal& principal
   if (row && !row->outcome.refused && !is_foreign) return row;
   // Case 2: a call to an actor.
   if (auto called = find_call_of(principal, view, id)) return called;
-  // Case 3: a rejection or a fence without a limit. A missing row also ends here.
+  // Case 3: a rejection, or a fence that is not limited to some collections. If there is no row,
+  // this returns nullopt.
   if (!row || !(is_foreign || record::is_limited_fence(*row))) return row;
   // Cases 4 and 5: the row is a fence that is limited to some collections, or another client's
   // write. If the fences on this key cover the caller's whole scope, the key is reported as fenced.
@@ -248,9 +249,9 @@ void fence_operation(const CallPtr& call) {
   }();
   if (!checked) return call->refuse(checked.error());
   const bool has_scopes = call->backend().cluster().cluster_version >= record::fence_marks_version;
-  // Older cluster versions cannot limit a fence to the caller's collections and actor methods. They
-  // require the role writer, because a token that may only call actors could otherwise cancel any
-  // write.
+  // Older cluster versions cannot limit a fence to the caller's collections and actor methods. With
+  // those versions, a fence requires the role writer. Otherwise, a token that may only call actors
+  // could cancel any write.
   if (!has_scopes && !call->principal.need(Role::writer))
     return call->refuse({Errc::conflict,
                          "fencing a call requires cluster version 5. Retry the call with the same "

@@ -21,7 +21,8 @@ bool needs_preflight(const http::Request& request) {
 bool is_cross_origin_change(const http::Request& request) {
   if (request.method == http::Method::get || request.method == http::Method::head) return false;
   if (bearer_of(request)) return false;
-  // A request in the mode "cors" that needs a preflight was either same-origin or approved.
+  // A browser sends a "cors" request that needs a preflight only if it is same-origin or its
+  // preflight was approved.
   if (request.headers.find("Sec-Fetch-Mode") == "cors" && needs_preflight(request)) return false;
   // The value "none" means that the user started the request, for example from a bookmark.
   if (const auto site = request.headers.find("Sec-Fetch-Site"))

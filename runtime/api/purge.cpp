@@ -224,8 +224,9 @@ Result<void> serve_purge(const CallPtr& call, Members& members) {
     return fail(Errc::precondition_failed,
                 "nothing was purged, because the records differ from those that were archived. "
                 "Read and archive the page again");
-  // A request with the digest `archived` commits the page. A request without it only returns the
-  // records. It also declares the collection for the marks of purged records, if that is missing.
+  // If the request has `archived`, the digest of the records that the client has archived, the page
+  // is purged. Otherwise, the request only returns the records, and declares the collection for the
+  // marks of purged records if it is missing.
   const Value response = purge_page_value(page, !archived);
   if (archived)
     commit_page(call, std::move(page.command), response, "purge records", target);
@@ -312,10 +313,10 @@ Result<void> serve_erase(const CallPtr& call, Members& members) {
   }
   integration::ErasePage page =
       integration::plan_erase(*view, wanted, after, ends_history && !is_dry_run);
-  // `is_local` is true if this is a standby region and the page changes at most its audit log. A
-  // standby may not normally remove data, but each region has its own audit log, so such a page is
-  // allowed. It is false if the whole search is a single page without changes, so that a standby
-  // rejects that request as usual.
+  // `is_local` is true if this is a standby region and the page changes nothing but its audit log.
+  // A standby may not normally remove data, but each region has its own audit log, so such a page
+  // is allowed. `is_local` is false if the whole search is a single page without changes, so that a
+  // standby rejects that request as usual.
   const auto is_audit = [](const record::Action& action) {
     return action.collection == record::system_collection::audit;
   };

@@ -18,9 +18,9 @@ void add_actor_deletion_routes(Routes& routes);
 void commit_page(const CallPtr& call, record::Command command, const json::Value& page,
                  const char* what, const std::string& target);
 
-// Adds warnings for a change to `release`, if that release does not know about purged records or
-// shrunk outbound operations and the cluster may have some. A shrunk operation has lost its
-// document.
+// Adds warnings for a change to `release`, if that release does not know about purged data and the
+// cluster may have some. That means purged records, and outbound operations whose document was
+// removed ("shrunk").
 void warn_about_removed_data(const record::StateReader& view, const std::string& release,
                              std::vector<cluster::CodedText>& warnings);
 

@@ -254,8 +254,8 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
   // A count pages through the records like a list, with an empty object for each match.
   // answer_whole_list() then adds up the items of all pages.
   Page page{"records", list.only_count ? page_scanned_max : list.limit};
-  // The size of the records that were read but are not in the response. It also ends the page,
-  // which bounds the work of a count or a selective filter.
+  // The size of the records that were read but are not in the response. The page also ends if this
+  // grows too large, which bounds the work of a count or a selective filter.
   std::size_t unlisted_bytes = 0;
   std::string next, warning;
   // Adds a live record to the page if it passes the filter. A "doubtful" record differs from the

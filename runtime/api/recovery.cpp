@@ -51,7 +51,8 @@ Value service_recovery_value(const record::StateReader& view, const backups::Sav
 http::Response recovery_response(const record::StateReader& view, const Context& context,
                                  ReadLevel level, std::optional<WallTime> now) {
   const ClusterView cluster = context.backend.cluster();
-  // The cluster's overall exposure is that of its best backup service.
+  // The cluster's overall exposure, which is the data that a disaster would lose, is that of its
+  // best backup service.
   backups::Exposure best = backups::exposure_of({}, now);
   json::Array listed;
   for (const auto& [name, service] : services_in(view, freshness_of(context, level))) {

@@ -75,8 +75,8 @@ Result<Write> retention_write_of(const Call& call, const RetentionChange& change
                             "and run `mainstay upgrade finalize`",
                             version));
   const std::uint64_t before = retention_hours_in(*view);
-  // A retry needs no `accept_loss` to shorten the window, because it only returns the outcome of
-  // its first attempt.
+  // Shortening the retention window requires `accept_loss`. A retry is exempt, because it only
+  // returns the outcome of its first attempt.
   const bool is_retry = record::find_outcome(*view, change.operation).has_value();
   if (change.hours < before && !change.accept_loss && !is_retry)
     return fail(

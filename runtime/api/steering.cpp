@@ -118,8 +118,8 @@ Result<std::string> placed_name_of(const http::Request& request, const Tables& t
 Result<void> check_placed(const record::StateReader& view, const Tables& tables,
                           const std::string& name) {
   const placement::Placement placed = placement::find_placement(view, tables, name);
-  // forget_write() leaves a placement with an epoch but no node. Such a row does not prove that the
-  // adapter or service exists, unless a restore has paused it or it belongs to a shard.
+  // forget_write() leaves a placement row with an epoch but no node. Such a row counts as
+  // forgotten, unless a restore has paused it or it belongs to a shard.
   const bool is_forgotten = placed.node == 0 && placed.epoch != 0 &&
                             placed.paused_by != placement::by_restore &&
                             placement::definition_name(name) == name;

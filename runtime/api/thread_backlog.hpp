@@ -19,7 +19,7 @@ class ThreadBacklog {
   // single stall therefore rejects no request.
   bool is_excess(MonotonicTime queued, MonotonicTime now) {
     if (now - queued <= wait_max) return false;
-    // A series begins anew if no request has been late for a while.
+    // A new series of late requests begins if no request has been late for a while.
     if (queued - last_late_ > 3 * wait_max) late_since_ = now;
     last_late_ = now;
     return queued - late_since_ > tolerated_for;

@@ -52,8 +52,8 @@ std::string objection_to_restore(const record::StateReader& view, const std::str
   const std::string actor = kind + "/" + key;
   const auto declared =
       view.find_record(record::system_collection::collections, mail::collection_of(kind));
-  // The actor is deleted, and its kind's mail collection was removed or created again after
-  // `target`.
+  // Object to the restore if the actor is deleted, and the collection with its kind's messages and
+  // timers was removed or created again after `target`.
   if (current->tombstone && declared &&
       (declared->tombstone ? declared->revision : declared->created_revision) > target)
     return "the actor " + actor +

@@ -112,8 +112,8 @@ Value release_comparison_value(const upgrade::Plan& plan, const upgrade::Facts& 
   const auto ratio = [](bool is_known, double times) {
     return is_known ? Value::number(fmt::format("{:.2f}", times)) : Value{};
   };
-  // The verdicts from `as_good` on come with latency ratios. The exception is a memory leak that
-  // was detected before the latency was measured. Both ratios are then exactly 1.
+  // `as_good` and the later values of Verdict come with latency ratios. The exception is a memory
+  // leak that was detected before the latency was measured. Both ratios are then exactly 1.
   const bool has_latency = judgement.verdict >= Verdict::as_good &&
                            (judgement.verdict != Verdict::leaking || judgement.reads != 1);
   return Value::object(
@@ -276,7 +276,7 @@ void warn_about_new_settings(const Context& context, const std::string& release,
 }
 
 // Warns about the production lots whose status "hold" or "rejected" was not calculated by the hub.
-// Releases before 0.8.0 lift such a block when the lot has a passed quality test.
+// Releases before 0.8.0 unblock such a lot if it has passed a quality test.
 void warn_about_held_lots(const Call& call, const record::StateReader& view,
                           const std::string& release, PlannedChange& planned) {
   if (!upgrade::is_older(release, "0.8.0")) return;
@@ -410,10 +410,10 @@ void begin_upgrade(const CallPtr& call) {
       });
 }
 
-// Checks that the other region allows the cluster version to which finalizing would raise this
-// cluster. The check runs in advance, because finalizing makes a rollback impossible. That version
-// is the highest that any node reports, because an unreachable node reports none but runs the same
-// release as the others.
+// Finalizing raises the cluster version. This checks beforehand that the other region allows the
+// new version, because finalizing makes a rollback impossible. The new version is taken as the
+// highest that any node reports, because an unreachable node reports none but runs the same release
+// as the others.
 Result<void> check_peer_allows_finalizing(const Call& call, const record::StateReader& view) {
   const ClusterView cluster = call.backend().cluster();
   record::ClusterVersion newest = 0;

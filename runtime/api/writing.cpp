@@ -32,8 +32,8 @@ std::string holder_for(const record::StateReader* view, const record::Command& c
   if (!pairing.is_paired()) return {};
   const std::string& collection = command.actions[outcome->position].collection;
   const record::RegionNumber holder = record::home_of(record::read_homes(*view), collection).holder;
-  // This region holds the home, but the other region has been unreachable and may have taken it
-  // over. The holder is then unknown.
+  // This region is the collection's home, but the other region has been unreachable and may have
+  // taken over. The region that may write is then unknown.
   if (holder == pairing.self && pairing.is_peer_silent(view->counters().stamp.millis)) return {};
   return pairing.name_of(holder);
 }

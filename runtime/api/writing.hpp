@@ -75,7 +75,7 @@ bool reject_if_overloaded(const Call& call);
 
 }  // namespace mainstay::api
 
-// Released names that remain for compatibility.
+// Aliases for names that earlier releases published. They remain for compatibility.
 namespace mainstay::api {
 inline constexpr auto& look_for_repetitions = check_for_duplicates;
 }  // namespace mainstay::api

@@ -33,8 +33,8 @@ Result<void> add_end_of_log(Storage& storage, ClusterSeen& seen) {
 }
 
 // Returns true if the timestamps suggest that `later` started after `earlier` had stopped. Release
-// 0.6.0 records no position for its restores, so only this rule can decide whether they succeed
-// their ancestor.
+// 0.6.0 does not record the log position of a restore. For a cluster that it restored, only this
+// rule can decide whether that cluster is its ancestor's successor.
 bool began_after(const ClusterSeen& later, const ClusterSeen& earlier) {
   if (!later.has_backup) return later.last_activity > earlier.last_activity;
   // The times in backup names are rounded down to whole seconds.
@@ -67,14 +67,15 @@ bool ClusterSeen::descends_from(ClusterId other) const {
 }
 
 bool ClusterSeen::succeeds(const ClusterSeen& other) const {
-  // If `other` has recorded this cluster or one of its ancestors as a copy, this is a copy too.
+  // If `other` has recorded this cluster or one of its ancestors as a copy, this cluster is a copy
+  // and not a successor.
   const auto is_origin = [this](ClusterId copy) { return copy == cluster || descends_from(copy); };
   if (is_retired || end == 0 || !descends_from(other.cluster)) return false;
   if (other.is_retired) return true;
   if (std::ranges::any_of(other.copies, is_origin)) return false;
-  // `other` has taken user writes since the restore, and was still active more than two hours after
-  // this cluster's last activity. Even an idle cluster archives every hour, so this cluster has
-  // stopped while `other` kept running.
+  // This cluster is no successor if `other` has taken user writes since the restore, and was still
+  // active more than two hours after this cluster's last activity. Even an idle cluster archives
+  // every hour, so this cluster must have stopped while `other` kept running.
   if (wrote_since_restore(other, ancestry) &&
       other.last_activity > last_activity + std::chrono::hours{2})
     return false;

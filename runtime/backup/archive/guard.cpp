@@ -67,9 +67,9 @@ Result<void> Guard::inspect(Storage& storage) {
     return shared_with_copy(storage,
                             "another cluster with the same ID has claimed it for its own backups");
   if (has_claim()) is_incumbent_ = true;
-  // A challenge comes from a copy that was cloned from this cluster. The copy may therefore know
-  // this instance's token, and would mistake this instance's next claim for its own. That claim
-  // therefore gets a different token.
+  // A copy that was cloned from this cluster has claimed the repository (`is_challenged_`). The
+  // copy may know this instance's token, and would mistake this instance's next claim for its own.
+  // That claim therefore gets a different token.
   if (is_challenged_ && mine_ && mine_->writer == parts_.token)
     parts_.token = hex_of(xxh3_128(parts_.token + last_->writer));
   remember_token();

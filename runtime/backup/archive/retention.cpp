@@ -44,8 +44,8 @@ bool is_continued_by_log(const SetName& set, const std::vector<SegmentName>& seg
   return !is_doubtful;
 }
 
-// Returns true if a wrong clock may have given the backup too early a time. The sign is that a
-// backup with an earlier log entry is dated within the window.
+// Returns true if a wrong clock may have given the backup too early a time. That is assumed if a
+// backup with an earlier log entry is dated within the retention window, from `begin` to `now`.
 bool is_backdated(const SetName& set, const Archive& archive, WallTime begin, WallTime now) {
   return std::any_of(archive.sets.begin(), archive.sets.end(), [&](const SetName& other) {
     return other.entry < set.entry && other.taken_at > begin && other.taken_at <= now;
@@ -186,9 +186,9 @@ Result<void> add_tree(Storage& storage, const std::string& folder,
   return {};
 }
 
-// Returns true if a current cluster that takes the place of `former` has an intact backup from
-// before `begin`. Unless `former` is retired, that cluster must have inherited all of its writes. A
-// succession that only timestamps suggest does not justify a deletion.
+// Returns true if a current cluster has replaced `former` and has an intact backup from before
+// `begin`. Unless `former` is retired, that cluster must have been restored with all of its writes.
+// Timestamps that merely suggest a replacement do not justify deleting `former`.
 Result<bool> has_heir_since(Storage& storage, const Clusters& all, const ClusterSeen& former,
                             WallTime begin) {
   for (const ClusterSeen& heir : all) {
@@ -227,8 +227,8 @@ Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chron
   std::vector<SegmentName> segments = archive.segments;
   sort(segments);
   const consensus::Index base_entry = base == nullptr ? 0 : base->entry;
-  // `enough` is the smallest list of segments that covers the log after the base. Any other segment
-  // can go if it ends before the base, or is more than a day old.
+  // `enough` is the smallest list of segments that covers the log after the base backup. Any other
+  // segment can be deleted if it ends before that backup, or is more than a day old.
   const std::vector<SegmentName> enough = fewest(segments, base_entry, UINT64_MAX);
   // Both lists are sorted, so one pass compares them.
   auto next = enough.begin();

@@ -33,8 +33,9 @@ namespace {
 // cluster's commits. One is not enough, because the mark is stored in a segment's receipt, and a
 // crashed writer may have left its last segment without one.
 constexpr std::size_t marks_compared_max = 3;
-// A fresh, empty cluster that has taken the place of another one in the repository reports that for
-// this long after its first backup. By then, users would have noticed that their data is missing.
+// If a fresh, empty cluster has taken the place of another one in the repository, it reports this
+// problem for this long after its first backup. By then, users would have noticed that their data
+// is missing.
 constexpr std::chrono::days displaced_notice_max{7};
 
 // Returns the clusters that this cluster may have displaced by accident. If all nodes start without
@@ -119,10 +120,10 @@ Result<RepositorySession::Seen> RepositorySession::inspect() {
   return seen;
 }
 
-// Reads the marks of the last segments that this session did not write, for check_content().
-// Checking only the newest segment is not enough. A host that is resumed from a memory snapshot
-// keeps its claim and its term, and soon writes the newest segment itself, which hides the foreign
-// ones.
+// Reads the marks (commit fingerprints) of the last segments that this session did not write, for
+// check_content(). Checking only the newest segment is not enough. A host that is resumed from a
+// memory snapshot keeps its claim and its term, and soon writes the newest segment itself. The
+// other cluster's segments would then go unnoticed.
 Result<void> RepositorySession::read_marks(const std::optional<SegmentName>& head) {
   std::vector<SegmentName> added;
   for (const SegmentName& segment : unchecked_)
@@ -195,8 +196,9 @@ Result<Index> RepositorySession::check_history() {
   TRY_ASSIGN(const auto view, node_.records().read());
   const record::Counters counters = view->state().counters();
   const Index applied = counters.applied_index;
-  // If a copy of the cluster has claimed the repository, its log may look like this cluster's. The
-  // limit is then the last entry that this instance has archived.
+  // `limit` is the last entry that a segment of this cluster can contain. If a copy of the cluster
+  // has claimed the repository, the copy's log may look like this cluster's. The limit is then the
+  // last entry that this instance has archived.
   const Index limit = guard_->is_challenged() ? guard_->remembered().head : applied;
   const Archive listed{{}, std::exchange(unchecked_, {})};
   if (const auto fork = find_fork(listed); fork && !MUTANT(line_not_compared))

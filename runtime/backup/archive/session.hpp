@@ -60,8 +60,8 @@ class RepositorySession {
     Next next = Next::promise;
     Archiver::Saved saved = {};
   };
-  // Archives the next part of the log. REQUIRES: a read point was requested after `inspect()`
-  // returned, and the node has reached it. Errors: conflict, if the repository holds the log of
+  // Archives the next part of the log. REQUIRES: after `inspect()` returned, the caller has
+  // completed a linearizable read barrier. Errors: conflict, if the repository holds the log of
   // another cluster, and the errors of Storage.
   Result<Step> save();
 

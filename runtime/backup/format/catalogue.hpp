@@ -107,7 +107,7 @@ Result<std::optional<consensus::Index>> read_fork(Storage& storage, ClusterId cl
 // Records that another cluster with this ID was denied the use of the repository. That cluster had
 // archived its log up to `entry`.
 Result<void> write_refusal(Storage& storage, ClusterId cluster, consensus::Index entry);
-// Returns the highest entry that write_refusal() has recorded.
+// Returns the highest entry that write_refusal() has recorded, or nullopt.
 Result<std::optional<consensus::Index>> read_refusal(Storage& storage, ClusterId cluster);
 
 // A position in the history of one cluster.

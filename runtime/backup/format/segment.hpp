@@ -92,7 +92,7 @@ Result<std::vector<SegmentName>> list_segments(Storage& storage, ClusterId clust
                                                SegmentSizes* sizes = nullptr);
 // Returns the segments of all days.
 Result<std::vector<SegmentName>> list_segments(Storage& storage, ClusterId cluster);
-// Returns the segment with the last entry, after which an archiver continues.
+// Returns the segment that holds the newest archived entry. An archiver continues after it.
 Result<std::optional<SegmentName>> newest_segment(Storage& storage, ClusterId cluster);
 
 }  // namespace mainstay::backup

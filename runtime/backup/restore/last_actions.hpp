@@ -24,7 +24,7 @@ struct DefinedNames {
 // (runtime/integration/hub/verification.hpp).
 std::vector<record::Action> rest_everything(const record::StateReader& view, DefinedNames defined);
 // Like rest_everything(), but for a restore plan of format 1, which must behave as in release
-// 0.6.0. It skips the adapters if no adapter ever ran, and likewise the services.
+// 0.6.0. It pauses no adapters if no adapter has ever run, and no services if no service has.
 std::vector<record::Action> rest_known_kinds(const record::StateReader& view, DefinedNames defined);
 
 // Returns the actions that record the origin of the restored data in the state row of each backup

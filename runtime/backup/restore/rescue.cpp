@@ -38,7 +38,8 @@ std::vector<Landmark> landmarks_of(const Archive& history) {
   consensus::Index log_end = 0;
   for (const SegmentName& segment : history.segments) {
     // An archiver that starts from a backup uses the backup's time as a lower bound for the times
-    // in segment names. A segment with such a time is not exact.
+    // in segment names. If a segment's time equals a backup's, it may therefore not be the time of
+    // a write, and counts as not exact.
     const bool is_exact = std::ranges::count(history.sets, segment.end.at, &SetName::taken_at) == 0;
     landmarks.push_back({segment.end, is_exact});
     log_end = std::max(log_end, segment.end.entry);
@@ -69,7 +70,8 @@ Result<Continuity::Kind> compare_at(const Landmark& landmark, bool time_is_uniqu
   using Kind = Continuity::Kind;
   const LogPoint& point = landmark.point;
   // The disk has not reached the landmark's term, so it ends with entries that a later leader has
-  // replaced. A restore ignores such a rescue, and therefore loses nothing through it.
+  // replaced. A restore ignores a backup of such a disk, so that backup cannot cause a loss of
+  // data.
   if (disk.counters.applied_term < point.term) return Kind::proven;
   TRY_ASSIGN(const auto logged, disk.find_entry(point.entry));
   if (logged && logged->term != point.term) return Kind::diverged;
@@ -79,15 +81,16 @@ Result<Continuity::Kind> compare_at(const Landmark& landmark, bool time_is_uniqu
   const store::LoggedEntry entry = logged.value_or(store::LoggedEntry{});
   const WallTime written{Millis{static_cast<Millis::rep>(entry.write_millis)}};
   if (logged && written == point.at) return Kind::proven;
-  // The node has itself archived this entry in the repository, so the repository's entry is its
-  // own.
+  // The node that owns the disk has itself archived this entry, so the repository's entry matches
+  // the disk's.
   if (disk.archived >= point.entry) return Kind::proven;
   // An inexact landmark has the time of a backup, not of a write. That is only an upper bound for
   // the time of the last write, and cannot prove a divergence.
   if (!landmark.is_exact)
     return entry.write_term == point.term && written <= landmark.latest_write() ? Kind::proven
                                                                                 : Kind::unproven;
-  // Either the disk has a later write at this entry, or it has no write as late as the landmark's.
+  // The histories differ if the disk's last write up to this entry is later than the landmark's
+  // time, or if even its newest write is earlier than that time.
   if (written > point.at || last_write_of(disk.counters) < point.at) return Kind::diverged;
   // The disk's log no longer shows the write. The remaining evidence is a commit with the same
   // time.

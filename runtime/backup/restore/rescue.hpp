@@ -33,7 +33,7 @@ struct RescuedDisk {
 
 struct Continuity {
   enum class Kind : std::uint8_t {
-    proven,    // A restore loses nothing through this rescue.
+    proven,    // A restore loses no data because this backup of the disk exists.
     diverged,  // The disk's entries differ from the repository's.
     unproven,  // The disk no longer has anything that could be compared.
   };

@@ -45,8 +45,8 @@ class LateArrivals {
   // Counts the writes in the page that the restored state lacks, although they were made by the
   // time of the restore point.
   void add_page(const record::Page& page) {
-    // Skips a page of another pairing, and a page that would leave a gap after the received
-    // revisions.
+    // Skips a page (a batch of the other region's commits) if it belongs to another pairing of
+    // regions, or if it would leave a gap after the revisions received so far.
     if (page.pairing != pairing_.id || page.after > pairing_.position) return;
     for (const record::PageCommit& commit : page.commits) {
       // The restore excludes the write with the key `operation_` on purpose. That write and all
@@ -75,9 +75,9 @@ class LateArrivals {
   // missing.
   void report(UndoneLog& log) const {
     if (!pairing_.is_paired()) return;
-    // `usual_lag` is how far the received writes of the other region may lag without a notice. A
-    // primary normally lags a little. On a standby any lag is reported, because the other region
-    // makes most of the writes.
+    // `usual_lag` is how far this region may lag behind the other region's writes before that is
+    // reported. A primary normally lags a little. On a standby any lag is reported, because the
+    // other region makes most of the writes.
     const std::uint64_t usual_lag = is_standby_ ? 0 : pairing_.times.lease_ms;
     if (count_ != 0)
       (was_delayed_ ? log.peer_loss : log.peer_notice) = fmt::format(
@@ -165,8 +165,9 @@ UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, 
   if (const auto ended = read(cluster, restored.counters().applied_index, last); !ended)
     log.error = ended.error();
   for (const ClusterSeen& later : successors) {
-    // A successor may have been a test with its own external systems. Where its log replaces an
-    // operation that was already listed, that operation is marked as disputed.
+    // A cluster that was restored from this one may have been a test with its own external systems.
+    // If its log changes an outbound operation that is already listed, that operation is marked as
+    // disputed.
     const auto earlier = log.operations;
     if (const auto ended = read(later.cluster, std::nullopt, later.end); !ended)
       log.error = ended.error();

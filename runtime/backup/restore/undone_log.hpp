@@ -26,7 +26,8 @@ struct UndoneLog {
   // and the restore then lacks that write. The next two messages describe such writes, and are
   // empty if there are none.
   std::string peer_loss;  // Set if an outage had delayed the writes.
-  // Set if the writes were only in transit, or the log does not show them.
+  // Set if the missing writes were merely in transit at the restore point, or if the log does not
+  // show whether any are missing.
   std::string peer_notice;
   std::optional<Error> error;  // If set, the other fields are incomplete for this reason.
 };
