@@ -19,7 +19,8 @@ constexpr Millis tick{20};
 // member off at its next connection, and a wrong incarnation would cut it off at once.
 Result<void> check_running_member(const consensus::Member& wanted, const consensus::Member& stored,
                                   const consensus::Member& running) {
-  // The running node has another data directory than the member, so it is a replacement.
+  // The running node has a different data directory than the stored member. It is therefore a
+  // replacement for that member, and the request is allowed.
   if (running.incarnation != stored.incarnation) return {};
   if (wanted.incarnation && wanted.incarnation != running.incarnation)
     return fail(Errc::conflict,
@@ -111,8 +112,8 @@ void Admin::add_member(RunAdminRequest& request) {
     if (const auto running = running_.find(wanted.id); running != running_.end())
       if (const auto good = check_running_member(wanted, *stored, running->second); !good)
         return request.done(Failure{good.error()});
-    // The default success message says that the node is a learner, which would be wrong for a voter
-    // that only gets other addresses.
+    // The default success message says that the node is a learner. That would be wrong if the
+    // request only changes the addresses of an existing voter.
     const bool keeps_incarnation = !wanted.incarnation || wanted.incarnation == stored->incarnation;
     if (keeps_incarnation && stored->role == consensus::MemberRole::voter)
       success = fmt::format(

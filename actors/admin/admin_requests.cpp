@@ -30,8 +30,8 @@ bool AdminRequests::is_temporary_rejection(const wire::AdminReply& reply, Waitin
     return false;
   const MonotonicTime since = waiting.conflict_since.value_or(now);
   waiting.conflict_since = since;
-  // Close to the deadline, the conflict is returned, so that the caller does not get a mere
-  // timeout.
+  // A conflict is not retried close to the deadline, so that the caller receives the conflict error
+  // instead of a timeout.
   return now - since < conflict_retried_for && now + conflict_retried_for < waiting.deadline;
 }
 

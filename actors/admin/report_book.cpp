@@ -25,8 +25,8 @@ void ReportBook::add(NodeId node, cluster::NodeReport report, MonotonicTime now)
   // be recent.
   if (!recent.empty() && now - recent.back().received > cluster::report_age_max) recent.clear();
   recent.push_back({now, std::make_shared<const cluster::NodeReport>(std::move(report))});
-  // Drops old reports. The oldest report kept is the newest that is at least
-  // `report_comparison_span` old, so that the latest report can be compared with it.
+  // Drops old reports. Among the reports that are at least `report_comparison_span` old, only the
+  // newest is kept, so that the latest report can be compared with it.
   const auto is_earlier = [now](const Entry& entry) {
     return now - entry.received >= cluster::report_comparison_span;
   };

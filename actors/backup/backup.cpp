@@ -179,8 +179,9 @@ void Backup::on_written(const service::Submitted& written) {
 std::shared_ptr<backup::Guard> Backup::make_guard() {
   backup::Guard::Parts parts;
   parts.cluster = cluster_;
-  // A restored cluster descends from other clusters, its ancestors. "inherited" is the position up
-  // to which each was restored, and "offered" is where its archive ended at that time.
+  // A restored cluster descends from other clusters, its ancestors. For each ancestor, "inherited"
+  // is the log position up to which its data was restored. "offered" is where the ancestor's
+  // archived log ended at the time of that restore.
   parts.ancestors = backup::ancestry_in(*service::must(self_.view()), cluster_);
   report_.set("ancestors", ids_value(parts.ancestors.clusters));
   if (!parts.ancestors.inherited.empty())
@@ -190,13 +191,15 @@ std::shared_ptr<backup::Guard> Backup::make_guard() {
   parts.service = self_.service();
   parts.token = hex_of({self_.random().next(), self_.random().next()});
   parts.recipients = backup::recipient_names(recipients_);
-  // The stored catalogue may describe another repository, because an older release keeps these
-  // fields when the setting changes.
+  // The report's field "catalogue" holds stored facts about the repository. It may describe an
+  // earlier repository, because an older release keeps it and "archived_entry" when the repository
+  // setting changes.
   if (const Value* known = report_.find("catalogue");
       known != nullptr && text_of(*known, "location") != name_of(settings_.storage))
     for (const char* outdated : {"catalogue", "archived_entry"}) report_.set(outdated, {});
-  // Without a catalogue, the report comes from an older release. It then has only the field
-  // "entry", which may be later than the last entry in an archived file.
+  // A report without the field "catalogue" comes from an older release. Such a report has no
+  // "archived_entry" either, so "entry" is used. That value may be later than the last log entry in
+  // an archived file.
   const Value* catalogue = report_.find("catalogue");
   parts.remembered = backup::Remembered::of(
       catalogue, report_.number(catalogue != nullptr ? "archived_entry" : "entry"));
@@ -345,7 +348,8 @@ Result<void> Backup::check_other_services(const backup::ClaimsByService& claims)
   for (const auto& [service, claim] : claims) {
     TRY_ASSIGN(const auto view, self_.view());
     const auto row = record::find_value(*view, backups::states, service);
-    // Only a claim whose token is in that service's own report counts.
+    // A claim marks the repository as used by a service instance, and holds that instance's random
+    // ID (`writer`). Ignore the claim unless the service's own report lists this ID.
     const auto writers = backup::Remembered::of(row ? row->find("catalogue") : nullptr, 0).writers;
     if (std::find(writers.begin(), writers.end(), claim.writer) == writers.end() ||
         MUTANT(other_service_ignored))
@@ -452,11 +456,13 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
     loss = "the end of the archived log is missing";
   if (loss.empty() && seen.sets.empty() && promised_until()) loss = "all backups are missing";
   if (gap) show_gap(gap->until.entry + 1, gap->next - 1);
-  // The promise is the reported time up to which the cluster can be restored, and the base is the
-  // backup from which a restore starts. The promise is withdrawn if there is no base and files are
-  // lost or use other keys. A missing base alone is not enough, because the promise may rest on
-  // backups of an older release. If files are lost but a base remains, the promise ends at the
-  // first gap or at the end of the archived log.
+  // The promise is the reported time up to which the cluster can be restored. The base is the
+  // backup from which a restore starts.
+  //
+  // Without a base, the promise is withdrawn if files are lost or are encrypted with other keys. A
+  // missing base alone does not withdraw it, because it may rest on backups of an older release. If
+  // files are lost but a base remains, the promise ends at the first gap or at the end of the
+  // archived log.
   if (!base_ && (!loss.empty() || seen.base.has_other_keys))
     limit_promise(std::nullopt);
   else if (!loss.empty())
@@ -473,7 +479,8 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
 void Backup::report_restorable(const backup::Archiver::Saved& saved) {
   clear_error(log_trouble_);
   saved_ = saved.revision;
-  // The last backup's revision is unknown, so count from the current revision.
+  // If the last backup's revision (`in_set_`) is unknown, the commits since that backup are counted
+  // from the revision that has just been archived.
   if (in_set_ == 0) in_set_ = saved_;
   // No restorable time can be reported without a backup to start from (the base), or until the
   // archived log has reached that backup.
@@ -548,8 +555,8 @@ void Backup::watch_threads(MonotonicTime now) {
   const bool log_hangs = log_watch_.waiting(now) >= log_call_max;
   const bool set_hangs = set_watch_.waiting(now) >= set_call_max;
   const bool hangs = (log_hangs || set_hangs) && !MUTANT(hang_not_seen);
-  // `hang_.text` is non-empty while a hang is reported. Nothing is to be done if a hang is already
-  // reported, or if there is no hang and none is reported.
+  // `hang_.text` is non-empty while a hang is reported. Return if the report already matches
+  // `hangs`.
   if (hangs != hang_.text.empty()) return;
   hang_ = {};
   if (hangs) {

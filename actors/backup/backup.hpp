@@ -119,7 +119,8 @@ class Backup {
   void accept_new_repository();
   // Opens the repository and creates `session_`.
   Result<void> connect();
-  // The three steps of the archiving cycle. save() uploads the log.
+  // These three functions are the steps of the archiving cycle. They scan the repository, wait for
+  // a read barrier, and upload the log (save()).
   void inspect_repository();
   void start_read_barrier();
   void save();
@@ -151,7 +152,8 @@ class Backup {
   void note_sets(const std::vector<backup::SetName>& sets);
   // Checks that the scan lists `new_set_`, and responds to the request for that backup.
   void check_new_set(const backup::RepositorySession::Seen& seen);
-  // Returns the operator's backup request, unless it already has a response.
+  // Returns the operator's backup request. Returns nothing if there is none, or if the report
+  // already shows a state for it.
   std::optional<cluster::backups::Request> request() const;
   // These two write the state of an operator's request into the report. answer_new_set() does so
   // for the request that led to `new_set_`.
@@ -186,8 +188,8 @@ class Backup {
   std::shared_ptr<backup::Guard> guard_;
   std::shared_ptr<backup::RepositorySession> session_;
   // The start of the last repository scan (`inspection_began_`), the time of the next scan
-  // (`inspect_again_`), the start of the last read barrier (`asked_`), and the earliest time to use
-  // the repository again after a claim (`save_again_`).
+  // (`inspect_again_`), and the start of the last read barrier (`asked_`). After this instance has
+  // claimed the repository (marked it as its own), archiving pauses until `save_again_`.
   MonotonicTime inspection_began_{}, inspect_again_{}, asked_{}, save_again_{};
   // A scan, a read barrier or an archiving step is in progress.
   bool log_busy_ = false;
@@ -215,7 +217,9 @@ class Backup {
   // `new_set_` is a finished backup that no repository scan has confirmed yet. `checked_set_` is
   // its value when the current scan began.
   std::optional<backup::SetName> new_set_, checked_set_;
-  Order new_set_order_;  // The order for `new_set_`. Its request gets a response after the scan.
+  // The order that produced `new_set_`. If an operator requested that backup, the request gets its
+  // response after the next repository scan.
+  Order new_set_order_;
   // The backup whose absence from the repository is the error in `set_trouble_`.
   std::optional<backup::SetName> unlisted_set_;
   Due full_due_, increment_due_;

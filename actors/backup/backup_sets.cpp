@@ -58,8 +58,8 @@ bool Backup::has_base() const {
 void Backup::check_new_set(const backup::RepositorySession::Seen& seen) {
   const auto made = std::exchange(new_set_, std::nullopt);
   checked_set_.reset();
-  // The repository's listing may show a backup only after a delay. An earlier "missing" error is
-  // then cleared.
+  // The repository may list a backup only after a delay. Once it lists the backup that was reported
+  // as missing, or a later one, that error is cleared.
   if (unlisted_set_ && base_ && base_->entry >= unlisted_set_->entry) {
     unlisted_set_.reset();
     clear_error(set_trouble_);
@@ -149,7 +149,8 @@ std::optional<Backup::Order> Backup::next_order() {
   // Two backups of the same data in the same second would have the same name.
   const bool is_too_soon =
       base_ && base_->taken_at == std::chrono::floor<std::chrono::seconds>(self_.wall());
-  // The two versions differ while the node converts its records to another format.
+  // The record store's version and its newest row version differ while the node converts its
+  // records to another format. No backup starts during that conversion.
   const bool is_ready = is_log_current_ && !new_set_ && !is_too_soon &&
                         records.version() == records.newest_row_version();
   if (const auto asked = request()) {
@@ -233,7 +234,8 @@ void Backup::on_made(const SetMade& made) {
   // backup.
   if (!manifest.full) tracked_ = backup::TrackedBackup{manifest, std::move(tracker)};
   const MonotonicTime now = kit::now_of(self_);
-  // Limits unscheduled backups to about a twentieth of the time.
+  // Delays the next unscheduled backup by 20 times this backup's duration, so that such backups run
+  // for only about a twentieth of the time.
   set_again_ = now + 20 * (now - order.began_at);
   in_set_ = manifest.counters.revision;
   report_set(*made.made, std::chrono::duration<double>(now - order.began_at).count());

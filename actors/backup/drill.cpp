@@ -43,8 +43,8 @@ constexpr Millis schedule_poll_interval{5'000};
 constexpr Millis again_min{60'000}, again_max{3'600'000};
 // A repository call that takes longer counts as hanging.
 constexpr Millis drill_call_max{600'000};
-// A drill fails if the repository lacks writes older than this. The longest allowed `log_every` is
-// ten minutes.
+// A drill fails if a write that is older than this is missing from the repository. For comparison,
+// the longest allowed archiving interval (`log_every`) is ten minutes.
 constexpr std::chrono::minutes unarchived_max{15};
 // For this long after the service starts, an outdated repository only postpones the drill. After a
 // stop of the cluster, the backup service needs a moment to catch up.

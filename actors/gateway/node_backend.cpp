@@ -319,8 +319,8 @@ void NodeBackend::administer(api::AdminCommand command, MonotonicTime deadline,
                              std::function<void(Result<std::string>)> done) {
   if (auto allowed = may_serve(); !allowed) return done(Failure{std::move(allowed).error()});
   if (command.kind == api::AdminCommand::Kind::set_version) {
-    // If the cluster already has the requested version, the request succeeds here. It must not be
-    // forwarded, because the checks below pass without checking anything in that case.
+    // If the cluster already has the requested version, the request succeeds here. The checks below
+    // skip an unchanged version, so a request that was forwarded to the leader would be unchecked.
     if (command.version == parts_.storage->version)
       return done(fmt::format("the cluster has version {}", command.version));
     if (auto allowed = check_stored_settings(command.version); !allowed)

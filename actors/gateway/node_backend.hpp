@@ -45,7 +45,7 @@ struct NodeState {
   // cluster. This message names the nodes that are still missing. It is "" if this node is not
   // waiting.
   replica::Published<std::string> restore_wait;
-  // Why the last snapshot did not fit on the disk, or "".
+  // Why the last snapshot did not fit on the disk, or "" if there is no such problem.
   replica::Published<std::string> snapshot_problem;
 };
 

@@ -63,7 +63,7 @@ class NetworkLoop final : public caf::io::network::multiplexer {
   bool run_jobs();
 
   std::unique_ptr<boost::asio::io_context> context_;
-  const std::size_t messages_max_;  // The most messages that an actor handles before it yields.
+  const std::size_t messages_max_;  // An actor yields after it has handled this many messages.
   std::vector<caf::resumable*> running_;
   std::vector<std::function<void()>> at_end_;
 

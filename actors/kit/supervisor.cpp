@@ -168,8 +168,8 @@ void Supervisor::on_life(const LifeTick& asked, bool answers) {
   if (child.late && !was_late)
     log_warn(spec_.name, "{} is not responding", spec_.children[asked.child].name);
   child.answered = child.answered || answers;
-  // The next probe follows after a tenth of the timeout, but after 1 s at least and 10 s at most.
-  // After a timeout, it follows after 1 s.
+  // After a response, the pause before the next probe is a tenth of `answers_within`, clamped to
+  // between 1 s and 10 s. After a timeout, the pause is 1 s.
   const Millis pause = answers ? spec_.children[asked.child].answers_within / 10 : ask_every;
   delayed_send(this, std::clamp(pause, ask_every, 10 * ask_every), asked);
 }

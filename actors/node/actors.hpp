@@ -40,7 +40,7 @@ namespace mainstay::node {
 
 struct Node::Impl {
   Impl(caf::actor_system& actor_system, NodeParts node_parts);
-  // Sets the ports.
+  // Sets the callbacks (ports) through which the actors send messages to each other.
   void wire_up();
   void make_backend();
 

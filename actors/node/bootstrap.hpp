@@ -80,7 +80,8 @@ class Bootstrap final : public caf::event_based_actor {
 
   // Runs at startup. Resumes the stored cluster, or forms a cluster if this is the only node.
   void begin();
-  // Stores the cluster ID and the membership, and lets the replica start. `how` is for the log.
+  // Stores the cluster ID and the membership, and lets the replica start. `how` says how the node
+  // came to belong to the cluster, and is logged.
   void become_formed(ClusterId cluster, const consensus::Membership& initial, const char* how);
   // Reads the initial membership from the log into `offer_`.
   void remember_offer();

@@ -127,7 +127,8 @@ void Bootstrap::form_restored(const consensus::Membership& founders) {
   start_restored("all nodes have restored the same data");
 }
 
-// Ends the wait and lets the Raft replica start. `how` is the reason for the log.
+// Ends the wait for the other restored nodes and lets the Raft replica start. `how` explains why
+// the wait has ended, and is logged.
 void Bootstrap::start_restored(const char* how) {
   restored_.reset();
   if (ports_->show_restore_wait) ports_->show_restore_wait("");

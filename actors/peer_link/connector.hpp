@@ -47,7 +47,7 @@ struct ConnectorEvents {
 struct ConnectorLimits {
   // The time for the TCP connect and the TLS handshake together, for each address.
   Millis handshake_ms{3'000};
-  // The most unfinished inbound handshakes. Beyond this number, the oldest is dropped.
+  // The maximum number of unfinished inbound handshakes. Beyond this number, the oldest is dropped.
   std::size_t handshakes_max = 64;
 };
 

@@ -119,12 +119,13 @@ PeerUp Links::up_event(const Link& link) const {
 
 // --- incoming frames ---
 
-// Handles an incoming parcel. It updates the flow control, and then decodes and dispatches the
-// frame, if there is one.
+// Handles an incoming parcel, which is an optional frame plus a flow-control trailer. It updates
+// the flow control, and then decodes and dispatches the frame, if there is one.
 void Links::on_wire_frame(kit::WireFrame& wire_frame) {
   auto parcel = open_parcel(std::move(wire_frame.blob));
   Link* link = parcel ? find_token(parcel->token) : nullptr;
-  // The parcel belongs to a closed connection, or its token is forged.
+  // The frame's token matches no open connection. Either that connection has closed, or the token
+  // is forged.
   if (link == nullptr) return;
   // The peer has acknowledged this many bytes, which allows this node to send more.
   link->flow.taken(parcel->received);
@@ -224,8 +225,8 @@ void Links::on_clock_report(Link& link, const wire::ClockReport& report) {
 }
 
 // Sends the peer's estimated time to the actor that has just subscribed to clock reports. That
-// actor cannot wait for the next report, because the first write after a start needs the peers'
-// clocks to determine its timestamp.
+// actor must not be left waiting for the next report, because the first write after a start needs
+// the peers' clocks to determine its timestamp.
 void Links::repeat_clock(const Link& link) {
   if (!link.clock.is_known()) return;
   pass_clock_on(link, {options_.wall_millis() + static_cast<std::uint64_t>(link.clock.millis())});

@@ -27,8 +27,8 @@ constexpr Millis isolation_silent_for{1'000};
 // Handles an operator's request. It forwards the request to the connected nodes of the zone, and
 // isolates this node too if it is in that zone.
 void Links::on_isolate_zone(const IsolateZone& request) {
-  // A request for zero seconds is not forwarded, because release 0.6 would treat it as the start of
-  // a drill.
+  // Zero seconds asks this node to end its isolation early. Such a request is not forwarded,
+  // because release 0.6 would treat it as the start of a drill.
   if (request.seconds == 0) {
     // The isolation ends after `isolation_silent_for` instead of at once. The links have dropped
     // frames, so they must not resume before isolate()'s timer has closed their connections.

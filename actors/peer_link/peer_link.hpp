@@ -57,7 +57,7 @@ struct LinksConfig {
   Millis backoff_ms_min{50};
   Millis backoff_ms_max{2'000};
   ConnectorLimits connector;
-  // The most bytes that may be sent to a peer without being acknowledged.
+  // The maximum number of bytes that may be sent to a peer without being acknowledged.
   std::size_t credit_bytes = limits::link_output_bytes_max / 4 * 3;
   std::size_t frame_bytes_max = limits::frame_bytes_max;
   // Called once, on any thread, if the BASP broker dies. The node can then no longer reach its

@@ -23,7 +23,8 @@ class RoundTrip {
     if (echoed == 0) return;
     samples_[count_++ % samples_.size()] = now > echoed ? now - echoed : 1;
   }
-  // Returns the echo for this node's next report.
+  // Returns the echo for this node's next report, which is the peer's last reported time plus the
+  // time that has passed since that report arrived. Returns 0 before the peer's first report.
   std::uint64_t echo(std::uint64_t now) const {
     return peer_sent_ == 0 ? 0 : peer_sent_ + (now - received_at_);
   }

@@ -18,7 +18,8 @@ namespace mainstay::peer_link {
 
 namespace {
 
-// The most bytes to read from one connection before yielding to other connections and actors.
+// The maximum number of bytes to read from one connection before yielding to other connections and
+// actors.
 constexpr std::size_t received_bytes_max = 256 * limits::kib;
 
 // Runs on the network thread. Each pending socket operation holds a reference that keeps the scribe

@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::size_t waiting_bytes_max = 32 * limits::mib;
 constexpr std::size_t link_bytes_max = 4 * limits::mib;
-// The most in-flight calls to one remote shard. This also limits the replies, whose size is not
-// known in advance.
+// The maximum number of in-flight calls to one remote shard. This also limits the replies, whose
+// size is not known in advance.
 constexpr std::size_t shard_calls_max = 64;
 constexpr Millis owners_age_max{20};
 constexpr Millis resend_after{1'000};

@@ -36,7 +36,7 @@ struct Definition {
   std::string name;
   std::string kind;
   std::string library;  // Empty if the kind is built in.
-  // True for placement = "each".
+  // True if the service runs on every node, which the setting placement = "each" selects.
   bool everywhere = false;
   kit::RestartBudget restarts{5, Millis{60'000}};
   Millis answers_within{10'000};
@@ -81,7 +81,7 @@ Result<Definition> parse_definition(const std::string& name, const json::Value& 
 
 }  // namespace mainstay::service_host
 
-// Released names that remain for compatibility.
+// These aliases keep the names that earlier releases used, for compatibility.
 namespace mainstay::service_host {
 using LookAtDefinitions = DefinitionsProvider;
 }  // namespace mainstay::service_host

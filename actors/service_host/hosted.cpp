@@ -253,8 +253,9 @@ void Hosted::on_failure() {
   if (!instance_->check_open()) return;
   const std::string error = kit::text_of(fail_state_);
   bool is_exempt_from_budget = false;
-  // An open batch has not been reported to the Follower yet. For a closed batch, finish() has
-  // already reported the failure and stored the Follower's decision in `will_return`.
+  // If the batch is still open, the service has not called finish(), so the failure is reported to
+  // the Follower here. Otherwise finish() has already reported it, and has stored the Follower's
+  // decision in `will_return`.
   if (batch_ && batch_->is_received)
     is_exempt_from_budget =
         !batch_->met_outage &&
@@ -400,9 +401,9 @@ void Hosted::follow(std::vector<std::string> collections) {
 void Hosted::schedule_follow() {
   if (follower_->pause() != Millis{0}) return delayed_send(this, follower_->pause(), FollowTick{});
   if (follower_->seen() == 0) return send(this, FollowTick{});
-  // The wait is for a revision above seen() - 1. The revision seen() already exists, so the wait
-  // normally ends at once. On a busy node that is rate-limiting its change feeds, it delays the
-  // next check.
+  // This call only applies the node's rate limit for change feeds. It waits for the revision
+  // seen(), which already exists, so it normally ends at once. On a busy node, the rate limit
+  // delays the next FollowTick.
   parts_.cluster->wait_revision(
       follower_->seen() - 1, parts_.clock->monotonic() + again_after,
       [self = caf::actor_cast<caf::actor_addr>(this)](const Result<record::Revision>&) {

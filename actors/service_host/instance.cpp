@@ -42,7 +42,8 @@ caf::behavior run_callbacks(caf::event_based_actor* self) {
 // calling `done`.
 template <class Answer>
 void reject_call(const Instance::Done<Answer>& done, const Error& error) {
-  // `rejecting` stays unexpired for as long as `until_return` lives, which is while `done` runs.
+  // `rejecting` detects a nested call. It points to `until_return`, which exists only while `done`
+  // runs.
   thread_local std::weak_ptr<bool> rejecting;
   if (!rejecting.expired()) return;
   const auto until_return = std::make_shared<bool>();

@@ -38,7 +38,7 @@ class Instance;
 // successor then resends the command under the derived key, so that its own fence is checked. All
 // instances derive the same keys, so the command still takes effect at most once.
 std::string next_operation_id(const std::string& refused);
-// The most derived keys that are tried for one command.
+// At most this many derived idempotency keys are tried for one command.
 inline constexpr int derived_ids_max = 1'000;
 
 // The host's handle to the successive instances of a service within one epoch, which is one

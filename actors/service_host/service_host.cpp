@@ -48,8 +48,9 @@ constexpr Millis stop_max{1'500};
 constexpr Millis close_after{5'000};
 // The leader has this time to move a hung service before it starts again on the same node.
 constexpr Millis move_wait{2'000};
-// Replaces the default `answers_within` in hang detection, because that default says nothing about
-// how long the service's handlers take. A silent service is first replaced after twice this time.
+// Hang detection uses this value for a service that does not set `answers_within`. The setting's
+// default is unsuitable, because it says nothing about how long the service's handlers take. A
+// silent service is first replaced after twice this time.
 constexpr Millis assumed_answers_within{5 * 60'000};
 // Each hung instance keeps its thread, so a node replaces a service only this many times.
 constexpr std::ptrdiff_t hung_instances_max = 2;
@@ -208,8 +209,8 @@ Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
     next_check_ = parts_.clock->monotonic() + check_at_least_every;
     role_ = placement::region_role(*view);
     may_act_ = placement::may_act(*view, parts_.clock->wall());
-    // Quarantines needs a view with all writes from before this process. The commits in
-    // declare_collections() ensure that.
+    // quarantines_.update() needs a view that includes every write committed before this process
+    // started. The commits in declare_collections() ensure that.
     writes = quarantines_.update(*view, defined_names());
     note_progress();
     show_node(*view, standing, writes);
@@ -223,7 +224,8 @@ Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
     }
   }
   for (Start& one : starts) {
-    // If its preparatory command (`first`) changes its assignment, a service starts one tick later.
+    // The command `first` is committed before the service starts. If that command changes the
+    // service's placement row, the start waits for the next tick.
     const bool keeps_placement =
         std::ranges::count(one.first.actions, std::string_view{parts_.tables.placed},
                            &record::Action::collection) == 0;

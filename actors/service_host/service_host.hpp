@@ -262,7 +262,8 @@ class ServiceHost final : public caf::event_based_actor {
   // changes whenever another region becomes the primary.
   record::Version term_of(const Service& service) const;
   // Returns whether an instance with this epoch is still stopping and could still write. A service
-  // that runs on every node has no epoch, so its old instance can write until it has been closed.
+  // that runs on every node has no epoch, so its old instance can write until the host closes that
+  // instance's access to the cluster.
   bool is_ending(const Service& service, std::uint64_t epoch) const;
   void start(const Start& what);
   void stop(const std::string& service);

@@ -28,8 +28,8 @@ struct ServiceEpoch {
   // Set when the node stops, so that waits end early.
   std::shared_ptr<const std::atomic<bool>> stopping;
   sys::SuspectPtr suspect = nullptr;  // Attributes a crash on the service's threads to the service.
-  // A number that changes whenever another region becomes the primary, or 0 if the service's writes
-  // do not depend on it.
+  // The primary region's term, a number that changes whenever another region becomes the primary.
+  // It is 0 if the service's writes do not check the term.
   record::Version term = 0;
   // Null if no host tracks the service's instances.
   std::shared_ptr<Instances> instances = nullptr;
@@ -144,12 +144,12 @@ MAINSTAY_MESSAGE(services, mainstay::service_host::StopDeadline)
 MAINSTAY_END_MESSAGES(services)
 MAINSTAY_OWN_MESSAGE(mainstay::service_host::CheckSoon)
 
-// Released names that remain for compatibility.
+// These aliases keep the names that earlier releases used, for compatibility.
 namespace mainstay::service_host {
 using Tenure = ServiceEpoch;
 }  // namespace mainstay::service_host
 
-// Released names that remain for compatibility.
+// These aliases keep the names that earlier releases used, for compatibility.
 namespace mainstay::service_host {
 using LookAtServices = ServicesProvider;
 using LookSoon = CheckSoon;

@@ -70,15 +70,15 @@ void ServiceHost::place(const record::StateReader& view, const cluster::Standing
   // even under a new leader, and their moves are committed first and together.
   const std::set<std::string> cut_off = links_.steer(input, now);
   const bool is_new = is_new_leader();
-  // `steady` lists the nodes that have been alive for long enough to take services from a less
-  // preferred node.
+  // `steady` lists the nodes that have been alive for long enough that a service may move to them
+  // from a node that the service prefers less.
   if (!is_new) input.steady = steadiness_.update(input, now, parts_.failback_delay);
   record::Command urgent;
   for (placement::Placement& row : placement::plan(input)) {
     if (is_new && !cut_off.contains(row.name)) continue;
     const bool is_adapter = std::string_view{tables.placed} == placement::adapters.placed;
-    // After a restore that has not been resumed yet, an adapter that is placed for the first time
-    // is paused instead.
+    // If the cluster was restored and has not been resumed yet, an adapter that has never been
+    // assigned to a node is paused instead of assigned.
     if (auto pause = is_adapter ? backup::rest_new_adapter(view, row.name) : std::nullopt) {
       writes.push_back(*std::move(pause));
       continue;

@@ -213,8 +213,9 @@ Value LowStock::proposal_for(const record::StateReader& view, const std::string&
         amounts[unit] = amounts[unit].plus(amount).value_or(amount);
   const Shortage found = shortage_of(view, item, std::move(amounts), *minimum);
   const bool was_unknown = json::text_of(known, "state") == "unknown";
-  // Nothing is written if the stock suffices, or if the stored proposal already says "unknown" and
-  // still would. A stored "unknown" is closed once the stock clearly suffices.
+  // Nothing is written if the stored proposal's state is "unknown" and the result is still
+  // uncertain. If the stock suffices, a write is needed only to close a proposal in the state
+  // "unknown".
   if (found.state == (was_unknown ? "unknown" : "")) return {};
   Value proposal =
       Value::object({{"item", Value::string(item)},

@@ -15,7 +15,8 @@ namespace levels = cluster::service_levels;
 
 constexpr Millis ask_every{1'000};
 constexpr Millis answer_within{1'000};  // A slower response counts as unavailable.
-// A longer gap between probes ends the span, because availability during the gap is unknown.
+// A longer gap between probes ends the current period of recorded availability (the span), because
+// availability during the gap is unknown.
 constexpr Millis silence_max{2'500};
 constexpr std::size_t file_bytes_max = 200;
 

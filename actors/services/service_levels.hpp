@@ -33,7 +33,8 @@ class ServiceLevels {
   // A file with a copy of `served_`, for use after a restart. It is more recent than the record in
   // the cluster.
   sys::File file_;
-  // The span that ends at the last successful probe.
+  // The current period of uninterrupted availability (a span). It ends at the last successful
+  // probe.
   std::optional<cluster::service_levels::Span> served_;
   bool goes_on_ = false;  // True if the last probe succeeded in time, so that the span continues.
   std::optional<WallTime> asked_;  // The start time of the pending probe, if there is one.

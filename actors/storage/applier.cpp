@@ -207,8 +207,8 @@ void Applier::on_sync_tick() {
 
 void Applier::maintain_log() {
   // The cluster version selects the data format, and is lowered before a downgrade. An older
-  // release cannot start while the log holds an entry that changes the version and that it cannot
-  // read. serve_older_releases() has that part of the log discarded if the stored rows allow a
+  // release cannot start while the log holds a version-change entry that it cannot read.
+  // serve_older_releases() causes that part of the log to be discarded if the stored rows allow a
   // downgrade:
   //
   //   is_older      The rows are in a format older than this release's newest. Version 1 always

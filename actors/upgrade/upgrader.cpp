@@ -202,8 +202,8 @@ void Upgrader::follow_plan(const upgrade::Plan& plan, const upgrade::Choice& cho
   if (!plan.is_open() && !on_trial) return;
   if (release == self_.release) {
     // Make the running release permanent, which ends its trial. This is due when the plan has
-    // ended. It is also due if the release on trial is the plan's source, because the next plan has
-    // then begun before this node saw the end of the previous plan.
+    // ended. It is also due if this plan upgrades from the release that is still on trial here. In
+    // that case, this node has missed the end of the previous plan.
     if (!plan.is_open() || (on_trial && release == plan.from))
       succeeded_or_log(parts_.installation->choose(release));
     return;
@@ -365,8 +365,8 @@ Result<void> Upgrader::publish_status(const std::optional<upgrade::Plan>& plan) 
   self_.stored = parts_.backend->cluster().cluster_version_stored;
   const auto point = parts_.storage->upgrade_ahead ? parts_.storage->rollback_point.load()
                                                    : storage::RollbackPoint::ready;
-  // `preparing` reports that the snapshot for a rollback is still being made. The problem of
-  // missing disk space is set and cleared without overwriting any other problem.
+  // `preparing` reports that the snapshot for a rollback is still being made. A lack of disk space
+  // for that snapshot is reported in `problem`, unless `problem` already holds another problem.
   self_.preparing = point == storage::RollbackPoint::missing;
   if (self_.problem.empty() || self_.problem == no_space_for_snapshot)
     self_.problem = point == storage::RollbackPoint::no_space ? no_space_for_snapshot : "";
@@ -419,7 +419,8 @@ upgrade::Facts Upgrader::facts() {
     if (silence > lost_after) facts.lost.push_back(member.id.value);
   }
   for (const upgrade::Host& host : facts.hosts) {
-    // A node counts as unready only if it responds and has not been ready for a long time.
+    // A node is listed as unready if it responds but has been failing its readiness checks for a
+    // long time. A silent node is not listed.
     const bool excused = host.ready_since != 0 ||
                          std::count(facts.silent.begin(), facts.silent.end(), host.node) > 0;
     if (excused || !ready_seen_.contains(host.node)) ready_seen_[host.node] = now;

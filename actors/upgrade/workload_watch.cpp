@@ -90,9 +90,10 @@ std::map<std::string, Workload> workloads_under(const std::string& release,
     for (const auto& [name, health] : placement::health_of(view, *tables, nodes_of_other_release)) {
       auto one = workload_of(health);
       if (!one || (health.hosts.empty() && release == plan.from)) continue;
-      // An adapter's heartbeats (`flows`) refine its state. Release 0.6 reports no state for an
-      // adapter, which then appears to be starting, so that state is refined too under the old
-      // release. A known `delay` means that all parts of the adapter have sent a heartbeat.
+      // An adapter's heartbeats (`flows`) can override its reported state, for example to show a
+      // stall. Release 0.6 reports no state for an adapter, which then appears to be starting.
+      // Under the old release, the heartbeats therefore override that state too. A `delay` is
+      // present only once all parts of the adapter have sent a heartbeat.
       const bool is_up = one->state == Workload::State::working ||
                          (one->state == Workload::State::starting && release == plan.from);
       if (const auto flow = flows.find(name);

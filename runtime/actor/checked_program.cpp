@@ -308,10 +308,10 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
   if (stop.stop_requested()) return;
   const bool has_copy = !next.content.cannot_start;
   if (has_copy) next.content.hash = next.launch.hash;
-  // Decide whether the running worker must restart from the copy. If only one file has changed,
-  // that file caused the failure, and the worker has already loaded its old version and can
-  // continue. If more files or the data have changed, the worker could still load them, so it is
-  // restarted once.
+  // Decide whether the running worker must restart from the copy of the last passed version. If
+  // only one file has changed, that file caused the failure. The worker has already loaded its old
+  // version and can continue. If more files or the data have changed, the worker could later load a
+  // changed file, so it is restarted once.
   if (has_copy && (has_new_data || changed_files(accepted_, seen_).size() > 1) &&
       !std::exchange(has_switched_to_copy_, true))
     ++next.launch.serial;

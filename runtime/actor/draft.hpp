@@ -175,7 +175,7 @@ class Draft {
   std::vector<record::BalanceCheck> minimums_;
   std::map<Name, Read> guard_rows_;
   std::map<Name, Write> writes_;  // The last value of each record.
-  // The net change of each ledger position.
+  // The net change of each ledger balance, by ledger and combination of dimension values.
   std::map<Name, Decimal> movements_;
   std::size_t read_bytes_ = 0;
   HlcStamp stamp_;

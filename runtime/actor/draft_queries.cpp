@@ -187,9 +187,9 @@ Result<Draft::Page> Draft::find(const std::string& collection, const std::string
   if (!record::index_key(value))
     return fail(Errc::invalid_argument, "an index has no arrays or objects to find");
   const auto written = written_to(collection);
-  // The range conditions cover only the spellings of the time that are already in the index. They
-  // would miss a record with another spelling that this replica has not applied yet, so the replica
-  // catches up first.
+  // One instant can be written in many ways, for example in different time zones. The range
+  // conditions cover only the forms that are already in this replica's index. They would miss a
+  // record in another form that the replica has not applied yet, so the replica catches up first.
   if (as_instant(value)) TRY(or_wait(records_.catch_up()));
   TRY_ASSIGN(auto view, or_wait(records_.view()));
   const auto forms = forms_in_index(*view, collection, index, value);

@@ -47,7 +47,7 @@ class Following {
   // others pass false for `routes`, and only learn how far routing has progressed.
   Result<Step> next(const record::StateReader& view, bool routes, record::ClusterVersion version);
   const std::vector<FollowRule>& rules() const { return rules_; }
-  // Returns the reason why a rule cannot deliver anything, or "".
+  // Returns the reason why a follow rule cannot deliver anything, or "" if there is no problem.
   std::string problem(const record::StateReader& view) const;
 
  private:

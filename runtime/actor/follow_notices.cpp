@@ -91,8 +91,8 @@ std::pair<const char*, std::string> notice_about(FollowNotices::Topic topic, con
           "Check their states, and then discard this dead letter"};
 }
 
-// If the notice's list of undelivered records is full, removes the records that have since been
-// corrected.
+// A notice lists the records that were not delivered because they yield no valid actor key. If that
+// list is full, this removes the records that now yield a valid key.
 void drop_corrected(const record::StateReader& view, const std::string& kind,
                     const FollowRule& rule, mail::Row& notice) {
   json::Value listed = json::parse(notice.body).value_or(json::Value{});

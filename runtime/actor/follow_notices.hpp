@@ -16,9 +16,9 @@
 
 namespace mainstay::actor {
 
-// Adds `keys` to the list in a notice's body. A key that was not listed changes the notice's ID,
-// even if the list is full. An operator thus cannot discard a notice that has changed since it was
-// displayed.
+// Adds `keys` to the list in a notice's body. A key that is not in the list yet changes the
+// notice's ID, even if the list has no room for that key. An operator thus cannot discard a notice
+// that has changed since it was displayed.
 void list_in_notice(cluster::mail::Row& notice, const std::vector<std::string>& keys,
                     std::uint64_t now);
 

@@ -88,9 +88,10 @@ void Following::Page::load(const FollowRule& rule) {
   const std::string id = id_of(rule);
   const std::string after = position_.loading == id ? position_.after : "";
   const bool is_reload = position_.reloading.contains(id);
-  // Collect the rule's predecessors, the removed rules with the same collection and method. Those
-  // that really had this method, and are not aliases, come first. An entry whose progress another
-  // rule has taken over (`has_heir`) counts only if that same rule was added again.
+  // Collect the rule's predecessors, the removed rules with the same collection and method. A
+  // removed rule that had another method may also be stored under this method as an alias
+  // (`had_other_method`). Such entries come last. An entry whose progress another rule has taken
+  // over (`has_heir`) counts only if it is for the rule being loaded.
   for (const auto& [old, routed] : position_.retired) {
     if (is_reload || !has_same_target(rule_of(old), rule) || (routed.has_heir && old != id))
       continue;
@@ -117,9 +118,10 @@ void Following::Page::load(const FollowRule& rule) {
   position_.loaded.insert(id);
   position_.reloading.erase(id);
   position_.retired.erase(id);
-  // Forget the removed rules that this rule replaces only if their actors have been told of the
-  // lost records (`deleted`). Otherwise those actors still count the records, which matters if such
-  // a rule is added again.
+  // This rule may replace removed rules that sent some records to other actors. The removed rules
+  // are forgotten only once those actors have been told, through the `deleted` method, that the
+  // records have left them. Otherwise the actors still count the records, which matters if a
+  // removed rule is added again.
   if (rule.deleted.empty() || !is_last_successor(rule)) return;
   for (const auto& [old, routed] : predecessors_)
     if (!predecessors_.front().second.had_other_method) position_.retired.erase(id_of(old));
@@ -169,10 +171,10 @@ bool Following::Page::is_foreign(const record::Record& version) const {
 }
 
 // Returns whether a change from the other region must not be routed yet. A region that returns
-// after a take-over may have routed its last changes itself, and its messages are replicated
-// after those changes. Routing such a change at once could deliver it twice. It therefore waits
-// until replication has come within one lease period of that region's clock, or until that region
-// falls silent.
+// after a take-over may already have turned its last changes into messages itself. Those messages
+// are replicated to this region after the changes, so routing such a change at once could deliver
+// it twice. The change therefore waits until replication lags behind that region's clock by less
+// than one lease period, or until that region falls silent.
 bool Following::Page::must_wait(const record::Record& version) const {
   return is_foreign(version) && pairing_.awaits_return() && version.revision > pairing_.taken_at &&
          pairing_.position_millis + pairing_.times.lease_ms <= pairing_.peer_clock_millis &&
@@ -234,7 +236,8 @@ record::Record Following::Page::last_routed(const RoutedVersions& routed,
   view_.scan_history(change.collection, change.key, stored.revision - 1,
                      [&](const record::Record& older) { return !has_got(last = older); });
   if (has_got(last)) return last;
-  // The delivered version has expired, so the oldest retained version is used instead.
+  // The version that the rule delivered is no longer in the history. If the record already existed
+  // at the rule's position, its oldest retained version is used instead.
   return last.created_revision <= routed.done.revision
              ? record::Record{.value = last.value, .stamp = {}}
              : record::Record{};
@@ -257,8 +260,8 @@ void Following::Page::migrate_record(const FollowRule& rule, cluster::Change cha
   // makes the messages of a later rule change sort after those of an earlier one.
   change.position += (position_.done.revision & 0xffff'ffff) << 12;
   const std::string key = change.removed ? "" : actor_key(rule, change.key, change.value);
-  // The actors that need no `deleted`, because a current rule still gives them the record or
-  // because the loop below has already handled them.
+  // The actors for which this record needs no call to the `deleted` method. Either a current rule
+  // still sends them the record, or the loop below has already handled them.
   std::set<std::string> handled_actors;
   for (const FollowRule& other : rules_)
     if (has_same_target(other, rule) && !change.removed)
@@ -275,9 +278,9 @@ void Following::Page::migrate_record(const FollowRule& rule, cluster::Change cha
     // `retired` is erased when this load ends, so no later load could notify its actors.
     const bool is_own = old.key == rule.key;
     if (!(is_own || is_last_successor(rule)) || !handled_actors.insert(former).second) continue;
-    // A predecessor with another method may be unrelated to this rule. Its actor gets `deleted`
-    // only if this rule would have selected the same actor for the value that was delivered. In
-    // all other cases, an operator gets a notice.
+    // A removed rule that called another method may be unrelated to this rule. The `former` actor
+    // then gets `deleted` only if this rule selects that same actor for the value that it received.
+    // If `deleted` is not sent although the record still exists, an operator gets a notice.
     if (!rule.deleted.empty() &&
         (!routed.had_other_method || former == actor_key(rule, change.key, *value)))
       send({rule, change, stored, !change.removed}, former, rule.deleted, *value);
@@ -289,14 +292,16 @@ void Following::Page::migrate_record(const FollowRule& rule, cluster::Change cha
 
 // Loads one record, whose key is `position_.after`.
 void Following::Page::load(const FollowRule& rule, record::Record stored, bool is_reload) {
-  // A version after the feed position is left to the feed. The record is then loaded only in two
-  // cases, and as it was at the feed position. One is a rule with predecessors, whose actors must
-  // be updated first. The other is an echo.
+  // If the record's current version is newer than the feed position, the feed will deliver it
+  // later, so the record is normally skipped here. In two cases, its older version at the feed
+  // position is loaded anyway. One is that the rule replaces removed rules (predecessors), whose
+  // actors must be updated first. The other is that the newer version is an echo, which is
+  // explained below.
   const record::Revision newest = position_.done.revision + (position_.done.changes != 0 ? 1 : 0);
   if (stored.revision > newest && !position_.was_routed(stored)) {
     const auto later = std::exchange(stored, version_at(rule.collection, position_.after, newest));
-    // An echo is an actor's rewrite of a record's unchanged value. The feed skips an echo, so the
-    // actor would never get the record unless it is loaded here.
+    // An echo is an actor's write that stores a record's unchanged value again. Routing skips an
+    // echo in the feed, so the actor would never get the record unless it is loaded here.
     const auto value_of = [](const record::Record& one) {
       return json::parse(one.value.view()).value_or(json::Value{});
     };
@@ -482,8 +487,9 @@ std::string Following::Page::inbound_message_of(const cluster::Change& change) {
   return inbound_[change.collection + "/" + change.key];
 }
 
-// Returns the rule's ID for message names. It omits the method unless two rules differ only in
-// that, so that the other region recognizes a routed change even after a method is renamed.
+// Returns the form of the rule's ID from which message names are derived. It omits the method, so
+// that the other region recognizes a routed change even after the method is renamed. The method is
+// kept if another rule has the same collection and key field, or if the rule is still loading.
 std::string Following::Page::lasting_id(FollowRule rule) const {
   const auto is_alike = [&rule](const FollowRule& other) {
     return other.collection == rule.collection && other.key == rule.key;
@@ -511,8 +517,9 @@ std::string Following::Page::name_for(const std::string& key, const FollowRule& 
       fmt::format("\n{} {} {}", version.stamp.millis, version.stamp.counter, is_initial);
   if (is_initial || MUTANT(actor_change_named_by_stamp)) return named(stamp);
   std::string name = named(commit_at(version.revision).operation);
-  // Earlier cluster versions always use the idempotency key (`names_by_message` is false). A name
-  // that is already stored is used in either case, so that a duplicate is recognized.
+  // The name derives from the adapter's inbound message if `names_by_message` is set. At earlier
+  // cluster versions it is not set, and the name derives from the idempotency key. If a row already
+  // exists under either name, that name is used, so that a duplicate is recognized.
   if (const std::string message = inbound_message_of(change);
       !message.empty() && !view_.find_record(collection_, name) &&
       (position_.names_by_message || view_.find_record(collection_, named(message))))

@@ -91,9 +91,9 @@ record::FeedMark mark_in(const json::Value& row) {
           number_at(row, "peer_revision")};
 }
 
-// Converts a position that the other region saved to this region's revisions. `arrived` is the
-// local revision of the row. The other region cannot have routed anything that arrived here after
-// the row.
+// Converts a feed position that the other region saved to this region's revisions. `arrived` is the
+// local revision at which `row` was stored here. The saved position cannot cover any change that
+// arrived here after that revision.
 void translate(FollowPosition& position, const record::StateReader& view, const json::Value& row,
                record::Revision arrived) {
   const record::Revision resumed = record::resume_after(view, mark_in(row));
@@ -169,8 +169,9 @@ void FollowPosition::adopt(const std::vector<FollowRule>& rules) {
       return rule.collection == old.collection && rule.key == old.key;
     });
     if (loading == id) loading = heir == added.end() ? "" : id_of(*heir);
-    // Determine how far the removed rule had got. A rule that was still reloading is complete only
-    // up to `reload_after`. The progress of a rule that had not finished its first load is unknown.
+    // Determine how far the removed rule had got. A rule that was reloading records after a gap in
+    // the feed has delivered all changes only up to `reload_after`. The progress of a rule that had
+    // not finished its first load is unknown.
     RoutedVersions routed =
         was_loaded || was_reloading ? RoutedVersions{done, stamps, overlap} : RoutedVersions{};
     if (was_reloading) routed.done = {reload_after, 0};
@@ -187,8 +188,8 @@ void FollowPosition::adopt(const std::vector<FollowRule>& rules) {
           !known.contains(id_of({old.collection, old.key, rule.method, ""})))
         retired[id_of({old.collection, old.key, rule.method, ""})] = {routed, true};
   }
-  // The choice of an heir (the added rule that continues a removed rule) is doubtful only if
-  // another added rule has the same collection and key field.
+  // An heir is the added rule that continues a removed rule. It stays in `doubtful_heirs` only if
+  // the choice was ambiguous, because another added rule has the same collection and key field.
   std::erase_if(doubtful_heirs, [&added](const FollowRule& heir) {
     return std::ranges::none_of(added, [&heir](const FollowRule& rule) {
       return rule.collection == heir.collection && rule.key == heir.key;
@@ -214,7 +215,8 @@ std::string renamed_method(const record::StateReader& view, const std::string& k
   const auto is_alike = [&](const FollowRule& rule) {
     return rule.collection == collection && keys.contains(rule.key);
   };
-  // If such a rule was removed without an heir, the method was not simply renamed.
+  // If a removed rule with one of these key fields has no heir (an added rule that continues it),
+  // the method was not simply renamed.
   for (const auto& [id, retired] : position.retired)
     if (is_alike(rule_of(id)) && !retired.has_heir) return method;
   for (const FollowRule& rule : rules)
@@ -242,8 +244,9 @@ FollowPosition read_follow_position(const record::StateReader& view, const std::
       own.revision < std::max(shared.revision, placement::region_role(view).moved_at);
   const bool has_moved =
       was_away && (shared.revision != 0 || !has_peer_left_alone(view, kind, own.revision));
-  // Release 0.7.0 does not update the replicated row. That row is therefore stale if it is older
-  // than `own`, or if the other region's release predates the row.
+  // Release 0.7.0 does not update the replicated row (`shared`). That row is therefore stale if it
+  // is older than the local row (`own`), or if the other region runs a release that does not write
+  // it.
   const bool is_shared_stale =
       shared.revision < own.revision ||
       (pairing.has_heard_peer() && pairing.peer_newest_version < record::serial_turns_version);

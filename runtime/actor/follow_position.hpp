@@ -67,7 +67,8 @@ struct FollowPosition : RoutedVersions {
   bool has_other_rules = false;  // True if the stored row has a renamed or removed rule.
   // True if the kind ran before the primary region changed, but its position is not available.
   bool is_lost = false;
-  // True if the message for an adapter's write is named after the inbound message.
+  // True if a message about an adapter's write derives its name from the inbound message that the
+  // adapter processed, instead of from the write's idempotency key.
   bool names_by_message = false;
   // If the change feed no longer reaches back to the position, this is the time at which the
   // position was saved. Otherwise it is 0.

@@ -55,9 +55,10 @@ std::vector<std::string> noting_start_data(const sys::Path& directory,
 // Returns a text that changes whenever the file at `path` changes. For a directory, it also changes
 // with the names of the entries. It is used to watch the files that a program reads at startup.
 std::string start_data_stamp(const sys::Path& path);
-// Makes a "frozen" copy, which still starts if the installed data files break. It holds the program
-// and the files in `data`, except for credentials and large files, and links to the rest of
-// `directory`. Does nothing if there is no data file to copy. Errors: io_error.
+// Makes a "frozen" copy of the program, which can still start if the installed data files break.
+// The copy holds the program and the files in `data`, except for credentials and large files. It
+// has symbolic links to the rest of `directory`. Does nothing if there is no data file to copy.
+// Errors: io_error.
 Result<void> freeze_program(const sys::Path& directory, ProgramFiles files,
                             const std::vector<std::string>& data, const sys::Path& copy);
 // Returns the command that runs a copy made by freeze_program(), with the copy as its working

@@ -277,9 +277,10 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
         renamed_method(*view, options_.kind, options_.follow,
                        message.sender.substr(0, message.sender.find('/')), message.method);
   }
-  // A message for an unknown method waits, because its sender may have been updated before this
-  // kind. Two cases fail instead of blocking the actor. One is a client's asynchronous call, which
-  // has a hash. The other is a notice without a method that release 0.7.0 has retried.
+  // A message for an unknown method waits, because the sender's code may have been updated before
+  // this kind's code. Two cases fail instead of blocking the actor. One is a client's asynchronous
+  // call, recognized by its non-empty `hash`. The other is a notice, which has no method and is
+  // queued here only if release 0.7.0 has retried it.
   if (message.is(mail::Lane::message) && message.hash.empty() && !message.method.empty())
     if (const auto known = check_known(options_.kind, program_, message.method); !known)
       return fail(
@@ -388,9 +389,10 @@ Result<void> Shard::overtake_letters(const Item& item, const mail::Row& message,
       if (stored) letter = mail::row_of(name, stored->view());
       return stored && letter.is(mail::Lane::dead);
     };
-    // Find the last earlier dead letter that still exists. get() sees whether this turn cancelled
-    // it, as it can a failed timer. It also adds a condition, so that writing the mark cannot
-    // restore a dead letter that an operator concurrently retries or discards.
+    // Find the last earlier dead letter that still exists. This turn may have removed one by
+    // cancelling a failed timer, which get() detects. get() also adds a commit condition, so that
+    // marking the dead letter cannot recreate it after an operator has concurrently retried or
+    // discarded it.
     letters_.each_before(line, message, item.sort_key, [&](const std::string& name) {
       return !(is_letter(name, draft.peek_before(collection_, name)) &&
                is_letter(name, draft.get(collection_, name))) &&
@@ -455,7 +457,7 @@ void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
         report_.timer_lateness =
             std::max(report_.timer_lateness, Millis{now_millis()} - Millis{item.millis});
     }
-    // If a timer (prefix 't') sets a timer that is due no later, calls stop waiting for timers.
+    // Calls stop waiting for timers if a timer (prefix 't') sets one due at or before its own time.
     if (item.name.starts_with('t') && item.timer_millis <= item.millis)
       for (Item& waiting : box.items) waiting.passes_timers = true;
     item.reply.revision = item.extent.revision(outcome);
@@ -490,8 +492,9 @@ void Shard::repeat(Mailbox& box, const Error& error, bool is_refusal, bool was_a
     box.items[at].is_in_doubt |= !is_rejection && !is_refusal && error.code != Errc::storage_full;
   }
   Item& first = box.items.front();
-  // A client can cancel (fence) its call's idempotency key. The receipt of an earlier rejection
-  // then cannot be stored either, so the fencing error replaces that rejection.
+  // A client can cancel (fence) its call's idempotency key, after which no result can be stored
+  // under that key. A pending earlier rejection is then dropped, and the call gets the fencing
+  // error instead.
   if (error.code == Errc::operation_fenced && was_alone && first.call) first.rejection.reset();
   if (is_rejection && !was_alone) return;
   if (is_rejection && !first.rejection) {

@@ -30,8 +30,8 @@ std::optional<mail::Row> Shard::message_for_group(const Item& item, Draft& draft
                     clock_.monotonic() > item.deadline))
     return std::nullopt;
   const auto stored = draft.get(collection_, item.name);
-  // A call must have no stored row, because that row would be its receipt. Any other item must have
-  // a row, which is its message.
+  // A call joins the group only if it has no stored row, because such a row is the result of an
+  // earlier attempt. A stored message or timer joins only if its row still exists.
   if (!stored || stored->empty() != item.call.has_value()) return std::nullopt;
   if (item.call) return message_of_call(item);
   mail::Row message = mail::row_of(item.name, stored->view());

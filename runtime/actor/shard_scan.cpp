@@ -44,8 +44,8 @@ constexpr std::size_t window_messages_max = 3'072, window_items_max = 4'096;
 constexpr std::size_t key_items_max = 512;
 constexpr std::size_t slot_rows_max = 20'000;
 constexpr std::size_t sweep_rows_max = 250, sweep_commands_max = 16;
-// A call that must wait is rejected shortly before its deadline, so that the caller receives the
-// reason.
+// A call that is still waiting `held_call_margin` before its deadline is rejected, so that the
+// caller receives the reason instead of a timeout.
 constexpr Millis held_call_pause{5}, held_call_margin{100}, failed_barrier_pause{100};
 constexpr Millis rules_agree_within{30'000};
 
@@ -103,9 +103,10 @@ std::set<std::string> ids_of_rules(const std::vector<FollowRule>& rules) {
   return ids;
 }
 
-// Returns the adapter for which this timer must wait, or "". After a restore or a take-over,
-// adapters read lost messages again, and these may have arrived before a timer that was set
-// earlier. `recovery` caches the state of that process.
+// Returns the adapter for which this timer must wait, or "" if there is none. After a restore or a
+// take-over, adapters read lost messages again. A timer that was set before that event waits,
+// because a lost message may originally have arrived before the timer was due. `recovery` caches
+// the state of that process.
 std::string awaited_by_timer(const record::StateReader& view, const std::string& collection,
                              std::string_view name, std::optional<Recovery>& recovery) {
   if (!recovery) recovery = read_recovery(view);
@@ -316,9 +317,9 @@ void Shard::scan_messages(const record::StateReader& view, SlotScan& slot) {
       slot.timers_before = std::min(slot.timers_before, one.millis);
       return is_complete = false;
     }
-    // Skip a message that is already loaded, or whose actor has an earlier item that was left out.
-    // Any other message joins `found`, under its commit position if it must be ordered among
-    // changes.
+    // Skip a message that is already loaded, or whose actor has an earlier item that was not
+    // loaded. Any other message is added to `found`. If the kind has follow rules, a sent message
+    // is sorted there by its commit, so that it runs in order with the followed changes.
     if (slot.left_out.contains(key) || (loaded_.contains(one.name) && !is_blocked(key))) {
       slot.note(name, one.millis);
     } else if (options_.follow.empty() || !mail::is_sent(name)) {
@@ -354,7 +355,8 @@ void Shard::scan_timers(const record::StateReader& view, SlotScan& slot) {
                               Millis{now_millis()} - Millis{std::max(due, stored->stamp.millis)});
     const bool must_wait = due >= slot.timers_before || loaded_.size() >= window_items_max;
     if (must_wait) next_timer_millis_ = std::min(next_timer_millis_, due);
-    // Timers that must wait matter only as long as a loaded message could overtake them.
+    // A timer that cannot be loaded yet matters only if a loaded message could overtake it. The
+    // scan therefore stops at the first such timer that is due no earlier than the newest message.
     if (++rows > slot_rows_max || (must_wait && due >= newest_message)) return false;
     const auto older = slot.left_out.find(key);
     if (is_blocked(key) || (older != slot.left_out.end() && older->second <= due)) return true;
@@ -431,8 +433,8 @@ bool Shard::is_after(const Item& item, std::uint64_t due) const {
 // later scan loads them again together with the timer.
 void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
   if (due == never_millis || due > now_millis()) return;
-  // Only a suffix of the messages is unloaded, so that they keep their order even if the senders'
-  // clocks disagree.
+  // Messages are unloaded only from the end of the mailbox, with no gaps, so that they keep their
+  // order even if the senders' clocks disagree.
   std::size_t first = box.items.size();
   bool is_last = true;
   for (std::size_t at = first; at-- > box.submitted;) {

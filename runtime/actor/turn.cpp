@@ -34,8 +34,8 @@ constexpr std::uint64_t timer_repeats_max = 50;
 // A timer counts as backdated if it is overdue by this much when it is set. A smaller difference
 // may be clock skew.
 constexpr std::uint64_t backdated_ms_min = 5'000;
-// Input that arrives this long after a backdated timer is treated as an unrelated event, and not as
-// the next record of an imported history.
+// A backdated timer is set to a past time and fires at once, as happens when history is imported.
+// Input that arrives more than this long after such a timer is treated as unrelated to the import.
 constexpr std::uint64_t history_gap_ms_max = 600'000;
 constexpr std::size_t error_bytes_max = 1'000;
 constexpr std::uint64_t due_millis_max = 7'258'118'400'000;  // The year 2200.
@@ -304,9 +304,9 @@ class Execution {
     if (row.sent_millis == 0 || row.sent_millis >= due_millis_max)
       return fail(Errc::invalid_argument, "a timer must be due between the years 1970 and 2200");
     row.queue = mail::timer_queue(key_, row.sent_millis);
-    // A timer is backdated if it was already overdue when the current message arrived. A retried
-    // dead letter has a `former_queue`. Unless it is a timer, it counts as arriving at the current
-    // time and not at its original send time.
+    // A timer is backdated if it was already overdue when the current message arrived. That is
+    // normally the message's send time. A retried dead letter (it has a `former_queue`) counts as
+    // arriving now instead, unless it is a timer.
     row.is_backdated = message_.former_queue.empty() || message_.name.starts_with('t')
                            ? row.sent_millis + backdated_ms_min < message_.sent_millis
                            : row.sent_millis < context_.now_millis;
@@ -383,9 +383,9 @@ class Execution {
     return {};
   }
 
-  // Preserves the dead letter of a failed timer when that timer is set again or cancelled, because
-  // its work was never done. The copy has no method, so it cannot be retried. Each timer has only
-  // one such copy, because the kind's actors block at the limit of dead letters.
+  // Keeps a copy of a failed timer's dead letter when that timer is set again or cancelled, because
+  // its work was never done. The copy has no method, so it cannot be retried. Only one copy is kept
+  // for each timer, because too many dead letters would block all actors of the kind.
   Result<void> keep_failure(const std::string& collection, const std::string& timer) {
     TRY_ASSIGN(const Bytes stored, draft_.peek_before(collection, mail::timer_name(key_, timer)));
     if (stored.empty()) return {};

@@ -31,10 +31,10 @@ struct ReaderOptions {
   Millis overlap{60'000};
   Millis sweep{600'000};  // The pause between two sweeps. Zero disables sweeps.
   std::size_t page_rows = 200;
-  // The most rows that may vanish at once from one block of consecutive IDs in a sweep. More are
-  // treated as a loss of access rights instead of as deletions. Zero disables this check.
+  // At most this many rows may vanish at once from one block of consecutive IDs in a sweep. More
+  // are treated as a loss of access rights instead of as deletions. Zero disables this check.
   std::size_t deletions_max = 20;
-  // The most row versions per model that the read position remembers.
+  // The read position remembers at most this many row versions for each model.
   std::size_t seen_max = 1'000;
   // The location types that observe("stock") covers.
   std::vector<std::string> stock_types = {"storage"};

@@ -162,8 +162,8 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   if (existing.size() > present.size()) all += to_ranges(existing);
   const std::string hash = fmt::format("{:08x}", crc32c(all));
   if (before != known.swept.end() && before->second.hash == hash) return true;
-  // `skip` counts the rows that earlier pages have delivered. It is valid only while the block is
-  // unchanged.
+  // `skip` counts the rows of this block that earlier pages have delivered. It is reset if the
+  // block has changed since then.
   if (at.hash != hash) at.skip = 0;
 
   Ids gone = without(known_ids, existing);

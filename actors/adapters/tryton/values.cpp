@@ -28,7 +28,8 @@ int number_in(std::string_view text, std::size_t at, std::size_t size) {
   return value;
 }
 
-// Returns one numeric field of a Tryton date or time, such as "month", or 0.
+// Returns one numeric field of a Tryton date or time, such as "month". Returns 0 if the field is
+// missing or is not a number.
 int part(const Value& value, std::string_view name) {
   const Value* found = value.find(name);
   return found == nullptr || !found->is(Type::number)

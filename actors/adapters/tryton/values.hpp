@@ -50,7 +50,7 @@ std::string earlier(std::string_view time, Millis by);
 json::Value decode(const json::Value& value);
 
 Id id_of(const json::Value& row);  // Returns 0 if the row has no ID.
-// Returns the ID in the reference field `name`, or 0.
+// Returns the ID in the reference field `name`, or 0 if the field is missing or holds no ID.
 Id id_at(const json::Value& row, std::string_view name);
 // Returns the IDs in the list field `name`.
 Ids ids_at(const json::Value& row, std::string_view name);
