@@ -27,8 +27,8 @@ constexpr Step steps_per_minute = Millis{60'000} / fine_step;
 constexpr Step steps_per_hour = 60 * steps_per_minute;
 constexpr Step steps_per_day = 24 * steps_per_hour;
 constexpr Step steps_per_coarse = coarse_step / fine_step;
-// A node sends its samples of this many latest steps in each message to the other nodes, so that a
-// lost message leaves no gap in their history.
+// Each message to the other nodes carries this node's samples of the last `steps_sent` steps, so
+// that a lost message leaves no gap in their history.
 constexpr Step steps_sent = 3;
 // A received sample may be this many steps ahead, because another node can finish a step before
 // this node does.

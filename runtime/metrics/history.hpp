@@ -39,9 +39,10 @@ struct LoadSample {
   BucketCounts read_latency{};
   BucketCounts write_latency{};
   double flush_ms = 0;  // The slowest durable write of the log.
-  // The most log entries by which the node lagged behind the leader's commit index.
+  // The node's greatest lag behind the leader's commit index, in log entries.
   double lag_entries = 0;
-  // The longest time that a test message (heartbeat) of any running adapter took or was overdue.
+  // The longest delay of a test message (heartbeat) among the running adapters. A message that is
+  // overdue counts too.
   std::optional<double> integration_delay_seconds;
   std::map<std::string, AdapterRates> adapters;  // Only the adapters that had traffic.
 };

@@ -131,8 +131,9 @@ const Node* spread_to(const PlanInput& input, const Placement& row, Load& load) 
   if (row.prefer == row.node) return nullptr;
   const Node* best = nullptr;
   for (const Node& node : input.nodes) {
-    // Skips a node unless it has at least two shards fewer, is steady, can run the shard, and is as
-    // preferred as the current node.
+    // A node qualifies only if it runs at least two fewer shards than the current node, has been
+    // available for long enough (`steady`), can run the shard, and has the same zone preference and
+    // priority.
     if (load.shards(node.node, row.name) + 2 > load.shards(row.node, row.name) ||
         !input.steady.contains(node.node) || !can_run(input, node, row.name) ||
         preference_of(node, row.name) != preference_of(*find_node(input, row.node), row.name))

@@ -62,8 +62,9 @@ std::uint64_t aging_time(const ApplyContext& context, std::uint64_t window_ms) {
   return now - time_state_of(context).retention_delay(now, window_ms);
 }
 
-// Returns the number of rows that a log entry may remove even if it adds few rows or none. In newer
-// cluster versions, an entry that has added rows has its own limit, `expire_rows_with_writes`.
+// Returns the number of expired rows that a log entry may remove even if it adds few rows or none.
+// In newer cluster versions, this number is at most `expire_rows_with_writes` if the entry has
+// added any rows.
 std::size_t step_rows(const ApplyContext& context) {
   const ApplyOptions& options = context.options;
   if (options.version < retention_setting_version) return options.expire_rows_min;
@@ -364,7 +365,8 @@ bool age_queue(ApplyContext& context) {
     const auto expiry = context.state.take_expiry(now);
     if (!expiry) return true;
     expire_one(context, budget, *expiry);
-    // The entry is charged after its work, so that it always starts with some budget left.
+    // The queue entry's own cost is subtracted only now, so that expire_one() always starts with
+    // some budget left.
     budget.take(1);
   }
   return false;

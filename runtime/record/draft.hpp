@@ -86,8 +86,8 @@ class Draft {
   // Returns the record as it was before the command, and caches it. The result is valid until
   // clear(). `collection` and `key` must stay valid as long.
   const std::optional<Record>& found(std::string_view collection, std::string_view key);
-  // Returns the parsed value of that record, and caches it. Returns null if the record is not live
-  // or its value is not JSON.
+  // Returns the parsed value of the record that found() returns, and caches it. Returns null if the
+  // record is not live or its value is not JSON.
   const json::Value* found_value(std::string_view collection, std::string_view key);
 
   // The bytes of stored values that the command has read or produced so far. This total is limited,

@@ -37,7 +37,8 @@ class ExpiredChanges {
 // `after`.
 bool holds_changes_after(const StateReader& view, std::string_view collection, Revision after);
 
-// Returns the time up to which commits and their idempotency keys may have expired, or 0.
+// Returns the time up to which commits and their idempotency keys may have expired, or 0 if none
+// can have expired.
 std::uint64_t expired_until_millis(const StateReader& view);
 
 }  // namespace mainstay::record

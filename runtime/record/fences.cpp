@@ -25,7 +25,8 @@ namespace {
 constexpr std::string_view fence_mark_start = "void/";
 constexpr std::size_t fence_pattern_bytes_max = 128;
 // A fence's deduplication row has this value in Outcome::position if the fence is limited to some
-// collections. Earlier cluster versions ignore the value, and stop every write.
+// collections. Earlier cluster versions ignore the value, and stop every write with that
+// idempotency key.
 constexpr std::uint32_t limited_fence_position = 1;
 
 std::string fence_mark_prefix(std::string_view operation) {

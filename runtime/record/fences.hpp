@@ -38,8 +38,8 @@ Command fence_command(std::string operation, const FenceScope& scope = {});
 bool is_fence_pattern(const RecordCheck& check);
 bool is_fence_mark(std::string_view collection, std::string_view key);
 
-// Returns whether the row is a limited fence. A write outside such a fence's scope still runs, and
-// its outcome replaces the row.
+// Returns whether the row is a fence that is limited to some collections or actor methods. A write
+// outside that scope still runs, and its outcome replaces the row.
 bool is_limited_fence(const Operation& row);
 // Returns the deduplication row that determines the response to any request with this key. Returns
 // nullopt if there is no row, or if the row is a limited fence, which stops only some requests.

@@ -14,9 +14,10 @@ namespace mainstay::record {
 // Before this cluster version, a queued version always expires at the time for which it was queued.
 inline constexpr ClusterVersion history_period_version = 4;
 
-// A review stores its progress as an entry of this kind in the expiry queue. The entry's key and
-// revision give the record and the newest version that the next step examines. Earlier cluster
-// versions and releases drop such an entry without any effect.
+// After a history period is shortened, a review queues the collection's old versions again. It
+// stores its progress as an entry of this kind in the expiry queue. The entry's key and revision
+// name the record version at which the next step starts. Earlier cluster versions and releases drop
+// such an entry without any effect.
 inline constexpr Expiry::Kind history_review{3};
 
 // Starts a review. Must be called after a collection's history period has been shortened.

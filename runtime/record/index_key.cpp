@@ -21,7 +21,8 @@ namespace mainstay::record {
 
 namespace {
 
-// Added to the exponent P, so that the stored value is never negative.
+// A number is encoded as 0.DIGITS * 10^P. This bias is added to P, so that the stored exponent is
+// never negative.
 constexpr std::int64_t point_middle = std::int64_t{1} << 34;
 
 void append_number(std::string& out, const json::Number& number) {

@@ -20,7 +20,8 @@ bool is_dimension(const LedgerDeclaration& ledger, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
-// Rejects unknown fields, and a dimension that is given both at the top level and in one side.
+// Rejects unknown fields. Also rejects a dimension that appears both at the top level and inside
+// "from" or "to".
 Result<void> check_members(const LedgerDeclaration& ledger, const Value& entry) {
   constexpr std::string_view known[] = {"quantity", "from", "to", "reverses", "data"};
   for (const auto& [name, value] : entry.members()) {

@@ -24,7 +24,8 @@ inline bool needs_space(const Command& command) {
            (internal == nullptr || internal->low_disk == InternalCollection::LowDisk::refused);
   });
 }
-// The rule of releases before 0.7, which exempt only collections whose names start with '_'.
+// Returns whether releases before 0.7 would require free disk space for this command. The only
+// collections that they exempt are those whose names start with '_'.
 inline bool needed_space_before_0_7(const Command& command) {
   if (command.kind == CommandKind::region) return needs_space(command);
   return std::ranges::any_of(command.actions, [](const Action& action) {

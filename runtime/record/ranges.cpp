@@ -92,7 +92,7 @@ class RangeScan {
   // location), a query for item and location uses only the item.
   Result<std::string> position_prefix(const LedgerDeclaration& ledger) const {
     const Dimensions given = in_order(ledger, range_.dimensions);
-    // `part` is a ledger that has only the given dimensions that the loop has visited so far.
+    // `part` is a temporary ledger declaration. The loop adds each dimension of `given` to it.
     LedgerDeclaration part;
     std::string prefix;
     for (const auto& [name, value] : given) {

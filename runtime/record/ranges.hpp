@@ -20,10 +20,11 @@
 
 namespace mainstay::record {
 
-// From this version on, a command can have range conditions and steps.
+// From this cluster version on, a command can have conditions on query results (ranges), and can be
+// split into several commits (steps).
 inline constexpr ClusterVersion serial_turns_version = 5;
-// The most range conditions in one command. This number affects the replicated state, so only a new
-// cluster version may change it.
+// The maximum number of range conditions in one command. This number affects the replicated state,
+// so only a new cluster version may change it.
 inline constexpr std::size_t command_ranges_max = 1'000;
 
 inline bool has_ranges_or_steps(const Command& command) {
@@ -51,7 +52,7 @@ struct RangeRows {
 Result<RangeRows> read_range(const StateReader& view, const Declaration& declared,
                              const RowRange& range);
 
-// Whether a balance's position has all of these values.
+// Returns whether the balance with the key `position` has all dimension values in `wanted`.
 bool has_dimensions(const LedgerDeclaration& ledger, std::string_view position,
                     const Dimensions& wanted);
 

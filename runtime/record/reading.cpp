@@ -70,7 +70,8 @@ Result<std::optional<Record>> record_at(const StateReader& state, std::string_vi
   // version at or before `revision`, the newest such version was therefore the current version
   // then.
   if (auto held = old_version_at_revision(state, collection, key, revision); held) return held;
-  // Before `counters.floor`, the record may have had a version that has expired since.
+  // No such version is stored. From the revision `counters.floor` on, this proves that the record
+  // did not exist. For an earlier revision, its version may have expired.
   if (revision >= counters.floor) return std::optional<Record>{};
   return compacted("the state of the record at revision " + std::to_string(revision) +
                    " is no longer retained");

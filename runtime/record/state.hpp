@@ -25,7 +25,8 @@ struct Lookup {
 // its record's key, or under the revision that superseded it (see docs/formats/records.md).
 struct OldVersion {
   Revision revision = 0;
-  // The revision of the next version, or 0 if this version is stored under the record's key.
+  // The revision of the record's next version, under which this version is stored. It is 0 if this
+  // version is stored under the record's key instead.
   Revision superseded_by = 0;
 };
 

@@ -197,8 +197,9 @@ struct TimeProof {
   // The leader has seen the cluster time advance without a jump since this time. 0 means that there
   // is no proof.
   std::uint64_t steady_since = 0;
-  std::uint64_t jumped_to = 0;  // The time to which most clocks last jumped forward, or 0.
-  bool confirmed = false;       // A majority of the voters' clocks confirm the time.
+  // The time to which a majority of the clocks last jumped forward, or 0 if there was no such jump.
+  std::uint64_t jumped_to = 0;
+  bool confirmed = false;  // A majority of the voters' clocks confirm the time.
   // The entry's time lies in a period that the cluster time recently skipped, so the clocks have
   // jumped back.
   bool undoes_jump = false;

@@ -33,7 +33,8 @@ void choose_version_range(Draft& draft);
 Version version_after(const ApplyContext& context, std::string_view collection,
                       const std::optional<Record>& before);
 
-// Returns the revision since which both regions have had `distinct_histories_version`, or 0.
+// Returns the revision since which both regions have had at least the cluster version
+// `distinct_histories_version`, or 0 if that is not yet the case.
 Revision read_distinct_since(const StateReader& view);
 // The field that stores this revision, in the record `progress` of the collection _regions.
 inline constexpr const char* distinct_since_field = "distinct_since";

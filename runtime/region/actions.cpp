@@ -157,8 +157,8 @@ class Planner {
     return std::move(plan_);
   }
 
-  // Describes that the adapters and services move to `region`, and warns about each adapter that
-  // has a different directory in the two regions.
+  // Adds a step to the plan which says that the adapters and services move to `region`. Also warns
+  // about each adapter that has a different directory in the two regions.
   void describe_adapter_move(const std::string& region) {
     effect("adapters_move", "run the adapters and services in region " + region,
            {{"to", json::Value::string(region)}});
@@ -211,9 +211,9 @@ class Planner {
     }
     const bool is_linked = status_.link == LinkState::up && peer_is_receiving(status_);
     const auto fault =
-        // The four fields are the receiving region, whether the duties move, whether the receiver
-        // is up to date, and whether the move is planned. A planned move is rejected if a duty
-        // cannot start in the receiving region.
+        // The four fields are the receiving region, whether the adapters and services move, whether
+        // the receiver is up to date, and whether the move is planned. A planned move is rejected
+        // if an adapter or service cannot start in the receiver.
         check_receiver(view_, pairing(), {pairing().peer, has_default_home, is_linked, true});
     if (fault && fault->cause == Cause::outdated)
       refuse("link_down", Errc::conflict,
@@ -238,7 +238,8 @@ class Planner {
             check_receiver(view_, pairing(), {pairing().self, !status_.is_primary()}))
       warn("definitions_missing", fault->detail, {{"detail", json::Value::string(fault->detail)}});
   }
-  // Improves the rejection of a hand-over if this region reaches neither the peer nor the arbiter.
+  // Replaces the message of a rejected hand-over with a more specific one if this region reaches
+  // neither the peer nor the arbiter.
   void explain_isolation() {
     if (status_.link != LinkState::down || !status_.arbiter_fault ||
         status_.arbiter_fault->cause != Cause::arbiter_unreachable)
@@ -259,8 +260,8 @@ class Planner {
                      "arbiter. Otherwise both regions can become the primary",
                      self_, peer_));
   }
-  // Returns the likely reason code if the state machine rejects giving away a home that this region
-  // holds.
+  // Returns the most likely reason code for the case that the state machine rejects moving a home
+  // from this region to the peer.
   const char* giving_obstacle() const {
     if (!status_.has_lease()) return "lease_expired";
     return pairing().peer_has_merged ? "link_down" : "not_joined";

@@ -26,8 +26,9 @@ namespace mainstay::region {
 
 namespace {
 
-// The most attempts to read and update the arbiter's record in one round. The conditional write
-// fails only if the other region has just written, so the second attempt usually succeeds.
+// The maximum number of attempts to read and update the arbiter's record in one round. The
+// conditional write fails only if the other region has just written, so the second attempt usually
+// succeeds.
 constexpr int round_attempts_max = 3;
 constexpr std::size_t arbiter_id_bytes_max = 64;
 // If the peer kept working for longer than this while its writes did not arrive here, there is no
@@ -139,10 +140,10 @@ std::optional<ArbiterCall> ArbiterRounds::decide(const Moment& moment) {
     finish(Fault{Cause::marked_lost});
     return std::nullopt;
   }
-  // The peer has recorded how far this region had merged (`own_position`). A lower position means
-  // that this region was rolled back to older data, and the lost commits may have given its homes
-  // away. While the lease is valid, however, this node may only be lagging, so it skips the round
-  // without reporting a fault.
+  // The peer has recorded up to which revision this region had merged its commits (`own_position`).
+  // If this region has now merged less, it was rolled back to older data, and the lost commits may
+  // have given its homes away. While the lease is valid, however, this node may only be lagging, so
+  // it skips the round without reporting a fault.
   if (pairing.position < row->own_position && row->lost != pairing.peer &&
       !pending_.ends_override) {
     stage_ = Stage::idle;
@@ -208,21 +209,22 @@ void ArbiterRounds::check_fitness(const Moment& moment, const InStep& seen) {
   if (missed_heartbeats() >= in_step_renewals && pairing.has_heard_peer() &&
       lag_ms_of(pairing, pairing.beat_millis) < pairing.times.lease_ms)
     in_step_ = seen;
-  // The limit on the missed work, converted from milliseconds to heartbeats.
+  // The peer may have worked for only a limited time while its writes did not arrive here.
+  // `missed_max` is that limit, converted from milliseconds to heartbeats.
   const std::uint64_t missed_max =
       std::max(std::min(missed_work_ms_max, pairing.times.hold_ms), pairing.times.lease_ms) /
       static_cast<std::uint64_t>(heartbeat_interval(pairing).count());
   obstacle_.reset();
   if (peer_holds_a_home(moment))
     // The last two fields state whether the primary role would move to this region, and whether
-    // this region is recent enough.
+    // this region's copy of the peer's writes is recent enough.
     obstacle_ = check_receiver(
         moment.view, pairing,
         {pairing.self, !record::is_primary(moment.view), missed_heartbeats() <= missed_max});
 }
 
-// Tracks since when the peer has been unable to renew its lease. While this region is catching up,
-// the peer's pages carry old acknowledgements, so that time does not count.
+// Tracks since when the peer has been unable to renew its lease. That time restarts as long as this
+// region is catching up, because the pages that it merges then carry outdated acknowledgements.
 void ArbiterRounds::watch_renewals(const Moment& moment, std::uint64_t peer_counter) {
   const record::Pairing& pairing = moment.pairing;
   const bool missed_arbiter_reads = moment.now - watched_at_ >= lease_duration(pairing);

@@ -43,8 +43,8 @@ struct Verdict {
   record::Revision asked_at = 0;  // This region's revision before the round.
   bool is_granted = false;        // False if the peer has marked this region as lost.
   bool must_take_over = false;    // True if this region has marked the peer as lost.
-  // True if an operator has forced a take-over, and this round has brought the arbiter's record in
-  // line with it. The row that overrides the arbiter can then be removed.
+  // True if an operator has forced a take-over, and this round has recorded that take-over at the
+  // arbiter. The row that overrides the arbiter can then be removed.
   bool ends_override = false;
 };
 

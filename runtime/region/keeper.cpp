@@ -84,8 +84,8 @@ void Keeper::on_committed(const Result<record::Outcome>& outcome) {
 }
 
 // Returns the command that removes an operator's override of the arbiter, once the region has
-// stopped using the arbiter. The override of a take-over also allows the region to clear its own
-// "lost" mark at the arbiter, so it stays until that has been done.
+// stopped using the arbiter. An override from a forced take-over stays longer, until the region has
+// used it to clear its own "lost" mark at the arbiter.
 std::optional<record::Command> Keeper::end_override(const Moment& moment) const {
   const Override kind = read_override(moment.view, moment.pairing);
   if (kind == Override::none || !moment.pairing.arbiter.empty()) return std::nullopt;
@@ -126,8 +126,8 @@ record::Command Keeper::heartbeat(const Moment& moment, const std::optional<Verd
   changing_at_ = 0;
   if (verdict && renews_lease(*verdict, pairing))
     return record::renew_lease(verdict->arbiter, verdict->asked_at);
-  // A region that is marked as lost must stop extending its own lease. Naming the arbiter in the
-  // heartbeat has that effect.
+  // A region that is marked as lost must stop extending its own lease. A heartbeat extends the
+  // lease only if it names no arbiter, so this heartbeat names one.
   if (verdict && !verdict->is_granted) return record::region_heartbeat(verdict->arbiter);
   return record::region_heartbeat(pairing.arbiter);
 }

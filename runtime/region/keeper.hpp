@@ -11,9 +11,9 @@
 
 namespace mainstay::region {
 
-// The value of Pairing::arbiter while a region stops using an arbiter. Until the peer has received
-// this value, it may still take over with that arbiter's consent. During this time, only the peer's
-// acknowledgements renew the lease.
+// The value of Pairing::arbiter while a region is in the process of giving up its arbiter. Until
+// the peer has received this value, the peer may still take over with that arbiter's consent.
+// During this time, only the peer's acknowledgements renew the lease.
 inline constexpr std::string_view changing_arbiter = "changing";
 
 class Keeper {

@@ -100,9 +100,9 @@ bool Replicator::accept(const Moment& moment, record::Page& page) {
     return false;
   }
   note_success();
-  // A working region commits heartbeats, so a node with no further commits may be disconnected from
-  // its cluster. Its empty page must not count as proof that the peer is alive, and the next
-  // request goes to another node.
+  // A working region keeps committing heartbeats. If the responding node has no new commits, it may
+  // therefore be disconnected from its cluster. Its empty page must not count as proof that the
+  // peer is alive, and the next request goes to another node.
   if (page.end == page.after) endpoint_ = (endpoint_ + 1) % endpoints_;
   return page.end != page.after;
 }
@@ -123,10 +123,10 @@ std::optional<Fetch> Replicator::next_fetch(const Moment& moment) {
   fetch.request.bytes = requested_page_bytes;
   if (fetch.request.after == merge_end_) fetch.after_millis = merge_end_millis_;
   asked_after_ = fetch.request.after;
-  // The peer has claimed that this region was rolled back to older data, because of a request for
-  // the commits after the revision `disputed_`. This node may only have been lagging, however. Once
-  // the link commits a command, this node has caught up with its cluster. Two commits are required,
-  // because the first may have started before the peer's claim.
+  // The peer has rejected a request for the commits after the revision `disputed_`, and claims that
+  // this region was rolled back to older data. This node may only have been lagging, however. It
+  // has certainly caught up with its cluster once the link has committed a command. Two commits are
+  // required, because the first may have started before the peer's claim.
   is_position_confirmed_ = disputed_ == asked_after_ && commits_ >= 2;
   return fetch;
 }
@@ -149,8 +149,9 @@ void Replicator::on_fetch_failed(std::uint64_t ticket, Fault fault) {
   is_fetching_ = false;
   if (fault.cause != Cause::history_changed || is_position_confirmed_)
     return note_failure(std::move(fault));
-  // The peer reports a rollback, but this node may only be lagging. Remember the position, restart
-  // the count of commits if the position is different, and ask again later.
+  // The peer reports that this region was rolled back, but this node may only be lagging. Remember
+  // the rejected revision, and ask again later. If a different revision was rejected before,
+  // restart `commits_`, which counts the commits since the rejection.
   if (std::exchange(disputed_, asked_after_) != asked_after_) commits_ = 0;
   must_back_off_ = true;
 }

@@ -69,8 +69,8 @@ class Replicator {
  private:
   enum class Stage : std::uint8_t { idle, running, finished };
 
-  // Completes a merge whose outcome has been reported. Discards the prefetched page if the merge
-  // did not reach the end of its own page.
+  // Completes a merge whose outcome has been reported. If the merge stopped before the end of its
+  // page, the prefetched next page is discarded.
   void settle_merge(const Moment& moment);
   // Checks a fetched page, and returns whether it should be merged.
   bool accept(const Moment& moment, record::Page& page);

@@ -28,8 +28,8 @@ Result<void> PageSource::check_history(const record::StateReader& view,
                     pairing.peer_name, pairing.acknowledged, after))};
   bool is_lost = false;
   if (after > view.counters().revision) {
-    // The peer has merged a revision that this node does not have. This node may only be lagging,
-    // unless the link has already reported the rollback.
+    // The peer has merged a revision that this node does not have. That counts as a rollback only
+    // if the link has already reported one, because this node may only be lagging.
     const std::optional<Fault> fault = read_report(view, pairing).link;
     is_lost = fault && fault->cause == Cause::history_changed;
   } else if (after_millis_ != 0 && after > view.counters().floor) {

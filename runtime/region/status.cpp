@@ -77,7 +77,8 @@ std::optional<Fault> arbiter_fault_of(const Status& status, const Report& report
 }
 
 // Returns the age of the oldest commit that the peer has not acknowledged. If that commit has
-// already been discarded (it is at or below `floor`), the result is at least the hold.
+// already been discarded (it is at or below `floor`), the result is at least `hold_ms`, the time
+// for which such commits are kept.
 std::uint64_t unacknowledged_ms_of(const record::StateReader& view, const Status& status) {
   const record::Revision after = std::max(status.pairing.acknowledged, status.pairing.started_at);
   std::uint64_t age = 0;
@@ -315,8 +316,8 @@ Status status_of(const record::StateReader& view, std::uint64_t now_millis, bool
   status.pairing = record::read_pairing(view);
   const record::Pairing& pairing = status.pairing;
   if (!pairing.is_paired()) return status;
-  // The caller's clock may be slightly earlier than that of the leader, which dated the last
-  // heartbeat.
+  // The caller's time may be slightly earlier than the last heartbeat, whose time came from the
+  // leader's clock. The heartbeat's time is used in that case.
   if (millis_between(now_millis, pairing.beat_millis) <= record::lease_step_back_ms_max)
     status.now_millis = std::max(now_millis, pairing.beat_millis);
   status.homes = record::read_homes(view);

@@ -59,8 +59,8 @@ Value link_value(const Status& status) {
 Value lease_value(const Status& status) {
   const record::Pairing& pairing = status.pairing;
   const std::uint64_t until = std::max(pairing.lease_until_millis, status.now_millis);
-  // No arbiter means that the region renews its own lease. While it stops using an arbiter, only
-  // the peer's acknowledgements renew the lease.
+  // A region without an arbiter renews its own lease. While a region is in the process of giving up
+  // its arbiter, only the peer's acknowledgements renew the lease.
   const char* renewed_by = "arbiter";
   if (pairing.arbiter.empty()) renewed_by = "self";
   if (pairing.arbiter == changing_arbiter) renewed_by = "peer";

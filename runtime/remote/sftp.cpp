@@ -289,8 +289,8 @@ Result<std::vector<SftpFile>> Sftp::list(const std::string& directory, bool exac
   for (const SftpFile& file : files) described.insert(file.name);
   for (const std::string_view name : lines_in(names)) {
     if (described.contains(name)) continue;
-    // Special files are only reported in `others`. So are symbolic links (l), unless `exactly` is
-    // set.
+    // Special files are left out of the result, and their names go to `others`. The same applies to
+    // symbolic links (l), unless `exactly` is set.
     if (has_type(lines, name, exactly ? "bcps" : "lbcps")) {
       if (others != nullptr) others->emplace_back(name);
       continue;

@@ -13,8 +13,8 @@ void Deferral::tick(std::uint32_t periods) {
   is_due_ = true;
 }
 
-// Tracks which followers formed the quorum for the last commit. If the leader's own disk is the
-// slowest, the quorum has one more follower.
+// Tracks which followers formed the quorum for the last commit. If the leader's own disk write is
+// the slowest, one more follower takes the leader's place in that quorum.
 void Deferral::observe(const consensus::Message& message) {
   if (message.type == consensus::MessageType::append_reply && !message.reject)
     nodes_[message.from].acknowledged = message.index;

@@ -283,7 +283,8 @@ void Driver::peer_up(NodeId peer, record::ClusterVersion version_max, std::strin
   connected_[peer] = version_max;
   if (version_max < options_.first_version) founding_ticks_ = 0;
   std::string& known = releases_[peer];
-  // The hashes that the peer has reported so far came from its previous release.
+  // If the peer's release has changed, the collected state hashes are discarded, because the peer's
+  // hashes came from its previous release.
   if (!known.empty() && known != release) agreement_ = record::Agreement{};
   known = std::move(release);
   changed_since_check_ = true;
@@ -357,7 +358,7 @@ void Driver::take_ready() {
   queue(std::move(ready.send_now));
   if (MUTANT(replica_sends_before_stored)) queue(std::exchange(ready.send_after_stored, {}));
   if (!ready.persist.empty()) {
-    // Send the messages that need not wait before the disk write starts.
+    // Send the queued messages before the disk write starts, because they do not depend on it.
     flush_messages();
     in_flight_.push_back(
         {ready.persist.mark, std::move(ready.send_after_stored), ready.persist.snapshot});
@@ -523,10 +524,11 @@ void Driver::watch_leader() {
 }
 
 // Acts on the comparison of the state hashes at one log index. It quarantines this node if the node
-// has diverged from the majority, or if it is suspect and the majority does not need it.
+// has diverged from the majority. It also does so if the node's previous process stopped because of
+// corruption and a majority agrees without this node.
 void Driver::judge(const std::optional<record::Verdict>& verdict) {
-  // During a log conflict, the hashes differ for a known reason, and this node's data may be the
-  // only copy.
+  // While this node's log contradicts the leader's log, the comparison is ignored. The hashes then
+  // differ for a known reason, and this node may hold the only copy of some writes.
   if (!verdict || verdict->index < checked_index_ || core_->conflict()) return;
   no_majority_ = verdict->no_majority;
   hashes_agree_ = verdict->differing.empty() && !no_majority_;

@@ -75,8 +75,8 @@ struct DriverOptions {
   // - `suspect_ticks_max` passes without a decision.
   // - A snapshot replaces the records, or a scrub finds them intact.
   bool suspect = false;
-  // The explanation, saved by an earlier process, why this node holds writes that the cluster has
-  // lost. If it is not empty, the node stays out of service.
+  // If not empty, this node holds writes that the cluster has lost, and stays out of service. The
+  // text is the explanation that the node saved before it restarted.
   std::string lost_writes;
   std::uint32_t suspect_ticks_max = 10'000 / limits::tick_ms;
   // The newest cluster version that this node can apply.
@@ -216,8 +216,8 @@ class Driver {
   // Acts on a comparison of the state hashes. It quarantines this node (takes it out of elections
   // until its data is replaced) if the node has diverged.
   void judge(const std::optional<record::Verdict>& verdict);
-  // Returns whether an upgrade is running, and all nodes of the majority run another release than
-  // this node.
+  // Returns true if an upgrade is running and this node's release differs from that of every node
+  // that reported the majority's state hash.
   bool differs_by_release(const record::Verdict& verdict) const;
   // Declares this node's data intact, so that it is neither damaged nor suspect.
   void trust();
@@ -243,7 +243,7 @@ class Driver {
   bool postpones_check();
   void advance_idle_time(std::uint64_t wall_millis, const record::TimeProof& proof);
   // Defined in driver_timer.cpp. Starts an election at once if the sender of the pre-vote has a
-  // shorter log than this node, and this node also misses the leader.
+  // shorter log than this node, and this node has lost contact with the leader too.
   void campaign_instead_of(const consensus::Message& pre_vote);
   // Defined in driver_rollback.cpp. watch_conflict() handles a log that contradicts the leader's
   // log because some node was rolled back to older data. keep_lost_writes() takes this node out of
@@ -272,7 +272,7 @@ class Driver {
   std::vector<AdminWait> admin_;
   // Collects the nodes' state hashes, and determines the majority.
   record::Agreement agreement_;
-  // The newest cluster version of each connected peer.
+  // The newest cluster version that each connected peer supports.
   std::map<NodeId, record::ClusterVersion> connected_;
   std::map<NodeId, std::string> releases_;  // The release of each peer that has ever connected.
   record::ClusterVersion version_ = 1;

@@ -60,8 +60,9 @@ void Driver::answer_admin(const AdminWait& wait, Result<void> result) {
     effects_.administered(reply);
 }
 
-// Returns whether a leadership transfer has succeeded, or nullopt while it is running or no leader
-// is known. If this node is still the leader afterwards, the transfer has failed.
+// Returns the result of a leadership transfer, or nullopt while it is running or no leader is
+// known. The transfer has failed if this node is still the leader, or if a node other than the
+// requested target has become the leader.
 std::optional<Result<void>> Driver::result_of_transfer(const AdminWait& wait,
                                                        const consensus::Status& status) {
   if (!status.leader || (status.transferring && status.term == wait.term)) return std::nullopt;

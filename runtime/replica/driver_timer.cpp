@@ -15,8 +15,8 @@ namespace mainstay::replica {
 // Returns how many ticks may pass before the next call of tick(). The result is 1 unless the node
 // is idle.
 std::uint32_t Driver::ticks_to_sleep() const {
-  // The node skips ticks only after it has been idle for this many. Its latest status is then
-  // published, and a busy node keeps measuring how late its ticks arrive.
+  // The node skips ticks only after this many idle ticks. By then, its latest status has been
+  // published. A busy node never skips ticks, so it keeps measuring how late they arrive.
   constexpr std::uint32_t idle_ticks_min = 6;
   // The longest sleep. It is long enough that the leader's heartbeats wake a follower before its
   // own timer fires.

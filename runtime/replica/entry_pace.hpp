@@ -25,15 +25,18 @@ class EntryPace {
     read_rounds_ = writes_ = 0;
   }
 
-  // The result is valid until the next tick.
+  // Returns whether the leader should propose only one log entry per tick. The result is valid
+  // until the next tick.
   bool one_a_tick() const { return one_a_tick_; }
 
  private:
   static constexpr int ticks_averaged = 8;
-  // The minimum number of read rounds in a tick. It is more than services and health checks cause.
+  // Entries are limited to one per tick only if the tick had at least this many read rounds.
+  // Services and health checks alone cause fewer.
   static constexpr std::size_t read_rounds_min = 4;
-  // The maximum number of writes per read round. The leader cannot see how many reads a round
-  // serves, but it is several when CPU time is short.
+  // Entries are limited to one per tick only if there are at most this many writes per read round,
+  // so that most requests are reads. The leader cannot count the reads themselves, but a round
+  // serves several when CPU time is short.
   static constexpr std::size_t writes_a_round_max = 2;
 
   ProcessorShortage shortage_{ticks_averaged};

@@ -17,7 +17,7 @@ namespace {
 // `marks_` records the running total of the applied entries' sizes at intervals of 1/64 of
 // RetentionPolicy::bytes_min. The retained size of the log is accurate to that amount.
 constexpr std::uint64_t marks_per_retention = 64;
-// The log retains one byte for this many bytes in the record store.
+// The size of the record store is divided by this number to get the size of the retained log.
 constexpr std::uint64_t store_per_retained_byte = 16;
 
 }  // namespace
@@ -74,10 +74,10 @@ void LogKeeper::serve_older_releases(bool wanted, consensus::Index applied) {
     older_from_ = applied;
 }
 
-// Returns the last log entry that the policy does not retain. It is the latest of three limits: the
-// size limit, the limit on the number of entries, and `older_from_`. That last index removes a
-// cluster version change which older releases cannot read, and applies once the records are durable
-// up to it.
+// Returns the last log entry that the policy does not retain. It is the greatest of three indexes,
+// which come from the size limit, the limit on the number of entries, and `older_from_`. Discarding
+// the log up to `older_from_` removes a cluster version change that older releases cannot read.
+// That index counts only once the records are durable up to it.
 consensus::Index LogKeeper::beyond_retention(const LogNeeds& needs) {
   const std::uint64_t kept_bytes = std::clamp(needs.record_bytes / store_per_retained_byte,
                                               policy_.bytes_min, policy_.bytes_max);

@@ -14,12 +14,14 @@
 
 namespace mainstay::replica {
 
-// The cost of a snapshot transfer is proportional to the size of the record store, so both byte
-// limits grow with that size.
+// Determines how much of the log is kept. A member whose entries are gone needs a snapshot
+// transfer, whose cost is proportional to the size of the record store. Both byte limits therefore
+// grow with that size.
 struct RetentionPolicy {
   // The number of applied entries that are kept for lagging members.
   std::uint64_t entries_max = 200'000;
-  // These entries may take a sixteenth of the record store's size, clamped to these bounds.
+  // The size of the kept entries is limited to a sixteenth of the record store's size. That limit
+  // is clamped to these bounds.
   std::uint64_t bytes_min = 128ULL << 20;
   std::uint64_t bytes_max = 2ULL << 30;
   // A hold keeps the entries that a member or a service still needs. Holds are honoured until the
@@ -60,10 +62,10 @@ class LogKeeper {
   void installed(const consensus::SnapshotMeta& snapshot);
 
   // Prepares the log for a rollback to an older release, which cannot read an entry that changes
-  // the cluster version. `wanted` is true if such a release supports the records' cluster version,
-  // so that only the log could keep it from running. If the log still contains a version change, it
-  // is then discarded up to `applied`, regardless of the policy. A snapshot from before `applied`
-  // becomes obsolete.
+  // the cluster version. `wanted` is true if such a release can read the stored records, so that
+  // the log is the only obstacle. If `wanted` is true and the log still contains a version change,
+  // the log is discarded up to `applied`, regardless of the policy. A snapshot from before
+  // `applied` becomes obsolete.
   void serve_older_releases(bool wanted, consensus::Index applied);
 
   // Returns the index up to which the log must be discarded, or 0 if no further entries can be.
@@ -115,7 +117,8 @@ class LogKeeper {
   std::uint64_t applied_bytes_ = 0;
   std::deque<Mark> marks_;  // Never empty. The first mark is at or before the retained entries.
   consensus::Index version_changed_;
-  // The index up to which serve_older_releases() discards the log, or 0.
+  // The index up to which the log must be discarded so that older releases can read it (see
+  // serve_older_releases()), or 0 if that is not needed.
   consensus::Index older_from_ = 0;
 };
 

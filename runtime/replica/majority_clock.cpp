@@ -27,7 +27,7 @@ using std::chrono::abs;
 using std::chrono::duration_cast;
 
 constexpr Millis clock_tolerance{record::time_tolerance_ms};
-// Before cluster version 3, a jump of the clocks by more than this is not followed.
+// Before cluster version 3, the cluster time ignores a jump of the clocks that exceeds this.
 constexpr Millis unfollowed_jump_min{record::time_gap_ms_min};
 // A peer's report of its clock is usually delayed by less than this.
 constexpr Millis report_delay_max{500};
@@ -75,8 +75,9 @@ void MajorityClock::report(NodeId peer, std::uint64_t wall_millis, MonotonicTime
   const auto [at, is_first] = peers_.try_emplace(peer);
   Peer& known = at->second;
   const bool repeats = known.earlier && abs(offset - *known.earlier) <= report_delay_max;
-  // Accept the report unless its time is unexpectedly early. An early time is accepted only when a
-  // later report confirms it, and the two arrived too far apart to share one delay.
+  // Accept the report unless its time is unexpectedly early, which may be due to network delay. An
+  // early time is accepted only when a later report confirms it. The two reports must arrive at
+  // least `report_delay_max` apart, so that a single delay cannot explain both.
   if (is_first || offset >= known.offset - report_delay_max ||
       (repeats && now - known.earlier_since >= report_delay_max) ||
       MUTANT(time_delayed_report_believed)) {
@@ -123,7 +124,8 @@ void MajorityClock::limit_step(MonotonicTime now) {
   const bool limits = leads_ && offset_ && !stored_.survives_jumps;
   const Millis before = std::exchange(held_back_, Millis{limits ? millis - allowed : 0});
   if (!leads_ || !stored_.survives_jumps || before <= clock_tolerance) return;
-  // The cluster version was raised, so the entries' time jumps to the cluster time.
+  // The cluster version was raised, so entries are no longer dated earlier than the cluster time.
+  // Their time therefore jumps forward by `before`.
   steady_since_ = jumped_at_ = now;
   jump_ = before;
   clocks_jumped_ = false;
@@ -169,8 +171,9 @@ Micros MajorityClock::guess(const std::vector<Micros>& clocks, Micros low, Micro
   return possible == clocks.end() ? high : std::min(*possible, high);
 }
 
-// Sets the cluster time to `offset`, and records the change if it is a jump. If the cluster version
-// cannot survive a large jump, the time is left unchanged, and the jump is stored in `held_`.
+// Sets the cluster time to `offset`, and records the change if it is a jump. Before cluster version
+// 3, a large jump could make data expire early. The time is then left unchanged, and the jump is
+// stored in `held_`.
 void MajorityClock::follow(Micros offset, MonotonicTime now) {
   const Micros step = offset_ ? offset - *offset_ : Micros{};
   const bool holds = confirmed_ && !stored_.survives_jumps && abs(step) > unfollowed_jump_min;
@@ -186,8 +189,8 @@ void MajorityClock::follow(Micros offset, MonotonicTime now) {
 }
 
 EntryTime MajorityClock::entry_time(std::uint64_t term, MonotonicTime now) {
-  // A leader claims steady time only for its own term, because it may have missed a jump that an
-  // earlier leader saw.
+  // `steady_since_` is the time since which the clock has not jumped. It restarts with each term,
+  // because this node may have missed a jump that an earlier leader saw.
   if (term != term_) steady_since_ = now;
   term_ = term;
   // Without a quorum of clocks, the entry repeats the time of the last write.
@@ -199,9 +202,9 @@ EntryTime MajorityClock::entry_time(std::uint64_t term, MonotonicTime now) {
     const std::uint64_t limited = millis_at(*offset_ - held_back_, now);
     return {limited, {.steady_since = limited}};
   }
-  // The proof tells the state machine since when the time has advanced steadily, and the time after
-  // the last forward jump. `undoes_jump` is true if the clocks have returned into a span that the
-  // cluster time had skipped.
+  // The proof tells the state machine since when the time has advanced steadily, and to which time
+  // it last jumped forward. `undoes_jump` is true if the clocks have gone back into a period that
+  // the cluster time had skipped.
   const std::uint64_t millis = millis_at(*offset_, now);
   return {millis,
           {.steady_since = millis_at(*offset_, steady_since_),

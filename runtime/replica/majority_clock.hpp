@@ -80,28 +80,30 @@ class MajorityClock {
   // Finds the range of times that a quorum of the voters' clocks supports, and moves the cluster
   // time into that range.
   void follow_majority(const std::vector<NodeId>& voters, MonotonicTime now);
-  // Updates `held_back_`, which is the amount that held_back() returns.
+  // Updates `held_back_`, the amount by which this leader dates its entries earlier than the
+  // cluster time.
   void limit_step(MonotonicTime now);
   std::vector<Micros> readings(const std::vector<NodeId>& voters, MonotonicTime now) const;
   // Returns `expected` clamped to the range from `low` to `high`, or a real clock near that value.
   Micros closest_to(Micros expected, Micros low, Micros high) const;
   // Picks a time while no majority of the clocks has agreed since this process started.
   Micros guess(const std::vector<Micros>& clocks, Micros low, Micros high, MonotonicTime now) const;
-  // Sets the cluster time, unless the change is a jump that the cluster version cannot survive.
+  // Sets the cluster time. Before cluster version 3, it ignores a large jump, which could make data
+  // expire early.
   void follow(Micros offset, MonotonicTime now);
 
   const NodeId self_;
   std::map<NodeId, Peer> peers_;
   StoredTime stored_;
-  // The offsets of this node's wall clock and of the cluster time.
+  // This node's wall clock and the cluster time, each as an offset from the monotonic clock.
   Micros own_{};
   std::optional<Micros> offset_;
   // True if a majority has agreed at least once since the process started.
   bool confirmed_ = false;
   Micros held_{};  // The size of a clock jump that is not being followed.
   Micros jump_{};  // The size of the last jump that was followed.
-  // True if `jump_` was a jump of the clocks. False if only the entries' time jumped, because the
-  // limit of held_back() was lifted.
+  // True if `jump_` was a jump of the clocks. False if only the time in log entries jumped, because
+  // the leader stopped dating them earlier than the cluster time (see held_back()).
   bool clocks_jumped_ = false;
   MonotonicTime jumped_at_{};
   // Limits how fast the time in log entries may advance before cluster version 3.

@@ -20,11 +20,14 @@ Result<std::optional<consensus::Membership>> plan_change(const consensus::Member
                                                          const std::vector<NodeId>& active);
 
 // Returns the membership after a node's request to join, or nullopt if no change is needed. The
-// node must already be listed. If it has a different incarnation, it replaces the listed member as
-// a learner that is promoted automatically. If a voter asks with its listed incarnation, it has not
-// received the membership, which is then proposed once more. `active` is true if the listed member
-// with this ID has responded recently. Errors: not_found (an operator must add the node first),
-// conflict (an active voter cannot be replaced).
+// node's ID must already be in the membership.
+// - A node with a different incarnation replaces that member. It becomes a learner that is promoted
+//   automatically.
+// - A voter with the same incarnation asks only if it has not received the membership, so the
+//   membership is proposed again.
+//
+// `active` is true if the member with this ID has responded recently. Errors: not_found (an
+// operator must add the node first), conflict (an active voter cannot be replaced).
 Result<std::optional<consensus::Membership>> plan_join(const consensus::Membership& current,
                                                        const consensus::Member& joiner,
                                                        bool active);

@@ -10,7 +10,8 @@ void CatchUp::committed(consensus::Index commit, MonotonicTime at) {
 }
 
 void CatchUp::applied(consensus::Index index, MonotonicTime now) {
-  // Find the newest commit index that the node has applied. The node is current as of its time.
+  // Find the newest reported commit index that the node has applied. The node has all entries that
+  // were committed at the time of that report.
   const auto reached = std::find_if(pending_.rbegin(), pending_.rend(),
                                     [index](const auto& report) { return report.first <= index; });
   if (reached != pending_.rend()) {
@@ -133,7 +134,8 @@ void ParticipationTracker::find_needed_space(const consensus::Status& status) {
   for (const consensus::MemberStatus& member : status.members)
     if (member.disk_low) std::erase(with_space, member.id);
   const std::size_t quorum = state_.voters / 2 + 1;
-  // No voter is needed for its space if none lacks space, or if more than a quorum has space.
+  // The quorum depends on no single voter's free disk space if no participating voter is low on
+  // space, or if more voters than a quorum have space.
   if (with_space.size() == state_.voters_taking_part || with_space.size() > quorum) return;
   state_.space_needed = std::ranges::count(with_space, status.id) != 0;
   state_.members_space_needed = std::move(with_space);

@@ -49,7 +49,8 @@ std::optional<wire::SnapshotChunk> RowServer::answer(NodeId to,
   }
   const std::size_t bytes = std::min<std::size_t>(request.bytes_max, limits::snapshot_chunk_bytes);
   if (!streams_.contains(key)) {
-    // The receiver is past its first chunks, so its stream has been closed and cannot be resumed.
+    // There is no stream for this request. An offset beyond the first chunks means that the stream
+    // was closed during the transfer, and it cannot be resumed.
     if (request.offset >= chunks_kept * bytes) return refusal_of(request);
     // This is one of the first requests, but the request for offset 0 was lost. It will be
     // repeated.

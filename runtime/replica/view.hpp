@@ -27,16 +27,17 @@ struct Participation {
   // This node has applied everything that was committed at this time. Initially, it is the node's
   // start time.
   MonotonicTime current_as_of{};
-  // The number of voters, and of those that are connected, caught up and not draining (they "take
-  // part"), as the leader reported them. `voters` is 0 if there is no leader, or if the leader runs
-  // a release before 0.6.0.
+  // The number of all voters, and the number of voters that take part, as the leader reported them.
+  // A voter takes part if it is connected, caught up and not draining. `voters` is 0 if there is no
+  // leader, or if the leader runs a release before 0.6.0.
   std::uint64_t voters = 0;
   std::uint64_t voters_taking_part = 0;
   bool takes_part = false;
   std::vector<NodeId> members_taking_part;  // Set only on the leader.
-  // True if, without this node, the participating voters with free disk space are not a quorum.
+  // True if this node is needed for a quorum of participating voters that have free disk space.
   bool space_needed = false;
-  // Set only on the leader. The voters for which `space_needed` is true.
+  // The voters whose free disk space is needed for a quorum (see `space_needed`). Set only on the
+  // leader.
   std::vector<NodeId> members_space_needed;
 };
 

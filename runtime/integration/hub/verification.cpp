@@ -86,7 +86,8 @@ void mark_command_done(Value& patch) {
   patch.set("open", Value{});
 }
 
-// Returns the time at which all resyncs had finished, or "".
+// Returns the time at which the full resyncs of all adapters had finished, or "" if that has not
+// been recorded yet.
 std::string resyncs_finished_at(const CommandRow& verification) {
   return text_of(verification.progress, "swept");
 }
@@ -97,8 +98,9 @@ bool has_position(const record::StateReader& view, std::string_view adapter, con
   return find_value(view, hub::positions, std::string{adapter} + "/" + side).has_value();
 }
 
-// Returns whether the adapter has a source. A source without a stored position may still have
-// consumed messages during the lost period.
+// Returns whether the adapter reads from an external system (has a source). A stored heartbeat row
+// counts too, because a source without a stored position may still have consumed messages during
+// the period whose data was lost.
 bool is_source(const record::StateReader& view, std::string_view adapter) {
   return has_position(view, adapter, "source") ||
          find_value(view, hub::paths, path_key(adapter, source_path)).has_value();
@@ -111,9 +113,9 @@ std::string last_source_heartbeat(const record::StateReader& view, std::string_v
                  "sent");
 }
 
-// Returns the write that requests the recovery resync. The argument "unstarted" means that the
-// stored state shows no earlier reading, so the source either starts now or started during the lost
-// period.
+// Returns the write that requests the full resync after a restore or a take-over. The request's
+// argument "unstarted" is true if the records do not show that the source has ever read a message.
+// The source then either starts now, or first started during the period whose data was lost.
 Action put_recovery(const record::StateReader& view, const CommandRow& verification,
                     std::string lost_since) {
   CommandRow sweep = row_of_restore(verification.adapter, sweep_id, "sweep");
@@ -134,7 +136,8 @@ Action put_recovery(const record::StateReader& view, const CommandRow& verificat
   return put_command(sweep);
 }
 
-// The verification that a take-over requires, and that the stored row does not reflect yet.
+// The verification that an adapter must go through after a take-over, before it is stored in the
+// adapter's verification row.
 struct DueVerification {
   CommandRow row;
   bool needs_sweep = false;
@@ -153,18 +156,21 @@ std::optional<DueVerification> due_verification(const record::StateReader& view,
   const Value value = find_value(view, hub::commands, command_key(due.row)).value_or(Value{});
   const auto stored = command_row(value);
   if (stored && text_of(stored->arguments, "take_over") == id) {
-    // The row knows this take-over. It must be reopened only if the peer has returned since then.
+    // The stored row already names this take-over. It is reopened only if the peer has returned and
+    // the row does not record that yet.
     if (!take_over->is_peer_back || json::flag_at(stored->arguments, "peer_is_back"))
       return std::nullopt;
     due.row = *stored;
     due.row.state = "running";
   } else {
     // The stored row does not name this take-over yet, so the adapter normally needs a full resync.
-    // The exception is an adapter without a stored position after the lost region has acknowledged
-    // the take-over. No more of that region's rows can arrive then, so the adapter has never run.
+    // It needs none if it has never run. That is certain if it has no stored position and the
+    // failed region has acknowledged the take-over, because no more of that region's rows can
+    // arrive then.
     due.needs_sweep = !take_over->is_acknowledged || has_position(view, adapter, "source") ||
                       has_position(view, adapter, "feed");
-    // A verification after a restore stays open, because the adapter may have run since the backup.
+    // If the stored verification of a restore is still running, it is not ended here, because the
+    // adapter may have run since the backup.
     const bool is_open = stored && stored->state == "running";
     due.row.state = due.needs_sweep || is_open ? "running" : "done";
   }
@@ -173,8 +179,8 @@ std::optional<DueVerification> due_verification(const record::StateReader& view,
     due.lost_since = time_text(WallTime{Millis{millis}});
   due.row.detail = due.is_open() ? "the adapter to check its state after the take-over" : "";
   // A restored backup can itself contain an old take-over. If the adapter has not resumed since the
-  // restore, the restore remains the cause, because no peer can bring back the data that it has
-  // lost.
+  // restore, the verification keeps "restore" as its cause. Unlike after a take-over, no peer can
+  // bring back the lost data.
   if (stored && stored->asked_by == "restore" && stored->state == "running" && stored->at.empty()) {
     due.row.asked_by = stored->asked_by;
     due.row.detail = stored->detail;
@@ -194,7 +200,8 @@ std::vector<Action> actions_of(const record::StateReader& view, const DueVerific
   return actions;
 }
 
-// Returns the writes that bring the stored rows in line with the last take-over, if there are any.
+// Returns the writes that update the adapter's verification rows for the last take-over. The result
+// is empty if there was no take-over, or if the rows are up to date.
 std::vector<Action> note_take_over(const record::StateReader& view,
                                    const AdapterDefinition& definition, WallTime now) {
   auto due = due_verification(view, definition.name);
@@ -210,8 +217,9 @@ bool waits_for_peer(const record::StateReader& view) {
   return take_over && !take_over->is_acknowledged && !MUTANT(region_doubt_ends_early);
 }
 
-// Returns an adapter whose recovery is unfinished, or "". Its recovered messages can cause
-// operations in any other adapter.
+// Returns the name of an adapter whose full resync after a restore or a take-over is unfinished, or
+// "" if there is none. The messages that it reads again can cause outbound operations in any other
+// adapter.
 std::string still_to_sweep(const record::StateReader& view) {
   std::string found;
   scan_rows(view, hub::adapters, "", [&](std::string_view adapter, const Value& placed) {
@@ -230,9 +238,10 @@ std::string still_to_sweep(const record::StateReader& view) {
   return found;
 }
 
-// Returns whether the row of a reconciliation may count as a pass. After a take-over, the last run
-// must have succeeded in this region. The other region's clock may be ahead, so its timestamps do
-// not prove that a run was recent. The field "cut" is the time up to which the last run compared.
+// Returns whether the stored result of a reconciliation may count as passed. After a take-over, the
+// last run must have succeeded in this region. The other region's clock may be ahead, so its
+// timestamps do not prove that a run was recent. The field "cut" is the end of the period that the
+// last run compared.
 bool is_own_pass(const record::StateReader& view, const std::string& key, const Value& row) {
   const placement::RegionRole role = placement::region_role(view);
   if (!role.take_over) return true;
@@ -344,7 +353,8 @@ std::vector<Action> update_verification(const record::StateReader& view,
   if (detail.empty()) mark_command_done(patch);
   std::vector<Action> actions;
   if (has_peers_messages(view, definition.name))
-    // The lost region has delivered the missing messages, so the notices about them are withdrawn.
+    // The failed region has returned and has sent the messages that were missing here, so the
+    // notices about them are withdrawn.
     actions = notice_changes(view, definition.name, {}, unsent_period);
   if (!patch.members().empty())
     actions.push_back(patch_action(hub::commands, command_key(*verification), patch));
@@ -429,8 +439,8 @@ bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow&
   if (take_over && precedes(effect.source_order(), *take_over)) return true;
   if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
     return novelty == Novelty::repeated;
-  // It is unknown whether the lost cluster or region also had the change. The operation may be a
-  // repeat if it was created before the full resyncs finished.
+  // It is unknown whether the lost cluster or region also had the record change that caused this
+  // operation. The operation may be a repeat if it was created before the full resyncs finished.
   return resyncs_finished_at(*verification).empty() ||
          effect.created <= resyncs_finished_at(*verification);
 }
@@ -440,13 +450,15 @@ bool is_news(const record::StateReader& view, const EffectRow& effect) {
   if (may_reuse_earlier_number(view, effect)) return true;
   if (const Novelty novelty = novelty_of(view, effect); novelty != Novelty::unknown)
     return novelty == Novelty::fresh;
-  // The lost region wrote this version before the take-over, so it may already have sent it.
+  // The failed region wrote the operation's source record before the take-over, so that region may
+  // already have sent the operation.
   if (const auto take_over = placement::region_role(view).take_over;
       take_over && effect.source_region != 0 && effect.source_region != take_over->region &&
       precedes(effect.source_order(), *take_over))
     return false;
-  // It is unknown whether the lost cluster or region also had the change. The operation counts as
-  // fresh only if all full resyncs had finished before it was created.
+  // It is unknown whether the lost cluster or region also had the record change that caused this
+  // operation. The operation counts as new only if it was created after all full resyncs had
+  // finished.
   const auto verification = verification_of(view, effect.adapter);
   if (!verification) return still_to_sweep(view).empty();
   return !resyncs_finished_at(*verification).empty() &&

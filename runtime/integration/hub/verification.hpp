@@ -46,8 +46,8 @@ std::optional<CommandRow> verification_of(const record::StateReader& view,
 std::vector<record::Action> prepare_adapter(const record::StateReader& view,
                                             const AdapterDefinition& definition, WallTime now);
 
-// Returns the writes that update the awaited condition or end the verification. It is called
-// periodically while the adapter runs.
+// Returns the writes that record which condition the verification still waits for, or that end the
+// verification. It is called periodically while the adapter runs.
 std::vector<record::Action> update_verification(const record::StateReader& view,
                                                 const AdapterDefinition& definition, WallTime now);
 
@@ -57,8 +57,8 @@ std::vector<record::Action> update_verification(const record::StateReader& view,
 Result<record::Command> end_verification(const record::StateReader& view,
                                          const std::string& adapter, const std::string& who);
 
-// Returns whether the adapter has recorded the last return of the lost region. The result is the
-// same in both regions.
+// Returns whether the adapter's verification row records that the failed region has reconnected
+// since the last take-over. The result is the same in both regions.
 bool has_seen_peer_return(const record::StateReader& view, std::string_view adapter);
 
 // A recovery is the full resync that follows a restore or a take-over. is_recovery() tests a
@@ -69,7 +69,8 @@ bool is_recovering(const record::StateReader& view, std::string_view adapter);
 // Returns the last recovery if it failed to read some messages and these are still missing.
 std::optional<CommandRow> incomplete_recovery(const record::StateReader& view,
                                               const std::string& adapter);
-// Returns the writes that add a notice for each message type that a recovery could not read.
+// `sweep` is the full resync after a restore or a take-over. Returns the writes that add a notice
+// for each message type that it could not read.
 std::vector<record::Action> name_lost_period(const record::StateReader& view,
                                              const CommandRow& sweep, WallTime now);
 
@@ -80,9 +81,9 @@ bool is_verifying_loss(const record::StateReader& view, const std::string& adapt
 // change that caused this operation.
 bool may_repeat_lost_operation(const record::StateReader& view, const EffectRow& effect);
 
-// Applies to an operation whose key ends in a revision number, such as "order-7/2". Returns whether
-// its content is certainly not a repeat of an operation from the lost period. If the external
-// system already has the number, it then has it for different content.
+// Applies to an operation whose key ends in a counter, such as "order-7/2". Returns true if its
+// content certainly does not repeat an operation that was lost in a restore or a take-over. If the
+// external system already knows the key, it then received different content under that key.
 bool is_news(const record::StateReader& view, const EffectRow& effect);
 
 }  // namespace mainstay::integration

@@ -35,7 +35,7 @@ struct NumberStyle {
 Result<std::string> plain_number(std::string_view text, const NumberStyle& style = {});
 
 // The format of a result. `scale` is the exact number of decimal places. By default, the result has
-// as many decimal places as the number.
+// as many decimal places as the input.
 struct DecimalForm {
   std::optional<unsigned> scale;
   Rounding rounding = Rounding::none;

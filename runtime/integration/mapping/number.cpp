@@ -76,8 +76,7 @@ class DecimalOf final : public Rule {
     Coverage own;
     value_->cover(scope, own);
     // `coverage.points` collects the decimal mark that the mapping expects in each document value.
-    // A value is entered only if it is this rule's input as it stands, without a conversion in
-    // between.
+    // A value is added only if it reaches this rule unchanged.
     const std::optional<Value> input = value_->eval(scope).value_or(std::nullopt);
     for (const Value* read : own.all())
       if (input == *read) coverage.points->emplace(read, style_.point);

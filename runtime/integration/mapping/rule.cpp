@@ -11,7 +11,7 @@ namespace {
 
 using json::Type;
 
-// A field lookup costs one budget step for every this many fields of the object.
+// Looking up a field in an object costs one budget step per `members_a_step` fields.
 constexpr std::size_t members_a_step = 16;
 
 bool search(const Value& at, const Value* wanted, std::string& pointer) {

@@ -45,7 +45,7 @@ struct Scope {
   const Scope* outer = nullptr;  // The enclosing scope, which "../" refers to.
 };
 
-// Collects the values of a document that any rule could read.
+// Collects the values of a document that at least one rule could read.
 class Coverage {
  public:
   void add(const Value* value) {
@@ -62,8 +62,8 @@ class Coverage {
   }
   const std::unordered_set<const Value*>& all() const { return read_; }
 
-  // If not null, this map receives the decimal mark ('.' or ',') that a $decimal rule expects in
-  // each document value that it reads directly.
+  // If not null, this map collects the document values that a $decimal rule reads without a prior
+  // conversion. For each value, it holds the decimal mark ('.' or ',') that the rule expects.
   std::unordered_map<const Value*, char>* points = nullptr;
 
  private:

@@ -46,8 +46,8 @@ struct Conflict {
   std::string collection;
   std::string key;
   ConflictRule rule = ConflictRule::last_writer_wins;  // The rule that was in effect.
-  // The version that lost. For the other reasons than concurrent_write, it is the applied version
-  // that caused the conflict.
+  // For concurrent_write, this is the version that lost. For any other reason, it is the version
+  // that was applied and caused the conflict.
   ConflictVersion loser;
   ConflictVersion winner;  // Set only for concurrent_write.
   std::uint64_t found_millis = 0;

@@ -242,8 +242,9 @@ class CommitMerger {
     return conflict;
   }
 
-  // Adds a conflict for a change that was applied but broke a rule. The rule home_region makes the
-  // conflict wait for a person's decision.
+  // Adds a conflict for a change that was applied although it violates a constraint, such as a
+  // ledger's bound. The conflict is stored with ConflictRule::home_region, so that it waits for a
+  // person's decision.
   void note_applied(ConflictReason reason, const PageChange& change, json::Object facts) {
     note(reason, change, ConflictRule::home_region).detail =
         stored_detail(reason, std::move(facts), context_.options.version);
@@ -376,8 +377,8 @@ class CommitMerger {
                   {"region", json::Value::string(context_.regions->pairing.self_name)}});
   }
 
-  // Returns whether the deduplication row `known` is a fence (a cancellation of the write) that is
-  // limited to collections which do not cover this commit.
+  // Returns whether the deduplication row `known` is a fence (a cancellation of the write) that
+  // does not apply to this commit, because the fence is limited to other collections.
   bool is_outside_fence(const Operation& known) const {
     return context_.options.version >= fence_marks_version && is_limited_fence(known) &&
            !covers_writes(fenced_scope(context_.state, commit_.operation), commit_.changes);
@@ -387,7 +388,8 @@ class CommitMerger {
   // retry in this region is not applied again. The key may already have a row:
   // - A redirection to the other region (wrong_region) is replaced, and so is a fence that does not
   //   cover this commit.
-  // - A row by which this region ruled the write out is replaced, and conflicts are recorded.
+  // - If this region has cancelled or rejected the write (was_ruled_out()), the row is replaced,
+  //   and conflicts are recorded.
   // - Any other row is kept.
   void store_outcome(Revision revision) {
     if (results_.empty()) return;

@@ -15,8 +15,9 @@ namespace {
 
 using json::Value;
 
-// Each of these functions calls `visit` with the name and the member of every JSON field of one
-// stored record. RegionRowReader and RegionRowWriter are the visitors for reading and writing.
+// Each of these functions lists the fields of one stored record. For each field, it calls `visit`
+// with the JSON name and the C++ member. RegionRowReader and RegionRowWriter are the visitors for
+// reading and writing.
 
 template <class Taken, class Visit>
 void take_over_members(Taken& taken, Visit visit) {

@@ -188,7 +188,7 @@ struct Home {
   RegionNumber belongs = 0;  // The region to which `hand-over --back` returns the home.
   RegionNumber holder = 0;
   TakeOver taken = {};     // The last take-over. Set only for the default home.
-  WantedTimes times = {};  // The target times. Set only for the default home.
+  WantedTimes times = {};  // The wanted lease and silence times. Set only for the default home.
 
   bool operator==(const Home&) const = default;
 };
@@ -209,8 +209,8 @@ bool is_primary(const StateReader& view);
 // Returns whether the cluster is the primary and its lease is valid.
 bool is_acting_primary(const StateReader& view, std::uint64_t now_millis);
 
-// Returns whether a record is replicated to the other region. The key matters only for
-// declarations.
+// Returns whether a record is replicated to the other region. `key` matters only if the record is a
+// collection's declaration.
 bool is_replicated(std::string_view collection, std::string_view key = {});
 // Returns whether only the holder of the collection's home may write to it.
 bool follows_home(std::string_view collection, const Declaration& declaration);

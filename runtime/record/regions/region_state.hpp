@@ -20,7 +20,7 @@ struct RegionState {
   Pairing pairing;
   Homes homes;
   // The revision since which both regions have used separate ranges of record version numbers
-  // (version_ranges.hpp), or 0.
+  // (version_ranges.hpp), or 0 if they do not use separate ranges.
   Revision distinct_since = 0;
 };
 

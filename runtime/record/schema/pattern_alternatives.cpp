@@ -143,8 +143,8 @@ class AlternativeMerger {
     return has_alternatives ? simplify(std::move(group.finished)) : std::move(group.finished);
   }
 
-  // Factors each run of adjacent branches that begin with the same element, and then merges
-  // characters.
+  // Factors out the common prefix of adjacent branches (`ab|ac` becomes `a(b|c)`), and then merges
+  // single characters (`a|b` becomes `[ab]`).
   Branches simplify(Branches branches) {
     Branches factored;
     for (auto first = branches.begin(); first != branches.end();) {

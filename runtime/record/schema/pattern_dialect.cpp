@@ -87,8 +87,8 @@ std::optional<std::string> old_syntax_error(const std::string& pattern,
   for (const PatternToken& token : tokens) {
     auto refusal = old_refusal_of(token);
     if (!refusal) continue;
-    // RE2 reports only the first error, so check the text before this token. An unclosed group is
-    // not an error there.
+    // RE2 reports only the first error, so look for an earlier error in the text before this token.
+    // A missing ')' does not count, because that text is only a prefix of the pattern.
     const auto earlier = syntax_error_of({pattern.data(), token.text.data()});
     if (!earlier || earlier->code == RE2::ErrorMissingParen) return refusal;
     break;
@@ -195,8 +195,8 @@ class ClassTranslator {
     for (const CodeRange& half : halves) result.push_back(case_sensitive(half.first));
     const std::vector<CodeRange> rest = ranges_without(token.ranges, halves);
     if (rest.empty()) return result;
-    // RE2 would treat the class [Kk] as a case-insensitive letter and add the Kelvin sign, so two
-    // ranges are written separately.
+    // RE2 would treat the class [Kk] as a case-insensitive letter and add the Kelvin sign. A
+    // case-sensitive class with exactly two ranges is therefore written as two classes.
     const std::size_t apart = !token.ignores_case && rest.size() == 2 ? 1 : 0;
     if (apart == 1) result.push_back("[" + spelled(std::span{rest}.first(1)) + "]");
     result.push_back("[" + spelled(std::span{rest}.subspan(apart)) + "]");

@@ -10,7 +10,8 @@
 
 namespace mainstay::record {
 
-// Returns whether the linked RE2 differs from that reference, so that patterns need translating.
+// Returns whether the linked RE2 behaves differently from RE2 2022-06-01, so that patterns need
+// translating.
 bool has_newer_re2();
 
 // Returns an equivalent pattern that has the same meaning in every RE2 up to Unicode 15.1. Most

@@ -31,7 +31,8 @@ std::size_t product(std::size_t a, std::size_t b) {
 // The size of a subexpression. All counts are in characters.
 struct PatternPart {
   std::size_t all = 0;  // The number of pattern characters, with repetitions expanded.
-  // How many of them can be active at once, if the subexpression starts at only one text position.
+  // How many of its pattern characters can be active (part of a partial match) at once, if the
+  // subexpression starts at only one text position.
   std::size_t at_once = 0;
   std::size_t shortest = 0;  // The length of the shortest text that it matches.
   std::size_t longest = 0;

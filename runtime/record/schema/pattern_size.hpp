@@ -9,8 +9,8 @@
 namespace mainstay::record {
 
 struct PatternSize {
-  // The number of pattern characters at which a partial match can be at the same time, with
-  // repetitions expanded. It is 3 for `a{3}`, which can start anywhere in the text, and 1 for
+  // The maximum number of places in the pattern that partial matches can occupy at the same time,
+  // with repetitions expanded. It is 3 for `a{3}`, which can start anywhere in the text, and 1 for
   // `^a{3}`.
   std::size_t width = 0;
   // The number of characters from the start of the text that a match can examine. SIZE_MAX means

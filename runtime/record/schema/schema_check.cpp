@@ -46,7 +46,8 @@ bool is_multiple(const Number& value, const Number& step) {
     return n.point - static_cast<std::int64_t>(n.digits.size());
   };
   const std::int64_t shift = exponent(value) - exponent(step);
-  if (shift < 0) return false;  // The digits of `value` would have to end in 0.
+  // `value` would need trailing zeros to be a multiple, and its normalized digits have none.
+  if (shift < 0) return false;
   const Wide modulus = std::stoull(step.digits);
   Wide rest = 0;
   for (const char digit : value.digits)

@@ -12,7 +12,7 @@ namespace mainstay::record {
 // The limit for one command, in steps of about 10 ns. It amounts to about 0.2 s, during which all
 // other writes wait.
 inline constexpr std::size_t schema_steps_max = 20'000'000;
-// The patterns of a new schema must stay within that limit for a text of this length.
+// The patterns of a new schema must cost at most `schema_steps_max` for a text of this length.
 inline constexpr std::size_t pattern_text_bytes = 32 * limits::kib;
 
 // Returns the cost of Schema::check() in steps. Errors: too_large if the cost exceeds `most`, and

@@ -56,9 +56,9 @@ std::optional<TraceVerdict> verdict_of_uncollected(const record::StateReader& vi
                                                    const EffectRow& effect) {
   const std::string file = text_of(effect.receipt, "file");
   if (file.empty()) return std::nullopt;
-  // The adapter's first delivery worker records the written files that the external system has not
-  // collected. `files.names` lists only some of them. Its first `files.overdue` entries are the
-  // overdue files.
+  // The adapter's first delivery worker tracks which written files the external system has not
+  // collected yet. `files.names` lists some of these files, and the first `files.overdue` names in
+  // that list are overdue.
   const LeftFiles files = files_left_on(view, effect.adapter, lane_path(0));
   const auto index = static_cast<std::size_t>(
       std::find(files.names.begin(), files.names.end(), file) - files.names.begin());
@@ -67,8 +67,8 @@ std::optional<TraceVerdict> verdict_of_uncollected(const record::StateReader& vi
         "blocked", "file_uncollected", effect.adapter, file,
         fmt::format("adapter {} has written '{}', but the external system has not collected it",
                     effect.adapter, file));
-  // A file outside the sample may be uncollected too, unless it is older than the first listed
-  // file.
+  // `files.names` may be incomplete. A file that it does not list may be uncollected too, unless it
+  // is older than the first listed file.
   const bool is_unlisted = index == files.names.size() && files.count > files.names.size();
   if (files.overdue == 0 || !is_unlisted || effect.finished < files.since) return std::nullopt;
   return verdict_about_file(

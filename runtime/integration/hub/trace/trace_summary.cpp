@@ -99,8 +99,8 @@ class TraceReader {
   bool is_complete() const { return complete_; }
   // Returns a verdict that names an input which could not be searched and may concern the document.
   const std::optional<TraceVerdict>& unsearched() const { return unsearched_; }
-  // Returns a verdict that explains why an acknowledged operation does not prove that the document
-  // has arrived.
+  // An acknowledged operation does not always prove that the document has arrived. In such a case,
+  // this returns a verdict that explains why.
   const std::optional<TraceVerdict>& undelivered() const { return undelivered_; }
 
  private:
@@ -269,7 +269,8 @@ class TraceReader {
     }
   }
 
-  // Returns whether the adapter has an operation from this version of the record, or a later one.
+  // Returns whether the adapter has an outbound operation that was created from this version of the
+  // record or from a later version.
   bool has_effect(const std::string& adapter, const TraceStep::Item& change,
                   const record::Record& version) const {
     return std::any_of(effects_.begin(), effects_.end(), [&](const EffectRow& effect) {
@@ -279,14 +280,15 @@ class TraceReader {
     });
   }
 
-  // Adds the adapter's open, discarded and dead-lettered operations whose source is one of
-  // `records`. trace_parts() finds operations by trace ID and ordering key, but a mapping may
-  // choose both freely. Only this search by source record proves that no operation is waiting or
-  // was discarded.
+  // Adds the adapter's open, discarded and dead-lettered operations that were created from one of
+  // `records`. trace_parts() can miss them, because it searches by trace ID and ordering key, and a
+  // mapping may set both to any value. Only this search by source record proves that no operation
+  // is waiting or was discarded.
   void search_exports(const std::string& adapter, const RecordNames& records) {
     const auto search = [&](const json::Value& value) {
       const json::Value* source = value.find("source");
-      // An old, shrunk operation names its source collection in the field "in".
+      // The row of an old operation may have been shrunk to save space. Such a row names its source
+      // collection in the field "in".
       if (source != nullptr &&
           records.contains(
               {text_of(*source, is_shrunk(value) ? "in" : "collection"), text_of(*source, "key")}))
@@ -454,7 +456,8 @@ class TraceReader {
   std::vector<InboxRow> messages_;
   // The adapter and ordering key of each message.
   std::set<std::pair<std::string, std::string>> subjects_;
-  // The revisions of the commits that stored the trace's messages, along with their records.
+  // The revisions of the commits that stored the trace's messages. The same commits wrote the
+  // records that were mapped from these messages.
   std::set<record::Revision> message_commits_;
   std::vector<EffectRow> effects_;
   std::map<std::string, LetterRow> letters_;  // The trace's dead letters, by row key.
@@ -477,8 +480,9 @@ bool can_fold(const TraceStep& a, const TraceStep& b) {
   return identity(a) == identity(b) && a.state != TraceStep::State::failed;
 }
 
-// Returns whether the caller is denied access to a collection that is exported or that links
-// documents. The result does not depend on any record, so it reveals nothing about hidden records.
+// Returns whether the caller is denied access to any collection that a trace can involve. These are
+// the exported collections and those that link documents. The result does not depend on any record,
+// so it reveals nothing about hidden records.
 bool has_hidden_collection(const HubSnapshot& hub, const MaySee& may_see) {
   const auto is_hidden = [&](const std::string& collection) {
     return !may_see(collection) && hub.view.find_collection(collection).has_value();
