@@ -27,8 +27,8 @@ Result<bool> has_checksum(Storage& storage, const std::string& path, const FileE
   return Failure{content.error()};
 }
 
-// Checks a backup that has no catalogue file. Only the file names can be checked then, because the
-// row files are numbered without gaps.
+// Checks a backup that has no catalogue file, and thus no recorded sizes or checksums. The row
+// files are numbered consecutively, so a missing file shows as a gap in the numbers.
 std::string damage_by_names(const SetName& set, const std::vector<StorageEntry>& files) {
   const auto count = std::count_if(files.begin(), files.end(), [](const StorageEntry& file) {
     return file.name.starts_with("rows-") && file.name.ends_with(".age");
@@ -78,9 +78,9 @@ Result<SetCheck> check_own_files(Storage& storage, const SetName& set, Depth dep
 }
 
 // Returns the gap between a backup and the start of the archived log, if there is one. Pruning
-// always leaves a log that begins at a backup. If no backup connects to the first segment, the
-// log's first files have therefore been lost. The gap then starts at the latest earlier backup that
-// is not a rescue.
+// always leaves a log that begins at a backup. If the first segment continues no backup, the log's
+// first files have therefore been lost. The gap then starts at the latest earlier backup, ignoring
+// backups that were made from a stopped node's disk ("rescues").
 Result<std::optional<Hole>> gap_before_log(Storage& storage, const Archive& archive) {
   const SegmentName& first = archive.segments.front();
   const SetName* before = nullptr;
@@ -119,8 +119,8 @@ Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const 
   if (is_whole && *is_whole) return {};
   if (!is_whole && is_whole.error().code != Errc::not_found) return Failure{is_whole.error()};
   // A file with the wrong size is removed, because the backup service would later see its name and
-  // consider its entries archived. If the removal fails, a receipt with the right size is written,
-  // so that later checks find the mismatch.
+  // consider its entries archived. If the removal fails, the expected size is recorded in the
+  // catalogue, so that later checks find the mismatch.
   if (is_whole && !storage.remove(segment.path())) TRY(write_receipt(storage, segment, file));
   return fail(Errc::corrupt, "'" + storage.text() + "' accepted the file '" + segment.path() +
                                  "', but the file " +
@@ -131,8 +131,8 @@ Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const 
 Result<void> add_catalogue(Storage& storage, ClusterId cluster, Archive& archive) {
   TRY_ASSIGN(archive.fork, read_fork(storage, cluster));
   TRY_ASSIGN(const auto head, read_head(storage, cluster));
-  // The last segment with a receipt is added to `lost`, which lists files that are known to have
-  // existed. The planner then notices if the listed log ends before it.
+  // The last segment that the catalogue records is added to `lost`, which lists files that are
+  // known to have existed. The planner then notices if the listed log ends before that segment.
   if (head && !MUTANT(head_ignored)) archive.lost.push_back(*head);
   return {};
 }
@@ -175,7 +175,8 @@ Result<Base> find_base(Storage& storage, std::vector<SetName> sets,
     return std::tie(a.entry, a.taken_at) > std::tie(b.entry, b.taken_at);
   });
   Base base;
-  // The newest backup that a service made decides the result, even if it is unusable.
+  // Only the newest backup that a backup service made is examined. If it is unusable, no older
+  // backup takes its place.
   for (const SetName& set : sets) {
     const auto check = check_set(storage, set, Depth::sizes);
     if (!check && check.error().code == Errc::unauthorized) continue;  // Another user made it.

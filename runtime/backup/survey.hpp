@@ -37,7 +37,8 @@ struct SetCheck {
 // catalogue. `depth` selects whether only their sizes or also their checksums are compared.
 Result<SetCheck> check_set(Storage& storage, const SetName& set, Depth depth);
 
-// Returns true if the segment has a receipt and matches it. This reads the whole file.
+// Returns true if the log segment matches the size and checksum that the catalogue records for it
+// (its "receipt"). Returns false if there is no receipt. This reads the whole file.
 Result<bool> is_proven(Storage& storage, const SegmentName& segment);
 
 // Checks that a segment that was just uploaded exists with the right size. Additional error:
@@ -46,8 +47,9 @@ Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const 
 
 // --- One cluster ---
 
-// Adds two facts from the catalogue to `archive`: any recorded fork, and the last segment that has
-// a receipt.
+// Adds two facts from the backup catalogue to `archive`. One is the point at which two clusters
+// began to archive different logs ("fork"), if any. The other is the last log segment whose size
+// and checksum are recorded.
 Result<void> add_catalogue(Storage& storage, ClusterId cluster, Archive& archive);
 // Returns an Archive with the given backups, all log segments and the catalogue's information.
 Result<Archive> read_archive(Storage& storage, ClusterId cluster, std::vector<SetName> sets);
@@ -79,9 +81,9 @@ class SizeCheck {
   void note_written(const SegmentName& segment, std::uint64_t bytes) {
     known_[segment.text()] = bytes;
   }
-  // Returns a description of a segment after the entry `after` that has the wrong size, or "" if
-  // there is none. The expected size comes from note_written(), or else from the receipt, or else
-  // from the first listing.
+  // Returns a description of a log segment after the entry `after` that has the wrong size, or ""
+  // if there is none. The expected size comes from note_written(), or else from the catalogue, or
+  // else from the first listing.
   Result<std::string> find_damage(Storage& storage, const std::vector<SegmentName>& segments,
                                   const SegmentSizes& listed, consensus::Index after);
 
@@ -91,11 +93,13 @@ class SizeCheck {
 
 // Returns the time of the newest state that the archive can restore. Errors: as make_plan().
 Result<WallTime> restorable_until(const Archive& archive);
-// Like restorable_until(), but a rescue counts only up to its last write, because its node may have
-// stopped long before the rescue was made. `keys` is needed only in that case.
+// Like restorable_until(), except for a backup that was made from a stopped node's disk (a
+// "rescue"). It counts only up to its last write, because the node may have stopped long before the
+// rescue was made. `keys` is needed only in that case.
 Result<WallTime> current_until(Storage& storage, const Archive& archive,
                                const std::vector<SecretKey>& keys);
-// Returns true if the plan restores a rescue without any log after it.
+// Returns true if the plan restores a backup that was made from a stopped node's disk (a "rescue"),
+// without any log after it.
 bool ends_with_rescue(Storage& storage, const Plan& plan);
 
 }  // namespace mainstay::backup

@@ -18,8 +18,8 @@ inline constexpr std::size_t record_key_bytes_max = 400;
 inline constexpr std::size_t record_value_bytes_max = 1 * mib;
 inline constexpr std::size_t operation_id_bytes_max = 128;
 inline constexpr std::size_t list_records_max = 1000;
-// The most preconditions in one transaction, counting checks of records and of ledger balances
-// together.
+// The maximum number of preconditions in one transaction, counting checks of records and of ledger
+// balances together.
 inline constexpr std::size_t transaction_checks_max = 256;
 inline constexpr std::size_t transaction_actions_max = 256;
 inline constexpr std::size_t batch_operations_max = 1000;  // Independent writes in one request.
@@ -73,7 +73,8 @@ inline constexpr std::size_t lmdb_key_bytes_max = 511;  // The limit in Debian's
 inline constexpr std::size_t log_tail_bytes_max = 32 * mib;
 // The number of terms whose log positions are kept in memory. Older terms are read from disk.
 inline constexpr std::size_t log_term_runs_max = 4096;
-// The most entries that one commit removes from the front of the log during compaction.
+// The maximum number of entries that one commit removes from the front of the log during
+// compaction.
 inline constexpr std::size_t compact_entries_max = 8192;
 inline constexpr std::size_t record_readers_max = 4096;  // The open read views of one node.
 inline constexpr std::size_t idle_readers_max = 64;  // Closed read views that are kept for reuse.
@@ -105,7 +106,7 @@ inline constexpr std::size_t address_bytes_max = 256;  // An address in the form
 // A release name such as "0.5.0", plus any suffix that a distribution adds.
 inline constexpr std::size_t release_bytes_max = 64;
 inline constexpr std::size_t frame_text_bytes_max = 4096;  // A human-readable error message.
-// The most record versions that one If-None-Match header may list.
+// The maximum number of record versions that one If-None-Match header may list.
 inline constexpr std::size_t condition_versions_max = 64;
 // A peer is disconnected if more than this is waiting to be sent to it.
 inline constexpr std::size_t link_output_bytes_max = 32 * mib;
@@ -116,20 +117,23 @@ inline constexpr std::size_t snapshot_chunks_in_flight_max = 4;
 inline constexpr std::size_t mapping_rules_max = 4096;  // Per mapping.
 inline constexpr std::size_t mapping_depth_max = 24;    // The nesting depth of rules.
 inline constexpr std::size_t mapping_table_rows_max = 10'000;
-// The most records and outbound operations that a mapping may produce from one document.
+// The maximum number of records and outbound operations that a mapping may produce from one
+// document.
 inline constexpr std::size_t mapping_outputs_max = 200;
 inline constexpr std::size_t mapping_steps_max = 1'000'000;
 inline constexpr std::size_t mapping_output_bytes_max = 4 * mib;
 inline constexpr std::size_t mapping_unmapped_max = 256;  // The unmapped fields that are reported.
 inline constexpr std::size_t key_part_bytes_max = 120;    // One part of a composite record key.
 // A fingerprint describes the fields of a source's documents, so that a change of format is
-// detected. These limit its fields, and the changes that one comparison reports.
+// detected. These constants limit the fields in a fingerprint, and the changes that one comparison
+// reports.
 inline constexpr std::size_t fingerprint_fields_max = 2048;
 inline constexpr std::size_t fingerprint_changes_max = 32;
 // A field counts as always present after it has appeared in this many documents.
 inline constexpr std::uint64_t fingerprint_documents = 50;
 inline constexpr std::size_t reconcile_items_max = 2'000'000;  // The items compared in one run.
-// The discrepancies that one reconciliation run may find. More indicate a configuration error.
+// The maximum number of discrepancies in one reconciliation run. A higher number indicates a
+// configuration error.
 inline constexpr std::size_t discrepancies_max = 10'000;
 inline constexpr std::size_t discrepancy_fields_max = 20;
 // A field value that is reported in a discrepancy is cut to this length.
@@ -138,7 +142,7 @@ inline constexpr std::size_t discrepancy_value_bytes_max = 512;
 // --- gateway ---
 inline constexpr std::size_t gateway_buffer_bytes_max = 64 * mib;
 inline constexpr std::size_t gateway_requests_max = 65536;
-// The change feeds that wait for a new revision on one node.
+// The maximum number of change feeds that may wait for a new revision on one node.
 inline constexpr std::size_t gateway_feeds_max = 32768;
 // The deadline of a request that does not specify one.
 inline constexpr std::uint32_t request_ms_default = 10'000;
@@ -166,7 +170,7 @@ inline constexpr std::uint64_t retention_window_ms = 48ULL * 3600 * 1000;
 // entry adds if that is more. Expired rows therefore do not pile up, however large the entries are.
 inline constexpr std::size_t expire_rows_min = 4096;
 inline constexpr std::size_t expire_row_bytes =
-    16 * kib;  // In that limit, a version counts as one more row per this many bytes.
+    16 * kib;  // For `expire_rows_min`, a record version counts as one more row per this size.
 
 static_assert(mapping_outputs_max + 8 <= transaction_actions_max,
               "what a document means is committed at once, with the hub's own records");
@@ -192,7 +196,7 @@ static_assert(snapshot_chunk_bytes * snapshot_chunks_in_flight_max < link_output
 
 }  // namespace mainstay::limits
 
-// Released names that remain for compatibility.
+// Former names of constants. Earlier releases published them, so they remain as aliases.
 namespace mainstay::limits {
 inline constexpr auto& token_look_ms_max = token_recheck_ms_max;
 inline constexpr auto& token_looks_max = token_rechecks_max;

@@ -23,8 +23,8 @@ constexpr std::uint64_t phase_of(NodeId node, std::uint64_t cycle) {
 // REQUIRES: period > 0.
 constexpr Millis until_next_turn(NodeId node, Millis period, std::uint64_t wall_millis) {
   const auto cycle = static_cast<std::uint64_t>(period.count());
-  // `since_last_turn` is the time since the node's last turn. If the next turn is less than half a
-  // period away, it is skipped.
+  // A "turn" is the point in each cycle at which this node runs the task. If the next turn is less
+  // than half a cycle away, it is skipped.
   const std::uint64_t since_last_turn = (wall_millis + cycle - phase_of(node, cycle)) % cycle;
   return Millis{since_last_turn <= cycle / 2 ? cycle - since_last_turn
                                              : 2 * cycle - since_last_turn};

@@ -24,7 +24,8 @@ struct ClockStatus {
   std::int64_t difference_ms = 0;  // This node's clock minus the cluster time.
   // The size of the last jump that most clocks made, or 0 once the jump is acknowledged.
   std::int64_t jump_ms = 0;
-  // How far the time of the last write is ahead of the cluster time, or 0.
+  // The amount by which the last write's timestamp is ahead of the cluster time. 0 if it is not
+  // ahead.
   std::uint64_t stored_ahead_ms = 0;
 };
 

@@ -12,8 +12,8 @@
 
 namespace mainstay::cluster {
 
-// Returns the twelve hexadecimal digits with which the IDs of this actor's entries and messages
-// begin.
+// Returns the twelve hexadecimal digits that begin the ID of every ledger entry and message that
+// this actor creates.
 std::string effect_prefix(std::string_view kind, std::string_view key);
 
 struct ActorEffect {
@@ -23,8 +23,9 @@ struct ActorEffect {
   record::Record version;
 };
 
-// Returns at most `most` entries and messages. The result is empty if `kind` is not an actor kind.
-// A message that was already handled is found only within the retention window.
+// Returns the ledger entries that the actor has posted and the messages that it has sent, at most
+// `most` in total. The result is empty if `kind` is not an actor kind. A message that was already
+// handled is found only within the retention window.
 std::vector<ActorEffect> effects_of_actor(const record::StateReader& view, std::string_view kind,
                                           std::string_view key, std::size_t most);
 

@@ -42,8 +42,9 @@ Request request_of(const json::Value& row);
 // availability records (service_levels.hpp), and the replication progress between regions.
 bool is_bookkeeping(const record::Commit& commit);
 
-// Returns true if all commits after `revision` are bookkeeping, so that a backup up to `revision`
-// holds all user writes. Returns false if there are too many commits to check quickly.
+// Returns true if no commit after `revision` holds user data (see is_bookkeeping()), so that a
+// backup up to `revision` holds all user writes. Returns false if there are too many commits to
+// check quickly.
 bool is_idle_since(const record::StateReader& view, record::Revision revision);
 
 // Returns the first entry of this cluster's log that the service has not saved according to its
@@ -54,7 +55,8 @@ std::uint64_t unsaved_from(const record::StateReader& view, const std::string& s
 // Adds to `found` the clusters from whose backups `cluster` was restored, according to one row of
 // hub-backups. The oldest cluster comes first.
 void add_ancestors(const json::Value& row, ClusterId cluster, std::vector<ClusterId>& found);
-// Returns the ancestors according to all rows of hub-backups.
+// Returns the clusters from whose backups `cluster` was restored, according to all rows of
+// hub-backups.
 std::vector<ClusterId> ancestors_in(const record::StateReader& view, ClusterId cluster);
 
 // Returns the name and the declaration of each collection above.

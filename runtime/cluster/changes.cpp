@@ -12,8 +12,8 @@ namespace mainstay::cluster {
 namespace {
 
 constexpr std::size_t bytes_max = 1 * limits::mib;
-// The most changes that one call examines, including changes to other collections. This limits how
-// long the caller holds its view.
+// The maximum number of changes that one call examines, including changes to other collections.
+// This limits how long the caller holds its view.
 constexpr std::size_t changes_scanned_max = 20'000;
 
 // Returns the record's value before the change, or empty bytes if there is none. A superseded

@@ -108,9 +108,9 @@ struct ClusterView {
   std::vector<std::pair<std::string, std::uint64_t>> log_holds;
   BootId boot;                      // Changes at each start. It is 0 before release 0.6.0.
   std::uint64_t behind_leader = 0;  // Entries that the leader has committed and this node lacks.
-  // The leader supplies the next four fields. They are the number of voters, the number of voters
-  // that take part (they respond, have caught up and are not draining), and two flags about this
-  // node. `voters` is 0 if there is no leader, or if the leader's release is older than 0.6.0.
+  // The leader supplies the next four fields. `voters_taking_part` counts the voters that respond,
+  // have caught up and are not draining. The two flags describe this node. `voters` is 0 if there
+  // is no leader, or if the leader's release is older than 0.6.0.
   std::uint64_t voters = 0;
   std::uint64_t voters_taking_part = 0;
   bool takes_part = false;

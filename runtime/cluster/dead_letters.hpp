@@ -22,8 +22,8 @@
 namespace mainstay::cluster::dead_letters {
 
 inline constexpr const char* collection = "hub-service-letters";
-// The most dead letters of one service. At this limit, the service does not skip any further change
-// that it fails to process.
+// The maximum number of dead letters per service. At this limit, a service can no longer skip a
+// change that it fails to process.
 inline constexpr std::size_t letters_max = 1'000;
 
 struct Letter {

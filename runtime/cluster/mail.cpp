@@ -440,8 +440,8 @@ record::Command retry_together(const record::StateReader& view, std::string_view
                                std::vector<Row> letters) {
   // A dead letter's flags `is_overtaken` and `is_superseded` record that the actor has since
   // handled a later message. They also apply to the actor's earlier letters (mail_order.hpp). The
-  // retried letters stop being dead letters, so the actions in `marks` copy their flags to the
-  // nearest earlier letters that remain.
+  // retried letters stop being dead letters, so their flags would be lost. The actions in `marks`
+  // copy the flags to the nearest earlier letters that remain.
   record::Command command, marks = pass_on_mark(view, kind, letters);
   for (Row& letter : letters) {
     // A dead letter without a method only reports a problem, such as a gap in the change feed. It

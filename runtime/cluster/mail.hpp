@@ -64,9 +64,9 @@ struct Row {
   record::Version version = 0;  // Only find() sets it.
   std::string caller = {};      // The author, encoded by record::encode_author(). Empty if unknown.
   std::string reply_to = {};    // The method of the sender that receives the answer.
-  // The position (`queue`) that the row had in its other state. For a dead letter, this is the
-  // position to which a retry returns it. For a retried message, it is the position that it had as
-  // a dead letter, which preserves the letter's ID.
+  // The value that `queue` had before the row last changed between message and dead letter. For a
+  // dead letter, this is the position to which a retry returns it. For a retried message, it
+  // preserves the ID that it had as a dead letter.
   std::string former_queue = {};
   std::uint64_t failed_millis = 0;
   // In the receipt of a call whose handler failed, the hash of the actor's program at that time. If
@@ -75,7 +75,7 @@ struct Row {
   // For a dead letter: the actor has since handled a later message or timer.
   bool is_overtaken = false;
   std::uint64_t repeats =
-      0;  // For a timer, how many timers in a row were set without a later due time.
+      0;  // How often in a row a timer's handler set an overdue timer with no later due time.
   bool is_superseded = false;  // The actor has handled a later message from this letter's sender.
   bool is_backdated = false;  // The timer was already overdue when the message that set it arrived.
 
@@ -95,7 +95,8 @@ Result<void> check_json(std::string_view text, std::string_view what, std::size_
 std::string call_name(std::string_view key, std::string_view operation);
 std::string message_name(std::string_view key, std::string_view id);
 std::string timer_name(std::string_view key, std::string_view timer);
-// The two arguments from which a row's name was built. Both are empty if the name is malformed.
+// The actor's key and the ID (or timer name) from which a row's name was built. Both are empty if
+// the name is malformed.
 struct Address {
   std::string_view key;
   std::string_view id;
@@ -111,7 +112,8 @@ struct Order {
 // These functions build Row::queue for a waiting message and for a timer of the actor `key`.
 std::string message_queue(std::string_view key, const Order& order);
 std::string timer_queue(std::string_view key, std::uint64_t due_millis);
-// Returns the prefix of Row::queue for all rows of one type, or only for those in one slot.
+// Returns the prefix of Row::queue that selects all rows of the type `lane`. With `slot`, it
+// selects only the rows of the actors whose keys hash to that slot.
 std::string queue_prefix(Lane lane, std::optional<std::uint32_t> slot = {});
 // Returns the time in a Row::queue, in Unix milliseconds.
 std::uint64_t millis_of(std::string_view queue);
@@ -126,7 +128,8 @@ std::string caller_for(std::string_view kind);
 // Sets the field `caller` of an object, unless the caller is unknown.
 void add_caller(json::Value& object, std::string_view kind, const Row& row);
 
-// Returns the receipt that replaces a client's call once it is handled.
+// Returns the row that replaces a client's call once it is handled. This "receipt" stores the
+// reply.
 Row receipt_of(const Row& message, std::string reply, std::uint64_t now_millis);
 // Turns a message into a dead letter. If the message has not failed before, the letter's ID is
 // derived from `now_millis`.

@@ -11,13 +11,14 @@
 
 namespace mainstay::cluster::mail {
 
-// Returns true if the row is the message or the dead letter of a followed change.
+// Returns true if the row delivers a change to a record that the actor subscribes to. The row may
+// be a waiting message or a dead letter.
 inline bool is_change(const Row& row) {
   return !row.sender.empty() && !row.method.empty() && !is_sent(row.name);
 }
 
-// Returns the name of the receipt which records that a change from the record `sender` was
-// discarded for the actor `key`.
+// Returns the name of the receipt that records a discarded change. `sender` is the changed record,
+// and `key` is the actor that missed the change.
 inline std::string discard_name(std::string_view key, std::string_view sender) {
   return call_name(key, "discarded-" + hex_of(xxh3_128(sender)));
 }

@@ -37,30 +37,33 @@ std::string line_of_message(Line line, const Row& row) {
   return fmt::format("{}\n{}\n", address_of(row.name).key, line == Line::sender ? row.sender : "");
 }
 
-// Returns the row's sort key within its line. A sender line is sorted by delivery order
-// (`sort_key`). An actor line is sorted by time of failure. There, a retried message keeps the
-// position of its dead letter, and any other message gets "~", which sorts last.
+// Returns the key that orders the row among its actor's dead letters. The letters from one sender
+// (Line::sender) are sorted by delivery order (`sort_key`). The list of all letters (Line::actor)
+// is sorted by time of failure. In that list, a retried message keeps the position of its dead
+// letter, and any other message gets "~", which sorts last.
 std::string sort_key_in_line(Line line, const Row& row, const std::string& sort_key) {
   if (line == Line::sender) return sort_key + row.name;
   if (row.is(Lane::dead)) return row.queue;
   return row.former_queue.empty() ? "~" : row.former_queue;
 }
 
-// Classifies the retry of a followed change by comparing it with the current record. The flags
-// Row::is_overtaken and Row::is_superseded are not enough, because they are set only when the actor
-// handles a later message. Some changes never reach the actor, such as a deletion, or a correction
-// of the field that holds the actor's key.
+// Classifies the retry of a letter that holds a record change, by comparing it with the current
+// record. The flags Row::is_overtaken and Row::is_superseded are not enough, because they are set
+// only when the actor handles a later message. Some changes never reach the actor, such as a
+// deletion, or a correction of the field that holds the actor's key.
 Retry judge_record(const record::StateReader& view, std::string_view kind, const Row& letter) {
   if (is_sent(letter.name)) return Retry::in_order;
-  // The sender of a followed change is COLLECTION/KEY. `current` is that record as it is today, and
-  // `routed` is the letter's own row, which was created when the change was queued for the actor.
+  // This letter holds a change to a record that the actor subscribes to, so its `sender` is that
+  // record's COLLECTION/KEY. `current` is the record as it is now. `routed` is the letter's own
+  // row, which was created when the change was queued for the actor.
   const std::size_t slash = letter.sender.find('/');
   const auto current =
       view.find_record(letter.sender.substr(0, slash), letter.sender.substr(slash + 1));
   const auto routed = view.find_record(collection_of(kind), letter.name);
   if (!current || !routed)
-    // The record's history cannot be compared. The letter may itself report the deletion of the
-    // record, whose tombstone has expired, so it is not known to be outdated.
+    // One of the two records is missing, so their revisions cannot be compared. The letter may
+    // itself report the deletion of the record, whose tombstone has expired. It therefore does not
+    // count as outdated.
     return Retry::overtaken;
   // The letter is outdated if the record was written again after the change was queued, which the
   // revisions show.
@@ -118,9 +121,9 @@ std::string sort_key_among_changes(const record::TimeState& times, std::string_v
   constexpr std::size_t count_digits = 11;
   std::string sort_key =
       message_queue(address_of(name).key, {times.time_of(stored), stored.revision, after_changes});
-  // A row keeps its own position (`queue`) if it is a timer or a followed change. It also keeps
-  // that position if it was rewritten after its creation. For example, a retried message already
-  // got its position from its dead letter.
+  // A row keeps its own sort key (`queue`) if it is a timer or a change to a subscribed record. It
+  // also keeps that key if it was rewritten after its creation. For example, a retried message has
+  // already received its sort key from its dead letter.
   if (!is_sent(name) || stored.revision != stored.created_revision ||
       queue.size() != sort_key.size())
     return std::string{queue};
@@ -201,7 +204,8 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
     std::ranges::sort(letters, std::greater{}, [line](const Row& one) {
       return sort_key_in_line(line, one, former_sort_key(one));
     });
-    std::map<std::string, Retry> verdicts;  // Keyed by line.
+    // The result so far for each actor, or for each actor and sender.
+    std::map<std::string, Retry> verdicts;
     for (const Row& letter : letters) {
       const auto [own, is_last] = verdicts.emplace(line_of_message(line, letter), Retry::in_order);
       if (own->first.empty()) continue;
@@ -220,16 +224,17 @@ std::map<std::string, Retry> judge_retries(const record::StateReader& view, std:
 record::Command pass_on_mark(const record::StateReader& view, std::string_view kind,
                              const std::vector<Row>& letters) {
   record::Command command;
-  // There is nothing to pass on unless a letter has the flag `is_overtaken` or `is_superseded`. A
-  // superseded letter is always overtaken too, so one test covers both flags.
+  // Only the flags `is_overtaken` and `is_superseded` are copied to earlier letters, so there is
+  // nothing to do if no letter has them. A superseded letter is always overtaken too, so one test
+  // covers both flags.
   if (std::ranges::none_of(letters, &Row::is_overtaken)) return command;
   LetterLines lines;
   lines.update(view, kind);
   const json::Value yes = json::Value::boolean(true);
   std::map<std::string, json::Value> patches;
-  // Each letter passes its flags to the nearest earlier letter of the same actor (Line::actor), and
-  // to that of the same actor and sender (Line::sender). Letters that are themselves among
-  // `letters` are skipped. The callback returns true to continue the search.
+  // Each letter passes its flags to the same actor's nearest earlier letter (Line::actor), and to
+  // its nearest earlier letter from the same sender (Line::sender). The search skips letters that
+  // are themselves among `letters`. The callback returns true to continue the search.
   for (const Row& letter : letters)
     for (const Line line : {Line::actor, Line::sender})
       lines.each_before(line, letter, former_sort_key(letter), [&](const std::string& name) {

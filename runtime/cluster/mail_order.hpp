@@ -21,7 +21,7 @@
 namespace mainstay::cluster::mail {
 
 // Returns true if a client or an actor sent the row with this name. Returns false for timers and
-// followed changes.
+// for changes to subscribed records.
 bool is_sent(std::string_view name);
 
 // Returns the key of the actor that receives the changes to a followed record. `value` is the
@@ -34,25 +34,26 @@ std::string followed_key(const record::StateReader& view, const std::string& kin
                          const std::string& collection, const std::string& pointer,
                          const json::Value& value);
 
-// Returns the sort key with which a waiting message is merged with the followed changes, so that
-// all are delivered in commit order. `name`, `queue` and `stored` are the message's Row::name,
-// Row::queue and record. `times` gives the time of a commit.
+// Returns the sort key with which a waiting message is merged with the changes to subscribed
+// records, so that all are delivered in commit order. `name`, `queue` and `stored` are the
+// message's Row::name, Row::queue and record. `times` gives the time of a commit.
 //
-// A followed change is queued at the commit that made it. A sender cannot know its commit in
-// advance, so the `queue` of a sent message is too early. For example, a message is prepared at
-// revision 10 and stored by commit 12. Its sort key then follows the changes of commit 12, and
-// precedes the changes of commit 13.
+// A change is sorted by the commit that made it. A sender cannot know which commit will store its
+// message, so the message's `queue` sorts too early. For example, a message is prepared at revision
+// 10 and stored by commit 12. The returned key then follows the changes of commit 12, and precedes
+// the changes of commit 13.
 std::string sort_key_among_changes(const record::TimeState& times, std::string_view name,
                                    std::string_view queue, const record::Record& stored);
 
-// Returns the revision of the commit that made a followed change.
-// REQUIRES: `queue` belongs to a followed change.
+// Returns the revision of the commit that changed a record to which an actor subscribes.
+// REQUIRES: `queue` is the Row::queue of the message that delivers such a change.
 record::Revision revision_of_change(std::string_view queue);
 
 // Returns the Row::queue to which a retry returns a dead letter.
 std::string former_sort_key(const Row& letter);
 
-// Selects one of the two sequences to which a dead letter belongs. See LetterLines.
+// Selects a sequence of one actor's dead letters: all of them (`actor`), or those from one sender
+// (`sender`). See LetterLines.
 enum class Line : std::uint8_t { actor, sender };
 
 // An in-memory index of the dead letters of one actor kind. It sorts them into sequences called
@@ -76,13 +77,15 @@ class LetterLines {
   void update(const record::StateReader& view, std::string_view kind, const Test& is_pending = {});
   void add(const Row& letter);
   bool empty() const { return sort_keys_.empty(); }
-  // Visits the names of the letters that precede `message` in its line, latest first, until `visit`
-  // returns false. `sort_key` is the position of `message` among the waiting mail.
+  // Visits the names of the dead letters that precede `message`, latest first, until `visit`
+  // returns false. `line` selects all letters of the actor, or only those from the sender of
+  // `message`. `sort_key` is the position of `message` in the delivery order.
   void each_before(Line line, const Row& message, const std::string& sort_key,
                    const Test& visit) const;
 
  private:
-  // The names of the letters, keyed by line and position.
+  // The names of the dead letters. A key identifies the letter's sequence (see Line), followed by
+  // its position in that sequence.
   std::map<std::string, std::string> names_;
   // For each letter's name, its keys in `names_`.
   std::map<std::string, std::vector<std::string>> sort_keys_;
@@ -92,7 +95,8 @@ class LetterLines {
 enum class Retry : std::uint8_t {
   in_order,
   overtaken,  // The retry may run after the actor has handled a later message.
-  // The retry would reorder the messages of a sending actor, or deliver an outdated record.
+  // The retry would reorder the messages from one sending actor, or deliver an outdated version of
+  // a record.
   superseded,
 };
 // Classifies the retry of each dead letter, assuming that all letters are retried. The result is

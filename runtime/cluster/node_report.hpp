@@ -29,7 +29,8 @@ struct NodeReport {
   std::map<std::string, std::string> supervisors;
   // The node's recent chart values, in the format of metrics::History.
   std::string history;
-  // Further parts of the node's supervision tree, each with its parent, state and restarts.
+  // The supervision tree below the services and the adapter host. Each entry has its parent, state
+  // and restarts.
   std::vector<Branch> branches = {};
   // An encoded doctor::AlertStatus, or empty.
   std::string alerts = {};

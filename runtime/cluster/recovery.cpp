@@ -264,9 +264,9 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
 void extend_newest_window(Listing& listing, const SavedState& saved, const Exposure& exposure) {
   if (listing.windows.empty() || listing.sets.empty() || !exposure.restorable_until) return;
   Listing::Window& newest = listing.windows.back();
-  // The window is extended only if the listing has the service's newest backup, undamaged, and no
-  // hole follows the window. After a gap in the log, the service continues from another backup,
-  // which the listing may not have yet.
+  // The newest restorable period is extended only if the listing has the service's newest backup,
+  // undamaged, and no gap follows that period. After a gap in the log, the service continues from
+  // another backup, which the listing may not have yet.
   const Listing::Set& base = listing.sets.front();
   if (base.entry != saved.newest_set_entry || !base.damage.empty()) return;
   if (!listing.holes.empty() && listing.holes.back().from >= newest.until) return;

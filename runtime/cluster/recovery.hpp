@@ -69,7 +69,8 @@ struct SavedState {
   record::Revision revision = 0;  // The last commit that can be restored, or 0 if it is unknown.
   // The log index of the newest full or differential backup.
   std::uint64_t newest_set_entry = 0;
-  // Related clusters in the repository between which a restore cannot choose.
+  // Other clusters in the repository that continue the same history as this one, so that a restore
+  // cannot choose among them.
   std::vector<std::string> rivals;
 
   // The remaining fields are not stored in the row.
@@ -111,8 +112,8 @@ std::string_view to_string(Exposure::State state);
 // empty `now` if `saved` may be stale.
 Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now);
 
-// Extends the newest window of the listing to include the data that the service has saved since. A
-// listing can be several minutes old.
+// Extends the listing's newest restorable period (Window) to include the data that the service has
+// saved since the listing was made. A listing can be several minutes old.
 void extend_newest_window(Listing& listing, const SavedState& saved, const Exposure& exposure);
 
 }  // namespace mainstay::cluster::backups

@@ -6,7 +6,8 @@
 
 namespace mainstay::cluster::backups {
 
-// Ignores repeated and trailing slashes. The endpoint is compared only for S3 storage.
+// Returns true if both names refer to the same repository. Repeated and trailing slashes are
+// ignored. The endpoint is compared only for S3 storage.
 inline bool is_same_repository(std::string_view one, std::string_view other) {
   // Removes the endpoint from a name that is not an S3 URL. It then drops each slash that ends the
   // name, precedes another slash or precedes " at ".

@@ -13,8 +13,8 @@
 namespace mainstay::cluster::service_levels {
 
 inline constexpr const char* kind = "service-levels";
-// The collection of spans, keyed by <from>/<node>. Each Span is a period in which the cluster
-// served that node without interruption.
+// The collection of availability records, keyed by <from>/<node>. Each record (a Span) is a period
+// in which the cluster served that node without interruption.
 inline constexpr const char* spans = "hub-service-levels";
 
 // A node records its availability once per `note_every`. `settled_after` is a little longer. For

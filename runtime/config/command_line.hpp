@@ -14,7 +14,8 @@ namespace mainstay::config {
 struct Invocation {
   bool run = false;
   bool check = false;  // Only check whether the node could run (--check-config).
-  // Only test this release on the copy of the data that an upgrade has prepared.
+  // If true, the program only tests this release on the copy of the data that an upgrade has
+  // prepared.
   bool rehearse = false;
   Loaded loaded;  // Valid only if `run` is true.
   // The text to print if `run` is false. It goes to standard error if `exit_code` is not 0.

@@ -355,7 +355,7 @@ Status Core::Impl::status() const {
   status.installing_snapshot = installing.has_value();
   status.conflict = conflict;
   status.reach = reach;
-  // A leader gets no reports from itself, so its own item is filled from the local state.
+  // A leader gets no reports from itself, so its own MemberStatus is filled from the local state.
   for (const auto& [id, member] : progress) {
     const bool self = id == options.id;
     status.snapshot_wanted = status.snapshot_wanted || member.snapshot_wanted;

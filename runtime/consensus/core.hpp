@@ -71,15 +71,15 @@ struct CoreOptions {
   // Whether this node can send and receive a snapshot as a stream of database rows instead of a
   // file. Release 0.5 cannot.
   bool streams_rows = false;
-  // Settings for choosing a preferred leader (preference.cpp). The preference does not apply
-  // between two nodes that both have the default priority and no zone.
+  // Settings for choosing a preferred leader (preference.cpp). A leader hands over to a preferred
+  // voter only if at least one of the two has a zone or a non-default priority.
   bool has_zone = false;
   std::uint8_t priority = limits::node_priority_default;
-  // The leader transfers the leadership to a voter that has been able to reach more voters than the
-  // leader for this long.
+  // The leader transfers the leadership to a voter once that voter has been connected to more
+  // voters than the leader for this many ticks.
   std::uint32_t reach_delay_ticks = 250;
-  // The leader transfers the leadership to a voter that has been preferable by its higher priority
-  // for this long.
+  // The leader transfers the leadership to a voter once that voter has outranked it by priority for
+  // this many ticks.
   std::uint32_t failback_ticks = 3000;
 };
 

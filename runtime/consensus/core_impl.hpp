@@ -289,17 +289,19 @@ struct Core::Impl {
   std::uint32_t heartbeat_elapsed = 0;
   // Ticks since the leader's last check_quorum() test.
   std::uint32_t quorum_elapsed = 0;
-  // The next three fields tell a stall of the leader's own disk from a stall of all disks. While
-  // the leader's disk is slow, another voter proves that its disk works by storing the log entry at
-  // the index `stall_mark`. The leader then counts as "outpaced" for a short time.
+  // The next three fields distinguish a stall of the leader's own disk from a stall of all disks.
+  // While the leader's disk is slow, another voter proves that its disk works by storing the log
+  // entry at the index `stall_mark`. The leader then counts as "outpaced" for a short time.
   Index stall_mark = 0;
-  std::uint64_t outpaced_until = 0;  // The tick at which the last such proof expires.
-  std::uint32_t outpaced_ticks = 0;  // How long such a proof has been valid without interruption.
+  // The tick at which the last proof that another voter's disk works expires.
+  std::uint64_t outpaced_until = 0;
+  // How long other voters have kept storing entries while the leader's disk is slow.
+  std::uint32_t outpaced_ticks = 0;
   std::uint32_t quick_campaigns =
-      // The remaining pre-votes that use a very short timeout, because the connection to the leader
-      // closed.
+      // The number of pre-votes that will still use a very short timeout, because the connection to
+      // the leader closed.
       0;
-  // `election_timeout` is the very short timeout that campaign_soon() sets.
+  // True while `election_timeout` holds the very short timeout that campaign_soon() sets.
   bool timer_is_quick = false;
 
   // --- Elections ---
@@ -314,8 +316,8 @@ struct Core::Impl {
   std::size_t uncommitted_bytes = 0;
   NodeId transfer_target;
   std::uint32_t transfer_elapsed = 0;
-  // Ticks until the next automatic transfer. The pause after a failed transfer lets proposals
-  // through.
+  // The ticks that must pass before the next automatic leadership transfer. A transfer blocks
+  // proposals, so this pause lets them through after a failed transfer.
   std::uint32_t handover_rest = 0;
   std::uint32_t handovers_failed = 0;
   NodeId failed_successor;  // The target of the last failed transfer.
@@ -330,14 +332,14 @@ struct Core::Impl {
   std::optional<SnapshotMeta> pulling;
   NodeId pull_source;  // The leader that made the offer.
   NodeId pull_from;    // The node that sends the data.
-  // A "row stream" is a snapshot that is sent as database rows instead of a file. This is the
-  // leader's commit index in its latest offer of one.
+  // The leader's commit index in its latest offer of a "row stream", which is a snapshot that is
+  // sent as database rows instead of a file.
   Index offered_commit = 0;
   // The row stream in `pulling` has been received, but is ahead of `offered_commit`. It is
   // installed only if the leader's next offer shows that the leader has committed that far.
   bool rows_staged = false;
   std::optional<SnapshotMeta> installing;
-  // `installing` has not been handed to the caller in a Persist yet.
+  // True until the snapshot in `installing` has been handed to the caller in a Persist.
   bool install_unhanded = false;
 
   // --- Detection of rolled-back disks ---

@@ -31,7 +31,7 @@ void Core::Impl::tick_election() {
   if (!may_campaign()) {
     forget_leader();
     if (!may_be_voter() || quarantined) reset_election_timer();
-    return;  // A voter that is only waiting for its disk tries again at the next tick.
+    return;  // If only a pending disk write prevents the campaign, the next tick tries again.
   }
   campaign(false);
 }

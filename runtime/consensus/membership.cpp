@@ -29,9 +29,8 @@ bool Core::Impl::sender_is_known(const Message& message) const {
 }
 
 // Returns true if a sender that is not in this node's membership may belong to a newer membership.
-// This is assumed for a leader, because the nodes that elected it had that membership. It is
-// assumed for a candidate only if its log is ahead of this node's log. Replies from unknown senders
-// never count.
+// A leader may, because the nodes that elected it had such a membership. A candidate may only if
+// its log is ahead of this node's log. The result is always false for a reply.
 bool Core::Impl::sender_may_be_newer(const Message& message) const {
   if (!message.from_incarnation) return false;
   switch (message.type) {
@@ -42,7 +41,7 @@ bool Core::Impl::sender_may_be_newer(const Message& message) const {
       return true;
     case MessageType::vote:
     case MessageType::pre_vote:
-      // The candidate's log must be at least as up to date as this node's, and not equal to it.
+      // The candidate's log must be strictly more up to date than this node's log.
       return log.not_ahead_of(message.index, message.log_term) &&
              (message.index != log.last() || message.log_term != log.last_term());
     default:

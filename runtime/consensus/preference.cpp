@@ -45,9 +45,9 @@ bool Core::Impl::is_ready_to_lead(const Progress& member) const {
 }
 
 // Transfers the leadership to a voter that has had a higher merit than the leader for long enough.
-// A voter is due after `reach_delay_ticks` if it reaches more voters, and otherwise after
-// `failback_ticks`. Among the due voters, the highest merit wins. Ties prefer a voter that was not
-// the target of the last failed transfer, and then the longest log.
+// The required time is `reach_delay_ticks` if the voter reaches more voters than the leader, and
+// otherwise `failback_ticks`. If several voters qualify, the highest merit wins. Ties prefer a
+// voter that was not the target of the last failed transfer, and then the longest log.
 void Core::Impl::tick_preference() {
   const auto own = rank_of({reach, options.priority});
   const auto order = [this](NodeId id) {

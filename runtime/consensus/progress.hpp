@@ -57,7 +57,7 @@ class Progress {
   // The leader keeps the following fields for other purposes than flow control.
   Incarnation incarnation;
   bool recently_active = true;  // The member has replied since the last quorum check.
-  // The consecutive quorum checks at which the member had not replied.
+  // The number of consecutive quorum checks before which the member did not reply.
   std::uint32_t silent_checks = 0;
   // Returns true if the member has replied in the current or the previous period between quorum
   // checks.
@@ -69,9 +69,9 @@ class Progress {
   // For a learner, how many ticks it has stayed close enough to the end of the log to be promoted.
   std::uint32_t close_ticks = 0;
   std::uint32_t offer_ticks = 0;  // Ticks since the snapshot was last offered.
-  // Limits the rate at which a lagging member catches up. Sending already committed entries adds
-  // their bytes, and proposing new entries subtracts theirs. The leader stops sending to the member
-  // when the value reaches a limit, and resets it at each tick.
+  // The bytes of committed entries that were sent to this lagging member in the current tick, minus
+  // the bytes that were newly proposed. At a limit, the leader stops sending until the next tick.
+  // This limits the rate at which the member catches up.
   std::int64_t catch_up_bytes = 0;
   // Check for lost appends when the member next replies to a heartbeat.
   bool check_for_loss = false;

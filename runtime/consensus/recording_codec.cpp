@@ -110,10 +110,10 @@ class Writer {
 
  private:
   void byte(std::uint64_t value) {
-    // The byte is written only if there is room. `at_` may already lie beyond `end_` at the start.
-    // The reason is that InputRing::add() reserves the end of the buffer for recorded random
-    // numbers. It passes an `end` before that reserve, and earlier random numbers may have been
-    // written into the reserve.
+    // The byte is written only if there is room. The test uses `<`, because `at_` may already lie
+    // beyond `end_` at the start. InputRing::add() reserves the end of the buffer for recorded
+    // random numbers, and passes the start of that reserve as `end`. Earlier random numbers may
+    // already have been written into the reserve.
     good_ = good_ && at_ < end_;
     if (good_) *at_++ = static_cast<char>(value);
   }

@@ -151,8 +151,9 @@ void Core::Impl::send_heartbeat(NodeId id, const Progress& member) {
   heartbeat.commit = std::min(member.match(), commit);
   if (MUTANT(follower_commit_unclamped)) heartbeat.commit = commit;
   heartbeat.log_term = log.term(heartbeat.commit).value_or(0);
-  // The member has applied more entries than this log holds, which suggests a rolled-back disk. The
-  // last index lets the member check whether this leader lacks any of its writes.
+  // The member has applied more entries than this leader's log holds, which suggests that a disk
+  // was rolled back. The heartbeat then carries the leader's last index, so that the member can
+  // check whether the leader lacks any of its writes.
   if (member.applied > log.last()) heartbeat.index = log.last();
   heartbeat.context = rounds.newest();
   send(std::move(heartbeat));
@@ -174,8 +175,9 @@ void Core::Impl::on_append(const Message& message) {
       message.index <= log.last() &&
       (log.matches(message.index, message.log_term) || MUTANT(append_without_prev_check));
   if (!before_commit && !matches) {
-    // The hint lets the leader skip whole terms. It is this node's last entry whose term is not
-    // above that of the leader's previous entry.
+    // The rejection carries a hint that lets the leader skip whole terms. The hint is this node's
+    // last entry whose term is at most `message.log_term`, the term of the entry before the
+    // appended ones.
     refuse_append(message, log.last_with_term_at_most(message.index, message.log_term, commit));
     return;
   }
@@ -226,7 +228,7 @@ void Core::Impl::truncate_log(Index from) {
   log.truncate(from);
   persists.truncated(from);
   memberships.truncate(from);
-  // The acknowledgements that are queued until the next disk write are from an older term. They are
+  // The acknowledgements that are waiting for the next disk write belong to an older term. They are
   // dropped, because the entries that they cover may never be written.
   forget_waiting_acks();
 }
@@ -288,8 +290,9 @@ void Core::Impl::on_append_reply(const Message& message) {
 }
 
 void Core::Impl::on_append_rejected(const Message& message, Progress& member) {
-  // The logs can match at best at the leader's last entry that is at or below the hint and whose
-  // term is not above the hint's term.
+  // The follower's hint names one of its entries. The logs cannot match after the hint's index, or
+  // at an entry with a higher term than the hint's. `retry` is the leader's last entry that neither
+  // rule excludes.
   const Index retry =
       log.last_with_term_at_most(message.hint_index, message.hint_term, member.match());
   if (member.reject(message.index, retry)) dirty = true;

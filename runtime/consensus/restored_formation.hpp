@@ -26,12 +26,13 @@ namespace mainstay::consensus {
 // REQUIRES: `nodes` has at least two members.
 Membership restored_placeholders(std::vector<Member> nodes, Index entry, const Hash128& state_hash);
 
-// Returns the fingerprint of a placeholder membership, or 0 for any other membership.
+// A restored node's log starts with a membership of placeholders, which hold a hash of the restored
+// data. Returns that hash, or 0 for any other membership.
 std::uint64_t restored_fingerprint(const Membership& start);
 
 class RestoredFormation {
  public:
-  // REQUIRES: `placeholders` has a fingerprint.
+  // REQUIRES: restored_fingerprint(placeholders) is not 0.
   RestoredFormation(const Member& self, Membership placeholders);
 
   std::uint64_t fingerprint() const { return restored_fingerprint(placeholders_); }
@@ -43,7 +44,8 @@ class RestoredFormation {
 
   // Returns the nodes that have not announced the same fingerprint.
   std::vector<NodeId> missing() const;
-  // Returns the first real membership if no node is missing and this node has the lowest ID.
+  // Returns the initial membership of the restored cluster. Returns nullopt unless all nodes have
+  // announced the same restored data and this node has the lowest ID.
   std::optional<Membership> founders() const;
 
  private:

@@ -25,8 +25,9 @@ namespace {
 // per minute that holds no write.
 constexpr Index write_search_entries_max = 256;
 
-// The value of a fingerprint (the hash of a write) if no write was found. Releases before 0.6.0
-// send 0. A real fingerprint is never 0 or 1, because find_last_write() combines it with `| 2`.
+// The value that stands in for the hash of the last write (its "fingerprint") if no write was
+// found. Releases before 0.6.0 send 0. A real fingerprint is never 0 or 1, because
+// find_last_write() combines it with `| 2`.
 constexpr std::uint64_t write_not_found = 1;
 
 // The result of a backward search for the last entry that holds a write. No entry after `index`
@@ -108,8 +109,9 @@ Index Core::Impl::compare_last_write(const Message& probe) const {
   return later.found() ? later.index : 0;
 }
 
-// Returns the first entry that differs from the leader's although it is committed here or has the
-// same term. Returns 0 if there is none.
+// Compares the appended entries with this node's log. Returns the index of the first mismatch that
+// Raft rules out, which is one at a committed index or between entries of the same term. Returns 0
+// if there is none.
 Index Core::Impl::compare_entries(const Message& append) const {
   if (append.index >= commit && !log.matches(append.index, append.log_term)) return 0;
   for (const Entry& entry : append.entries) {
@@ -163,8 +165,9 @@ bool Core::Impl::check_heartbeat(const Message& heartbeat) {
   const bool other_term = heartbeat.log_term != 0 && own && *own != heartbeat.log_term;
   if (heartbeat.commit <= log.last() && !other_term) return true;
   if (MUTANT(rolled_back_node_stays)) return false;
-  // If this node has not committed that entry, it has lost an entry that it acknowledged. If it
-  // has, the leader holds a different entry at a committed index.
+  // `heartbeat.commit` names an entry that this node has acknowledged. If that index is above this
+  // node's commit index, this node has lost the entry. Otherwise, the leader holds a different
+  // entry at a committed index.
   begin_conflict(
       heartbeat.commit > commit ? Conflict::Kind::rolled_back : Conflict::Kind::missing_writes,
       heartbeat.commit);

@@ -64,8 +64,8 @@ class DefinitionFiles {
   const std::string option_, directory_;
   const sys::Path subdirectory_;
   const sys::Clock& clock_;
-  Stamps read_;  // The stamps at the last load.
-  Stamps seen_;  // The stamps at the last check.
+  Stamps read_;  // The file metadata (Stamp) at the last load.
+  Stamps seen_;  // The file metadata (Stamp) at the last check.
   MonotonicTime next_poll_{}, next_try_{};
   // The last error from listing the directory. It is kept so that the error is logged only once.
   std::string trouble_;

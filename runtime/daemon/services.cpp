@@ -122,7 +122,8 @@ Result<void> ServiceFiles::take(const std::string& file, service_host::Definitio
       TRY_ASSIGN(const Library loaded, library_at(library));
       TRY_ASSIGN(definition.made_by, loaded.kinds.find(definition.kind));
       const auto check = std::bind_front(definition.made_by.check, definition.settings);
-      // The check of a library could hang, so `checks_` runs it on another thread with a timeout.
+      // The library's check of the settings could hang, so `checks_` runs it on another thread with
+      // a timeout.
       TRY(library.empty() ? check() : checks_.run(file + definition.hash, check));
       if (crashes_ != nullptr) crashes_->set_library(definition.name, loaded.code);
       return {};

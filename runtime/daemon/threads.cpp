@@ -10,7 +10,8 @@
 #include "runtime/sys/crash_blame.hpp"
 
 void mainstay::daemon::watch_threads() {
-  // Constructing a RunningAs gives the thread its signal stack. Null means that it has no suspect.
+  // Constructing a RunningAs gives the thread its signal stack. Null means that no service or
+  // adapter is blamed if this thread crashes.
   const sys::RunningAs nobody{nullptr};
 }
 

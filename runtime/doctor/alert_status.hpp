@@ -14,7 +14,8 @@ namespace mainstay::doctor {
 
 struct ChannelStatus {
   std::string problem;  // The problem of the last delivery, or empty if it had none.
-  // The Unix time of the last delivery if it reached no receiver, and otherwise 0.
+  // If the last delivery reached no receiver, this is its time in Unix milliseconds. Otherwise it
+  // is 0.
   std::uint64_t failed_ms = 0;
   bool sending = false;
   // A hash that identifies the channel's receiver (its URL), so that the nodes can compare

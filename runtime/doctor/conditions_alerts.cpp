@@ -21,7 +21,8 @@ namespace mainstay::doctor {
 namespace {
 
 constexpr std::chrono::hours disk_full_soon_within{4};
-// Fewer unclean starts are not reported, because one or two are usually caused by power cuts.
+// The minimum number of unclean starts that is reported. One or two are usually caused by power
+// cuts.
 constexpr std::uint64_t crashes_min = 3;
 
 std::map<NodeId, AlertStatus> alert_statuses(const Evidence& evidence) {
@@ -32,8 +33,8 @@ std::map<NodeId, AlertStatus> alert_statuses(const Evidence& evidence) {
   return statuses;
 }
 
-// Implements two checks. With `Soon`, it reports the disks that fill up within
-// `disk_full_soon_within`. Without it, it reports the disks that fill up later.
+// Implements two checks. If `Soon` is true, it reports the disks that will fill up within
+// `disk_full_soon_within`. Otherwise, it reports the disks that will fill up later.
 template <bool Soon>
 void disk_forecast(const Evidence& evidence, Found& found) {
   for (const auto& [node, status] : alert_statuses(evidence)) {

@@ -35,8 +35,8 @@ constexpr std::uint64_t restarts_max = 3;
 constexpr double late_ticks_share_max = 0.25;
 constexpr std::int64_t seconds_a_day = 24 * 3600;
 constexpr std::int64_t certificate_days_min = 30;
-// The CA gets a longer notice, because its replacement must reach every client. The Prometheus
-// alert uses the same limit.
+// The CA's expiry is reported earlier than that of other certificates, because its replacement must
+// reach every client. The Prometheus alert uses the same limit.
 constexpr std::int64_t ca_days_min = 90;
 
 std::string name_of(const NodeSeen& node) {
@@ -167,7 +167,7 @@ void disk_filling(const Evidence& evidence, Found& found) {
     if (!node.view || node.view->disk_low) continue;
     const std::uint64_t free = node.view->disk_free_bytes, total = node.view->disk_total_bytes;
     if (free == 0 && total == 0) continue;  // The disk has not been measured yet.
-    // This tests free < 5 % of total.
+    // The node's disk counts as nearly full if less than 5 % of it is free.
     const bool small = total != 0 && free / disk_free_percent_min < total / 100;
     if (free < disk_free_min || small)
       found.add(name_of(node),

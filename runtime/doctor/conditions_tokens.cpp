@@ -14,8 +14,8 @@ namespace mainstay::doctor {
 namespace {
 
 constexpr std::chrono::days token_notice{30};
-// A token that expired longer ago than this is evidently unused, and a warning would only distract
-// from other findings.
+// A token is no longer reported once it has been expired for this long. It is then evidently
+// unused, and a warning would only distract from other findings.
 constexpr std::chrono::days token_missed_max{7};
 
 // Adds the tokens that expire after `from`, and no later than `until`.

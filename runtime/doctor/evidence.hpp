@@ -245,8 +245,9 @@ struct Evidence {
   std::vector<BackupSeen> backups;
   std::vector<DrillSeen> drills;
   std::vector<RegionProblemSeen> region_problems = {};
-  // The names of the backup and drill services that have ever stored a status in the cluster.
-  // `reported` is nullopt if `backups` or `drills` could not be read completely.
+  // The names of the backup and drill services that have ever stored a status in the cluster. The
+  // field `reported` is nullopt if the current backup services or drill services could not be read
+  // completely.
   struct Reported {
     std::vector<std::string> backups, drills;
   };

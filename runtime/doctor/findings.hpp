@@ -103,7 +103,7 @@ std::vector<Finding> find_problems(const Evidence& evidence,
 
 }  // namespace mainstay::doctor
 
-// Released names that remain for compatibility.
+// Former names. Earlier releases published them, so they remain as aliases.
 namespace mainstay::doctor {
 inline constexpr auto& sight_conditions = visibility_conditions;
 }  // namespace mainstay::doctor

@@ -38,8 +38,9 @@ struct ZoneSeen {
 
 struct ZoneLink {
   std::string zone, other_zone;
-  // The number of node pairs that should be connected. A pair is a node in one zone that has
-  // reported its links, and a running node in the other zone. Both directions are counted.
+  // The number of connections that should exist between the two zones. Each node that has reported
+  // its links should be connected to each running node of the other zone. Both directions are
+  // counted.
   std::uint64_t pairs = 0;
   std::uint64_t pairs_connected = 0;
   std::uint64_t rtt_us = 0;  // The round-trip time of the slowest connected pair, or 0 if unknown.

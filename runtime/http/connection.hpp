@@ -70,7 +70,7 @@ struct Shared {
                              requests_borrowed = 0, buffer_refusals = 0;
   // The memory limits for requests that are being received, and for responses that are being sent.
   BufferBudget receiving{options.receiving_bytes_max}, sending{options.sending_bytes_max};
-  LoopShare share;  // Limits the clients' use of the borrowed loop.
+  LoopShare share;  // Limits the clients' use of another component's event loop (BorrowedLoop).
 
   // Records that a connection has closed, and wakes up wait_until_closed().
   void closed_one() {
@@ -206,8 +206,9 @@ class Connection final : public Exchange, public std::enable_shared_from_this<Co
   void read();
   void on_read(boost::system::error_code error, std::size_t size);
   void consume();
-  // Changing threads (borrowing.cpp). choose_thread() selects the thread for a request whose header
-  // has arrived. deliver() sends a response, and first moves home if that response is large.
+  // These functions move the connection between threads (borrowing.cpp). choose_thread() selects
+  // the thread for a request whose header has arrived. deliver() sends a response. If that response
+  // is large, it first moves the connection back to its own HTTP thread (`home_`).
   bool is_away() const { return thread_ != home_.get(); }
   IoThread& choose_thread();
   void move_to(IoThread& other, std::function<void()> then);

@@ -17,7 +17,7 @@ class LoopShare {
   // The limit on connections on the loop, each of which occupies one "seat". It bounds the number
   // of requests that may have to be read before the owner's next event is handled.
   static constexpr std::size_t seats_max = 1024;
-  // Clients may stall the loop for half of the time, and may exceed that share by this much.
+  // Client work may block the loop for half of the time, plus at most this allowance.
   static constexpr Millis ahead_max{20};
   // After the clients have exceeded their share, the loop is closed to them for at least this long.
   static constexpr Millis pause{1000};
@@ -35,9 +35,9 @@ class LoopShare {
   bool is_open(MonotonicTime now) const { return now >= open_from_.load(); }
 
   // Records that work for HTTP clients stalled the loop from `from` to `to`, for example in a disk
-  // read. The component that owns the loop is then due the same amount of time. If it is due more
-  // than `ahead_max`, the loop closes to clients. For example, a single stall of 30 ms closes it
-  // for one second. Call this only on the loop.
+  // read. The clients then owe the same amount of time to the component that owns the loop. If they
+  // owe more than `ahead_max`, client work is barred from the loop. For example, a single stall of
+  // 30 ms bars it for one second. Call this only on the loop.
   void spend(MonotonicTime from, MonotonicTime to) {
     even_at_ = std::max(even_at_, from) + 2 * (to - from);
     if (even_at_ - to > ahead_max) open_from_ = std::max(to + pause, even_at_);
@@ -46,7 +46,8 @@ class LoopShare {
  private:
   std::atomic<std::size_t> seats_{0};
   std::atomic<MonotonicTime> open_from_{MonotonicTime{}};
-  // The time at which the owner will have had as much time as the clients.
+  // The time at which the component that owns the loop will have had it for as long as the clients
+  // have stalled it.
   MonotonicTime even_at_{};
 };
 

@@ -26,9 +26,10 @@ class RoundPace {
   static constexpr Millis busy_within{32};
   // A request waits for at most 1/`idle_per_wait` of the time for which its connection was idle.
   static constexpr int idle_per_wait = 4;
-  // A wait is useless if it gathers fewer than `useful_requests_min` requests. This happens if a
-  // single client uses many connections in turn. After `useless_waits_max` such waits in a row, no
-  // request waits for the duration `rest`.
+  // Requests may wait briefly so that they are handled as a batch. A wait is useless if it gathers
+  // fewer than `useful_requests_min` requests. This happens if a single client uses many
+  // connections in turn. After `useless_waits_max` such waits in a row, waiting is disabled for the
+  // duration `rest`.
   static constexpr std::size_t useful_requests_min = 3;
   static constexpr int useless_waits_max = 8;
   static constexpr Millis rest{1000};

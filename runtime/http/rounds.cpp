@@ -53,7 +53,8 @@ void Rounds::close() {
   ready_.clear();
 }
 
-// Runs the next slice after this many passes of the event loop. Each post() takes one pass.
+// Runs the next time slice of client work after `passes` passes of the event loop. Each post()
+// takes one pass.
 void Rounds::run_after(int passes) {
   boost::asio::post(loop_, [self = shared_from_this(), passes] {
     if (self->is_closed_) return;
@@ -77,10 +78,10 @@ void Rounds::run_slice() {
   if (is_running_) run_after(passes_for_owner);
 }
 
-// Reports a slice to `share_` if it stalled the loop, which may close the loop to clients. A stall
-// is a major page fault, or work that took at least `stall`. Counting the page faults takes a
-// system call. Short slices are therefore added up in `uncharged_`, and are checked together once
-// they total one `slice`.
+// Reports a time slice of client work to `share_` if it stalled the loop. `share_` may then bar
+// client work from the loop. A stall is a major page fault, or work that took at least `stall`.
+// Counting the page faults takes a system call. Short slices are therefore added up in
+// `uncharged_`, and are checked together once they total one `slice`.
 void Rounds::charge(MonotonicTime began, MonotonicTime now) {
   uncharged_ += now - began;
   if (uncharged_ < slice) return;

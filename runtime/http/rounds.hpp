@@ -29,15 +29,17 @@ namespace mainstay::http {
 
 class Rounds : public std::enable_shared_from_this<Rounds> {
  public:
-  // A slice starts no further job after this time.
+  // The length of one time slice of client work. No further job starts in a slice that has run this
+  // long.
   static constexpr Millis slice{2};
-  // A slice counts as a stall of the loop if it had a major page fault, which is a disk read, or if
-  // it took this long. A shorter slice without a disk read has probably only waited for a
-  // processor. After too many stalls, LoopShare closes the loop to clients for a while.
+  // A time slice of client work counts as a stall of the loop if it had a major page fault, which
+  // is a disk read, or if it took this long. A shorter slice without a disk read has probably only
+  // waited for a processor. After too many stalls, LoopShare bars client work from the loop for a
+  // while.
   static constexpr Millis stall{50};
 
   struct Job {
-    // The request's connection. While the loop is closed to clients, `work` runs on this
+    // The request's connection. While LoopShare bars client work from the loop, `work` runs on this
     // connection's HTTP thread instead.
     std::shared_ptr<Exchange> exchange;
     std::function<void()> work;
@@ -51,18 +53,18 @@ class Rounds : public std::enable_shared_from_this<Rounds> {
   // Adds a new request, which may wait for the next round. `idle_since` is the time at which its
   // connection sent the previous response.
   void add_request(Job job, MonotonicTime idle_since);
-  // Adds work that does not wait for a round.
+  // Adds work that runs without waiting for the next batch of requests ("round").
   void add(Job job);
   // Drops all waiting work, and any work that is added later.
   void close();
 
  private:
-  // Moves the gathered requests to `ready_`.
+  // Starts the next batch of requests ("round") by moving the waiting requests to `ready_`.
   void begin_round(MonotonicTime now);
   // Schedules run_slice() after this many passes of the event loop.
   void run_after(int passes);
   void run_slice();
-  // Reports the slice from `began` to `now` to `share_` if it has stalled the loop.
+  // Reports the work done from `began` to `now` to `share_`, if that work stalled the event loop.
   void charge(MonotonicTime began, MonotonicTime now);
 
   boost::asio::io_context& loop_;
@@ -70,16 +72,17 @@ class Rounds : public std::enable_shared_from_this<Rounds> {
   // Decides whether the clients may use the loop at present.
   LoopShare& share_;
   const std::function<std::int64_t()> count_faults_;
-  // Decides how long a request waits for its round.
+  // Decides how long a request waits to be batched with others.
   RoundPace pace_;
   boost::asio::steady_timer timer_{loop_};
   std::vector<Job> gathered_;  // The requests that wait for the next round.
-  // The jobs that wait for a slice.
+  // The jobs that are ready to run in one of the next time slices.
   std::deque<Job> ready_;
   // The count of major page faults when charge() last checked for a stall.
   std::int64_t faults_ = 0;
-  MonotonicTime::duration uncharged_{};  // The total time of the slices since that check.
-  bool is_running_ = false;              // A slice is posted or running.
+  // The total run time of the slices since charge() last checked for a stall.
+  MonotonicTime::duration uncharged_{};
+  bool is_running_ = false;  // A slice is posted or running.
   bool is_closed_ = false;
 };
 

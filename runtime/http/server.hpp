@@ -35,8 +35,8 @@ struct BorrowedLoop {
   // Null for no borrowed loop. The loop must run until the server has stopped, and must outlive
   // every Responder.
   boost::asio::io_context* context = nullptr;
-  // Decides from its header whether a request with a small body is brief. It is called from any
-  // thread.
+  // Decides from the header whether a request with a small body is "brief", and may thus be handled
+  // on this loop. It is called from any thread.
   std::function<bool(const Request& head)> is_brief = nullptr;
 };
 

@@ -42,8 +42,9 @@ Result<S3Response> S3Client::send_to(const S3Address& address, S3Request request
                                      const std::string& name, std::size_t body_bytes_max) {
   // The credentials are read for every request, because they may expire and be replaced.
   auto credentials = read_s3_credentials(options_.credentials_file, options_.profile);
-  // A missing credentials file must not be mistaken for a missing repository file, so a request for
-  // a file reports it as `unauthorized`.
+  // Callers that request a file take `not_found` to mean that this file is missing from the
+  // repository. For such requests, a missing credentials file is therefore reported as
+  // `unauthorized`.
   if (!credentials)
     return fail(name.empty() ? credentials.error().code : Errc::unauthorized,
                 credentials.error().message);

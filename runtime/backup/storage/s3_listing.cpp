@@ -184,7 +184,8 @@ void S3VersionListing::consider(const std::string& name, Version version, bool i
   if (!is_first) {
     const WallTime other = before->second.written_at;
     const bool is_newer = version.written_at > other || (version.written_at == other && is_latest);
-    // With `as_of_`, the newer of the two versions wins. Without it, the older one wins.
+    // Keeps the version chosen earlier unless this one fits better. With `as_of_`, the newer
+    // version fits better. Without it, the older one does.
     if (is_newer != as_of_.has_value() || MUTANT(s3_first_listed_version_wins)) return;
   }
   chosen_[name] = std::move(version);

@@ -69,9 +69,9 @@ class OriginalSearch {
     return by_operation(whole.substr(at != std::string::npos ? at : whole.find(':') + 1));
   }
 
-  // Finds the original of an ERP's order whose `customer_reference` is the original's number. The
-  // hub must have sent the original to this ERP successfully, and the customer must be the same.
-  // The field "trace" of an operation holds the number of the document.
+  // Finds the original of an order in the ERP, using the order's `customer_reference` as the
+  // original's order number. The hub must have sent the original to this ERP successfully, and the
+  // customer must be the same. The field "trace" of an operation holds the number of the document.
   std::optional<Fact> by_customer_reference(const Value& order) const {
     const std::string number = text_of(order, "customer_reference");
     std::optional<Fact> found;
@@ -210,7 +210,8 @@ bool copy_agrees(std::string_view collection, const Fact& original, const Fact& 
   // The ERP may cancel an order at any time, but cannot cancel a shipment whose goods have left.
   if (copy_status == "cancelled") return are_orders || !has_left(original.value);
   if (!are_orders && !has_left(copy.value)) return true;
-  // The copy is in effect, so the original must be in effect too.
+  // The copy is an active order or a shipment whose goods have left. It agrees only if the same is
+  // true of the original.
   if (are_orders ? original_status == "cancelled" : !has_left(original.value)) return false;
   // For each item and lot, the original's amounts and the copy's negated amounts must sum to zero.
   // `one.first.first` is the item, and `one.second` holds the amounts.

@@ -173,7 +173,8 @@ bool may_be_rest_of_earlier_line(std::size_t index, const json::Array& lines,
 
 // --- The output of a production order, from its reports ---
 
-// The step that a report belongs to. Good parts of earlier steps do not count as output.
+// The production step that a report belongs to. Only the good parts of the order's last step count
+// as output.
 enum class ReportedStep : std::uint8_t {
   earlier,
   last,
@@ -274,8 +275,9 @@ class RepeatedParts {
   void report_to(std::size_t steps, const Decimal& good, const Decimal& ordered,
                  Uncounted& uncounted) const {
     const bool exceeds_order = good > ordered;
-    // Parallel machines share the ordered quantity, while sequential steps each report all of it. A
-    // total above 1.5 times the order therefore suggests steps.
+    // Machines that work in parallel each make a part of the ordered quantity, whereas sequential
+    // steps each report all of it. A total above 1.5 times the ordered quantity therefore suggests
+    // sequential steps.
     const bool has_steps = steps > 1 || segments_.size() > 1 ||
                            (sources_.size() > 1 && good > ordered.times({15, 1}).value_or(good));
     for (const auto& [machine, key] : sheets_)
@@ -305,7 +307,8 @@ class RepeatedParts {
   // `sources_` has "machine/segment" for each report that matches no step ("unplaced"), and "/" for
   // all other reports. `segments_` has the segments that the reports name.
   std::set<std::string> sources_, segments_;
-  // The keys of the first unplaced report, and of the first report whose step is `shared`.
+  // The key of the first report that matches no production step, and the key of the first report
+  // whose machine performs both the last step and an earlier one.
   std::string unplaced_, shared_;
 };
 
@@ -318,7 +321,7 @@ using ReportGroups = std::map<std::pair<std::string, WallTime>, std::vector<Prod
 std::optional<ProductionTotals> made_of(const Value& order, const ReportGroups& groups,
                                         ItemUnits& units, Uncounted& uncounted) {
   const std::string item = text_of(order, "item"), wanted = text_of(order, "unit");
-  // The groups that count so far, each with its totals in its own unit.
+  // The groups of reports that have been added so far, each with its totals in its own unit.
   std::vector<std::pair<ReportGroups::key_type, ProductionTotals>> parts;
   std::optional<ProductionTotals> made;
   // Recomputes the totals with one more group. It works on a copy, so a failure changes nothing.
@@ -388,7 +391,7 @@ bool keep_own_facts(const Fact& order, const Facts& rivals, Facts& facts) {
   std::erase_if(facts, [&](const Fact& fact) {
     std::vector<const Fact*> owners{&order};
     for (const Fact& rival : rivals) owners.push_back(&rival);
-    // A shipment's header applies only to the order that it names, not to other orders.
+    // The customer fields in a shipment's header apply only to the order that the header names.
     const bool is_named = text_of(fact.value, "order") == text_of(order.value, "order");
     for (const char* field : {"customer", "customer_reference"}) {
       const std::string stated = is_named ? text_of(fact.value, field) : "";
@@ -457,8 +460,9 @@ void forget_lines(Value& order) {
 bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& uncounted) {
   const ProductionSteps steps{order};
   ReportGroups groups;
-  // The period of conversion factors for each machine and session. A session's cumulative reports
-  // all use the period of the first, so that they stay in one group and count only once.
+  // For each machine and counting session, the validity period whose unit conversion factors apply.
+  // All cumulative reports of a session use the period of its first report, so that they stay in
+  // one group and count only once.
   std::map<std::pair<std::string, std::string>, WallTime> periods;
   RepeatedParts repeated;
   CounterLots lots;

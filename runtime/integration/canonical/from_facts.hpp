@@ -21,7 +21,8 @@ namespace mainstay::integration {
 struct Fact {
   std::string key;
   json::Value value;
-  // The time whose unit conversion factors apply. The default selects the current factors.
+  // The time at which the unit conversion factors are looked up. The default selects the current
+  // factors.
   WallTime at = WallTime::max();
   // The revision at which the record was created, which gives the order of arrival.
   record::Revision created = UINT64_MAX;
@@ -56,8 +57,8 @@ class LineMatcher {
   bool shares_codes_ = false;
 };
 
-// Removes the facts that belong to one of the `rivals`, which are other orders with the same
-// number. For each fact, the possible owners are narrowed down in two steps:
+// Removes the facts, such as shipments, that belong to one of the `rivals`, which are other orders
+// with the same number. For each fact, the possible owners are narrowed down in two steps:
 //
 //   1. If the fact's customer or customer reference matches some of the orders, only they remain.
 //   2. If one of them existed when the fact arrived and is closed, the orders that were created
