@@ -22,7 +22,8 @@ namespace mainstay::adapter_host {
 class SourceMetrics {
  public:
   SourceMetrics(metrics::Registry& registry, const std::string& adapter);
-  // Resets `up_` to 1 (healthy), because the source may continue on another node.
+  // Resets `up_` to 1 (healthy), so that this node does not keep reporting a failure after the
+  // source has moved to another node.
   ~SourceMetrics();
   SourceMetrics(const SourceMetrics&) = delete;
   SourceMetrics& operator=(const SourceMetrics&) = delete;

@@ -249,8 +249,8 @@ class AdjacentGroups {
   bool has_failed_ = false;
 };
 
-// Returns an iterator over finished parts. It inserts the header `head` into each part, after the
-// line with the rejection if there is one.
+// Returns an iterator over `parts`. It inserts the header `head` at the start of each part. In a
+// rejected part, the header goes after the first line, which holds the reason.
 FileParts parts_in_memory(std::vector<FilePart> parts, std::string head) {
   const auto all = std::make_shared<std::vector<FilePart>>(std::move(parts));
   return [all, head = std::move(head), at = std::size_t{0}]() mutable -> std::optional<FilePart> {
@@ -303,8 +303,8 @@ Failure too_many_fields() {
                   " fields in total. Set split = \"row\" to read each row as a separate message");
 }
 
-// Returns true if the text looks like a number or a date instead of a column name. Four characters
-// may be a year, which is a plausible column name.
+// Returns true if the text looks like a number or a date instead of a column name. A text of
+// exactly four characters gives false, because it may be a year, which is a plausible column name.
 bool is_value(std::string_view name) {
   const bool digits = name.find_first_of("0123456789") != std::string_view::npos;
   return digits && name.size() != 4 &&
@@ -322,8 +322,8 @@ std::string shape_of_value(std::string_view field) {
       ++digits;
     }
   constexpr std::size_t article_digits = 7;
-  // A mixed value needs four digits to count as data. A value of digits only needs seven, like an
-  // article number.
+  // To count as data, a text that mixes digits with other characters needs at least four digits. A
+  // purely numeric text needs at least seven, like an article number.
   return digits >= (digits < kind.size() ? 4 : article_digits) ? kind : std::string{};
 }
 

@@ -140,8 +140,8 @@ void RowRules::finish_learning() {
   for (std::size_t i = 0; i < names_.size(); ++i) {
     if (std::find(keys_.begin(), keys_.end(), i) != keys_.end()) continue;
     const Evidence& evidence = evidence_[i];
-    // The run of leading columns ends at the last column, or at a column that varies within a group
-    // or has no evidence of being constant.
+    // `is_leading` becomes false, and stays false, at the first column that varies within a group
+    // or has no evidence of being constant. It is also false for the table's last column.
     is_leading = is_leading && evidence.different == 0 && i + 1 < names_.size() &&
                  (evidence.same != 0 || evidence.blank > evidence.other);
     if (is_leading || (evidence.different == 0 && names_order_data(names_[i])))

@@ -40,8 +40,8 @@ class RowRules {
     // The number of rows that have the group's key and an equal (or empty) value, and the number
     // with a different value.
     std::size_t same = 0, different = 0;
-    // The number of rows without a key whose value is empty (`blank`), and the number whose value
-    // differs from that in the group's first row (`other`).
+    // These count rows whose `group_by` columns are empty. `blank` counts those with an empty cell
+    // in this column, and `other` those whose cell differs from the group's first row.
     std::size_t blank = 0, other = 0;
   };
 

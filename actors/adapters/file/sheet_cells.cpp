@@ -198,9 +198,9 @@ Result<void> check_merged_cells(Value& document, const json::Array& merged,
     if (!other || other->quantities.size() != real->quantities.size() ||
         other->quantities == real->quantities)
       continue;
-    // A message with a single row is accepted if it only overwrites the records of the row above.
-    // The pointers are equal exactly for such a message, because `rows` is then the document
-    // itself.
+    // A single-row message is accepted if it only overwrites the records of the row above, because
+    // no quantity is then counted twice. The pointer comparison detects a single-row message, for
+    // which `rows` is the document itself.
     if (rows.data() == &document && repeats_records(document, merged, mapping, *real)) return {};
     return fail(
         Errc::invalid_argument,

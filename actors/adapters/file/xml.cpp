@@ -203,9 +203,9 @@ Result<XmlItems> XmlItems::of(std::string_view text, std::string_view path) {
     TRY_ASSIGN(const auto item, items.find());
     if (!item) break;
     found = found || item->is_row;
-    // Remembers the first element that leaves the path, for the error message. An element that
-    // holds only text, such as a date, is ignored, because a valid file with no rows may contain
-    // it.
+    // Remembers the first element that does not match the path, for the error message. An element
+    // that holds only text, such as a date, is ignored, because a valid file with no rows may
+    // contain it.
     if (!item->is_row && (item->values > 1 || item->is_outermost) && other.empty())
       other = item->name;
   }

@@ -142,7 +142,8 @@ Result<std::string> Archive::version_of(const FolderEntry& entry, std::string_vi
              folder_.exists(options_.archive + "/" + archive_name(entry.name, hash)));
   if (!was_here) return hash;
   TRY_ASSIGN(std::string last, last_version(entry.name));
-  // This content was archived before. If it was also the last delivery, it keeps that version.
+  // This content was archived before. If the last delivery under this name had the same content,
+  // the file gets that delivery's version.
   if (last.empty() || last.substr(half) == hash.substr(half)) return last.empty() ? hash : last;
   return later_version(hash, entry.stamp);
 }
@@ -165,7 +166,8 @@ Result<std::string> Archive::last_version(const std::string& name) const {
 std::string Archive::version_of_archived(const FolderEntry& entry, std::string_view content) const {
   const std::string hash = content_hash(content);
   const std::string digits = digits_of_archived(entry.name);
-  // The name in the archive holds the first half of the version, and the content gives the second.
+  // Without `stamp_in_version`, the version consists of the digits in the archived name and the
+  // second half of the content hash.
   if (!options_.stamp_in_version) return digits + hash.substr(half);
   const std::string first = content_hash(hash + entry.stamp);
   const std::string found =

@@ -25,8 +25,8 @@ class ArrivalOrder {
   // most `asked_max` files. If that is not enough, it returns false, and the next call continues.
   Result<bool> sort(const std::string& directory, std::vector<FolderEntry>& files,
                     std::size_t asked_max = SIZE_MAX);
-  // Works like sort() for archived files. They must be sorted by their original names, and files
-  // with the same name by their time in the archive. Files with the same name keep that order.
+  // Works like sort() for archived files, and keeps the order of files with the same name.
+  // REQUIRES: `files` is sorted by original name, and then by the time of archiving.
   Result<bool> sort_archived(const std::string& directory, std::vector<Archive::Archived>& files,
                              std::size_t asked_max);
   // Drops the cached write time of a file. The cache recognizes a file by its name and stamp (a

@@ -20,7 +20,8 @@ constexpr Millis quarantine_review_pause{5'000};
 // setting `settle`, but at most for `cut_upload_wait_max`. Then it is read and reported.
 constexpr int cut_upload_settle_periods = 15;
 constexpr Millis cut_upload_wait_max{600'000};
-// The most archived files that are examined to see whether a sender omits the final line break.
+// The maximum number of archived files to examine when checking whether a sender habitually omits
+// the final line break.
 constexpr std::size_t habit_files_max = 3;
 
 // Returns true if the content does not end with a line break. Trailing zero bytes (from UTF-16),

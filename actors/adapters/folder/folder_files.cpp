@@ -19,7 +19,7 @@ constexpr std::chrono::seconds misnamed_wait_max{5};
 constexpr std::chrono::hours upload_pause_max{1};
 // An outbound file is overdue after this time, if the external system normally moves files away.
 constexpr std::chrono::hours collection_wait_max{1};
-// The most file times that one call fetches from a server. Each needs a request.
+// The maximum number of file timestamps that one call fetches from a server. Each needs a request.
 constexpr std::size_t server_dates_max = 20;
 // The pause between two listings of the outbound directories is this time multiplied by the number
 // of files, so a large directory is listed less often.

@@ -29,16 +29,16 @@ constexpr std::size_t page_bytes_max = 1U << 20;
 constexpr std::size_t relist_done = 1'000;
 // If the position lists more files than this, archiving must be failing, so reading pauses.
 constexpr std::size_t done_max = 20'000;
-// The most bytes of an unreadable file that its message quotes.
+// A message about an unreadable file quotes at most this many bytes of the file.
 constexpr std::size_t quoted_bytes_max = 4U << 10;
 // The version of the rules for counting a file's messages. It is stored in the position.
 constexpr std::string_view counting_rules_version = "3";
 // A backfill reads archived files in the order of their names or of their times. In the second
 // case, its read position has this mark before the file name.
 constexpr std::string_view by_time_mark = "/";
-// The most file times that are fetched from a server for one page. Each needs a request.
+// One page fetches at most this many file timestamps from a server. Each needs a request.
 constexpr std::size_t times_asked_max = 200;
-// The most archived files that the read position remembers, to check them for further writes.
+// The position lists at most this many archived files, to check them for further writes.
 constexpr std::size_t last_max = 50;
 // A file that is still open for writing is read after this time, because some senders never close a
 // complete file.
@@ -125,9 +125,9 @@ Result<FolderSource::Position> FolderSource::parse(const std::string& text) {
     position.part_name = words[0].text();
     position.part_stamp = words[1].text();
     position.part_hash = words[2].text();
-    // Release 0.6 also counted subtotal rows as messages, and did not write "records_only". Its
-    // count could skip unread messages here, so it is ignored and the file is read from its start.
-    // After a rollback, that release can safely use our count, which is never higher than its own.
+    // A position without "records_only" is from release 0.6, which also counted subtotal rows. Its
+    // count could skip unread messages, so the file is read from its start. After a rollback,
+    // release 0.6 can safely use our count, which is never higher than its own.
     if (json::text_of(value, "count") == counting_rules_version &&
         value.find("records_only") != nullptr)
       position.part_messages = static_cast<std::size_t>(messages);
@@ -270,9 +270,9 @@ Result<bool> FolderSource::list_anew(Position& at) {
   opened_.reset();
   std::set<std::pair<std::string, std::string>> present;
   for (const FolderEntry& entry : all) present.emplace(entry.name, entry.stamp);
-  // A lookalike is a new file with the name and stamp of an archived file that is still in
-  // `at.done`. It waits until a position without that entry is committed. Otherwise the position
-  // after reading it might equal the saved one, and the file would never be archived.
+  // A lookalike is a new file with the same name and stamp as an archived file that `at.done` still
+  // lists. It is not read until a position without that entry is committed. Otherwise, reading it
+  // might give the same position as the saved one, and it would never be archived.
   const bool has_lookalike = std::any_of(at.done.begin(), at.done.end(), [&](const Done& file) {
     return acknowledged_.contains(file.key()) && present.contains({file.name, file.stamp});
   });
@@ -550,7 +550,7 @@ Result<Page> FolderSource::backfill(const integration::Range& range, const std::
                   "written by a different kind of adapter");
     archived_before = position.substr(colon + 1);
   }
-  // A position saved under the other sort order (by name or by time) is useless, so it is ignored.
+  // The saved position is ignored if the sort order (by name or by time) has changed.
   const std::string_view mark = options_.by_name ? "" : by_time_mark;
   const bool is_same_order = archived_before.starts_with(by_time_mark) == !options_.by_name;
   archived_before = is_same_order ? archived_before.substr(mark.size()) : "";

@@ -106,7 +106,7 @@ Result<bool> GuardedFolder::exists(const std::string& path) {
   TRY_ASSIGN(const bool is_there, folder_->exists(path));
   if (is_there) return true;
   TRY(check_present(directory_of(path)));
-  // The share may have been mounted between the two checks.
+  // The share may have been mounted since the first exists() call, so that call is repeated.
   return folder_->exists(path);
 }
 

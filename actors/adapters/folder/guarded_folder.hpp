@@ -63,8 +63,8 @@ class GuardedFolder final : public Folder {
 
  private:
   Result<void> check_mounted(const std::string& directory);
-  // Returns true if any subdirectory exists, checking `directory` first. If none exists, it returns
-  // false for a folder that was never used, and fails otherwise.
+  // Returns true if any of the folder's subdirectories exists, checking `directory` first. If none
+  // exists, it fails if the folder was used before, and returns false if it was never used.
   Result<bool> check_present(const std::string& directory);
   // Records that the folder has been in use.
   Result<void> remember();

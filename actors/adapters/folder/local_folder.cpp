@@ -108,8 +108,9 @@ Result<std::string> LocalFolder::move(const std::string& from, const std::string
                 "'" + source.string() + "' was changed or replaced after it was read");
   if (::rename(source.c_str(), target.c_str()) != 0)
     return Failure{sys::system_error("rename", source, errno)};
-  // The sender may have replaced the file between the check and the rename. That file is then moved
-  // back. If a third file has taken the name, it gets a suffix such as "~1".
+  // The sender may have replaced the file between the check and the rename. The replacement is then
+  // moved back. If its name has been taken again in the meantime, the moved-back file gets a suffix
+  // such as "~1".
   TRY_ASSIGN(const FolderEntry after, stat_file(target));
   if (after.stamp == stamp) return stamp;
   for (std::uint32_t attempt = 0;; ++attempt) {

@@ -24,7 +24,7 @@ class MountWatch {
 
  private:
   std::string configured_, mounted_;
-  // The mount points that were mounted above a directory in an earlier call.
+  // The mount points that an earlier call of missing_for() found mounted at or above its directory.
   std::set<std::filesystem::path> seen_;
   bool has_configured_shares_ = false;
 };

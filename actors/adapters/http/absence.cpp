@@ -181,15 +181,17 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
   TRY_ASSIGN(const std::optional<bool> found, finds_applied(calls, out, effect, evidence));
   if (found == true) return true;
   const bool is_as_before = evidence.absent_form == form_of_reply(reply, effect);
-  // No applied operation was found, but the external system may have removed them. The response is
-  // therefore also accepted if it equals the recorded "not found" response. That match counts only
-  // if the system rejected this operation, or if the body is neither empty nor typical of a
-  // gateway.
+  // The lookup found no operation that is known to be applied, but the external system may have
+  // removed such operations. The response is therefore also accepted if it equals the recorded "not
+  // found" response. In addition, either the system must have rejected this operation, or the body
+  // must be non-empty and not look like a gateway's.
   if (is_as_before &&
       (was_declined(effect, evidence) || (!reply.body.empty() && !looks_like_gateway(reply))))
     return true;
-  // `has_changed` means that an applied operation was not found, or that the response differs from
-  // the recorded one. `is_familiar` means that nothing has changed and no gateway is named.
+  // `has_changed` means that the lookup missed an operation that is known to be applied, or that
+  // the response differs from the recorded "not found" response. `is_familiar` means that the
+  // response equals the recorded one, `has_changed` is false, and the response has no known
+  // gateway's text.
   const bool has_changed = found.has_value() || (!evidence.absent_form.empty() && !is_as_before);
   const bool is_familiar = is_as_before && !has_changed && !names_gateway(reply);
   // Most searches report absence with an empty list, so an unfamiliar 404 from a search is suspect.
@@ -198,11 +200,13 @@ Result<bool> is_routed(HttpCalls& calls, const HttpOut& out, const Effect& effec
   const std::string& probe = calls.endpoint().probe;
   const std::string& path = probe.empty() ? evidence.list_path : probe;
   if (path.empty()) return !has_changed && !is_suspect;
-  // If the lookup behaves differently than before, the applied operation may have been archived, or
-  // the gateway may have lost only the lookup's route. A test of another path cannot rule out the
-  // second case, so a response that looks like a gateway's is not trusted.
+  // `has_changed` has two possible causes. The external system may have archived the applied
+  // operation that the lookup missed, or the gateway may have lost only the lookup's route. Testing
+  // another path cannot rule out the second cause, so a response that looks like a gateway's is not
+  // trusted.
   if (has_changed && (probe.empty() ? is_suspect : names_gateway(reply))) return false;
-  // Tests whether another path of the API is reachable. A suspect response needs a real success.
+  // Tests whether another path of the API is reachable. If the lookup's response looked like a
+  // gateway's (`is_suspect`), that path must return a 2xx status and no HTML page.
   TRY_ASSIGN(const http::Reply other, calls.call({.target = path}));
   if (is_suspect) return other.status < 300 && !is_page(other.body);
   return !is_not_found(other) && other.status < 500;
@@ -240,7 +244,8 @@ void learn_outcome(HttpCalls& calls, const HttpOut& out, const Effect& effect,
   if (reply != nullptr && classify_body(reply->body, out.answers) == BodyMeaning::exists)
     is_declined = false;
   if (reply != nullptr && is_own_refusal(*reply)) {
-    // A 503 with a requested pause counts as a rejection.
+    // A 503 that asks for a pause before the retry shows that the external system rejected the
+    // call.
     is_declined = wait_asked_by(result).has_value();
     // The external system answered 503 without requesting a pause, so the operation is looked up at
     // once. "Not found" then proves a rejection, because the system has had no time to finish and

@@ -31,13 +31,13 @@ struct LookupEvidence {
   // The external system's normal "not found" response, or "" if it is not known yet. It is recorded
   // by a lookup before an operation is sent, and is stored without IDs and times.
   std::string absent_form;
-  // True after the one extra lookup that learn_absence() still makes when an applied operation is
-  // known. That lookup tries to record `absent_form`. It is not repeated, because looking up the
-  // applied operation can serve as evidence instead.
+  // True once learn_absence() has tried to record `absent_form` while an applied operation was
+  // known. It does not try again, because a lookup of the applied operation can serve as evidence
+  // instead.
   bool has_asked = false;
 
   struct FailedCall {
-    // The latest applied operation when the call failed.
+    // The latest operation that was known to be applied at the time this call failed.
     std::optional<integration::Effect> earlier;
     bool was_declined = false;  // The external system itself rejected the call.
   };

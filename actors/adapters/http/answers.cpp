@@ -21,7 +21,7 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
-// The most bytes of a response that an error message quotes.
+// An error message quotes at most this many bytes of a response.
 constexpr std::size_t quoted_bytes_max = 500;
 constexpr std::size_t matched_bytes_max = 64U << 10;
 constexpr Millis pause_max{24 * 3'600'000};

@@ -85,12 +85,12 @@ std::string text_at(const json::Value& value, std::string_view pointer);
 
 }  // namespace mainstay::adapters
 
-// Released names that remain for compatibility.
+// Former names from earlier releases, kept as aliases for compatibility.
 namespace mainstay::adapters {
 inline constexpr auto& tells_error = has_error_field;
 }  // namespace mainstay::adapters
 
-// Released names that remain for compatibility.
+// Former names from earlier releases, kept as aliases for compatibility.
 namespace mainstay::adapters {
 using BodySays = BodyPattern;
 using Said = BodyMeaning;

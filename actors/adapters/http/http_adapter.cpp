@@ -94,7 +94,8 @@ bool can_skip(const HttpPoll& poll, const HttpPages::Query& question, const Http
 // items forever.
 bool repeats_hour(const HttpPoll& poll, Value& state, bool is_last_page) {
   const std::string since = text_of(state, "since"), seen = text_of(state, "seen");
-  // `period` holds the start and the end of the repeated time.
+  // `period` holds the start and the end of the period around a daylight saving change that must be
+  // read again.
   const auto period = poll.since_is_counter ? std::nullopt : period_to_repeat(since, poll.overlap);
   if (!period || !is_later(since, period->first) ||
       !is_later(period->second, text_of(state, "passed")))

@@ -196,7 +196,7 @@ Result<json::Value> fill_body(const json::Value& body, const integration::Effect
 
 }  // namespace mainstay::adapters
 
-// Released names that remain for compatibility.
+// Former names from earlier releases, kept as aliases for compatibility.
 namespace mainstay::adapters {
 using HttpPlace = HttpEndpoint;
 }  // namespace mainstay::adapters

@@ -36,9 +36,9 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
-// The most operations that are looked up again because their call succeeded but no lookup has found
-// them yet. Beyond this number, the oldest one is dropped, and the operator's notice about it
-// remains.
+// The maximum number of unconfirmed operations that are kept for further lookups. An operation is
+// unconfirmed if its call succeeded but no lookup has found it yet. Beyond this number, the oldest
+// one is dropped, and the operator's notice about it remains.
 constexpr std::size_t unconfirmed_max = 1'000;
 constexpr std::size_t successes_max = 100;
 constexpr std::size_t wording_bytes_max = 1'024;
@@ -209,8 +209,8 @@ EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& ef
   bool sent = false;
   const auto reply = calls.call(*std::move(call), &sent);
   EffectResult result = judge(reply, sent, out.answers, calls.clock().wall());
-  // Without a lookup, the external system is idempotent. "Already exists" then means that an
-  // earlier attempt succeeded.
+  // An operation type without a lookup requires an idempotent external system. The response
+  // "already exists" then means that an earlier attempt succeeded.
   const bool exists = result.verdict == Verdict::conflict && out.lookup.empty() &&
                       classify_body(reply->body, out.answers) == BodyMeaning::exists;
   if (result.verdict == Verdict::done || exists) return EffectResult::done(receipt_of(*reply));
@@ -371,9 +371,9 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
     else
       evidence.applied = effect;
   }
-  // The lookup before the operation may have just recorded its "not found" response as the external
-  // system's normal response. If the operation itself was then rejected, a gateway without a route
-  // may have answered both requests. The recorded response is therefore discarded.
+  // The lookup before this operation may have just set `absent_form`, the external system's normal
+  // "not found" response. If the operation was then rejected, both responses may have come from a
+  // gateway without a route. `absent_form` is therefore discarded.
   if (!had_form && (result.verdict == Verdict::conflict || result.verdict == Verdict::refused)) {
     evidence.absent_form.clear();
     evidence.has_asked = false;

@@ -26,9 +26,9 @@ using json::Type;
 using json::Value;
 
 constexpr std::size_t piece_bytes_max = 4 * limits::mib;
-// The time limit for one piece, because detail requests make items slow to read.
+// The time limit for reading one batch of items (a Piece) that need slow detail requests.
 constexpr Millis piece_time_max{2'000};
-// The most consecutive times that one page is read again because items have shifted.
+// The maximum number of consecutive rereads of one page because its items have shifted.
 constexpr std::uint64_t shifts_max = 3;
 // A time that is less than this far in the future is attributed to clock skew.
 constexpr Millis future_margin{300'000};
@@ -126,7 +126,7 @@ Failure order_changed(const std::string& request) {
                   "starts again at the first page. If this persists, sort the list by ID");
 }
 
-// The most consecutive empty pages that are accepted.
+// The maximum number of consecutive empty pages.
 constexpr std::uint64_t empty_pages_max = 1'000;
 
 }  // namespace
@@ -312,7 +312,7 @@ Result<void> HttpPages::open(const HttpPoll& poll, const Query& question, const 
   Mark mark{page};
   if (const std::string unread = mark.text("unread"); !unread.empty()) return looped(unread);
   TRY_ASSIGN(Request asked, request(poll, question, mark));
-  // The same page is requested again if its items were not committed. That is not a loop.
+  // Requesting the open page again is a retry after its items were not committed, not a loop.
   const bool again = open_ && open_->page == page && open_->next != page;
   const std::string address = asked.name + "\n" + std::string{asked.call.body.view()};
   if (!mark.is_first() && !again && address == milestone_)
@@ -335,7 +335,7 @@ Result<void> HttpPages::open(const HttpPoll& poll, const Query& question, const 
   if (overlaps || !poll.group_by.empty()) TRY(cut_rows(poll, question, mark, opened));
   if (question.checks_shifts)
     opened.next = with_anchor(poll, mark, opened, shifted ? shifts + 1 : 0);
-  // The list's ETag is not kept if the items need detail requests, which it does not cover.
+  // The ETag does not cover detail requests, so it is kept only if the poll makes none.
   if (mark.is_first() && opened.next.empty() && poll.details.empty())
     opened.etag = opened.answer.reply.headers.find("ETag").value_or("");
   open_ = std::move(opened);
@@ -369,8 +369,8 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Query& ques
   } else if (link = next_link(reply.headers); !link.empty()) {
     TRY_ASSIGN(next, calls_.path_of_link(link, asked.call.target));
   }
-  // No next page is known. On the first page, or if `more` is set, that may mean that paging is not
-  // configured correctly, so the response is searched for signs of further items.
+  // A missing next page may mean that paging is misconfigured. On the first page, or if the
+  // response's `more` flag is true, the response is therefore searched for signs of more items.
   if (!next.empty() || !(mark.is_first() || is_yes(more))) return next;
   const Further further = further_items(reply, answer.from, answer.size, count_of(answer.array()));
   const bool rest = further.has_more == Further::HasMore::yes || is_yes(more);
@@ -492,7 +492,7 @@ Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Query& question, co
   const std::uint64_t most = mark.number("most", 0);
   const auto total = total_in(reply_text(open.answer.reply, poll.total));
   if (cut.rows == 0 || is_no(reply_value(open.answer.reply, poll.more))) return {};
-  // A shorter page than before may be the last one, but the server may also have omitted some rows.
+  // A page shorter than earlier ones may be the last, or the server may just have omitted rows.
   bool follows = total ? offset + cut.rows < *total : most > 0 && cut.rows >= most;
   follows =
       follows || (!total && cut.overlap > 0 && is_yes(reply_value(open.answer.reply, poll.more)));
@@ -543,7 +543,7 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
          bytes < piece_bytes_max) {
     const std::size_t before = items.at();
     auto read = next_message(poll, items, array, open_->end, completion);
-    // When a rate limit interrupts the detail requests, the items that are complete are kept.
+    // If a rate limit interrupts the detail requests, the items completed so far are returned.
     if (!read && read.error().code != Errc::invalid_argument && !piece.messages.empty()) {
       items = json::Items{array, before};
       break;
@@ -554,7 +554,8 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
       open_->since->add(read->since);
     else if (is_later(read->since, open_->counter))
       open_->counter = read->since;
-    // Reports an ID that occurs twice on this page with different content hashes as versions.
+    // Reports an ID that occurs twice on this page with different content. Only items that use
+    // their content hash as their version are checked.
     if (const integration::RawMessage& message = read->message;
         integration::is_state_version(message.version) &&
         open_->states.try_emplace(message.id, message.version).first->second != message.version)

@@ -100,8 +100,9 @@ class HttpPages {
     std::string since = {};
     std::string until = {};
     std::string etag = {};  // The ETag of the last response, if that response held the entire list.
-    // Detects items that move to an already read page during the pass, as happens when an earlier
-    // item is deleted. Set this if a later pass would not return the missed items.
+    // Enables the detection of items that shift onto an already read page, as happens when an
+    // earlier item is deleted. Set this if a later pass through the list would not return such
+    // items.
     bool checks_shifts = false;
     // The item that supplies {/pointer} values in a detail request.
     const json::Value* item = nullptr;
@@ -162,7 +163,7 @@ class HttpPages {
   };
   // The page that is being read.
   struct Open {
-    // The text form of the page's Mark.
+    // The string that identifies this page, in the format described at `Mark`.
     std::string page;
     Answer answer = {};
     // The offset in the array of the first item to read. With 0, no item is skipped.
@@ -231,13 +232,14 @@ class HttpPages {
   Result<void> cut_rows(const HttpPoll& poll, const Query& question, const Mark& mark, Open& open);
   // Returns true if a request for this offset returns any rows.
   Result<bool> has_more_rows(const HttpPoll& poll, const Query& question, std::uint64_t offset);
-  // Detects a missed row at the end of the list, by requesting the last page again. If a row is
-  // deleted after that page was read, the following row moves onto it, and has_more_rows() finds
-  // nothing. The pass then fails and starts again.
+  // Requests the last page again, to detect a missed row at the end of the list. If a row was
+  // deleted after that page was read, the next row has moved onto the page, so has_more_rows()
+  // finds nothing after it. In that case this check fails, and the list is read again from its
+  // start.
   Result<void> check_last_page(const HttpPoll& poll, const Query& question, const Mark& mark,
                                const Answer& page);
-  // Returns an error for a pass that cannot continue, and remembers the last opened page as its
-  // cause.
+  // Returns the error for a list whose paging cannot continue. It also stores the fingerprint of
+  // the last opened page in `looped_`, as the page that caused the error.
   Failure looped(std::string message);
 
   HttpCalls& calls_;

@@ -108,10 +108,10 @@ bool is_empty_list(const Value& value) {
   return value.is(Type::null) || (value.is(Type::array) && value.items().empty());
 }
 
-// Distinguishes one object with its lines, such as {"ref": "HUB-17", "items": [...]}, from search
-// results with an echo of the query. Returns false if the list's name is not usual for lines, or if
-// its elements have the identifying field too, as search results would. `identifies` returns true
-// for a field that holds one of the operation's values.
+// Returns true if `found` may be one object with its line items, such as {"ref": "HUB-17", "items":
+// [...]}. Search results that echo the query can look the same. The result is false if the list is
+// not named "items", "rows" or "entries", or if its elements repeat the identifying field ("ref").
+// `identifies` returns true for a field that holds one of the operation's values.
 bool may_be_one_object(const Value& found,
                        const std::function<bool(const json::Member&)>& identifies) {
   const std::string list = list_field_of(found);
@@ -205,9 +205,9 @@ bool addresses_one(std::string_view path, std::string_view filter, bool got_list
   if (has(path, "{key}")) return true;
   if (has(filter, "{key}") || !has_value(path)) return false;
   if (!got_list) return true;
-  // The response is a list. It describes one object only if the query and body (`filter`) use no
-  // values of the operation, and the path ends with the placeholder. For example,
-  // /orders/{subject}/shipments lists several objects.
+  // The response is a list. It describes a single object only if the path ends with its
+  // placeholder, and the query and body (`filter`) use no values of the operation.
+  // /orders/{subject}/shipments does not end with the placeholder, and lists several objects.
   const std::string_view rest = path.substr(path.rfind('}'));
   return !has_value(filter) && rest.find('/') >= rest.size() - 1;
 }

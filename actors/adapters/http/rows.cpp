@@ -46,7 +46,8 @@ Read read_of(const HttpPoll& poll, const Value& document) {
   message.subject = text_at(document, poll.subject);
   const bool is_incomplete = document.find(incomplete_field) != nullptr;
   if (is_incomplete) integration::set_version_covers_content(message);
-  // If the item's own version does not cover all of its content, it is combined with the hash.
+  // If the item's own version does not cover all of its content, the content hash is added to that
+  // version.
   const bool is_tag = poll.version_is_partial || is_incomplete;
   if (message.id.empty() || message.version.empty() || is_tag) {
     const std::string hash =
@@ -186,8 +187,9 @@ Result<Cut> cut_of(const HttpPoll& poll, std::string_view array, const std::stri
       cut.begin = cut.end = items.at();
       continue;
     }
-    // Skips the rows before the anchor, and the further rows of the current group. A row that was
-    // just inserted before the anchor has a later modification time, so the next poll finds it.
+    // Skips the rows before the anchor (the last row read from the previous page), and all but the
+    // first row of each group. A row that was just inserted before the anchor has a later
+    // modification time, so the next poll finds it.
     if (!found || (grouped && past_anchor && group == last)) continue;
     if (grouped && !groups.insert(group).second)
       return fail(Errc::invalid_argument,

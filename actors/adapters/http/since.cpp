@@ -194,8 +194,9 @@ void HighWater::add(const std::string& since) {
   if (is_later(since, greatest)) greatest = since;
 }
 
-// Returns true if the greatest "future" value is really a large counter, which must not be ignored.
-// A number counts as a time only if another number of the same list was a plausible Unix time.
+// Returns true if `left_out_`, the greatest value that seems to lie in the future, is really a
+// large counter and must not be ignored. A number counts as a time only if another number in the
+// same list was a plausible Unix time.
 bool HighWater::left_out_is_counter() const {
   return !left_out_.empty() && !has_unix_times_ && !parse_time(left_out_);
 }

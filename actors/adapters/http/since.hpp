@@ -47,7 +47,8 @@ class HighWater {
 
   void add(const std::string& since);
   std::string value() const;
-  // Returns the greatest ignored value if it is at least `margin` in the future, and "" otherwise.
+  // Returns the greatest value that value() ignores for being in the future. Returns "" unless that
+  // value is at least `margin` ahead of the server's time.
   std::string future(Millis margin) const;
 
  private:

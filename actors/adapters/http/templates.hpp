@@ -48,7 +48,7 @@ Result<json::Value> fill_body(const json::Value& value, const Substitutions& fil
 
 }  // namespace mainstay::adapters
 
-// Released names that remain for compatibility.
+// Former names from earlier releases, kept as aliases for compatibility.
 namespace mainstay::adapters {
 using Filling = Substitution;
 using Fillings = Substitutions;

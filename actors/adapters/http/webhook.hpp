@@ -39,7 +39,7 @@ struct WebhookOptions {
   int success = 202;  // The status of a successful response.
   // Accepts the validation request with which a CloudEvents sender asks for permission to deliver.
   bool permits_origins = false;
-  // The most requests that may wait for their commit. Further requests get 503.
+  // The maximum number of requests that may wait for their commit. Further requests get 503.
   std::size_t waiting_max = 1'000;
   std::size_t body_bytes_max = 1U << 20;
   std::string tls_certificate;

@@ -14,7 +14,7 @@ namespace mainstay::adapters::mqtt {
 
 namespace {
 
-// The most messages that fit into one transaction of the hub.
+// The maximum number of messages in one transaction of the hub.
 constexpr std::size_t one_commit_messages_max = 50;
 
 bool number_of(const json::Value* value, std::uint64_t& number) {
@@ -70,15 +70,16 @@ void forget_idle_series(SeriesStates& series, std::vector<std::string>* unsaved)
 constexpr std::string_view rollback_node_prefix = "#counters:";
 constexpr std::size_t rollback_node_bytes_max = 64 * 1024;
 
-// Returns the name of a fake edge node that carries the counter states through a rollback to
-// release 0.5 (see above). Returns "" if no series needs it.
+// Encodes the counter states as the name of a fake edge node, so that they survive a rollback to
+// release 0.5, which keeps node names. Returns "" if no series needs to be saved.
 std::string rollback_node_of(const SeriesStates& states) {
   json::Value kept = json::Value::object();
   std::size_t bytes = 0;
   for (const auto& [name, state] : states) {
     const auto series = CounterSeries::parse(state);
-    // Release 0.5 files its counts under the session of the current connection. If the series keeps
-    // its totals under another session, that release does not touch them, so it is not stored here.
+    // A series whose totals belong to a session other than the current connection's need not be
+    // saved. Release 0.5 counts only under the current connection's session, so it leaves those
+    // totals alone.
     if (!series || !series->exceeds_readings() || series->session() != series->connection) continue;
     bytes += name.size() + json::to_text(state).size();
     if (bytes > rollback_node_bytes_max) break;
@@ -87,8 +88,9 @@ std::string rollback_node_of(const SeriesStates& states) {
   return kept.members().empty() ? "" : std::string{rollback_node_prefix} + json::to_text(kept);
 }
 
-// Restores the series from `kept`, the JSON text in the fake node's name. A series is skipped if
-// its edge node has reconnected in the meantime, because release 0.5 has then started a new total.
+// Restores the counter series from `kept`, the JSON that rollback_node_of() saved for a rollback to
+// release 0.5. A series is skipped if its edge node has reconnected in the meantime, because
+// release 0.5 has then started a new total.
 SeriesStates series_after_rollback(std::string_view kept, const Sessions& sessions) {
   SeriesStates states;
   const auto value = json::parse(kept);
@@ -174,11 +176,11 @@ integration::Page Arrivals::page_after(const ArrivalPosition& position, const Se
   ArrivalPosition reached{life_, taken(position), sessions, position.series};
   auto entry = std::find_if(waiting_.begin(), waiting_.end(),
                             [&reached](const Entry& one) { return one.number > reached.number; });
-  // The hub may commit a page in several transactions, and saves the position only with the last
-  // one. If an earlier transaction held the first message of a series, a crash could lose the
-  // series but keep its counts, which would then be counted again. After such a message, the page
-  // therefore ends before it would need another transaction. That happens at the size limit, or at
-  // a second message with the same type and ordering key (`subject`).
+  // The hub may commit a page in several transactions, and saves the position, which holds the
+  // counter series, only with the last one. If a series began in an earlier transaction, a crash
+  // could keep its counts but lose the series, and they would be counted again. Once a series has
+  // begun, the page therefore ends before it needs a second transaction. It would need one at the
+  // size limit, or for a second message with the same type and ordering key (`subject`).
   bool has_beginning = false;
   std::set<std::pair<std::string_view, std::string_view>> subjects;
   for (; entry != waiting_.end() && page.messages.size() < messages_max; ++entry) {

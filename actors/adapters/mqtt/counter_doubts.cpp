@@ -27,7 +27,8 @@ using integration::Notice;
 // Counts below this value cause no dead letter. A small counter can be reset and reach its earlier
 // value again between two readings, so such a pattern is not suspicious.
 constexpr Decimal letter_count_min{20, 0};
-// A decrease to less than 90% that was taken for a correction may also have been a reset.
+// If a counter falls below this fraction (90%) of its previous value and the fall is treated as a
+// correction, a notice warns that it may have been a reset.
 constexpr Decimal correction_share_min{9, 1};
 
 Decimal sum_of_readings(const CounterReadings& readings) {
@@ -44,8 +45,9 @@ bool may_be_overflow(const CounterJump& jump, DataType type) {
           (type == DataType::uint16 && jump.from >= Decimal{0xE000, 0}));
 }
 
-// Returns true if a supposed reset may be a correction instead. That is the case if the counter was
-// never seen at 0, and a higher counter kept counting.
+// Returns true if a fall that was taken for a reset may be a downward correction instead. That is
+// the case if the counter did not read 0 in between, and another counter with a higher value kept
+// counting.
 bool may_be_correction(const CounterJump& jump, const CounterStep& step) {
   return jump.kind == CounterJump::Kind::reset && step.jumps.size() == 1 && !jump.to.is_zero() &&
          !step.readings.at(jump.counter).follows_zero &&
@@ -156,10 +158,10 @@ bool CounterDoubts::may_be_final(const CounterStep& step, const CounterSeries& s
   if (step.order == last_->order) {
     const bool is_cleared = std::ranges::none_of(
         step.readings, [&series](const auto& one) { return series.is_uncleared(one.first); });
-    // A machine with final counts may send the next order first and its count in a separate
-    // message. One change of the counter within an order therefore does not prove a running
-    // counter. The proof is a second change, or a change after which the previous order's count is
-    // no longer subtracted.
+    // A machine that reports only final counts may announce the next order first, and send its
+    // count in a separate message. One change within an order therefore does not prove that the
+    // counter counts piece by piece. The proof is a second change, or a change after which the
+    // previous order's count is no longer subtracted.
     is_running_ = has_moved && ((is_withheld_ && is_cleared) || std::exchange(has_stepped_, true));
     if (is_running_ && is_withheld_) notices.push_back({"counter_inherited", step.label});
     return false;
@@ -172,8 +174,8 @@ bool CounterDoubts::may_be_final(const CounterStep& step, const CounterSeries& s
     notices.push_back({"counter_inherited", step.label,
                        "the adapter has subtracted the previous order's count. If the machine "
                        "sends final counts, the total is too low"});
-  // The sign of final counts is a large count that changes together with the order, but not within
-  // it.
+  // The machine may be sending each order's final count if a large count changed together with the
+  // order, and did not change during the previous order.
   return has_moved && !had_stepped && (was_withheld || is_withheld_) &&
          sum_of_readings(step.readings) >= letter_count_min;
 }

@@ -103,9 +103,9 @@ CounterSeries CounterSeries::next_session(Session session, std::string context,
   return next;
 }
 
-// For each counter that reads 0 in this session, stores its last nonzero value from `before` in
-// `before_zero`. A gateway that is starting may not report the order yet, so the two contexts may
-// differ. The values then go into `earlier_`, and are used when their context returns.
+// A counter may read 0 only because its gateway is starting. To recognize its return, this saves in
+// `before_zero` its last nonzero value from `before`, the previous session's series. If the gateway
+// does not report the same context yet, the values wait in `earlier_` until it does.
 void CounterSeries::expect_return_to(const CounterSeries& before) {
   Counts waiting;
   for (const auto& [counter, count] : counts_) {
@@ -226,10 +226,10 @@ Decimal CounterSeries::resumed_offset(const std::string& counter,
   return restarts ? decimal_sum(then->offset, then->value) : then->offset;
 }
 
-// At a change of order, sets a negative offset that removes the previous order's pieces from the
-// total. If the machine had no order (`had_order` is false), the pieces made in that time are
-// credited to the next order. Returns false, and sets no offset, if the reading contains no such
-// pieces.
+// At a change of order, the counter may still include the previous order's pieces. This sets a
+// negative offset that removes them from the total. Pieces made without an order (`had_order` is
+// false) are not removed, so they count for the next order. Returns false, and sets no offset, if
+// there is nothing to remove.
 bool CounterSeries::inherit(const std::string& counter, const CounterReading& reading,
                             bool had_order) {
   Count& count = counts_[counter];
@@ -245,9 +245,10 @@ bool CounterSeries::inherit(const std::string& counter, const CounterReading& re
   return true;
 }
 
-// Examines the first change of a counter after it inherited a value. Returns true if the change
-// shows that the old value was only stale. That is the case if the counter is cleared, returns to
-// this order's earlier count, more than doubles, or falls by more than a small correction.
+// Call this at a counter's first change after it kept ("inherited") the previous order's value.
+// Returns true if that value was merely a stale reading. That is the case if the counter is
+// cleared, returns to this order's earlier count, more than doubles, or falls by more than a small
+// correction.
 bool CounterSeries::ends_inheritance(const std::string& counter,
                                      const CounterReading& reading) const {
   const Decimal& before = counts_.at(counter).value;
@@ -265,8 +266,9 @@ void CounterSeries::forget_oldest_context() {
         return orders_.contains(a.first) && order_in(a.first) == order_in(b.first);
       });
   if (oldest == earlier_.end()) oldest = earlier_.begin();
-  // If the dropped context returns, its totals could repeat earlier ones and be dropped as
-  // duplicates. `returns_` is part of the message version, so raising it prevents that.
+  // If the machine returns to the forgotten context, its totals could repeat earlier ones, and the
+  // hub would drop them as duplicates. Raising `returns_` prevents that, because it is part of the
+  // message version.
   ++returns_;
   if (oldest->first != context_) orders_.erase(oldest->first);
   earlier_.erase(oldest);
@@ -302,8 +304,9 @@ void CounterSeries::enter(const std::string& context, const CounterReadings& rea
     const bool carried = !reading.value.is_zero() && reading.value == count.value;
     count = {reading.value, resumed_offset(counter, reading), {}, carried};
     if (carried) continue;
-    // If the counter was 0 when the machine left this order, that 0 may still turn out to be a
-    // dropout.
+    // If the counter had just dropped to 0 when the machine last left this order, its saved state
+    // is restored. The next reading can then still show that the 0 was a missing value and not a
+    // reset.
     if (const Count* then = earlier_count(counter); then != nullptr && !then->before_zero.is_zero())
       count = *then;
   }
@@ -378,8 +381,9 @@ std::vector<CounterJump> CounterSeries::advance(const std::string& context,
   if (context != context_) enter(context, readings, order);
   const bool is_dropout = ends_dropout(readings);
   std::vector<CounterJump> jumps;
-  // `before` is empty unless the order has changed. If an order arrives together with a count of 20
-  // or more that is not inherited, the machine probably sends final counts.
+  // `before` holds the previous order's counts, and is empty if the order has not changed. If a new
+  // order's first reading is already 20 or more and is not left over from the previous order, the
+  // machine probably reports only the final count of each order.
   for (const auto& [counter, count] : before) {
     const auto reading = readings.find(counter);
     if (reading == readings.end() || reading->second.value == count.value) continue;
@@ -425,8 +429,8 @@ std::vector<CounterJump> CounterSeries::replace(const std::string& context,
 bool CounterSeries::resumes(const std::string& order) {
   const std::string previous_order = order_in(context_);
   if (order == previous_order) return false;
-  // For final counts, `earlier_` only lists the orders that the machine has left with a nonzero
-  // count. Its entries hold no counts.
+  // If each reading is an order's final count, `earlier_` holds no counts. It only lists the orders
+  // that had a nonzero count when the machine switched away from them.
   const auto highest = highest_count();
   if (!previous_order.empty() && previous_order != no_order && highest != counts_.end() &&
       !highest->second.value.is_zero()) {
@@ -443,8 +447,9 @@ void CounterSeries::share_reset(const std::string& context, const std::string& o
                                 const CounterReadings& readings) {
   const auto highest = highest_count();
   if (highest == counts_.end() || !stays_in(context, order) || highest->second.carried) return;
-  // `proof` is the reading of the highest counter. It proves a reset if it is positive and has
-  // fallen, either to half or less or directly after a 0 that bridge_zeros() replaced.
+  // `proof` is the new reading of the counter with the highest value. It proves a reset only if it
+  // is positive and lower than before. It must also have fallen to half or less, or follow a 0 that
+  // bridge_zeros() replaced.
   const auto proof = readings.find(highest->first);
   if (proof == readings.end() || proof->second.value <= Decimal{} || !falls({*proof}) ||
       !(is_bridged(proof->first) || is_half_or_less(proof->second.value, highest->second.value)))
@@ -476,7 +481,9 @@ void CounterSeries::bridge_zeros(const std::string& context, const std::string& 
     if (count == counts_.end() || !reading.value.is_zero() ||
         wrapped_range(count->second.value, reading))
       continue;
-    // The 0 is replaced unless it can be the reset that belongs to a change of order.
+    // Replaces the 0 with the counter's last value if the machine has no order, or if the order is
+    // the same and the value is not left over from the previous context. In other cases, the 0 may
+    // be a real reset for a new order.
     if (order == no_order || (is_same_order && !count->second.carried))
       reading.value = count->second.value;
     if (!reading.value.is_zero()) bridged_.insert(counter);

@@ -75,8 +75,9 @@ class CounterSeries {
                                    const std::string& order = {});
   // Works like advance() for final counts, where each reading is the complete count of its context.
   std::vector<CounterJump> replace(const std::string& context, const CounterReadings& readings);
-  // For a machine with final counts, records the order that it is leaving. Returns true if the
-  // machine is returning to `order` after working on another order.
+  // Call this for a machine that reports only the final count of each order. It remembers the order
+  // that the machine is leaving, and returns true if the machine is returning to `order` after
+  // working on another order.
   bool resumes(const std::string& order);
   // If the highest counter shows that the machine was reset, this also treats the other counters as
   // reset if they read 0, or if bridge_zeros() replaced their last 0. Call it before
@@ -103,7 +104,7 @@ class CounterSeries {
   // value again by chance.
   bool keeps_highest(const CounterReadings& readings) const;
   std::string order() const { return order_in(context_); }
-  // Returns true if the series has seen any pieces.
+  // Returns true if the series has counted any produced pieces.
   bool has_counted() const;
   bool is_in(const std::string& context) const { return context == context_; }
   // Returns true if the context, or at least its order, is the current one.
@@ -150,8 +151,8 @@ class CounterSeries {
   // Switches to another context. For each counter, it decides whether the count continues, restarts
   // or resumes an earlier count.
   void enter(const std::string& context, const CounterReadings& readings, const std::string& order);
-  // Drops the saved counts of one earlier job (context). It prefers a context whose order has
-  // another entry in `earlier_`.
+  // Drops the saved counts of one earlier job (context) from `earlier_`. It prefers a job that
+  // shares its order with the next saved job, so that the order is not forgotten.
   void forget_oldest_context();
   Counts::const_iterator highest_count() const;
   // Records a downward correction in `corrected_` and `returns_`, and returns its jump.

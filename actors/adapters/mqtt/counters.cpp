@@ -243,8 +243,9 @@ std::optional<integration::Notice> gap_before(const CounterStep& step, const Cou
         "counter_changeover", step.label,
         "the machine changed to this order while the adapter got no readings. Check the total of "
         "its previous order, which may lack the last pieces"};
-  // `unseen` keeps the readings in which a fall may hide lost pieces. It omits the counters whose
-  // last 0 was replaced by their previous value, and with `is_watched` also those that read 0.
+  // `unseen` holds the readings in which a decrease could mean that produced pieces went uncounted.
+  // It omits the counters whose last 0 was replaced by their previous value. If only the machine
+  // reconnected (`is_watched`), it also omits the counters that read 0.
   CounterReadings unseen = step.readings;
   std::erase_if(unseen, [&](const auto& one) {
     return series.is_bridged(one.first) || (is_watched && one.second.value.is_zero());
@@ -402,8 +403,8 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
     step.jumps = series.replace(context, readings);
     return false;
   }
-  // The edge node has reconnected. Falling counters indicate a restart, unless the highest counter
-  // has kept its value.
+  // The edge node has reconnected. A lower counter then indicates that the machine has restarted,
+  // unless the counter with the highest value has not fallen.
   if (series.connection != event.session && !event.metrics.contains(rule.session)) {
     const bool continues = series.is_in(context) && series.keeps_highest(readings);
     const bool restarted =

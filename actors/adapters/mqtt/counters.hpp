@@ -79,7 +79,8 @@ class Counters {
   integration::MappingsByType mappings_;
   // The message types whose mappings read the field "corrected", and can therefore lower a total.
   std::set<std::string> correcting_;
-  // For each series, the object that reports totals that depend on a guess.
+  // For each series, the object that warns the operator if a total depends on a guess, such as
+  // whether a counter was reset.
   std::map<std::string, CounterDoubts> doubts_;
   // For each machine, the last reported reason why its production is not counted, or "" if it is
   // counted. It prevents repeated notices.

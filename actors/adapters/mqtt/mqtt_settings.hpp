@@ -83,10 +83,10 @@ struct MqttSettings {
   // The type of the messages that report a machine going online or offline. If it is "", there are
   // no such messages.
   std::string equipment;
-  // The least time between two requests that ask an edge node to resend its full state.
+  // The minimum time between two requests that ask an edge node to resend its full state.
   Millis rebirth_every{};
   Millis answer_timeout{};
-  // The most received messages that may wait for their commit.
+  // The maximum number of received messages that may wait for their commit.
   std::size_t unacknowledged_max = 0;
   std::vector<CounterRule> counters;
   std::vector<ReportRule> reports;

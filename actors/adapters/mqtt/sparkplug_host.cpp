@@ -21,7 +21,8 @@ namespace mainstay::adapters::mqtt {
 namespace {
 
 constexpr std::uint64_t sequence_size = 256;
-// The most sessions that are remembered per node, to assign historical values to them.
+// The maximum number of sessions remembered per node. They are needed to find the session of a
+// value that arrives late.
 constexpr std::size_t sessions_max = 16;
 // After this many rebirth requests (requests to resend the full state) without effect, the pause
 // between requests doubles each time, up to `rebirth_slowdown_max` times the configured pause.
@@ -63,8 +64,8 @@ std::vector<std::string> SparkplugHost::rebirths_due(MonotonicTime now) {
     const Millis wait = backoff_after(node.requests - std::min(node.requests, prompt_requests_max),
                                       rebirth_every_, rebirth_slowdown_max * rebirth_every_);
     if (node.in_order || (node.asked && now - *node.asked < wait)) continue;
-    // A dead node sends a birth by itself when it returns, so it needs no request. If it is sending
-    // data, that birth was missed.
+    // An offline node needs no rebirth request, because it sends a birth by itself when it returns.
+    // If such a node is sending data (`speaks`), that birth was missed and must be requested.
     if (const auto session = sessions_.find(path);
         session != sessions_.end() && session->second.ended && !node.speaks)
       continue;

@@ -29,7 +29,7 @@ namespace {
 constexpr std::size_t page_key_values_max = 1000;  // Oracle's limit for an IN list.
 constexpr std::size_t page_lines_max = 20'000;
 constexpr std::size_t header_lines_max = 100'000;
-// The most rows in a page that has to be read row by row.
+// The maximum size of a page, in rows, if its rows have to be read one by one.
 constexpr std::size_t single_rows_max = 100;
 
 // Detects an encoding error. PostgreSQL fails the entire query if it cannot convert one value to
@@ -236,8 +236,8 @@ Result<std::vector<PolledRow>> PolledTable::leading_rows(std::span<const Row> ro
     for (std::size_t i = 0; i < rows.size(); ++i) {
       Row identity(keys[i].begin(), keys[i].end());
       identity.push_back(rows[i].at(column_index_));
-      // Without a snapshot, the header may have changed since it was read. The page then ends
-      // before it.
+      // Without a snapshot, the header row may have changed before its lines were read. It is then
+      // missing from `found`, and the page ends before that row.
       if (auto lines = found->extract(identity))
         fields[i].emplace_back(settings.field, json::Value::array(std::move(lines.mapped())));
       else
@@ -402,8 +402,8 @@ Result<Survey> PolledTable::survey() const {
         {"case when max(" + name + ") <= @@dbts then min_active_rowversion() end", column_});
   TRY_ASSIGN(const Row row, relation_.aggregate(expressions, filter));
   Survey survey{row.front().value_or(""), "", {}};
-  // The last expression is either that lowest version or the clock. With a plain version column
-  // there is neither, and `now` gets a value that is never used.
+  // The last cell holds either the lowest version that may still be committed, or the database's
+  // time. For a plain version column it holds neither, and `now` gets a value that is never used.
   (knows_active ? survey.oldest_active : survey.now) = row.back().value_or("");
   return survey;
 }
@@ -471,8 +471,8 @@ Result<bool> PolledTable::contradicts(const std::vector<std::string>& earlier) c
 // again, and updates only the rows whose content is still the delivered content. A changed row
 // stays pending, so it is delivered again.
 Result<void> PolledTable::mark(std::span<const ReadRow> read) const {
-  // Rows are updated one by one, because triggers may expect one row per statement. Only headers
-  // with lines are marked together.
+  // Rows without line items are updated one by one, because triggers may expect one row per
+  // statement. Header rows with line items are updated together.
   if (lines_.empty() && read.size() > 1) {
     for (const ReadRow& row : read) TRY(mark({&row, 1}));
     return {};

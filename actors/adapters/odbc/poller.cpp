@@ -38,11 +38,12 @@ namespace {
 constexpr std::size_t delivered_rows_max = 100'000;
 // A fetch returns after this many pages, so that the worker can do other work.
 constexpr std::size_t pages_per_fetch_max = 20;
-// The most rows in a page whose rows will be marked as done. The position lists them all, so this
-// bounds its size.
+// The maximum number of rows in a page, if its rows will be marked as done. The position lists them
+// all, so this bounds its size.
 constexpr std::size_t marked_rows_max = 500;
 constexpr std::size_t marks_per_transaction = 50;
-// The most rows with placeholder values that every pass reads again.
+// Rows whose polling column holds a placeholder for NULL, such as 0, are read again in every pass
+// unless there are more than this many.
 constexpr std::uint64_t unset_rows_max = 10'000;
 constexpr std::size_t watched_rows_max = 10'000;
 constexpr std::size_t watched_per_pass_max = 100;
@@ -71,8 +72,8 @@ bool reads_unset(const Window& window, const Window& next) {
 // lowest values are replaced here.
 Result<Finding> examine_above_zero(const Poll& poll, const PolledTable& table, Window window,
                                    Survey survey, Window& next) {
-  // No special handling applies if no row has version 0, or if there is no earlier positive minimum
-  // to compare with.
+  // Version 0 needs no special handling if no row has it, or if the previous pass recorded no
+  // lowest positive version to compare with.
   if (poll.mode != PollMode::version || survey.behind.lowest != "0" || !window.behind ||
       (window.behind->lowest == "0" && window.lowest_set.empty()))
     return examine(poll, window, survey);
@@ -80,14 +81,15 @@ Result<Finding> examine_above_zero(const Poll& poll, const PolledTable& table, W
   if (next.lowest_set.empty()) return examine(poll, window, survey);
   TRY_ASSIGN(next.at_lowest_set, table.count("=", next.lowest_set));
   if (!window.lowest_set.empty()) window.behind->lowest = window.lowest_set;
-  // If more rows than before share the lowest positive version, the counter has issued it again.
-  // The 0 then stays in the survey, which makes examine() stop reading.
+  // If more rows than before share the lowest positive version, the version counter has restarted
+  // and issued that version again. The survey's lowest version then stays 0, which makes examine()
+  // stop reading.
   const bool is_issued_again =
       next.lowest_set == window.behind->lowest &&
       next.at_lowest_set > std::max<std::uint64_t>(window.at_lowest_set, 1);
   if (!is_issued_again) survey.behind.lowest = next.lowest_set;
-  // The saved minimum is capped at the window's start, because late commits may still add lower
-  // versions within the window.
+  // The lowest positive version that is saved for the next pass is capped at the window's start,
+  // because late commits may still add lower versions within the window.
   if (!is_before(poll, next.lowest_set, window.start)) next.lowest_set = window.start;
   return examine(poll, window, survey);
 }
@@ -162,7 +164,8 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
   if (next.start != window.start) {
     TRY_ASSIGN(next.behind, table.behind(next.start));
   }
-  // Counts the rows with a placeholder, if the lowest value shows that there are any.
+  // Counts the rows whose polling column holds a placeholder for NULL, such as 0 or 1900-01-01. The
+  // query is needed only if the lowest value is such a placeholder.
   if (!survey.behind.lowest.empty() &&
       is_before(poll, survey.behind.lowest, lowest_real_value(poll))) {
     TRY_ASSIGN(next.unset, table.count("<", lowest_real_value(poll)));
@@ -222,8 +225,9 @@ Result<std::vector<PolledRow>> Poller::read(const Poll& poll, TablePosition& pos
       table.page(filter, by_status || pass.in_nulls ? RowOrder::by_key : RowOrder::by_column,
                  pass.after, poll.done.empty() ? rows_max : std::min(rows_max, marked_rows_max)));
   pass.after = std::move(page.after);
-  // An empty `after` means that this was the last page. The end of the NULL rows only clears
-  // `in_nulls`, and the end of the other rows finishes the pass.
+  // An empty `after` means that this was the last page. If the pass was reading the rows with a
+  // NULL polling column (`in_nulls`), it continues with the other rows. Otherwise, the pass is
+  // finished.
   if (pass.after.empty() && !std::exchange(pass.in_nulls, false)) {
     position.window = std::move(pass.next);
     position.pass.reset();
@@ -289,8 +293,8 @@ Result<void> Poller::add_late_lines(const Poll& poll, std::size_t rows_max,
       watched.emplace(now, Watched{key, header.lines});
       continue;
     }
-    // The header has no further lines to deliver. It is checked less and less often, and no longer
-    // once the pause exceeds `watch_pause_max`.
+    // The header row has gained no line items. The pause before its next check grows, and the
+    // checks stop once the pause exceeds `watch_pause_max`.
     header.lines = std::max(header.lines, lines);
     header.pause *= 4;
     const MonotonicTime due = now + header.pause;
@@ -324,9 +328,9 @@ Result<integration::Page> Poller::fetch(const std::string& position, std::size_t
     } else {
       TRY(skip(*poll, result.error()));
     }
-    // begin_pass() has found that the version counter was reset. The position with `stopped` is
-    // returned first, and check_position() fails in the next fetch. Reading thus stays stopped even
-    // if the counter catches up.
+    // begin_pass() has found that the version counter was reset. This fetch still succeeds, so that
+    // the position is saved with `stopped` set. check_position() then fails in every later fetch,
+    // even if the counter catches up.
     if (!table.stopped.empty()) break;
     if (result && !table.pass)
       if (const auto added = add_late_lines(*poll, messages_max - rows.size(), page); !added)

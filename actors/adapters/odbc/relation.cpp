@@ -14,7 +14,7 @@ namespace mainstay::adapters::odbc {
 namespace {
 
 constexpr std::size_t padded_length_max = 1000;  // Oracle's limit for NCHAR.
-// The most bytes that can_store() checks in one query.
+// The maximum number of bytes that can_store() checks in one query.
 constexpr std::size_t checked_bytes_max = 1000;
 
 // Returns the exact double value of a float. MySQL compares a FLOAT column as a double, and the
@@ -212,8 +212,9 @@ Result<Rows> Relation::read_catalog() const {
 void Relation::apply_catalog(const Rows& catalog) {
   const bool declares = !dialect_->declared_types.empty();
   for (Column& column : columns_) {
-    // A query has no catalog entry, so any of its text columns may be an ENUM. Marking them all as
-    // such makes order_by() sort them as text.
+    // If the relation is a query instead of a table, the catalog has no types for it, and any text
+    // column may be an ENUM. All of them are marked as ENUMs, so that order_by() sorts them as
+    // text.
     if (declares && catalog.rows.empty() && column.type.starts_with("character"))
       column.declared = "enum()";
     for (const Row& row : catalog.rows) {

@@ -48,9 +48,9 @@ Result<void> Writer::claim_header(const Values& key, bool exists) {
   std::string name = "(row) " + write_.table;
   for (const Cell& cell : key.cells) json::append_string(name, cell.value_or(""));
   const std::string marker = hex_of(xxh3_128(name));
-  // The owner is a hash of the operation's ordering key (`subject`), which all revisions share.
-  // Without an ordering key, `subject` equals the operation's key and differs for each revision, so
-  // "" is used instead.
+  // The owner identifies the document that the row belongs to. It is a hash of the ordering key
+  // (`subject`), which all revisions of the document share. Without an ordering key, `subject`
+  // equals the operation's key and differs for each revision, so "" is hashed instead.
   const std::string owner = hex_of(xxh3_128(effect_.subject == effect_.key ? "" : effect_.subject));
   TRY_ASSIGN(const Relation markers, Relation::open(connection_, write_.marker_table));
   TRY_ASSIGN(const Column id, markers.column("operation_id"));

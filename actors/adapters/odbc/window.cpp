@@ -101,8 +101,8 @@ std::string before_clock_change(const Poll& poll, const std::string& start) {
   if (!time) return start;
   const std::chrono::local_seconds shown{std::chrono::floor<seconds>(time->time_since_epoch())};
   const auto overlap = std::chrono::ceil<seconds>(Millis{poll.overlap});
-  // Reading starts an hour earlier if the start lies in an hour that repeats, or if the overlap
-  // after it includes a clock change.
+  // Reading starts an hour earlier in two cases. Either `start` lies in the hour that repeats when
+  // daylight saving time ends, or the clocks change within the overlap after `start`.
   const bool is_affected = integration::clock_change_around(shown) ||
                            integration::clock_change_around(shown + overlap, overlap);
   return is_affected ? shifted(start, -std::chrono::hours{1}) : start;
@@ -114,9 +114,9 @@ Finding examine(const Poll& poll, const Window& window, const Survey& survey) {
   const RowsBeforeWindow& was = *window.behind;
   const RowsBeforeWindow& is = survey.behind;
   const bool by_version = poll.mode == PollMode::version;
-  // `below_all` means that a row has appeared below all earlier values. `has_grown` means that a
-  // row has appeared between the earlier rows and the window, or with the same value as the highest
-  // earlier row.
+  // Both flags compare the rows before the window with those of the previous pass. `below_all`
+  // means that a row has appeared below the old lowest value. `has_grown` means that a row has
+  // appeared at or above the old highest value.
   const bool below_all = !was.lowest.empty() && is_before(poll, is.lowest, was.lowest);
   const bool has_grown = is_before(poll, was.highest, is.highest) ||
                          (was.highest == is.highest && is.at_highest > was.at_highest);
@@ -124,11 +124,12 @@ Finding examine(const Poll& poll, const Window& window, const Survey& survey) {
   const std::string why =
       fmt::format("a row has appeared with the value {} in column {}, below the read position {}",
                   below_all ? is.lowest : is.highest, poll.column, window.start);
-  // A version below all earlier ones means that the counter was reset. So does an added row while
-  // no row is left in the window.
+  // The version counter was reset if a row has a version below all earlier ones. It was also reset
+  // if a row has appeared before the window while the window itself is empty.
   if (by_version && (below_all || (has_grown && window_is_empty))) return {Action::stop, "", why};
-  // A timestamp below all earlier ones causes a read from the beginning, unless it is a
-  // placeholder. Other added rows were committed late, so reading resumes shortly before them.
+  // A new row with a timestamp below all earlier ones causes a read from the beginning, unless the
+  // timestamp only stands for NULL (such as 1900-01-01). Other new rows before the window were
+  // committed late, so reading resumes shortly before them.
   if (below_all && !is_before(poll, is.lowest, lowest_real_value(poll)))
     return {Action::rewind, "", why};
   if (has_grown) return {Action::rewind, minus_overlap(poll, was.highest), why};

@@ -34,8 +34,8 @@ struct Window {
   // The latest version, followed by the key of its row. If that row later has a lower version, or
   // another row has this version, the table was restored.
   std::vector<std::string> witness = {};
-  // If the lowest version is the placeholder 0, these hold the lowest positive version and its
-  // number of rows.
+  // If the lowest version is 0, which stands for "not set", these hold the lowest positive version
+  // and the number of rows that have it.
   std::string lowest_set = {};
   std::uint64_t at_lowest_set = 0;
 };

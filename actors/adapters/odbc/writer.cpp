@@ -25,11 +25,11 @@ using integration::EffectResult;
 using integration::Verdict;
 
 constexpr std::size_t marker_key_bytes_max = 400;
-// The most rows to examine whose keys the collation treats as equal.
+// The maximum number of rows to examine if the collation treats several keys as equal.
 constexpr std::size_t similar_rows_max = 100;
-// Prefixes for the key column of a marker, which is a row that records a performed operation. The
-// first says that the operation changed no row, so that the warning about this survives a crash
-// after the commit. The second marks a procedure call that has started.
+// Prefixes for the key column of a marker, which is a row that records a performed operation.
+// `no_row_prefix` records that the operation changed no row, so that the warning about this
+// survives a crash after the commit. `start_prefix` marks a procedure call that has started.
 constexpr std::string_view no_row_prefix = "(no row) ";
 constexpr std::string_view start_prefix = "(started) ";
 
@@ -213,8 +213,8 @@ Result<Writer::Proof> Writer::find_marker(const std::string& marker) {
                rows.front().back().value_or("").starts_with(start_prefix)};
 }
 
-// Runs the configured lookup query to find out whether the operation was applied. A row is proof
-// only if it contains every value that the query was given.
+// Runs the configured lookup query to find out whether the operation was applied. A returned row
+// proves this only if it contains the values of all the query's parameters.
 Result<Writer::Proof> Writer::find_by_lookup() {
   Statement statement{write_.lookup};
   for (const std::string& source : write_.lookup_parameters) {
@@ -298,7 +298,8 @@ Result<void> Writer::complete(const Relation& table, Values& values,
     Column& column = values.columns[i];
     const std::string value = values.cells[i].value_or("");
     if (!column.narrow || is_ascii(value)) continue;
-    // A narrow parameter would be converted to another character set on its way to the column.
+    // The value is bound as Unicode. A non-Unicode (narrow) parameter would be converted to another
+    // character set on its way to the column.
     column.narrow = false;
     TRY_ASSIGN(const bool fits, table.can_store(column, value));
     if (!fits)
@@ -323,8 +324,9 @@ Result<Cell> Writer::insert(const Relation& table, Values values, const json::Ob
     return std::move(inserted.id);
   changed_no_row_ = true;
   TRY_ASSIGN(const std::vector<Row> after, read_counter(write_counter_));
-  // If the counter of written rows has changed, a trigger has stored the row in another table. That
-  // succeeds with a warning, unless 'allow_no_rows' is false.
+  // The INSERT reported no row. If the counter of written rows has changed anyway, a trigger has
+  // stored the row in another table. The operation then succeeds with a warning, unless
+  // 'allow_no_rows' is false.
   if (before != after && !write_.allow_no_rows.has_value()) return Cell{};
   return fail(Errc::invalid_argument,
               fmt::format("the database did not insert the row into table {}. Check the table's "
@@ -445,8 +447,8 @@ Result<void> Writer::check_row_count(const Rows& result) {
       always_leaves_row(write_.statement))
     return {};
   if (!write_.allow_no_rows.has_value() && is_idempotent(write_.statement)) return {};
-  // For compatibility with definitions that lack 'allow_no_rows', only a plain UPDATE fails here.
-  // Other statements succeed with a warning.
+  // Adapter definitions that do not set 'allow_no_rows' must keep working. For them, only a plain
+  // UPDATE that changed no row fails. Other statements succeed with a warning.
   const bool is_plain_update =
       result.affected == 0 && lower(trimmed(write_.statement, " \t\r\n")).starts_with("update");
   changed_no_row_ = !is_plain_update && !write_.allow_no_rows.has_value();
@@ -577,9 +579,9 @@ EffectResult Writer::apply(MonotonicTime deadline) {
       write_counter_ = dialect_->write_count;
       return apply(deadline);
     }
-    // On Oracle, the user may lack the privilege to take the lock. The rejection may then come from
-    // a unique index in which an earlier attempt has just stored this operation. A retry finds its
-    // proof.
+    // On Oracle, the user may lack the privilege to take the lock. A unique index may then have
+    // rejected this write because an earlier attempt has just committed the same operation. If the
+    // lookup finds that attempt, the failure counts as transient, and the retry finds it too.
     if (dialect_->name == "oracle" && result.verdict == Verdict::refused &&
         lookup().value_or(std::nullopt))
       result.verdict = Verdict::transient;

@@ -101,7 +101,7 @@ class Writer {
   Result<void> call_with_start_marker();
   // Begins the transaction, locks the operation's key, and searches for an earlier attempt's proof.
   Result<Proof> lock_and_find();
-  // Writes the rows and any marker, and verifies that the proof exists.
+  // Writes the rows and any marker, and then verifies that a retry would find proof of this write.
   Result<Proof> write();
   // These two functions end the transaction, with a rollback and with a commit.
   integration::EffectResult failed(const Error& error);

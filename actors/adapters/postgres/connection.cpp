@@ -22,7 +22,8 @@ namespace {
 // The extra wait beyond the statement timeout. The server cancels a slow statement itself, so a
 // longer silence means that the connection is dead.
 constexpr Millis grace{1000};
-// The minimum idle time after which the server ends our transaction and releases its locks.
+// The lower limit for idle_in_transaction_session_timeout, after which the server ends an idle
+// transaction and releases its locks.
 constexpr Millis idle_transaction_min{10'000};
 
 struct EndConnection {

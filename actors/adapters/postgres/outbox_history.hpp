@@ -38,8 +38,9 @@ struct ReadPosition {
   bool stopped = false;  // Reading has stopped because the server's transaction IDs went backwards.
   // A hash of the row at `at`, or "". It is used to find that row again after a database failover.
   std::string last_row = {};
-  // If the adapter keeps the outbox rows, this holds short hashes of the last rows that were read,
-  // each followed by a comma. After a restore, they show whether the newest remaining row was read.
+  // Short hashes of the last rows that were read, each followed by a comma. They are stored only if
+  // consumed rows stay in the outbox. After a database restore, they show whether the newest row
+  // that survived was already read.
   std::string recent_rows = {};
 
   bool has_history() const { return !history.system.empty(); }

@@ -30,7 +30,7 @@ namespace mainstay::adapters::postgres {
 
 namespace {
 
-// The most rows that one statement marks or deletes.
+// The maximum number of rows that one statement marks or deletes.
 constexpr std::size_t consumed_rows_max = 1000;
 constexpr std::size_t recent_rows_max = 32;
 constexpr Millis unread_report_every{60'000};
@@ -196,8 +196,8 @@ Result<bool> OutboxReader::skips_no_row(const ReadPosition& position) {
   // failover point. Every transaction after that point then has a higher ID.
   TRY_ASSIGN(const std::vector<std::string> hashes, hashes_at(position.at));
   if (std::find(hashes.begin(), hashes.end(), position.last_row) != hashes.end()) return true;
-  // That row is gone. Reading can still continue if no unconsumed row lies at or below the
-  // position.
+  // The last row that was read no longer exists. Reading can still continue if no unconsumed row
+  // lies at or below the position.
   for (std::size_t i = 0; i < settings_.outboxes.size(); ++i) {
     TRY_ASSIGN(const bool may_be_unread,
                query_boolean(any_unconsumed(settings_.outboxes[i], settings_.consumed, {},
@@ -207,9 +207,8 @@ Result<bool> OutboxReader::skips_no_row(const ReadPosition& position) {
   return true;
 }
 
-// Returns whether the newest remaining row at or below the position is one of the rows that were
-// read recently. If it is, all transactions after the restore or failover have higher IDs than that
-// row.
+// Finds the newest row at or below the position that still exists, and returns true if it was read
+// recently. If so, all transactions after the restore or failover have higher IDs than that row.
 Result<bool> OutboxReader::newest_row_was_read(const ReadPosition& position) {
   if (position.recent_rows.empty()) return false;
   OutboxPosition newest;
@@ -287,7 +286,8 @@ Result<std::vector<OutboxRow>> OutboxReader::rows_of(const Statement& statement)
   return rows;
 }
 
-// The rows after the page that may have to be delivered before one of its rows.
+// Returns the rows after the page that may have to be delivered before one of the page's rows, to
+// keep the order of events.
 Result<std::vector<OutboxRow>> OutboxReader::rows_after(const std::vector<OutboxRow>& page) {
   std::vector<OutboxRow> later;
   for (std::size_t i = 0; i < settings_.outboxes.size(); ++i) {
@@ -300,8 +300,8 @@ Result<std::vector<OutboxRow>> OutboxReader::rows_after(const std::vector<Outbox
     }
     if (subjects.empty()) continue;
     OutboxPosition after = in_table(page.back().at, i);
-    // If the page holds a single transaction, its remaining rows have higher ids and can be
-    // skipped.
+    // If the whole page is from one transaction, the rest of that transaction is not searched.
+    // Those rows have higher ids, so they cannot be earlier events.
     if (page.front().at.transaction == after.transaction) after.id = INT64_MAX;
     TRY_ASSIGN(std::vector<OutboxRow> rows,
                rows_of(read_overtaken(settings_.outboxes[i], i, after, highest, subjects)));
@@ -320,8 +320,8 @@ Result<integration::Page> OutboxReader::read(ReadPosition& position, const Serve
   if (rows.empty()) return page;
   TRY_ASSIGN(std::vector<OutboxRow> later, rows_after(rows));
   page.more = rows.size() >= messages_max;
-  // If acknowledge() has marked or deleted all earlier rows, the range of rows that still await
-  // this starts with this page.
+  // If acknowledge() has marked or deleted all rows of the earlier pages, the range of
+  // unacknowledged rows starts with this page.
   if (acknowledged_ == position.at) position.unacknowledged_after = position.at;
   position.at = rows.back().at;
   position.last_row = hash_of_row(rows.back());

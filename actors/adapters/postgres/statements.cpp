@@ -17,7 +17,7 @@ namespace {
 
 using sql::value_at;
 
-// The most rows after a page that read_overtaken() searches.
+// read_overtaken() searches at most this many rows after a page.
 constexpr std::size_t lookahead_rows_max = 50'000;
 
 // Returns the SQL expression for the JSON body of the row "o". The body is either one column, or

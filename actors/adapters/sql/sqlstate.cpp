@@ -75,7 +75,7 @@ Verdict verdict_of(const SqlFailure& failure, Stage stage) {
       // transient, so that no operation becomes a dead letter because of it.
       return begins(failure.sqlstate, "28") ? Verdict::transient : Verdict::refused;
     case Kind::missing:
-      // A missing database (class 3D) also affects all operations, so it counts as transient too.
+      // Like a failed login, a missing database (class 3D) affects all operations and is transient.
       return begins(failure.sqlstate, "3D") ? Verdict::transient : Verdict::refused;
     case Kind::refused:
       return Verdict::refused;

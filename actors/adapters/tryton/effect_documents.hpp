@@ -15,8 +15,8 @@
 
 namespace mainstay::adapters::tryton {
 
-// The most workflow transitions (such as draft to waiting) that one operation attempts. More would
-// indicate a cycle.
+// The maximum number of workflow transitions (such as draft to waiting) that one operation
+// attempts. More would indicate a cycle.
 inline constexpr std::size_t steps_max = 12;
 // The names of Tryton models. The first three are shipments to a customer, from a supplier and
 // within the company. `inventory` is a stock count.

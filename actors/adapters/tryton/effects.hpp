@@ -27,8 +27,8 @@ namespace mainstay::adapters::tryton {
 
 struct EffectsOptions {
   std::string reference_prefix = "HUB:";
-  // The most stock moves to post in one call. The ERP's run time grows faster than linearly with
-  // their number.
+  // The maximum number of stock moves to post in one call. The ERP's run time grows faster than
+  // linearly with their number.
   std::size_t moves_max = 20;
   // Receives notices, which are reports for an operator to check. It may be null, and must outlive
   // the Effects object.

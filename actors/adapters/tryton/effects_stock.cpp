@@ -259,15 +259,15 @@ Result<void> Effects::receive_into_bins(Id receipt, std::vector<InventoryMove> m
 // inventory move for each part of a line.
 Result<void> Effects::put_away(Id receipt, const Value& document) {
   TRY_ASSIGN(const auto present, moves_of(incoming, receipt, "inventory_moves"));
-  // The moves that the ERP created have an origin, but those that this function adds have none. A
-  // further move of the same product without an origin therefore shows that an earlier attempt has
-  // completed this step.
+  // The moves that the ERP created have an origin, but those that this function adds have none. If
+  // a product's second or later move has no origin, an earlier attempt has therefore completed this
+  // step.
   std::set<Id> products;
   for (const InventoryMove& move : present)
     if (!products.insert(move.product).second && move.origin == 0) return {};
   TRY_ASSIGN(auto lines, lines_of(document, "/location"));
-  // The origin of an inventory move is the incoming move, not the order line, so the lines' origins
-  // are translated.
+  // An inventory move refers to its incoming move, whereas a document line refers to an order line.
+  // Each line's `origin` is therefore replaced with the ID of that order line's incoming move.
   TRY_ASSIGN(const auto arrived, moves_of(incoming, receipt, "incoming_moves"));
   for (Line& line : lines) {
     const auto at = std::ranges::find(arrived, line.origin, &InventoryMove::origin);

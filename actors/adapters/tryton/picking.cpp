@@ -79,10 +79,10 @@ std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
 std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
                                       const std::vector<InventoryMove>& present) {
   std::vector<Pick> sorted = picks, parts;
-  // Release 0.6.0 compared only an item's total quantity if one of its picks had no bin. A shipment
-  // that it began may have posted ("done") moves, which cannot be changed. Once a move is posted,
-  // the bins and lots of such an item's picks are therefore ignored here too.
-  // `anywhere` is a pick without a bin.
+  // Release 0.6.0 compared only an item's total quantity if one of its picks had no bin
+  // (`anywhere`). A shipment begun by that release may have posted ("done") moves, which cannot be
+  // changed. If any move is posted, the bins and lots of such an item's picks are therefore ignored
+  // here too.
   if (std::ranges::any_of(present, [](const InventoryMove& move) { return move.state == "done"; }))
     for (const Pick& anywhere : picks)
       for (Pick& pick : sorted)

@@ -36,7 +36,7 @@ struct ModelPosition {
   // or 0 if no such poll is in progress.
   Id after = 0;
   std::string high;  // The watermark to adopt when that poll ends.
-  // The rows that were delivered within the overlap, by ID.
+  // The delivered rows that are recent enough for the next poll to return them again, by ID.
   std::map<Id, Seen> seen;
   std::map<Id, SweptBlock> swept;  // The key is the block number.
 };
@@ -45,7 +45,8 @@ struct SweepPosition {
   std::string model;     // The model being scanned. Empty if no sweep is running.
   Id block = 0;          // The next block to scan.
   std::size_t skip = 0;  // The number of that block's rows that were already delivered.
-  // The block's hash when those rows were delivered. If it changes, the block starts again.
+  // The block's hash at the time when the `skip` rows were delivered. If the hash changes, the
+  // block is read again from its first row.
   std::string hash;
   std::uint64_t due_ms = 0;  // The start of the next sweep, in milliseconds since the Unix epoch.
   std::string rights;        // The ERP user's access rights at the start of this sweep.

@@ -205,8 +205,9 @@ Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std
     at.after = rows.back().id;
     return {};
   }
-  // A single page moves the watermark to its latest row, and a longer pass moves it to the time
-  // fixed at its start. The watermark never moves into the future.
+  // If the pass needed only one page, the watermark becomes the latest modification time on that
+  // page. After several pages, it advances to `high`, which was fixed when the pass started. The
+  // watermark never moves into the future.
   at.watermark = at.after == 0 ? modified : std::max(at.watermark, at.high);
   at.watermark = std::min(at.watermark, now);
   at.after = 0;
