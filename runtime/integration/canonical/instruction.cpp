@@ -212,7 +212,7 @@ class InstructionBuilder {
     line = std::move(converted);
   }
 
-  // Adds an order's line with its net quantity. `order_lines` omits lines with nothing left.
+  // Adds an order line with its net quantity to `lines`, and to `order_lines` unless that is 0.
   void add_ordered_line(const Value& stated) {
     if (!stated.is(Type::object)) return;
     Assembly line{stated};
@@ -267,10 +267,10 @@ class InstructionBuilder {
     return share_of(number, related);
   }
 
-  // Returns whether the receiver's filter accepts this order only because of its party, which the
-  // code tests with an impossible party (a line break). Such a filter lists the customer's ERP
-  // code, so that customer is the receiver, and the receiver's order with the same number is the
-  // same order.
+  // Returns whether the receiver's filter accepts this order only because of its party. The test
+  // runs the filter again with an impossible party (a line break). A filter that then fails lists
+  // this customer's ERP code, so the receiver is that customer. The receiver's order with the same
+  // number is therefore the same order.
   bool is_wanted_for_party(const Share& share) const {
     Assembly offered{record_.value};
     set_order_header(offered, share);
@@ -304,7 +304,8 @@ class InstructionBuilder {
     return share;
   }
 
-  // Returns when an unknown order field blocks a mapping. Without an order, it must name the field.
+  // Returns the condition under which an unknown order field blocks a mapping. If the document has
+  // no order number, the field blocks only a mapping that reads it by name.
   static Need need_of_order(const std::string& number) {
     return number.empty() ? Need::by_name : Need::always;
   }
@@ -483,8 +484,8 @@ class InstructionBuilder {
     std::erase_if(shares, [](const auto& one) { return !one.second.is_wanted; });
     if (shares.empty()) return false;
     set_order_header(whole_, shares.begin()->second);
-    // If no order has a shipped or received quantity, that is a defect. Otherwise such orders are
-    // omitted.
+    // An order without a shipped or received quantity is left out. If no order has one, all are
+    // kept, and `defect_` is set so that the instruction cannot be sent.
     const bool is_empty =
         std::ranges::all_of(shares, [](const auto& one) { return one.second.totals.empty(); });
     if (is_empty) defect_ = fmt::format("a line has no field '{}'", moved_);

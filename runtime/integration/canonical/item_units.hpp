@@ -36,7 +36,8 @@ Result<void> add_amount(DatedAmounts& amounts, DatedAmount more);
 // Returns the time whose conversion factors apply to a record. This is the time that the record
 // states, but no later than its commit time.
 WallTime fact_time(std::string_view stated, const record::Record& stored);
-// Does the same with the time stated in a shipment, a receipt, a production report or a stock move.
+// Calls the overload above with the time that `fact` states. `fact` is a shipment, a receipt, a
+// production report or a stock move.
 WallTime fact_time(const json::Value& fact, const record::Record& stored);
 
 class ItemUnits {

@@ -38,9 +38,8 @@ std::strong_ordering compare_with_stored(const MappedRecord& mapped, const Value
   const Decimal corrected = corrections_of_count(mapped.value);
   Decimal known = corrections_of_count(stored);
   // `corrected` and `known` are the total corrections (`extension.corrected`) of the incoming and
-  // the stored report. That total restarts from zero after an older release or mapping has run. If
-  // it has fallen although the incoming report's time is later, the stored total is therefore
-  // ignored.
+  // the stored report. That total restarts from zero after an older release or mapping has run. A
+  // later report with a lower total shows such a restart, so the stored total is then ignored.
   if (corrected < known && time_of(text_of(mapped.value, "time")).value_or(WallTime{}) >
                                time_of(text_of(stored, "time")).value_or(WallTime{}))
     known = {};

@@ -388,8 +388,8 @@ Result<void> check_requested_lines(const record::StateReader& view, const Value&
     reported.emplace(unpadded_line(text_of(line, "line")), text_of(line, "item"));
   for (const Value& line : items_at(*request, "lines")) {
     const auto found = reported.find(unpadded_line(text_of(line, "line")));
-    // A requested line counts as not reported if its number is missing, or if that number carries
-    // the item of another requested line.
+    // A requested line counts as not reported if the shipment has no line with its number, or if
+    // that shipment line has the item of another requested line.
     if (found == reported.end() ||
         (found->second != text_of(line, "item") && items.contains(found->second)))
       return fail(Errc::not_found, fmt::format("it does not report line '{}' of the delivery '{}'",

@@ -41,7 +41,8 @@ class RelatedOrder {
   // Returns whether the receiver has a "namesake" of the order. That is the receiver's order with
   // the number that the customer gave this order, but with a different customer code.
   bool has_namesake() const { return namesake_.has_value(); }
-  // Treats the namesake as the receiver's own record of the order. party() does not change.
+  // Treats the order that has_namesake() reports as the receiver's own record of this order.
+  // party() does not change.
   void adopt_namesake();
 
   // party() returns the customer or supplier. is_own() returns whether the order belongs to the

@@ -37,7 +37,7 @@ std::vector<std::string> texts_at(const json::Value& root, std::string_view poin
 
 }  // namespace mainstay::integration
 
-// Released names that remain for compatibility.
+// These aliases keep the names of earlier releases working.
 namespace mainstay::integration {
 using NamePlace = NameField;
 }  // namespace mainstay::integration

@@ -26,7 +26,7 @@ using json::Type;
 using json::Value;
 using Kind = ElementRule::Kind;
 
-constexpr std::size_t elements_max = 200;  // The most elements in an outgoing segment.
+constexpr std::size_t elements_max = 200;  // The maximum number of elements in an outgoing segment.
 
 // --- Reading ---
 

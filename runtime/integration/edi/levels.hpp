@@ -28,7 +28,7 @@ Result<void> number_levels(const Guide& guide, json::Value& document);
 
 }  // namespace mainstay::edi
 
-// Released names that remain for compatibility.
+// These aliases keep the names of earlier releases working.
 namespace mainstay::edi {
 inline constexpr auto& tell_levels_above = add_parent_levels;
 }  // namespace mainstay::edi

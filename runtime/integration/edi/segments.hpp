@@ -80,7 +80,7 @@ Result<std::string> write_segment(const Segment& segment, const Delimiters& deli
 
 }  // namespace mainstay::edi
 
-// Released names that remain for compatibility.
+// These aliases keep the names of earlier releases working.
 namespace mainstay::edi {
 inline constexpr auto& place_of = location_of;
 }  // namespace mainstay::edi

@@ -13,7 +13,8 @@ namespace {
 using json::Value;
 using record::Action;
 
-constexpr std::size_t commands_removed_max = 200;  // The most commands that one commit changes.
+// The maximum number of commands that one commit changes.
+constexpr std::size_t commands_removed_max = 200;
 
 }  // namespace
 

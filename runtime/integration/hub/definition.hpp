@@ -39,7 +39,7 @@ enum class SubjectOrder : std::uint8_t {
 
 struct SourceDefinition {
   Millis poll{1'000};
-  std::size_t messages_max = 500;  // The most messages per fetch.
+  std::size_t messages_max = 500;  // The maximum number of messages per fetch.
   SubjectOrder order = SubjectOrder::latest;
   Millis inbox_kept{14LL * 24 * 3600 * 1000};  // How long inbox rows are kept to detect duplicates.
   std::map<std::string, std::shared_ptr<const Mapping>> types;
@@ -51,7 +51,7 @@ struct SourceDefinition {
 // The settings for delivering outbound operations ("effects").
 struct EffectsDefinition {
   std::size_t lanes = 2;  // The number of delivery workers. Ordering keys are spread over them.
-  // The most calls per second over all delivery workers. 0 means no limit.
+  // The maximum number of calls per second over all delivery workers. 0 means no limit.
   std::uint32_t rate_per_second = 0;
   // The number of consecutive failures after which an operation becomes a dead letter. With 0, an
   // operation that certainly was not applied is retried indefinitely.
@@ -139,7 +139,7 @@ Result<AdapterDefinition> parse_definition(const std::string& name, const json::
 
 }  // namespace mainstay::integration
 
-// Released names that remain for compatibility.
+// These aliases keep the names of earlier releases working.
 namespace mainstay::integration {
 using LookAtDefinitions = DefinitionsProvider;
 }  // namespace mainstay::integration

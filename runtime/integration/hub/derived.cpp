@@ -223,10 +223,10 @@ std::map<std::string, bool> subjects_in(const record::Record& version, const cha
   return subjects;
 }
 
-// Returns the numbers that the record refers to, including those of its previous version, whose
-// dependent records also need an update.
+// Returns the order or lot numbers that the record refers to. Those of its previous version are
+// included, because the records with these numbers also need an update.
 //
-// The mapped value states whether the number needs a row in `hub-references`. It is taken from the
+// Each number maps to true if it needs a row in `hub-references`. That flag is taken from the
 // record's current version instead of `record`. Otherwise an exporter that processes an old change
 // late would bring back an obsolete row.
 std::map<std::string, bool> subjects_of(const record::StateReader& view,
@@ -254,8 +254,9 @@ void add_stored_lots(const record::StateReader& view, const std::string& lot,
     records.emplace(std::pair{std::string{"lot_status"}, key}, Value{});
 }
 
-// Maintains the row in `hub-references` for a lot status that blocks the lot and whose key is not
-// the lot number. No index could find such a record.
+// Maintains the row in `hub-references` that leads from a lot number to a blocking `lot_status`
+// record. The row is needed only if the record's key is not the lot number, because no index could
+// find such a record.
 void refer_to_block(const record::StateReader& view, const std::string& lot, std::string_view key,
                     Followers::Records& references) {
   if (key == lot || key == key_part(lot)) return;
@@ -517,8 +518,9 @@ void fill_if_kept(const record::StateReader& view, std::string_view collection,
   }
 }
 
-// A change to a fact adds the records with its order or lot numbers. A change to an order or a lot
-// status adds that record and the others with its number, since they compete for the same facts.
+// If a fact changes, such as a shipment, this adds the records with the order or lot numbers that
+// it names. If an order or a lot status changes, this adds that record and all others with the same
+// number, because the same facts could belong to any of them.
 void add_followers(const record::StateReader& view, std::string_view collection,
                    std::string_view key, const record::Record& record,
                    const std::function<bool(std::string_view)>& wanted, Followers& followers,

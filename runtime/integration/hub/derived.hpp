@@ -78,8 +78,8 @@ struct Followers {
 };
 
 // Adds to `followers` the changed record itself, and the records that depend on it or did so before
-// the change. Only collections that satisfy `wanted` are considered. `is_old` marks a version that
-// the exporter has already processed.
+// the change. Only collections that satisfy `wanted` are considered. `is_old` means that the
+// exporter has already processed this version of the record.
 void add_followers(const record::StateReader& view, std::string_view collection,
                    std::string_view key, const record::Record& record,
                    const std::function<bool(std::string_view)>& wanted, Followers& followers,

@@ -107,7 +107,8 @@ PathRow path_of(const record::StateReader& view, const AdapterDefinition& defini
   Millis every = definition.heartbeat;
   if (path == source_path) {
     ASSERT(definition.source);
-    // A source's heartbeat travels with a fetch, so it cannot be more frequent than the polls.
+    // A source's heartbeat is recorded only during a fetch, so it cannot be more frequent than the
+    // polls.
     every = std::max(every, definition.source->poll);
   }
   row.every_ms = static_cast<std::uint64_t>(every.count());

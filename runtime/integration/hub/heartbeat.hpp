@@ -39,7 +39,8 @@ struct PathRow {
   std::string path;
   std::uint64_t every_ms = 0;  // The heartbeat interval.
   std::string since;           // The time at which the path was created.
-  // On the export path, the time of a heartbeat that is sent but not yet read from the feed.
+  // On the export path, the send time of a heartbeat that is committed but that the exporter has
+  // not yet read back from the change feed.
   std::string next;
   std::string sent;  // The send time of the newest heartbeat that has arrived, or "".
   std::string arrived;

@@ -29,9 +29,9 @@ Novelty novelty_of(const record::StateReader& view, const RecordVersion& version
   const placement::RegionRole role = placement::region_role(view);
   const record::Record& record = version.record;
   if (record.revision < restored_at(view, role)) return Novelty::repeated;
-  // A version that the lost region wrote is a repeat if it predates the take-over, or while that
-  // region has not acknowledged the take-over. This does not apply to the surviving region's own
-  // writes, which may never have reached the lost region.
+  // A version that the lost region wrote counts as repeated in two cases: it predates the
+  // take-over, or that region has not acknowledged the take-over yet. This does not apply to the
+  // surviving region's own writes, which may never have reached the lost region.
   if (role.take_over && record.origin_region != role.take_over->region &&
       (!role.take_over->is_acknowledged || precedes_loss(view, record)))
     return Novelty::repeated;
@@ -55,8 +55,8 @@ Novelty novelty_of(const record::StateReader& view, const EffectRow& effect) {
 }
 
 bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& effect) {
-  // Revisions order the events as follows: `first_restore`, the change, a second restore. Without
-  // both restores, the result is false.
+  // The result can be true only if the change was made between two restores. `first_restore` is the
+  // revision of the last restore before the change.
   const record::Revision first_restore = record::last_restore(effect.source_revision);
   if (first_restore == 0 ||
       effect.source_revision >= restored_at(view, placement::region_role(view)))

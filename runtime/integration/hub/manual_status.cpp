@@ -46,7 +46,7 @@ LotStatus severity_of_lot(const Value& lot) {
 bool agree_in(const Value& one, const Value& other, FieldNames names) {
   return std::ranges::all_of(names, [&](const char* name) {
     const Value *left = one.find(name), *right = other.find(name);
-    // If either field is absent, the pointers are equal only if both are absent.
+    // An absent field is a null pointer, and equals only another absent field.
     return left != nullptr && right != nullptr ? *left == *right : left == right;
   });
 }
@@ -102,9 +102,10 @@ StatusOwner owner_of_status(const record::StateReader& view, std::string_view ke
                : StatusOwner::other;
   if (is_by_hub_or_adapter) return StatusOwner::hub;
   if (writer.owner && writer.has_edited) return StatusOwner::other;
-  // The record was imported, or its author or history is unknown. The hub then owns the status only
-  // if the quality result named in the field `result` matches the stored `reason`. If that result
-  // is not found, it may have been deleted, so the hub owns the status unless the author is known.
+  // The record was imported, or its author or history is unknown. The field `result` names the
+  // quality result behind the status. If that result is found, the hub owns the status only if the
+  // result matches the stored `reason`. If it is not found, it may have been deleted, and the hub
+  // owns the status only if the author is unknown.
   bool is_explained = !writer.owner;
   for (const Fact& result : results) {
     if (!agree_in(result.value, stored, {"result"})) continue;
@@ -251,8 +252,9 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
                             const Facts& results, Value& lot) {
   const Value stored = find_value(view, "lot_status", key).value_or(Value::object());
   StatusOwner owner = owner_of_status(view, key, results, stored);
-  // `given` is the status that its owner has set. A manual block stays in force. In any other case,
-  // a status that differs from the stored one comes from a message.
+  // `given` is the record with the status that the lot's owner has set. A stored manual block stays
+  // in force. Without such a block, a status that differs from the stored one must come from a
+  // message.
   Value given = lot;
   if (owner == StatusOwner::other && blocks_lot(stored))
     impose_status(stored, given);
@@ -275,8 +277,9 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
     if (severity_of_lot(lot) > severity_of_lot(given)) given.set("status", *lot.find("status"));
     if (given.find("item") == nullptr && !blocks_lot(given))
       set_if_any(given, "item", text_of(lot, "item"));
-    // Record the owner: `derived` is absent for an external system, and false for a manual status.
-    // The field is not added to an unchanged record for which the hub has derived nothing.
+    // The field `derived` records who owns the status. It is absent if an external system does, and
+    // false for a manual status. It is not added to an unchanged record for which the hub has
+    // derived nothing.
     if (owner == StatusOwner::adapter)
       given.erase("derived");
     else if (!is_stored || given.find("derived") != nullptr || lot.find("derived") != nullptr)
@@ -288,7 +291,7 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
 }
 
 // A message may always replace a disposition that an adapter has set. If the history does not show
-// who set the disposition, the outcome that blocks the lot is chosen.
+// who set the stored disposition, the hub errs on the side of blocking the lot.
 void keep_disposition(const record::StateReader& view, std::string_view key, Value& result) {
   const auto stored = find_value(view, "quality_results", key);
   const std::string decided = stored ? text_of(*stored, "disposition") : "";

@@ -164,8 +164,9 @@ std::string MoveCheck::against_opening(const record::StateReader& view, const Mo
       const auto at = openings_.find(is_counted ? move.position(end) : location);
       if (at == openings_.end() || move.latest() >= at->second.time) continue;
       if (is_counted) return at->second.key;
-      // The location has a later opening stock, but not for this lot. The lot may have been empty
-      // when the location was counted. That is assumed if the lot has no balance there.
+      // The location's opening stock was counted after this move, but does not list this lot. If
+      // the lot has no balance there, it is assumed to have been counted as empty, so the move
+      // conflicts with that count.
       bool has_history = false;
       view.scan_balances(checked_ledger, move.position(end), "", [&has_history](auto, const auto&) {
         has_history = true;

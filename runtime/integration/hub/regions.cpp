@@ -26,7 +26,7 @@ std::string export_position_key(const std::string& adapter) {
 SourceOrder order_of(const placement::RegionRole& role, const record::Record& record) {
   if (!role.is_paired() || record.revision <= role.paired_at || MUTANT(region_exports_by_revision))
     return {record.revision};
-  // Records that do not replicate may have no origin.
+  // A record that is not replicated may have no `origin_region`. This region's number is then used.
   return {role.paired_at, record.stamp,
           record.origin_region != 0 ? record.origin_region : role.number};
 }
@@ -118,9 +118,9 @@ std::vector<const ExportDefinition*> added_exports(const record::StateReader& vi
     return true;
   };
   std::vector<const ExportDefinition*> unmatched, added;
-  // The first loop removes the exports whose collection and mapping were both saved. The second
-  // loop pairs the others with the remaining saved collections. An export without a partner was
-  // added.
+  // The first loop matches each export to a saved one with the same collection and mapping. The
+  // second loop matches the remaining exports by collection alone. An export that is still
+  // unmatched was added.
   for (const ExportDefinition& one : definition.exports)
     if (!take(mappings, one.collection + "/" + one.mapping->name()) ||
         !take(collections, one.collection))

@@ -50,9 +50,10 @@ bool lacks_old_rows(const record::StateReader& view, const AdapterDefinition& de
                     const std::string& type) {
   const auto row = find_value(view, hub::states, old_rows_key(definition.name, type));
   if (row) return !json::flag_at(*row, "complete");
-  // `hub-states` has no entry that requests a list of the type's old rows. However, releases before
-  // cluster version 5 wrote no such entry when an operator set a position. A list is therefore
-  // needed for every source that marks or keeps its processed rows.
+  // `hub-states` has no entry that requests a list of the rows that predate the adapter's first
+  // start. That proves nothing, because releases before cluster version 5 wrote no such entry when
+  // an operator set a position. The list is therefore assumed to be needed for every source that
+  // marks or keeps its processed rows.
   return marks_rows(definition, type) ||
          (definition.kind == "postgres" && !consumes_messages(definition, type));
 }

@@ -17,7 +17,8 @@ namespace {
 struct InboxSlot {
   record::RecordCheck unchanged;
   std::optional<Value> row;
-  std::optional<Value> sibling;  // The row of another channel that occupies the short key.
+  // A row with the same ID and version as the message, but another type or topic.
+  std::optional<Value> sibling;
 };
 
 std::string state_key(const InboxRow& message) {
@@ -74,9 +75,10 @@ std::optional<Value> row_of_version(const record::StateReader& view, const Inbox
   return row && is_of_channel(*row, message) ? row : std::nullopt;
 }
 
-// Returns whether the item's stored last state, `last`, equals the message's version. The field
-// "channels" holds one state per channel. Release 0.5 stores only one state for all channels, so
-// the inbox must then show that the state does not belong to another channel.
+// Returns whether the item's stored last state, `last`, equals the message's version. A channel is
+// a message type together with a topic, and the field "channels" holds one state for each. Release
+// 0.5 stores only one state for all channels, so the inbox must then show that the state does not
+// belong to another channel.
 bool is_last_state(const record::StateReader& view, const Value& last, const InboxRow& message) {
   if (const Value* channels = last.find("channels"))
     return text_of(*channels, channel_name(message)) == message.version;
@@ -99,12 +101,13 @@ bool is_state_of_earlier_release(const record::StateReader& view, const InboxRow
 }
 
 // Returns whether a message without its own inbox row has nevertheless been received before.
-// `sibling` is the row with the same ID and version, but another channel.
+// `sibling` is the row with the same ID and version, but another type or topic.
 bool is_known_by_sibling(const record::StateReader& view, const InboxRow& message,
                          const Value& sibling, const SourceDefinition& source) {
   // Release 0.5 overwrote the message's row when an operator replayed the conflicting sibling.
   if (text_of(sibling, "first_hash") == message.hash) return true;
-  // The same body under a type that the definition no longer has is the same message.
+  // If the definition no longer has the sibling's message type, that type was renamed. An equal
+  // body then shows that this is the same message.
   const bool type_was_renamed =
       !text_of(sibling, "mapping").empty() && !source.types.contains(text_of(sibling, "type"));
   if (type_was_renamed && text_of(sibling, "hash") == message.hash) return true;

@@ -56,7 +56,8 @@ struct Remembered {
   bool is_same = false;      // The same message has been received before.
   bool is_other = false;     // The same identity has been received with other content.
   bool is_replaced = false;  // An operator has replayed another body under this identity.
-  // The last state of its item is stored, so the result does not depend on expired inbox rows.
+  // Whether the hub has stored the last state of the message's item. The lookup then works even
+  // after the inbox rows have expired.
   bool has_last_state = false;
   std::string first_hash;         // The hash of the first body with this identity, or "".
   record::RecordCheck unchanged;  // A check that fails if another writer changes the inbox row.

@@ -45,8 +45,8 @@ using json::Value;
 using record::Action;
 
 constexpr std::size_t reason_bytes_max = 4 * limits::kib;
-// How often a rejected commit may be planned again, in addition to three times per message.
-// Concurrent writes cause such rejections.
+// Concurrent writes can get a commit rejected, so that its messages are planned again. The limit on
+// such attempts is this number plus three per message.
 constexpr std::size_t replans_max = 8;
 // The limits on the dead letters that are retried in one batch.
 constexpr std::size_t letters_tried_max = 200;
@@ -418,8 +418,8 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
       return plan;
     }
     if (!known.is_same && known.is_other) {
-      // Conflicting content is applied only if it corrects quality results. Otherwise each distinct
-      // body gets one dead letter.
+      // The message has a known ID and version, but other content. It is applied only if it
+      // corrects quality results. Otherwise each distinct body gets one dead letter.
       plan.letter_key = conflict_letter_key(plan.inbox, key);
       if (find_value(view, hub::letters, plan.letter_key))
         plan.end = Plan::End::duplicate;

@@ -115,7 +115,8 @@ class Intake {
   const SourceCounts& counts() const { return counts_; }
   // Returns the identities of the messages whose dead letters hold only a truncated body.
   TruncatedMessages truncated() const { return letters_.truncated(); }
-  // Returns the truncated dead letters that an operator has replayed, by key.
+  // Returns, by key, the dead letters that an operator has replayed and whose stored body is
+  // truncated.
   std::map<std::string, LetterRow> truncated_replays() const {
     return letters_.truncated_replays();
   }
@@ -225,8 +226,8 @@ class Intake {
   std::map<std::string, Error> refused_;
   // The parsed declaration of each collection, with the revision at which it was declared.
   std::map<std::string, std::pair<record::Revision, record::Declaration>> declarations_;
-  // The most messages per commit. It shrinks after a rejection, because all messages of a rejected
-  // commit must be planned again.
+  // The maximum number of messages per commit. It shrinks after a rejection, because all messages
+  // of a rejected commit must be planned again.
   std::size_t group_max_ = SIZE_MAX;
   Shapes shapes_;  // The fingerprints as of the last commit.
   bool is_preview_ = false;

@@ -46,11 +46,10 @@ bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, con
   const RawMessage& message = incoming.message;
   if (id == message.id && text_of(origin, "version") == source_version(message.version))
     return true;
-  // The message's ID or version differs from the one that wrote the stored entry (its `origin`).
-  // The message still describes the same item in two cases:
+  // The stored entry's `origin` names another message ID or version. The message still describes
+  // the same item in two cases:
   // - The ID matches, the source is not a file, and the message was polled or read again on
-  //   request.
-  //   The version of such a message also changes when the definition selects other fields.
+  //   request. Such a message also gets a new version when the definition selects other fields.
   // - The entry has no origin ID, and the message is read again on request.
   const bool is_same_item = id.empty() ? incoming.is_of_past()
                                        : id == message.id && !reads_files(definition_) &&

@@ -131,8 +131,9 @@ void Intake::resolve_letters(const record::StateReader& view, const Incoming& in
       Value patch = letter_patch(resolved.state, resolved.last);
       patch.set("reason", Value::string(resolved.reason));
       if (own || plan.has_room_for(letter.body_bytes)) {
-        // A patch avoids writing the body again beside its records, which may be just as large. The
-        // body still counts towards the size limit, because the patch has to read it.
+        // A patch avoids writing the dead letter's body again in the same commit as the message's
+        // records, which may be just as large. The body still counts towards the size limit,
+        // because the patch has to read it.
         plan.bytes += letter.body_bytes;
         plan.add(patch_action(hub::letters, sort_key.second, patch));
       } else if (auto row = find_value(view, hub::letters, sort_key.second)) {

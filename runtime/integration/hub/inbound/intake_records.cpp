@@ -196,7 +196,7 @@ bool Intake::admits_late(const record::StateReader& view, const LateUpdate& upda
     return false;
   }
   // A resync usually brings old data. For a polled table, however, it reads the rows as they are at
-  // present, so an unknown state may be current even then.
+  // present. Row content that the hub has never received may therefore be current even in a resync.
   const bool is_new_state =
       update.is_current && !plan.was_read && is_state_version(update.incoming.message.version);
   // Report the skip only if the message may be current and a replay would really apply the update.
@@ -346,9 +346,9 @@ void Intake::plan_repeated(const record::StateReader& view, const Incoming& inco
     plan.inbox.records.emplace_back(mapped.collection, mapped.key);
     const Value stored = find_value(view, mapped.collection, mapped.key).value_or(Value{});
     const Value origin = origin_in(stored);
-    // Report nothing unless another version of the same object has written the record through the
-    // same mapping, and this message would change it. A message that is provably older, or that
-    // already has a dead letter, needs no report either.
+    // The duplicate is reported only if another version of the same object has written the record
+    // through the same mapping, and this message would change the record. There is no report for a
+    // message that is provably older, or that already has a dead letter.
     if (!is_from_mapping(origin, *type->second) || text_of(origin, "version") == message.version ||
         !(has_no_id || file_in(text_of(origin, "id")) == file_in(message.id)) ||
         is_stale(mapped, stored) || has_unresolved_letter(view, plan.inbox) ||

@@ -37,7 +37,7 @@ namespace {
 using json::Value;
 using LateOutcome = LateDecision::Outcome;
 
-// No time zone explains a timestamp that is further ahead.
+// A timestamp that is further in the future than this cannot be explained by a wrong time zone.
 constexpr std::chrono::hours time_ahead_max{24};
 // How far a timestamp may be from the hub's clock and still count as the present.
 constexpr std::chrono::minutes clock_error_max{5};
@@ -92,8 +92,8 @@ std::optional<LateDecision> decide_by_clock(const LateUpdate& update) {
   if (!time || *time > update.now + clock_error_max || !was_stored_ahead(update) ||
       MUTANT(future_sequence_blocks_record))
     return std::nullopt;
-  // The stored change happened before the hub stored it, whatever its timestamp says. A message
-  // from after that moment is therefore newer.
+  // The stored record's timestamp is in the future, but its change must have happened before the
+  // hub stored it. A message dated after the time of storing is therefore newer.
   if (*time >= update.stored_at - clock_error_max)
     return LateDecision{LateOutcome::apply,
                         lateness_of(update) +
@@ -169,7 +169,8 @@ LateDecision decide_by_status(const record::StateReader& view, const LateUpdate&
     return {LateOutcome::apply, ""};
   const std::string status = text_of(update.mapped.value, "status"),
                     before = text_of(stored, "status");
-  // People reopen orders and withdraw cancellations, but shipped goods do not become picked again.
+  // A backward status change is plausible for an order, which can be reopened, and for a
+  // cancellation, which can be withdrawn. It is not plausible from "shipped" to "picked".
   const bool is_plausible = update.mapped.collection.ends_with("orders") || status == "cancelled" ||
                             before == "cancelled";
   return {

@@ -69,8 +69,8 @@ class LaterChanges {
                       letter.barrier.data() + letter.barrier.size(), seen_);
   }
 
-  // Returns whether the replay would undo `version` or an earlier version that is newer than the
-  // dead letter.
+  // Returns whether the replay would undo a change that is newer than the dead letter. The search
+  // walks back through the record's history, starting at `version`.
   bool are_in_history(std::optional<RecordVersion> version) const {
     const WallTime since = time_of(own_.first).value_or(WallTime{}) - arrival_skew_max;
     while (version && version->record.revision > seen_ &&
@@ -118,8 +118,8 @@ class LaterChanges {
   // Returns whether the replay would revert the change from `before` to `version`.
   bool is_undone(const RecordVersion& version, const Value& before) const {
     const MappedRecord& mapped = update_.mapped;
-    // The record's creation is not a conflict for a change to individual lines, which needs the
-    // record to exist.
+    // A change to individual lines needs the record to exist. The version that created the record
+    // therefore never conflicts with such a change.
     if (!mapped.lists.empty() && version.record.revision == version.record.created_revision)
       return false;
     const Value after = version.value();

@@ -19,7 +19,7 @@ class LetterSearch final : public Review {
  private:
   // These functions implement Review. begin() returns the ranges that may contain the messages,
   // holds() recognizes a wanted message, and settle() retries the found ones. Each call of finish()
-  // returns one dead letter whose message was not found to the operator.
+  // takes one dead letter whose message was not found, and makes it wait for an operator again.
   std::deque<Range> begin(const record::StateReader& view) override;
   bool holds(const record::StateReader& view, const RawMessage& message) override;
   Result<Step> settle(std::vector<RawMessage> held) override;

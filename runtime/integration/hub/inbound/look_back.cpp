@@ -41,7 +41,7 @@ namespace {
 
 constexpr Millis look_back_default{24 * 3'600'000};
 constexpr std::size_t look_back_notices_max = 10'000;  // The limit for each kind and collection.
-constexpr std::size_t vanished_searched_max = 2'000;   // The most records to scan in one step.
+constexpr std::size_t vanished_searched_max = 2'000;   // The maximum records scanned per step.
 
 constexpr const char* missed_text =
     "the external system has data that polling has missed. To apply it, run `mainstay flow sweep` "
@@ -256,7 +256,8 @@ std::optional<LookBack::Difference> LookBack::compare(const record::StateReader&
     const Value stored = find_value(view, mapped.collection, mapped.key).value_or(Value{});
     // `is_older` means that the source has gone back to an earlier version of the item that wrote
     // the record. `is_late` means only that the record has a higher sequence, possibly from another
-    // item. A late or already known item is no difference unless it is also older.
+    // item. An older item is always compared with its record. Any other item is skipped if it is
+    // late or has been received before.
     const bool is_older = has_later_version(view, identity, mapped, stored, known.is_same);
     const bool is_late = compare_sequences(mapped.sequence, sequence_of(stored)) < 0;
     if ((!is_older && (known.is_same || is_late)) || !would_change(view, mapped, stored)) continue;

@@ -17,8 +17,9 @@ class LookBack final : public Review {
  public:
   using Review::Review;
 
-  // Returns the write that starts the first interval, unless it has already begun. Waiting for one
-  // interval avoids a burst of reads after an upgrade.
+  // Returns the write that starts the wait for the first look-back, unless that wait has already
+  // begun. The first look-back runs only after one interval, to avoid a burst of reads after an
+  // upgrade.
   std::vector<record::Action> schedule(const record::StateReader& view) const;
 
  private:

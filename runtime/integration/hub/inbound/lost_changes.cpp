@@ -59,8 +59,9 @@ ActionGroups plan_return(const record::StateReader& view, const placement::TakeO
   bool only_repeats = conflicts.back().loser.region != take_over.region;
   for (std::optional version{current}; version && version->record.stamp > take_over.stamp;
        version = version_before(view, *version)) {
-    // This version lacks the mark of a write by a message. If a client wrote it, the record has a
-    // real change and is not restored. An update of derived fields does not prevent that.
+    // Versions that a message writes after a take-over end in `unshared_write_mark`, and this one
+    // does not. Unless it only updates derived fields, it is a real change, such as a client's, and
+    // the lost region's version must not replace it.
     if (!version->record.value.view().ends_with(unshared_write_mark)) {
       only_repeats = only_repeats && author_of(view, *version) == Author::derivation;
       continue;
@@ -80,9 +81,9 @@ ActionGroups plan_return(const record::StateReader& view, const placement::TakeO
     groups.push_back({conflicts.back().loser.deleted
                           ? record::remove_action(current.collection, current.key)
                           : record::put_action(current.collection, current.key, losers.back())});
-  // If messages that both regions had read made all changes since the take-over, every conflict of
-  // the record is dropped. Otherwise a conflict is dropped only if its losing value equals a value
-  // that a message wrote.
+  // `only_repeats` means that every change since the take-over came from a message that both
+  // regions had read. All conflicts of the record are then dropped. Otherwise a conflict is dropped
+  // only if its losing value equals a value that a message wrote.
   for (std::size_t i = 0; i < conflicts.size(); ++i) {
     const auto is_loser = [&](const Value& written) { return is_same(losers[i], written); };
     if (!only_repeats && std::none_of(messages.begin(), messages.end(), is_loser)) continue;

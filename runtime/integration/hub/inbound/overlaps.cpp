@@ -90,8 +90,9 @@ LetterRow overlap_letter(const Value& earlier, const Value& later, WallTime now)
   return letter;
 }
 
-// Returns the write of a dead letter if the two readings belong to different sessions and were
-// added to different totals.
+// Returns the write of a dead letter if the same output may have been counted twice. That is the
+// case if the two machine readings belong to different counter sessions and were added to different
+// totals.
 std::vector<record::Action> name_overlap(const Value& earlier, const Value& later, WallTime now) {
   if (text_of(earlier, "id") == text_of(later, "id") ||
       total_named_in(earlier) == total_named_in(later))
@@ -100,8 +101,9 @@ std::vector<record::Action> name_overlap(const Value& earlier, const Value& late
   return {put_action(hub::letters, letter_key(letter.adapter, "in", letter.id), to_value(letter))};
 }
 
-// Creates the dead letters for the overlaps. The last reading of a silent machine is copied to
-// `hub-states`, because the machine may stand still for longer than the inbox keeps that reading.
+// Creates a dead letter for each pair of machine readings that may have been counted twice. If a
+// machine has sent nothing since the take-over, its last reading is copied to `hub-states`. The
+// machine may stand still for longer than the inbox keeps that reading.
 ActionGroups compare_seams(const std::string& adapter, const SessionSeams& seams, WallTime now) {
   ActionGroups groups;
   std::map<std::string, TakeOverReadings> machines;
@@ -151,7 +153,8 @@ std::vector<record::Action> end_silence(const record::StateReader& view, const s
   return actions;
 }
 
-// Runs the postponed comparison for each silent machine that has resumed sending.
+// Runs the postponed check for double counting, for each machine that was silent after the
+// take-over and has resumed sending.
 ActionGroups compare_heard(const record::StateReader& view, const std::string& adapter,
                            WallTime now) {
   std::map<std::string, std::string> sessions;
@@ -199,10 +202,10 @@ ActionGroups watch_overlaps(const record::StateReader& view, const AdapterDefini
   if (!take_over) return {};
   const std::string key = "%overlaps/" + definition.name;
   const auto due = find_value(view, hub::states, key);
-  // The row `key` marks that the machines' readings around the take-over must still be compared. It
-  // is created before the peer region has acknowledged the take-over. After that acknowledgement,
-  // all of the peer's readings have arrived, so the comparison runs and removes the row. The other
-  // two combinations need no work.
+  // The row `key` marks that the machines' readings around the take-over must still be compared. If
+  // the peer region has not acknowledged the take-over yet, a missing row is created. Once it has,
+  // all of the peer's readings have arrived, so the comparison runs and removes the row. In any
+  // other case, there is nothing to do.
   if (due.has_value() != take_over->is_acknowledged) return {};
   if (!due) {
     const Value since = Value::number(record::read_pairing(view).position_millis);

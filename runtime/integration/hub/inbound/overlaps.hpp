@@ -28,8 +28,9 @@ namespace mainstay::integration {
 ActionGroups watch_overlaps(const record::StateReader& view, const AdapterDefinition& definition,
                             WallTime now);
 
-// Records the sessions in which silent machines have resumed sending. It must be called before the
-// messages are stored. It writes nothing if the adapter's epoch has ended.
+// For each machine that had sent nothing since the take-over, records the counter session in which
+// it has resumed sending. It must be called before the messages are stored. It writes nothing if
+// the adapter's epoch has ended.
 Result<void> note_first_readings(cluster::Port& port, const AdapterEpoch& epoch,
                                  const AdapterDefinition& definition,
                                  const std::vector<RawMessage>& messages);

@@ -124,8 +124,8 @@ bool has_forgotten(const record::StateReader& view, const std::string& adapter) 
 std::vector<Action> expire_row(const char* collection, std::string_view key, const Value& row) {
   if (collection == std::string_view{hub::states}) {
     if (key == memory_key(text_of(row, "adapter"))) return {};
-    // An item's last state is kept forever. Removing its field "at" keeps earlier releases from
-    // expiring it too.
+    // An item's last state is kept forever. Earlier releases would delete the row once the time in
+    // its field "at" is old, so that field is removed.
     if (is_state_version(text_of(row, "version")))
       return {patch_action(hub::states, std::string{key}, Value::object({{"at", Value{}}}))};
   }
@@ -157,7 +157,8 @@ Recall recall(const record::StateReader& view, const InboxRow& message, const In
               if (is_same_channel(known, message) || type_was_renamed) read = text_of(row, "read");
               return read.empty();
             });
-  // For a message that an operator has requested again, any earlier receipt makes it a duplicate.
+  // An operator has asked to read this message again. It is a duplicate if there is any sign that
+  // it was received before.
   if (incoming.is_of_past())
     return !read.empty() || incoming.is_of_read_file ||
                    has_dead_letter(view, message, incoming.message.body)
@@ -175,9 +176,9 @@ Reuse reuse_of(const record::StateReader& view, const InboxRow& message, const M
   };
   if (has_own(topics_in_digests(view, message))) return Reuse::version;
   if (message.topic.empty()) return Reuse::none;
-  // `writer` is the identity of the message that wrote the record, assuming this message's topic.
-  // The ID is reused only if the hub knows that message under another topic, and not under this
-  // one.
+  // `writer` identifies the message that wrote the record, but with the topic of `message`. The ID
+  // counts as reused only if the hub has received that earlier message from another topic, and
+  // never from this topic.
   InboxRow writer = message;
   writer.version = stored_version;
   const Remembered known = remembered(view, writer, false, source);
@@ -244,10 +245,10 @@ std::vector<Action> save_memory(const record::StateReader& view, const std::stri
 }
 
 // The age is normally the time since the source's position was saved, plus a safety margin of half
-// of the setting `inbox_kept`. If the inbox is empty, all its rows have expired, so the adapter ran
-// idle for `inbox_kept` after its last read. The margin is then subtracted instead. For example,
-// with a position from 20 days ago and a margin of 7 days, the age is 27 days, or 13 days with an
-// empty inbox.
+// of the setting `inbox_kept`. An empty inbox means that all its rows have expired, so the adapter
+// had read nothing for at least `inbox_kept`. In that case, the margin is subtracted instead of
+// added. For example, with a position from 20 days ago and a margin of 7 days, the age is 27 days,
+// or 13 days with an empty inbox.
 Millis age_of_read_files(const record::StateReader& view, const AdapterDefinition& definition,
                          WallTime now) {
   const Millis margin = definition.source->inbox_kept / 2;

@@ -31,7 +31,8 @@ std::vector<record::Action> expire_row(const char* collection, std::string_view 
 enum class Recall : std::uint8_t {
   unknown,
   duplicate,
-  // It was read before, but is identified only by its content, which may be current again.
+  // The message was read before, but only its content identifies it. The sender may therefore
+  // really have returned to that earlier content.
   recurring,
 };
 // Looks a message up in the digests. `message.hash` must be set.

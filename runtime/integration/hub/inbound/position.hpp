@@ -20,9 +20,9 @@ struct SavedPosition {
   // stored in a separate field.
   std::string position;
   std::string at;  // The time at which it was saved, or "" if none was ever saved.
-  // The operator who set the position. It is cleared when the adapter advances. Such a position
-  // does not prove that anything was read, so the hub must never acknowledge it to the external
-  // system.
+  // The operator who set the position. It is cleared when the adapter advances. A manually set
+  // position does not prove that anything was read, so the hub must never acknowledge it to the
+  // external system.
   std::optional<std::string> set_by;
 };
 

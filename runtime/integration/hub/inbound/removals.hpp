@@ -21,7 +21,7 @@ namespace mainstay::integration {
 bool is_older_than_removal(const record::StateReader& view, const MappedRecord& mapped);
 
 // Returns the write that records a deletion in `hub-removals`. `stored` is the record being
-// deleted, if it exists. Returns nothing if neither has a sequence value.
+// deleted, if it exists. Returns nothing if neither `mapped` nor `stored` has a sequence value.
 std::optional<record::Action> note_removal(const std::string& adapter, const MappedRecord& mapped,
                                            const std::optional<json::Value>& stored,
                                            const std::string& now);

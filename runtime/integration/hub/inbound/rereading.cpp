@@ -72,9 +72,9 @@ Value member_or_null(const Value& object, std::string_view name) {
   return member == nullptr ? Value{} : *member;
 }
 
-// Returns the revision at which the lost period began. After a take-over, this is the last read
-// position of the source that this region had received. A local write after that revision may be
-// newer than a lost message.
+// Returns the revision at which the lost period began. After a take-over, this is the revision of
+// the last source position that had been replicated to this region. A local write after that
+// revision may be newer than a lost message.
 record::Revision start_of_loss(const record::StateReader& view, const placement::RegionRole& role,
                                const std::string& adapter) {
   const record::Revision restored = restored_at(view, role);
@@ -121,8 +121,8 @@ LateDecision decide_recovered(const record::StateReader& view, const RereadUpdat
     if (author == Author::recovered_message &&
         !replaces_other_table(view, update, version->value()))
       continue;
-    // If the message is not known to be from the lost period, it may overwrite other messages as
-    // usual.
+    // A message that is not known to be from the lost period may overwrite a version that another
+    // message wrote, as usual.
     if (!update.incoming.recovers && author != Author::client) continue;
     const Value value = version->value();
     if (author != Author::client && has_higher_sequence(update, value)) continue;
@@ -184,15 +184,15 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
   const auto order = text_of(origin, "id") == update.message.id
                          ? compare_versions(update.message.version, text_of(origin, "version"))
                          : std::partial_ordering::unordered;
-  // After a restore, versions continue at a multiple of `version_range_step`. The remainder counts
-  // the record's writes.
+  // After a restore, a record's version number jumps by a multiple of `version_range_step`. The
+  // version modulo that step is therefore the number of writes to the record.
   const bool is_first_write = current->record.version % record::version_range_step == 1;
-  // An ordinary fetch is doubtful only if this very message wrote the record, and the record has
-  // been written more than once.
+  // The message comes from an ordinary fetch. It becomes a dead letter only if the record's
+  // `origin` already names this message, and the record has been written more than once.
   if (!is_suspect) return order == 0 && !is_first_write ? park_reread(update) : apply_reread();
   if (order < 0 || (order == 0 && incoming.is_of_past())) return skip_reread(update);
-  // The record has only one version, from another message. Had this message been read, there would
-  // be a second one.
+  // `is_untouched` means that another message created the record, and nothing has written it since.
+  // If the hub had read this message before, the record would have a second version.
   const bool is_untouched = is_first_write && !origin.is(json::Type::null);
   // `follows_lost` means that the resync after a restore or take-over reads this message, and that
   // a message from the lost period wrote the record. The resync keeps the original order, so this
@@ -257,9 +257,9 @@ LateDecision decide_reread(const record::StateReader& view, const RereadUpdate& 
       incoming.recovers || (!incoming.is_new && is_recovering(view, update.message.adapter));
   if (!may_be_known && !may_be_lost) return apply_reread();
   const auto current = version_at(view, update.mapped.collection, update.mapped.key);
-  // A repair reads messages again to recreate missing records. Several messages may have to write
-  // the same record, so the update is also applied if only messages have written it since the
-  // request.
+  // A repair reads messages again to recreate missing records. Several of these messages may write
+  // the same record. The update is therefore also applied to an existing record, if only messages
+  // have written that record since the repair was requested.
   if (incoming.repairs) {
     if (!current || current->record.tombstone ||
         has_only_messages_since(view, current, incoming.asked_at))

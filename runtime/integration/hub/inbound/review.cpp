@@ -8,8 +8,8 @@ namespace {
 
 constexpr std::size_t review_held_max = 2'000;
 constexpr std::size_t review_held_bytes_max = 8 * limits::mib;
-// How often a page is retried after a transient error. The pauses double from 1 second, and add up
-// to about a minute.
+// The maximum number of retries of a page after a transient error. The pauses double from 1 second,
+// and add up to about a minute.
 constexpr unsigned review_retries_max = 6;
 
 }  // namespace

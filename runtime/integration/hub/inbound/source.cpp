@@ -59,7 +59,7 @@ constexpr Millis failure_pause_max{10'000};
 struct Source::Reviews {
   ReviewParts parts;
   LetterSearch letters{parts};
-  std::optional<Beginning> beginning{};  // Exists while the cluster has version 5.
+  std::optional<Beginning> beginning{};  // Set while the cluster version is 5 or higher.
   LookBack look_back{parts};
 };
 
@@ -93,7 +93,8 @@ Result<Step> Source::load() {
   // The previous worker may have stopped between the commit and the acknowledgement.
   acknowledged_ = position_.empty() || (saved.set_by && !MUTANT(set_position_acknowledged));
   memory_ = memory_of(*view, epoch_.adapter);
-  // Files are archived once they are read, so resetting the position does not return them again.
+  // `is_reset` means that old messages may arrive again, because an operator has set the position.
+  // That cannot happen with files, which are moved to the archive once they are read.
   memory_.is_reset = memory_.is_reset || (saved.set_by && files_ == nullptr);
   loaded_ = true;
   std::vector<Action> actions = reviews_->look_back.schedule(*view);
@@ -219,7 +220,8 @@ void Source::start_due_reviews(const record::StateReader& view) {
 }
 
 // Selects the review to run, because an adapter can read only one range of old messages at a time.
-// The listing of pre-existing rows goes before a resync, which depends on it.
+// The review that lists the rows from before the adapter's first start runs before any full resync,
+// because the resync needs that list.
 Review* Source::current_review() {
   if (reviews_->letters.is_active()) return &reviews_->letters;
   if (!trouble_.empty()) return nullptr;
@@ -334,8 +336,8 @@ Result<Step> Source::fetch() {
   std::vector<Action> with;
   if (moved)
     with.push_back(put_position(epoch_.adapter, {page->position, time_text(port_.wall()), {}}));
-  // The heartbeat arrives only with the last page, which completes the data that the external
-  // system had when the fetch began.
+  // A heartbeat is recorded only with the last page. Only then has the hub read all the data that
+  // the external system had when the fetch began.
   const bool carries_heartbeat = unreadable.empty() &&
                                  (!more || MUTANT(heartbeat_before_messages)) &&
                                  port_.monotonic() >= next_heartbeat_;
@@ -354,7 +356,8 @@ Result<Step> Source::fetch() {
   TRY(note_first_readings(port_, epoch_, definition_, page->messages));
   TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), nullptr));
   if (memory_.is_reset || !empty) {
-    // The catch-up after an operator has set the position ends with the first complete fetch.
+    // `is_reset` means that the source is catching up from a position that an operator has set. It
+    // is cleared by the first fetch that leaves nothing unread.
     memory_.is_reset = memory_.is_reset && (more || !unreadable.empty());
     TRY_ASSIGN(const auto view, port_.view());
     for (Action& action : save_memory(*view, epoch_.adapter, memory_))

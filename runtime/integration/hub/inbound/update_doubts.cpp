@@ -80,9 +80,9 @@ std::string second_departure(const RecordUpdate& update) {
   // the customer's request.
   const Value* request = json::find(now, "/extension/depositor_order");
   const bool has_number = request == nullptr || *request != Value::string(text_of(now, "shipment"));
-  // For EDI, a changed date shows a second departure, and so do changed lines if the shipment has
-  // no number of its own. Other sources may put the time of each change in `shipped_at`, so both
-  // the date and the lines must differ.
+  // For EDI, a changed date shows that a second partial shipment has left. Changed lines show that
+  // too if the shipment has no number of its own. Other sources may put the time of each change in
+  // `shipped_at`, so for them both the date and the lines must differ.
   if (update.definition.kind == "edi" ? !differs("shipped_at") && (has_number || !differs("lines"))
                                       : !differs("shipped_at") || !differs("lines"))
     return "";
@@ -292,8 +292,8 @@ std::vector<Notice> notices_of_update(const RecordUpdate& update) {
                        "Repeat the edit after the machine has left the order"});
   const std::string order = text_of(mapped.value, "order");
   if (order.empty()) return notices;
-  // Each notice below starts with an empty detail, which withdraws an earlier notice. It gets a
-  // text only if the problem exists.
+  // Each notice below is created with an empty `detail`, which withdraws any earlier notice of its
+  // kind for this order. `detail` is filled in only if the problem exists.
   if (mapped.collection == "order_responses") {
     notices.push_back({"refused_order", order});
     if (text_of(mapped.value, "answer") == "refused")

@@ -51,9 +51,10 @@ Notice notice_of_left_receipts(const record::StateReader& view, const std::strin
 // Returns a notice if a counter reading is newer than the stored one but far lower, which suggests
 // a counter restart.
 std::optional<Notice> notice_of_skipped_count(const RecordUpdate& update);
-// Returns the stored record if the update only repeats the content that the sender had sent before
-// a client edited the record. The result has that content's hash in `origin.hash`, so that the
-// content is still recognized after the history has expired.
+// Detects a sender that repeats its earlier content after a client has edited the record. In that
+// case, it returns the stored record, and otherwise nothing. The result has the hash of the
+// sender's content in `origin.hash`, so that the content is still recognized after the history has
+// expired.
 std::optional<json::Value> edited_since_same_content(const RecordUpdate& update);
 
 }  // namespace mainstay::integration

@@ -60,7 +60,8 @@ Result<void> check_document(const std::string& body) {
 // final confirmation. The series is called a posting, and each operation a step. This field marks a
 // dead letter that stands for all remaining steps.
 constexpr const char* rest_of_posting = "rest_of_posting";
-constexpr std::size_t discarded_steps_max = 50;  // The most steps that one command discards.
+// The maximum number of steps that one command discards.
+constexpr std::size_t discarded_steps_max = 50;
 
 // Adds the writes that take `step`, one outbound operation of a series, out of the delivery queue.
 // They also give it the state `state` and store its result.
@@ -130,13 +131,14 @@ Result<record::Command> discard_letter(const record::StateReader& view, const Le
   discarded.key = text_of(row, "id");
   discarded.state = EffectState::parked;
   discard_step(view, command, discarded, who, now);
-  // Discarding an ordinary dead letter turns the next step into a dead letter. Discarding that
-  // second dead letter, if its step was never sent, discards the remaining steps too.
+  // Discarding a failed operation turns the next step of its series into a dead letter, which is
+  // marked `rest_of_posting`. If the operator discards that one too, and its step was never sent,
+  // the remaining steps are discarded with it.
   const bool gives_up = json::flag_at(row, rest_of_posting) && discarded.attempt == 0;
   std::size_t steps_to_discard = gives_up ? discarded_steps_max : 0;
   for (EffectRow& step : later_steps(view, discarded)) {
     step.results = discarded.results;
-    // The counter is 0 at the first step that is not discarded. That step becomes a dead letter.
+    // Once `steps_to_discard` is used up, the next step becomes a dead letter, and the loop ends.
     if (steps_to_discard-- == 0) {
       hold_step(view, command, step, discarded.key, now);
       break;

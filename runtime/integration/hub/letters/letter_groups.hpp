@@ -34,8 +34,8 @@ struct IndexedLetter {
   bool is_inbound = false;
   bool is_behind = false;  // Whether it only waits for an earlier dead letter.
   bool has_whole_body = true;
-  // Whether a replay of its whole group includes it. That is not so if it cannot be replayed, or if
-  // it must be replayed by name as a confirmation.
+  // Whether replaying the dead letter's whole group also replays this dead letter. It is false if
+  // the dead letter cannot be replayed, or if an operator must confirm it by replaying it by name.
   bool replays_with_group = true;
 };
 using IndexedLetters = std::vector<std::shared_ptr<const IndexedLetter>>;

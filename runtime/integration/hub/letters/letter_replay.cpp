@@ -14,7 +14,7 @@ namespace {
 using json::Value;
 using record::Action;
 
-constexpr std::size_t letters_replayed_max = 100;  // The most dead letters per commit.
+constexpr std::size_t letters_replayed_max = 100;  // The maximum number of dead letters per commit.
 
 // Returns whether the command replays this dead letter. A dead letter that fails again gets a
 // `last` time after the command's, so it is not selected twice. A dead letter that needs

@@ -36,8 +36,8 @@ std::vector<record::Action> announce_calls(const record::StateReader& view,
                                            const std::string& adapter, Millis lasts) {
   const record::Pairing pairing = record::read_pairing(view);
   if (!pairing.is_paired() || pairing.arbiter.empty()) return {};
-  // A pair of regions that still has the default lease times is about to switch to the short lease.
-  // Its call duration is therefore announced too.
+  // The call duration is announced if the regions use a call window. It is also announced if they
+  // still have the default lease times, because they are then about to switch to the short lease.
   if (!has_call_window(pairing) &&
       !record::home_of(record::read_homes(view), record::default_home).times.are_defaults)
     return {};
@@ -68,9 +68,9 @@ std::optional<Millis> call_window_left(const record::StateReader& view, WallTime
   return until - Millis{pairing.times.lease_ms} + call_window - time;
 }
 
-// The peer's last call ends at most `call_window` + `lasts` after its last renewal. That renewal
-// was before the contact was lost, and the take-over followed `silence_ms` later. The silence can
-// therefore be subtracted from the wait.
+// The peer's last call ends at most `call_window` + `lasts` after the peer last renewed its lease.
+// The take-over came at least `silence_ms` after that renewal, because it waits that long after the
+// contact is lost. `silence_ms` can therefore be subtracted from the wait.
 std::optional<Millis> short_wait_for_peer(const record::StateReader& view,
                                           const AdapterDefinition& definition, Millis lasts) {
   const record::Pairing pairing = record::read_pairing(view);

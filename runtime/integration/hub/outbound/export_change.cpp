@@ -208,9 +208,9 @@ std::string ExportChange::number_clash(const Mapped& mapped) const {
     if (!sent || sent->source_collection != collection || sent->source_key == plan.version.key)
       continue;
     const auto other = find_value(plan.view, collection, sent->source_key);
-    // This version has been waiting, and the other record has meanwhile sent a later operation
-    // under the same key. This version would then wrongly count as delivered, even if the other
-    // record has been withdrawn.
+    // This version's dead letter has been waiting, and the other record has meanwhile sent a later
+    // operation under the same key. That operation would make this version wrongly count as
+    // delivered. It is therefore a clash even if the other record has been withdrawn.
     const bool is_overtaken = is_waiting() && covers(plan.view, *sent, plan.version.record);
     if (is_overtaken || (other && !is_called_off(*other) && other->find(field) != nullptr &&
                          text_of(*other, field) == text_of(plan.version.value(), field)))

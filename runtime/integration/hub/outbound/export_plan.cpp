@@ -86,8 +86,8 @@ bool ExportPlan::is_ignored_deletion() const {
   empty.record.value = Bytes{std::string{"{}"}};
   const auto deleted = map(version), emptied = map(empty);
   if (deleted && emptied) return has_same_effects(*deleted, *emptied);
-  // If the mapping fails with the same error on the deletion and on an empty record, its output for
-  // the record's earlier values decides.
+  // If the mapping fails with the same error on the deletion and on an empty record,
+  // may_describe_deletion() decides by mapping the record's earlier values.
   return !deleted && !emptied && deleted.error().message == emptied.error().message &&
          !may_describe_deletion(*this);
 }

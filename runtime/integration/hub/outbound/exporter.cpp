@@ -56,7 +56,7 @@ using record::Action;
 constexpr Millis exporter_poll_interval{500};
 constexpr Millis shrink_every{5'000};
 constexpr Millis shrink_pause{100};         // The interval while there are operations to shrink.
-constexpr std::size_t changes_max = 5'000;  // The most changes to read in one step.
+constexpr std::size_t changes_max = 5'000;  // The maximum number of changes read in one step.
 // The position is stored at least once per this many revisions.
 constexpr record::Revision lag_max = 10'000;
 
@@ -308,9 +308,11 @@ void Exporter::plan_export(const ExportPlan& plan, const ExportDefinition& expor
   const ExportChange one{plan,         definition_,         exported, before,
                          change.cause, change.may_be_known, send};
   const bool is_review = change.cause == ExportCause::review;
-  // Two cases need no work. A retry concerns only the export whose own dead letter is waiting. A
-  // version that was exported before (`is_passed`) is only checked again, and an export that takes
-  // instructions has no such checks.
+  // The export is skipped in two cases:
+  // - This is a retry, and the waiting dead letter belongs to another export.
+  // - The version was exported before (`is_passed`), and the export takes instructions. Such a
+  //   version would only be checked again, and these checks exist only for exports of plain
+  //   records.
   const bool is_passed = is_review || (change.cause == ExportCause::catch_up && before);
   if (change.cause == ExportCause::retry ? !one.is_waiting()
                                          : is_passed && exported.takes_instruction)
@@ -442,8 +444,8 @@ Result<Step> Exporter::shrink() {
   next_shrink_ = port_.monotonic() + shrink_every;
   if (command.actions.empty()) return Step::idle;
   command.checks.insert(command.checks.begin(), check_of(epoch_));
-  // The commit fails if a repair has queued one of the operations for sending again. The others are
-  // then shrunk in a later call.
+  // The commit fails if a repair has meanwhile queued one of these operations for sending again. A
+  // later call then shrinks the other operations.
   TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
   if (outcome.refused) return is_over(outcome, command) ? Step::ended : Step::idle;
   next_shrink_ = port_.monotonic() + shrink_pause;
@@ -563,10 +565,11 @@ Result<Step> Exporter::catch_up() {
           }
           ++examined;
           catch_up_key_ = key;
-          // The export has already processed a version at or before its stored position.
+          // If the version is at or before the stored position, it has already been processed.
           const bool is_passed = record.revision <= committed_.revision;
           const bool only_added = !added_.empty();
-          // An added export gets the later versions from the feed, and needs no old deletions.
+          // The scan for an added export skips deletions, which it does not need. It also skips
+          // versions after the stored position, which the change feed delivers later.
           if (only_added && (!is_passed || record.tombstone)) return true;
           const auto after = is_passed && !only_added ? Change::After::same_version
                                                       : Change::After::unknown_version;

@@ -154,7 +154,8 @@ class Exporter {
   std::string catch_up_key_;
   // Added exports that have not processed the existing records yet.
   std::vector<const ExportDefinition*> added_;
-  // For each record that no longer exists, the order and row key of its newest operation.
+  // For each record that no longer exists, the sort position (SourceOrder) and the row key of its
+  // newest operation.
   std::map<std::pair<std::string, std::string>, std::pair<SourceOrder, std::string>> orphans_;
   // Schedules the conflict checks after a lost region has returned.
   ReturnWatch return_watch_;

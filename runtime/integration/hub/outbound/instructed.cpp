@@ -208,8 +208,8 @@ bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinitio
     };
     // The receiver can see a withdrawal if the table refers to the action or the whole document.
     if (names(kind == "http" ? "{/action" : "\"/action\"") || names("$document")) return false;
-    // An ODBC table that replaces a document together with its lines shows the withdrawal, because
-    // the receiver's lines disappear.
+    // If the ODBC adapter replaces a document together with its lines, the withdrawal is visible to
+    // the receiver, because the lines disappear.
     if (kind == "odbc") return !has("replace") || !has("lines");
     if (kind == "postgres") return has("document") && text_of(table, "document").empty();
     if (kind == "file") return has("columns") && !names("\"action\"");

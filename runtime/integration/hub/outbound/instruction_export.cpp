@@ -150,8 +150,8 @@ class InstructionExport {
     return is_found;
   }
 
-  // Withdraws the record using its last version that was mapped for this receiver, so that the
-  // receiver sees no content that was meant for another. Unsendable (stuck) versions are skipped.
+  // Withdraws the record, using the last version that produced operations for this receiver. It
+  // thus sees no content meant for another. Versions that could not be sent are skipped.
   std::optional<ExportReport> withdraw_earlier(const Mapped& kept = {}) const {
     const bool was_stuck = change_.is_waiting() ||
                            (previous_ && previous_->is_active() && !previous_->obstacle.empty());
@@ -205,7 +205,7 @@ class InstructionExport {
            Decimal::parse(text_of(job, "good")).value_or(Decimal{}) > Decimal{};
   }
 
-  // Reports changes to a finished job that are not sent: a higher quantity or the final output.
+  // Reports an unsent change to a finished production order: a higher quantity or other output.
   ExportReport check_finished_job() const {
     const bool is_open = now_.status() == "dispatched" || now_.status() == "running";
     if (previous_ && is_open && previous_->mapping.is_selected() &&
@@ -256,7 +256,8 @@ class InstructionExport {
   // Returns whether work on the order has begun. It checks quantities and derived fields, because
   // only an ERP reflects the start of work in the order's status.
   bool has_begun() const {
-    // Output from a trial run does not block a job that a planner releases afterwards.
+    // A production order (job) has begun if it has output. The exception is output from a trial run
+    // before a planner released the job, which must not keep the job from being sent.
     if (ignores_output() &&
         !(previous_ && previous_->mapping.due() == Due::withdrawal &&
           text_of(current_job(), "good") == text_of(now_.mapping.document(), "good")))
@@ -351,8 +352,9 @@ class InstructionExport {
       return std::nullopt;
     }
     if (is_cancelled) return withdraw(held);
-    // If the receiver got a version that the current filter also accepts, the filter has not
-    // changed. The order was then already handled when it stopped matching.
+    // Look for a version that the receiver has and that the current filter accepts. If there is
+    // one, the order has changed rather than the filter. The order was then already handled when it
+    // stopped matching.
     const auto was_selected = [this](const RecordVersion& version) {
       return change_.receiver_holds(draft_of(version).mapped);
     };
@@ -422,8 +424,8 @@ class InstructionExport {
     });
   }
 
-  // Returns whether a posting has an unsent step that belongs before a step that an earlier version
-  // has sent. An example is a line that is added after the invoice was posted.
+  // Returns whether a document's operations would be sent out of order, because an unsent one
+  // belongs before a sent one. An example is a line added after the invoice was posted.
   bool has_late_step() const {
     std::set<std::string> subjects;
     for (const MappedEffect& effect : now_.mapped.effects) {
@@ -505,8 +507,8 @@ class InstructionExport {
   ExportReport deliver() const {
     const bool is_known = has_operations(now_.mapped);
     if (is_repetition() && (is_known || now_.status() == "delivered")) return handle_repetition();
-    // A changed inbound mapping can add data that an old delivery lacked, such as its order. That
-    // must not send the delivery.
+    // A changed inbound mapping can add data that an old shipment or receipt lacked, such as its
+    // order. Such a change must not cause that record to be sent for the first time.
     if (is_delivery_ && !is_known && previous_ && !change_.is_waiting() && change_.is_remapped() &&
         text_of(change_.before->value(), "status") == now_.status())
       return handle_repetition();

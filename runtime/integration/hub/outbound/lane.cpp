@@ -43,7 +43,7 @@ using record::Action;
 // call has not started within `batch_time` returns to the state `intent` (waiting to be sent).
 constexpr std::size_t batch_max = 32;
 constexpr Millis batch_time{500};
-constexpr std::size_t released_max = 50;  // The most dead letters to release in one step.
+constexpr std::size_t released_max = 50;  // The maximum number of replays to queue per step.
 constexpr Millis idle_pause{500};
 // The pause while no call may start, because the region's lease was not renewed recently.
 constexpr Millis renewal_pause{250};
@@ -276,7 +276,8 @@ void Lane::take_heartbeat(const record::StateReader& view) {
   const auto value = record && !record->tombstone ? json::parse(record->value.view())
                                                   : Result<Value>{fail(Errc::not_found, "")};
   const auto row = value ? path_row(*value) : Result<PathRow>{Failure{value.error()}};
-  // A pending heartbeat is never replaced, because under load no heartbeat would ever arrive.
+  // A pending heartbeat is not replaced by a newer one. Under load, each would otherwise be
+  // replaced before it reached the front of the queue.
   if (!row || row->sent.empty() || row->sent <= path_.sent || heartbeat_) return;
   SourceOrder source = order_of(role_, *record);
   // The other region's clock can give earlier changes later timestamps than this heartbeat. The
@@ -289,7 +290,8 @@ void Lane::take_heartbeat(const record::StateReader& view) {
 bool Lane::heartbeat_is_next(const std::vector<QueuePosition>& positions) const {
   if (!heartbeat_ || heartbeat_->due > port_.monotonic()) return false;
   if (positions.empty()) return true;
-  // While the circuit breaker is not closed, a real operation is the better trial call.
+  // The heartbeat waits while the circuit breaker is not closed, because a queued operation is a
+  // better test of the external system than a probe.
   return breaker_.state(port_.monotonic()) == Breaker::State::closed &&
          (heartbeat_->source < positions.front().source || MUTANT(heartbeat_overtakes_effects));
 }

@@ -116,7 +116,7 @@ class Lane {
   void take_in(const record::StateReader& view, const std::string& key, const json::Value& value);
   // Returns the longest time from the commit of `sent` until the call can no longer take effect.
   Millis call_lasts_at_most() const;
-  // Returns how much of that time is left for the operation's last call.
+  // Returns for how much longer the operation's last call can take effect.
   Millis left_of_call(const record::StateReader& view, const std::string& key,
                       const EffectRow& row) const;
   // Returns whether an operation in the state `intent` may have been sent in the lost period.
@@ -212,8 +212,8 @@ class Lane {
   // The dead letters that block each ordering key.
   std::map<std::string, std::set<std::string>> blocked_;
   std::set<std::string> released_;  // Replayed dead letters whose operations are queued again.
-  std::set<std::string> asked_;     // Replayed dead letters that are not released yet.
-  PathRow path_;                    // The lane's heartbeat row, as last committed.
+  std::set<std::string> asked_;  // Replayed dead letters whose operations are not queued again yet.
+  PathRow path_;                 // The lane's heartbeat row, as last committed.
   std::optional<Heartbeat> heartbeat_;
   Millis pause_{};
   // How many operations one commit marks as `sent`. It adapts to the number of calls that start in

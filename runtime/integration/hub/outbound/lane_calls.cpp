@@ -175,7 +175,8 @@ bool is_used_by_other_type(cluster::Port& port, Adapter& adapter,
   const auto has = [&](const std::string& type, std::uint64_t asked) {
     return has_revision(adapter, row, type, asked);
   };
-  // Revision 0 never exists. A lookup that finds it ignores the key, and proves nothing.
+  // No operation has the revision number 0. If a lookup for that number succeeds, the lookup
+  // ignores the key, so its other results prove nothing.
   return std::ranges::any_of(types, [&](const std::string& type) {
     return has(type, number) && !has(type, 0) && !has(row.type, number);
   });
@@ -267,7 +268,8 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
   if (!found && found.error().code == Errc::outcome_unknown && definition_.kind == "http") {
     const bool is_replayed = released_.contains(letter_key(epoch_.adapter, "out", effect.key));
     call_succeeded();
-    if (may_be_earlier) waiting.row.attempt = 0;  // A replay must call instead of looking up again.
+    // With no attempts, a replay sends the operation instead of looking it up again.
+    if (may_be_earlier) waiting.row.attempt = 0;
     if (was_called || (!is_replayed && is_repetition(waiting)))
       return park(waiting, LetterClass::conflict, found.error().message, after);
     // An empty value means that the operation was not found, so it will be called.
@@ -501,7 +503,9 @@ bool Lane::meets_other_document(Waiting& waiting, std::vector<Action>& after) {
     settle(waiting, EffectResult::failed(Verdict::transient, found.error().message), after);
     return true;
   }
-  row.attempt = 0;  // A replay must call, because a lookup would find the other document.
+  // With no attempts, a replay sends the operation without a lookup, which would only find the
+  // other document.
+  row.attempt = 0;
   park(waiting, LetterClass::conflict,
        "the external system already has a document with this number, and did not take this one. "
        "Compare the two. Remove or renumber the other document and replay the dead letter, or "

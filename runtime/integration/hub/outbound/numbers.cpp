@@ -16,8 +16,9 @@ constexpr std::size_t tries_max = 100;
 // At least this many numbers are skipped after a restore or a take-over. Such an event loses the
 // latest writes (the lost period), so it is unknown how many numbers were used.
 constexpr std::uint64_t lost_numbers_max = 100'000;
-// The number of skipped numbers also grows by one for each such interval since the counter began.
-// Two restores of the same backup share no state, so only the time keeps their numbers apart.
+// The jump after a restore or take-over also grows by one number for each `time_per_number` since
+// the counter began. Two restores of the same backup share no state, so only the time keeps their
+// numbers apart.
 constexpr Millis time_per_number{250};
 // The assumed start time of a counter whose row may have been lost in a restore or take-over.
 constexpr std::chrono::sys_days numbers_epoch{std::chrono::year{2025} / 1 / 1};

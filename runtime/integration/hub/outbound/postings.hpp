@@ -32,7 +32,8 @@ bool may_map_again(const record::StateReader& view, const AdapterDefinition& def
 void map_again(const record::StateReader& view, const AdapterDefinition& definition,
                std::vector<EffectRow>& steps);
 
-// Returns the key of the correction's dead letter if map_again() has used that correction, or "".
+// Returns the key of the dead letter that reports a correction of the step's record, if map_again()
+// has rebuilt the step from that correction. Otherwise returns "".
 std::string used_correction(const record::StateReader& view, const EffectRow& step);
 
 }  // namespace mainstay::integration

@@ -452,8 +452,8 @@ class RecordExport {
     if (send(plan_, mapped)) return {};
     const Value sendable = in_sendable_status(collection_, value_);
     const Mapped active = map_variant(plan_, sendable);
-    // `active` is the mapping's output for the record without its cancellation. That is valid only
-    // if replacing the status has made the record sendable.
+    // `active` is what the mapping would produce if the record were not cancelled. It can be used
+    // for comparison only if replacing the status has really made the record sendable.
     const bool is_comparable = sendable != value_ && due_of(collection_, sendable) == Due::start;
     // An operation tells the receiver about the cancellation if it stems from this version, or
     // differs from the output in `active`.
@@ -530,8 +530,8 @@ Result<ExportReport> export_record(const ExportChange& change) {
 }
 
 bool may_reach_other_partners(const ExportDefinition& exported) {
-  // An export of shipping orders always filters by status. If that is its only condition, it names
-  // no partner.
+  // An export of shipping orders always filters by status. If that is its only condition, the
+  // filter does not restrict it to one partner.
   if (sends_shipping_orders(exported)) return exported.where.size() == 1;
   const std::string& name = exported.collection;
   return !exported.takes_instruction && exported.where.empty() &&

@@ -50,7 +50,8 @@ std::string obstacle_to_result(const record::StateReader& view, const Action& pu
   if (record::home_of(homes, put.collection).holder ==
       record::home_of(homes, record::default_home).holder)
     return "";
-  // The collection's home differs from the hub's. That matters only under the rule `home_region`.
+  // The collection's home region differs from the hub's. That prevents the write only if the
+  // collection's conflict rule is `home_region`.
   const auto declared = find_value(view, record::system_collection::collections, put.collection);
   if (declared && text_of(*declared, "conflict") != to_string(record::ConflictRule::home_region))
     return "";

@@ -22,7 +22,7 @@ using json::Value;
 
 namespace {
 
-constexpr std::size_t reported_keys_max = 200;  // The most keys in one dead letter.
+constexpr std::size_t reported_keys_max = 200;  // The maximum number of keys in one dead letter.
 
 const MappedEffect* effect_named(const Mapped& mapped, const std::string& key) {
   const auto found = std::find_if(mapped.effects.begin(), mapped.effects.end(),
@@ -64,7 +64,8 @@ bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const 
   RecordVersion rewritten = plan.version;
   rewritten.record.version += 1;
   rewritten.record.revision += 1;
-  // The offset changes every component of a formatted time.
+  // The offset is chosen so that the formatted date, hour, minute, second and millisecond all
+  // change.
   rewritten.record.stamp.millis += Millis{400 * 24h + 3h + 1min + 1s + 1ms}.count();
   const Mapped again = plan.map(rewritten).value_or(Mapped{});
   const MappedEffect* later = effect_named(again, effect.key);

@@ -48,8 +48,9 @@ std::string revision_series_key(const ExportPlan& plan, const std::string& key) 
 // scanned, because "10" sorts before "2" and long keys end in a hash.
 std::uint64_t highest_number(const record::StateReader& view, const std::string& adapter,
                              const std::string& key) {
-  // The common prefix of a short and a very long key covers all numbers. "%~" starts the hash that
-  // ends a truncated key.
+  // Long operation keys are truncated, and end in "%~" and a hash. The scan therefore uses the
+  // prefix that the keys for a low and for the highest possible number share, which matches the
+  // keys of all numbers.
   const std::string low = effect_key(adapter, key + "/2");
   const std::string high = effect_key(adapter, key + "/" + std::to_string(UINT64_MAX));
   const auto same = std::mismatch(low.begin(), low.end(), high.begin(), high.end()).first;
@@ -293,8 +294,9 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
   const auto series = plan.row(hub::states, series_key);
   const std::uint64_t start = series ? json::number_at(*series, "start") : 1;
   const std::uint64_t number = newest_revision(plan, effect.key, start);
-  // Nothing was sent, and the operation cannot be a first revision. It is dropped, unless the first
-  // revision may have been lost.
+  // No revision has been sent, and the mapping does not produce this operation as revision 1, as
+  // with a withdrawal. The operation is dropped, unless a restore or take-over may have lost the
+  // first revision.
   if (number == 0 && !may_be_first(plan, effect) &&
       !(has_lost_operations(plan.view, plan.adapter) && may_have_lost_revisions(plan, number)))
     return false;
@@ -305,13 +307,14 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
     note_unsent_change(plan, effect.key, *newest);
     return false;
   }
-  // `start` exceeds `number` if the row of a series was committed without the series' first
-  // operation.
+  // `start` is the first number of the current run of revision numbers. It exceeds `number` if the
+  // row that stores it was committed without the run's first operation.
   std::uint64_t next = std::max(number + 1, start);
   bool is_adopted = series && json::flag_at(*series, "adopted");
-  // The external system has an undone revision with different content. The numbering continues
-  // after it if `next` would reuse its number. It also does so for a lower `next` if the change is
-  // not a repetition of a lost one.
+  // The external system has a revision with different content that a restore has removed from the
+  // hub (an undone revision). The numbering continues after that revision if `next` would reuse its
+  // number. If `next` is lower, the same happens only for a new change, and not for one that
+  // repeats a lost change.
   if (auto undone = undone_operation(plan, effect.key);
       undone && !undone->content.empty() && undone->content != row.content) {
     const std::uint64_t last = revision_number(*undone);

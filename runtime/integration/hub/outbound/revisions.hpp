@@ -22,8 +22,8 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
 // Must be called when a change is not sent because the `newest` revision has the same content. The
 // external system may still have a later revision that a restore or take-over has lost, and the
 // change may be meant to correct it. During the verification that follows such a loss, this
-// function therefore adds a notice. The change is not sent as a precaution, because that would
-// amend every object that an application rewrites.
+// function therefore adds a notice. Sending the change just in case is not an option, because that
+// would amend every object that an application rewrites.
 void note_unsent_change(const ExportPlan& plan, const std::string& key, const EffectRow& newest);
 
 // Returns whether the sent operation had this content, ignoring its revision number.

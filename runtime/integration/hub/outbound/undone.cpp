@@ -149,8 +149,9 @@ bool report_undone(const ExportPlan& plan, const AdapterDefinition& definition,
     return true;
   }
   // Marking the content as different forces the next change to be sent, even if it repeats the
-  // undone one. An export with a results collection needs that, because an application waits for
-  // the result. So does a disputed revision, which the external system may not have.
+  // undone one. That is needed if the export has a results collection, because an application waits
+  // for the result. It is also needed for a disputed revision, which the external system may not
+  // have.
   if (is_disputed ||
       !results_collection(definition, undone.source_collection, undone.mapping).empty())
     undone.content = other_content;
@@ -171,8 +172,9 @@ void list_undone(const record::StateReader& restored, const std::string& row_key
       sent->content == other_content)
     return;
   const std::string key = undone_key(sent->adapter, unnumbered_key(*sent));
-  // A cluster from an earlier restore acknowledges old operations again, often only through a
-  // lookup. These must not replace the listed row.
+  // The log may come from a cluster that was itself restored earlier. Such a cluster acknowledges
+  // old operations again, often after only a lookup. These repeated acknowledgements must not
+  // replace the row that is already in `list`.
   if (const auto listed = list.find(key); listed != list.end()) {
     const EffectRow known = effect_row(json::parse(listed->second.value.view()).value()).value();
     if (sent->key == known.key ? sent->attempt == 0
@@ -221,8 +223,8 @@ std::vector<record::Action> compare_undone(const record::StateReader& view,
         hub::states, name,
         json::Value::object({{"due", json::Value::string(time_text(now + undone_grace))}}))};
   const std::string after = text_of(*progress, "after");
-  // The first batch waits for the grace period, and until the exporter has processed all changes
-  // that precede its start.
+  // The first batch waits until the grace period has ended, and until the exporter has processed
+  // all changes from before that period began.
   if (after.empty() && (time_text(now) < text_of(*progress, "due") ||
                         exported < view.find_record(hub::states, name)->revision))
     return {};
@@ -249,8 +251,9 @@ bool has_compared_undone(const ExportPlan& plan) {
 }
 
 bool precedes_undone(const record::StateReader& view, const EffectRow& row) {
-  // The delivery worker skips the used numbers one by one. A gap of this size or more comes from a
-  // jump in the numbering, and is not skipped.
+  // The delivery worker skips the revision numbers that the external system already has, one by
+  // one. It does not do so for a gap of `skipped_max` or more, which comes from a jump in the
+  // numbering.
   constexpr std::uint64_t skipped_max = 1'000;
   if (row.content.empty()) return false;
   const auto undone =

@@ -18,7 +18,7 @@ namespace {
 // One removal stops at these limits on the number of actions and on their bytes.
 constexpr std::size_t mail_actions_max = 220;
 constexpr std::size_t mail_bytes_max = 256 * limits::kib;
-// The most pages of the change feed that read_feed() reads.
+// The maximum number of change feed pages that read_feed() reads.
 constexpr int unrouted_pages_max = 100;
 
 // Returns whether nodes have reported their definitions, and none of them defines this actor kind.

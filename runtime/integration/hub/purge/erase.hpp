@@ -24,7 +24,8 @@ struct ErasePage {
   std::string next;  // The cursor for the next page, or "" after the last one.
 };
 
-// A text shorter than this matches only whole words, and erases only the account with that name.
+// A search text shorter than this matches only whole words, and erases only the account with that
+// name.
 inline constexpr std::size_t erased_text_bytes_min = 4;
 
 // Whether a person with this account has signed in.

@@ -91,8 +91,8 @@ Result<OpenWork> OpenWork::read(const record::StateReader& view, const Definitio
   for (const std::string& kind : mail::stored_kinds(view))
     mail::scan(view, kind, queue_prefix(mail::Lane::dead),
                [&](std::string_view, std::string_view name) {
-                 // Only dead letters about a followed record matter. Their sender is
-                 // "<collection>/<key>".
+                 // Only dead letters about a change to a record that the actor follows are
+                 // relevant. Their sender is "<collection>/<key>".
                  if (mail::is_sent(name)) return true;
                  const std::string from =
                      mail::find(view, kind, std::string{name}).value_or(mail::Row{}).sender;

@@ -22,7 +22,8 @@ bool may_list_other_orders(std::string_view stored) {
     if (!stored.substr(at).starts_with(named)) return true;
     last = at;
   }
-  // All occurrences are equal. If they all lie inside an array, the header may name no order.
+  // Every "order" field in the text has the same value. If all of them lie inside an array, the
+  // header may name no order, so the lines may name one that the header does not.
   return stored.find('[') < first && last < stored.rfind(']');
 }
 

@@ -393,8 +393,8 @@ class PurgePlanner {
       if (const std::string open = work_.about(part, ""); group.obstacle.empty() && !open.empty())
         group.obstacle =
             fmt::format("{}/{} belongs to it, and {}", part.collection, part.key, open);
-      // A shipping request keeps its status if another system's document fulfills it. It therefore
-      // counts as finished once its order is closed or cancelled.
+      // A shipping request stays in its initial status if another system's document fulfills it. It
+      // therefore counts as finished once its order is closed or cancelled.
       return is_old(part) && (part.collection == selection_.collection || is_done(part) ||
                               (is_over && has_status(part.value(), {"requested", "expected"})));
     };
@@ -568,9 +568,9 @@ class PurgePlanner {
   bool is_closed_ = false;
   PurgePage page_;
   std::set<std::pair<std::string, std::string>> purged_;
-  // The facts of already purged records that earlier pages left over, and that open work still
-  // blocks, each with the reason. Every page finds them again, so only the last page reports them,
-  // unless it is a dry run.
+  // Facts, such as shipments, whose record an earlier page has purged but that open work still
+  // blocks. Each comes with the reason. Every page finds these facts again, so only the last page
+  // reports them, except in a dry run.
   std::vector<std::pair<std::string, std::string>> waiting_facts_;
   std::size_t read_ = 0, bytes_ = 0;
 };

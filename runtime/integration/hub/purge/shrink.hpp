@@ -26,7 +26,8 @@ std::optional<json::Value> remade_document(const record::StateReader& view,
                                            const AdapterDefinition& definition,
                                            const json::Value& row);
 
-// Returns the shrunk form of a row. `is_of_ledger` drops the fields that traces use.
+// Returns an operation's row reduced in size. If `is_of_ledger` is set, the fields that traces use
+// are dropped too.
 json::Value shrunk_row(const record::StateReader& view, const json::Value& row, bool is_of_ledger);
 
 // Returns the age at which an adapter's acknowledged operations are shrunk, or 0 for never. The age

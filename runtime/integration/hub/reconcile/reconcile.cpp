@@ -29,7 +29,7 @@ using record::Action;
 
 namespace {
 
-constexpr std::size_t rows_at_once = 100;    // The most rows per commit.
+constexpr std::size_t rows_at_once = 100;    // The maximum number of rows per commit.
 constexpr Millis commands_pause{1'000};      // How often the worker checks for commands.
 constexpr Millis row_kept_fresh{3'600'000};  // How often an unchanged discrepancy is rewritten.
 // Two runs count as consecutive if they are at most this far apart, or four of their configured

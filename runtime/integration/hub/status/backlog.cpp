@@ -10,7 +10,7 @@ namespace mainstay::integration {
 
 namespace {
 
-// The most commits and rows that one estimate of the backlog reads.
+// The maximum numbers of commits and rows that one estimate of the backlog reads.
 constexpr record::Revision backlog_commits_max = 2'000;
 constexpr std::size_t backlog_rows_max = 50'000;
 

@@ -13,8 +13,8 @@ namespace mainstay::integration {
 namespace {
 
 constexpr Millis rate_window{60'000};
-// The most commits that are read to compute the rates. It bounds the work of one request on a busy
-// cluster.
+// The maximum number of commits that are read to compute the rates. It bounds the work of one
+// request on a busy cluster.
 constexpr record::Revision rate_commits_max = 5'000;
 
 struct RecentTraffic {

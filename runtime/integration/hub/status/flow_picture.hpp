@@ -23,8 +23,8 @@ struct HubSnapshot {
   std::map<std::string, AdapterHealth> adapters;
 };
 
-// The most pending operations to count per adapter. It bounds the work of one request during an
-// outage.
+// The maximum number of pending operations to count per adapter. It bounds the work of one request
+// during an outage.
 inline constexpr std::uint64_t counted_operations_max = 1'000;
 
 struct FlowDirection {

@@ -30,9 +30,9 @@ bool has_exchanged_data(const record::StateReader& view, const PathRow& path) {
          has_rows_of(view, hub::states, path.adapter);
 }
 
-// Returns whether the old definition is gone, or is being renamed. In a cluster, the file is
-// renamed on one node at a time. A rename is in progress if a node lacks the old name, and has a
-// definition with the same hash under the `fresh` name.
+// Returns whether the old definition is gone, or is being renamed. In a cluster, the definition's
+// file is renamed on one node at a time. A rename is in progress if some node lacks the old name,
+// but has an identical definition under the new name (`fresh`).
 bool has_vanished(const placement::Health& old, const placement::Health& fresh) {
   // A definition that is only invalid (has `mistakes`) still exists.
   if (old.hosts.empty()) return old.mistakes.empty();

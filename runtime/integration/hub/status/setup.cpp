@@ -24,8 +24,8 @@ void SetupWatch::watch_source(MonotonicTime now) {
   constexpr const char* kind = "source_setup";
   if (now < next_source_check_) return;
   const auto checks = adapter_.check_source();
-  // A failed check is not reported, because an unreachable external system also makes the fetch
-  // fail.
+  // An error from check_source() is not reported. If the external system is unreachable, the fetch
+  // fails too.
   if (!checks || notices_.report(setup_notices(kind, *checks), kind))
     next_source_check_ = now + setup_check_every;
 }

@@ -13,7 +13,7 @@ struct Traffic {
   // `acknowledged` counts the completed items, and `refused` those that an operator has discarded.
   std::uint64_t acknowledged = 0, refused = 0;
   std::uint64_t parked = 0;   // Dead letters that wait for an operator.
-  std::uint64_t pending = 0;  // Those in progress or awaiting a retry.
+  std::uint64_t pending = 0;  // Messages or operations that are in progress or await a retry.
   std::string oldest_pending, last_success;
 };
 

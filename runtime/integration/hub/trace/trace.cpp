@@ -38,11 +38,11 @@ namespace {
 using json::Type;
 using json::Value;
 
-constexpr std::size_t names_max = 500;          // The most identifiers in one trace.
-constexpr std::size_t rows_max = 1000;          // The most rows per identifier and collection.
-constexpr std::size_t trace_events_max = 5000;  // The most events.
-constexpr std::size_t versions_max = 100;       // The most versions per record.
-constexpr std::size_t read_max = 30'000;        // The most values read while collecting the trace.
+constexpr std::size_t names_max = 500;  // The maximum number of identifiers per trace.
+constexpr std::size_t rows_max = 1000;  // The maximum number of rows per identifier and collection.
+constexpr std::size_t trace_events_max = 5000;  // The maximum number of events.
+constexpr std::size_t versions_max = 100;       // The maximum number of versions per record.
+constexpr std::size_t read_max = 30'000;        // The maximum number of values read for a trace.
 // A field without an index, such as one inside an array, is searched by scanning its collection.
 // These constants limit the scans: each record costs its size in bytes plus a fixed amount.
 constexpr std::size_t array_search_cost_max = 256U << 20U;
