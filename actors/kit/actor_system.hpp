@@ -13,10 +13,9 @@ namespace mainstay::kit {
 struct SystemOptions {
   // Loads CAF's network module (the middleman). Tests without peer links turn this off.
   bool networking = true;
-  bool virtual_time =
-      // Runs all actors on one thread, with a clock that the test advances. This is for tests only,
-      // and `networking` must be false.
-      false;
+  // Runs all actors on one thread, with a clock that the test advances. This is for tests only,
+  // and `networking` must be false.
+  bool virtual_time = false;
   std::size_t scheduler_threads = 2;
   // The interval between heartbeats on a connection to another node. A connection that carries no
   // data for `silence_max` is closed. `silence_max` must be at least 10 heartbeat intervals,

@@ -71,8 +71,8 @@ bool SheetColumn::can_be_number(const json::Value& value) const {
 
 void SheetColumn::learn(const json::Value& value) {
   if (protects_numbers_ || !(value.is(json::Type::string) || value.is(json::Type::number))) return;
+  // Digits that are not a valid JSON number, such as "007", would lose their leading zeros.
   protects_numbers_ =
-      // Digits that are not a valid JSON number, such as "007", would lose their leading zeros.
       json::is_number(value.text()) ? !can_be_number(value) : is_whole_number(value.text());
 }
 

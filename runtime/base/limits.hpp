@@ -169,8 +169,8 @@ inline constexpr std::uint64_t retention_window_ms = 48ULL * 3600 * 1000;
 // Applying a log entry may delete this many expired rows, or twice the number of rows that the
 // entry adds if that is more. Expired rows therefore do not pile up, however large the entries are.
 inline constexpr std::size_t expire_rows_min = 4096;
-inline constexpr std::size_t expire_row_bytes =
-    16 * kib;  // For `expire_rows_min`, a record version counts as one more row per this size.
+// For `expire_rows_min`, a record version counts as one more row per this size.
+inline constexpr std::size_t expire_row_bytes = 16 * kib;
 
 static_assert(mapping_outputs_max + 8 <= transaction_actions_max,
               "what a document means is committed at once, with the hub's own records");

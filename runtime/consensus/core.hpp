@@ -58,10 +58,9 @@ struct CoreOptions {
   std::size_t inflight_bytes_max = 16 << 20;
   std::size_t uncommitted_bytes_max = 64 << 20;
   std::size_t apply_bytes_max = 4 << 20;  // The size limit for the entries in one Ready::committed.
-  std::size_t recent_bytes_max =
-      // The size limit for durable entries that are cached in memory. With 0, they are always read
-      // through LogReader.
-      4 << 20;
+  // The size limit for durable entries that are cached in memory. With 0, they are always read
+  // through LogReader.
+  std::size_t recent_bytes_max = 4 << 20;
   // The limit on waiting reads. Further reads are rejected with a ReadState whose index is 0.
   std::size_t pending_reads_max = 65536;
   // Whether to compare payloads with the leader's, to detect a disk that was rolled back. It is

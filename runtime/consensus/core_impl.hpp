@@ -273,10 +273,9 @@ struct Core::Impl {
   Index commit = 0;
   Index emitted = 0;  // The last entry that was returned in Ready::committed.
   Index applied_to = 0;
-  Index commit_heard =
-      // The highest commit index that any leader has announced. If it exceeds log.last(), this node
-      // is lagging.
-      0;
+  // The highest commit index that any leader has announced. If it exceeds log.last(), this node
+  // is lagging.
+  Index commit_heard = 0;
   // The last index and the size in bytes of each batch that was emitted but is not applied yet.
   std::deque<std::pair<Index, std::size_t>> applying;
   std::size_t applying_bytes = 0;
@@ -297,10 +296,9 @@ struct Core::Impl {
   std::uint64_t outpaced_until = 0;
   // How long other voters have kept storing entries while the leader's disk is slow.
   std::uint32_t outpaced_ticks = 0;
-  std::uint32_t quick_campaigns =
-      // The number of pre-votes that will still use a very short timeout, because the connection to
-      // the leader closed.
-      0;
+  // The number of pre-votes that will still use a very short timeout, because the connection to
+  // the leader closed.
+  std::uint32_t quick_campaigns = 0;
   // True while `election_timeout` holds the very short timeout that campaign_soon() sets.
   bool timer_is_quick = false;
 

@@ -45,8 +45,8 @@ struct Taking {
 };
 
 struct ClientOptions {
-  std::size_t connections_max =
-      4096;  // The limit over all endpoints. Further concurrent calls fail with `busy`.
+  // The limit over all endpoints. Further concurrent calls fail with `busy`.
+  std::size_t connections_max = 4096;
   std::size_t body_bytes_max = 64U << 20;  // The size limit of a reply after decompression.
   // An idle connection is reused only within this time after its last response. Common servers
   // close idle connections after five seconds.

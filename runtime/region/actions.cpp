@@ -210,10 +210,10 @@ class Planner {
       warn_of_followers();
     }
     const bool is_linked = status_.link == LinkState::up && peer_is_receiving(status_);
+    // The four fields are the receiving region, whether the adapters and services move, whether
+    // the receiver is up to date, and whether the move is planned. A planned move is rejected
+    // if an adapter or service cannot start in the receiver.
     const auto fault =
-        // The four fields are the receiving region, whether the adapters and services move, whether
-        // the receiver is up to date, and whether the move is planned. A planned move is rejected
-        // if an adapter or service cannot start in the receiver.
         check_receiver(view_, pairing(), {pairing().peer, has_default_home, is_linked, true});
     if (fault && fault->cause == Cause::outdated)
       refuse("link_down", Errc::conflict,

@@ -158,10 +158,9 @@ Result<void> NodeStore::Impl::open_parts() {
                     (options.directory / log_name).string()));
   ClusterId formed;
   TRY_ASSIGN(log, open_log_store(log_options(), &formed));
-  const bool forming =
-      // The log's cluster id differs from the identity file's if a crash interrupted form(), which
-      // updates the log first.
-      formed != file.identity.cluster;
+  // The log's cluster id differs from the identity file's if a crash interrupted form(), which
+  // updates the log first.
+  const bool forming = formed != file.identity.cluster;
   file.identity.cluster = formed;
   TRY(settle_records(record_options(), log->first_index() - 1));
   TRY_ASSIGN(records, open_record_store(record_options()));

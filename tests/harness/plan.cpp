@@ -99,9 +99,8 @@ Plan draw_plan(Random& random, std::uint64_t seed, std::uint32_t nodes, bool liv
   static constexpr std::array<std::uint32_t, 8> mix{3, 3, 5, 3, 4, 5, 7, 3};
   plan.nodes = nodes != 0 ? nodes : mix.at(random.between(0, mix.size() - 1));
   plan.chaos = random.between(2'500, 6'000) * sim_ms;
-  const auto calm =
-      // The percentage of fault kinds that stay disabled.
-      static_cast<std::uint32_t>(random.between(50, 90));
+  // The percentage of fault kinds that stay disabled.
+  const auto calm = static_cast<std::uint32_t>(random.between(50, 90));
   for (std::size_t i = 0; i < static_cast<std::size_t>(Fault::version); ++i)
     if (!chance(random, calm)) plan.every.at(i) = random.between(150, 1'500) * sim_ms;
   // This is derived from the seed instead of drawn, so that adding a fault kind changes no other

@@ -195,8 +195,8 @@ class FolderSource {
   // next page continues with it instead of parsing the file again.
   std::optional<std::pair<std::string, Opened>> left_;
 
-  std::size_t unmatched_files_ =
-      0;  // The number of files that matched no pattern in the last listing.
+  // The number of files that matched no pattern in the last listing.
+  std::size_t unmatched_files_ = 0;
   std::vector<FolderEntry> passed_over_;
   std::vector<std::string> files_of_page_;
 

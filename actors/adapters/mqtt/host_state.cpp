@@ -11,8 +11,8 @@ namespace mainstay::adapters::mqtt {
 
 namespace {
 
-constexpr std::uint64_t time_ms_max =
-    253'402'300'799'999;  // The end of the year 9999. Later timestamps are invalid.
+// The end of the year 9999. Later timestamps are invalid.
+constexpr std::uint64_t time_ms_max = 253'402'300'799'999;
 
 std::string state_payload(bool online, std::uint64_t time_ms) {
   return fmt::format(R"({{"online":{},"timestamp":{}}})", online, time_ms);

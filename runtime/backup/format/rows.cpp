@@ -63,8 +63,8 @@ Failure RowFiles::damaged(const std::string& why) const {
 Result<void> RowFiles::read_file() {
   const std::string name = rows_file_name(files_read_);
   const FileEntry& entry = files_[files_read_];
+  // A file that was encrypted again may differ in size, so it gets a generous limit.
   auto sealed =
-      // A file that was encrypted again may differ in size, so it gets a generous limit.
       storage_->get(folder_ + name, may_be_reencrypted_ ? 2 * rows_file_bytes : entry.bytes);
   if (!sealed && sealed.error().code != Errc::too_large) return Failure{sealed.error()};
   const auto mismatch = [&] {

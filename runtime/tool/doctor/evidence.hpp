@@ -6,6 +6,6 @@
 
 namespace mainstay::tool::doctor {
 
-using namespace mainstay::doctor;  // NOLINT(google-build-using-namespace): released names
+using namespace mainstay::doctor;  // NOLINT(google-build-using-namespace): keeps old names
 
 }  // namespace mainstay::tool::doctor

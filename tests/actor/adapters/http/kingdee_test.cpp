@@ -17,8 +17,8 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::SizeIs;
 
+// The UTF-8 bytes spell 违反字段唯一性, which means "violates field uniqueness".
 const std::string number_in_use =
-    // The UTF-8 bytes spell 违反字段唯一性, which means "violates field uniqueness".
     "\xe8\xbf\x9d\xe5\x8f\x8d\xe5\xad\x97\xe6\xae\xb5\xe5\x94\xaf\xe4\xb8\x80\xe6\x80\xa7";
 
 class K3Cloud {
