@@ -292,9 +292,10 @@ void LotGraph::add_use(std::string_view key, const LotMove& move, const Move& en
   at->second = at->second.plus(quantity).value_or(quantity);
 }
 
-// Subtracts a reversal from its original's quantity in `unreversed_`. The original is marked as
-// inexact, and so never becomes void, if the reversal does not simply swap its two ends. A reversal
-// of a reversal makes both earlier moves inexact.
+// Subtracts a reversal from its original's quantity in `unreversed_`. At zero, both moves are
+// "void", and the recall ignores them, unless the original is in `inexact_`. A move is put there if
+// its reversal does not just swap `from` and `to`, for example because it names another lot. If a
+// reversal is itself reversed, both it and its original are put there.
 void LotGraph::add_reversal(const record::StateReader& view, std::string_view key,
                             const Move& entry, const record::Record& reversal) {
   const LotMove move = meaning_of(view, key, entry);

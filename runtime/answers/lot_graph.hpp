@@ -153,10 +153,11 @@ class LotGraph {
   // Returns true if a receipt from a customer brings material that the customer provides, rather
   // than returned goods.
   bool is_supplied_by_customer(const LotMove& move, const std::string& item, WallTime at);
-  // Finds lots that may hold the same goods under another number. For a write-off, it returns the
-  // lots under which the goods may have been booked in again. For a move that books found goods in,
-  // it returns the lots under which they may have been written off. That second search requires
-  // `looks_back`, and covers only lots that went to production or to a customer.
+  // Finds lots that may hold the same goods under another number. A worker may correct a lot number
+  // with two moves: a write-off of the old lot, and a "find" that books the new lot in.
+  //   - If `move` is a write-off, returns the lots of the matching finds.
+  //   - If `move` is a find and `looks_back` is set, returns the lots of the matching write-offs,
+  //     but only lots that went to production or to a customer.
   std::set<std::string> counterparts_of(const LotMove& move, const Move& entry, WallTime at,
                                         bool looks_back) const;
   // Returns the lots that may be earlier numbers of this lot, and that went to production or to a

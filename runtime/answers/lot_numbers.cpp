@@ -47,6 +47,8 @@ std::set<std::string> LotGraph::counterparts_of(const LotMove& move, const Move&
   for (auto one = others.lower_bound(at - (own->is_find ? month : day)); one != end; ++one) {
     const Adjustment& other = one->second;
     const Adjustment& find = own->is_find ? *own : other;
+    // `signs` holds the first four signs. The fifth, that the found lot has no origin, is needed
+    // only if exactly one of these four is missing.
     const bool signs[] = {other.item == own->item, other.quantity == own->quantity,
                           !find.is_counted, std::chrono::abs(one->first - at) <= day};
     const auto missing = std::ranges::count(signs, false);
@@ -78,9 +80,10 @@ std::set<std::string> LotGraph::former_lots(const std::string& name, const std::
   return names;
 }
 
-// Returns true if two similarly spelled lots may be the same lot, which requires a common item.
-// Serial numbers that differ only in letter case are distinct, however. A number is not a serial
-// number if a move has a quantity other than 1 (`has_several`).
+// Returns true if two similarly spelled lot numbers may mean the same lot. They must have an item
+// in common, and must not be two serial numbers such as "a1" and "A1". The first condition below
+// rules out that case: either `name` is no serial number, because it was moved in a quantity other
+// than 1 (`has_several`), or the numbers differ in more than letter case.
 bool LotGraph::may_be_one_lot(const std::string& name, const std::string& other) {
   const Lot &one = lot(name), &two = lot(other);
   return (one.has_several || lower(name) != lower(other)) &&

@@ -1,6 +1,9 @@
 // Creates the business queries over the canonical records: stock, orders, recall and search
 // (docs/answers.md). An empty filter matches everything. The caller must check the client's access
 // to the query's main collection. Errors: invalid_argument.
+//
+// An Asker holds the client's permissions and output options. The returned Question is the query,
+// which the caller then runs.
 #pragma once
 
 #include <cstddef>
@@ -37,7 +40,9 @@ struct OrderQuery {
   std::optional<bool> open;
   std::size_t limit = SIZE_MAX;
   bool only_count = false;
-  std::string key, today;  // `today` defaults to the current date in UTC.
+  // If `key` is set, only the order with this record key is returned. `today` is the date for
+  // deciding which orders are overdue. It defaults to the current date in UTC.
+  std::string key, today;
   std::optional<bool> overdue;
 };
 Result<QuestionPtr> ask_orders(Asker asker, OrderQuery query);

@@ -73,7 +73,8 @@ struct Principal {
   Result<void> need_collection(std::string_view collection) const;
   Result<void> need_read(std::string_view collection) const;
   bool may_see(std::string_view collection) const;
-  // Returns true if the role applies to every collection that matches the name or pattern `grant`.
+  // Returns true if `collections` includes every collection that matches the name or pattern
+  // `grant`. covers_reading() also accepts the read-only list `read`. Neither checks the role.
   bool covers(std::string_view grant) const;
   bool covers_reading(std::string_view grant) const;
   // Rejects a token that is restricted to some collections if the route changes where or for how

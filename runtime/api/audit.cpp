@@ -58,8 +58,9 @@ void trim(const Call& call, std::uint64_t now) {
   constexpr std::uint64_t kept_ms = audit_days * 24 * 3600 * 1000;
   const auto view = call.backend().view();
   if (!view) return;
-  // expiry_time() returns the current time without recent outages and clock jumps, so that a wrong
-  // clock deletes no entry early.
+  // A clock that jumps forward would make entries look old. expiry_time() therefore moves `now`
+  // back to exclude recent clock jumps and periods in which the cluster was stopped. The two look
+  // alike to the cluster.
   now = sys::millis_of(record::expiry_time(**view, WallTime{Millis{now}}));
   if (now < kept_ms) return;
   const std::string oldest_kept = key_of(now - kept_ms, "");

@@ -39,8 +39,9 @@ struct ServiceLettersRequest {
 
 Result<ServiceLettersRequest> service_letters_request_of(const Call& call) {
   const auto sees_changes = need_flows(call.principal, {dead_letters::collection});
-  // A token with access to an actor kind may see its failed messages, as in GET
-  // /v1/actors/KIND/KEY.
+  // The name in the URL (`captures.at(0)`) may be an actor kind. A kind, its service and the
+  // collection with its actors' state all have that name. A token with access to that collection
+  // may see the kind's failed messages, as in GET /v1/actors/KIND/KEY.
   if (!sees_changes && !call.principal.need_collection(call.request.captures.at(0)))
     return Failure{sees_changes.error()};
   TRY_ASSIGN(const std::string service, placed_name_of(call.request, placement::services));

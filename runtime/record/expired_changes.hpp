@@ -37,8 +37,9 @@ class ExpiredChanges {
 // `after`.
 bool holds_changes_after(const StateReader& view, std::string_view collection, Revision after);
 
-// Returns the time up to which commits and their idempotency keys may have expired, or 0 if none
-// can have expired.
+// Returns the time up to which commits and their idempotency keys may have expired, in milliseconds
+// since 1970. That is the time of the last expired commit, or 0 if no commit has expired yet. If
+// the summary is outdated, it is the start of the retention window.
 std::uint64_t expired_until_millis(const StateReader& view);
 
 }  // namespace mainstay::record

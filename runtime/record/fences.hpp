@@ -1,13 +1,19 @@
-// Defines which writes a fence stops, from cluster version 5 on. A fence cancels a pending write by
-// blocking its idempotency key (`operation`). A client whose API token is restricted to some
-// collections gets a limited fence. That fence blocks only writes within its scope, which is a list
-// of name patterns.
+// Defines which writes a fence stops, from cluster version 5 on. The terms are:
 //
-// A fence is a row of the deduplication table, which every write consults anyway. That table is not
-// replicated between regions, and its rows cannot hold a scope. A limited fence, and every fence in
-// a pair of regions, therefore also commits one mark for each pattern of its scope. A mark is a
-// tombstone in the replicated collection _conflicts. It expires automatically, and every release
-// that supports regions can merge it without side effects.
+//   fence          A request that cancels a pending write by blocking its idempotency key
+//                  (`operation`).
+//   pattern        A name such as "orders", or a prefix such as "wms-*".
+//   scope          A list of patterns.
+//   limited fence  A fence that blocks the key only for writes within its scope. A client gets
+//                  one if its API token is restricted to some collections.
+//   row            The key's entry (an Operation) in the deduplication table. Every write
+//                  consults that table, so a fence is stored there as a rejection.
+//   mark           A tombstone in the replicated collection _conflicts, whose key holds the
+//                  idempotency key and one pattern.
+//
+// Marks exist because a row cannot hold a scope, and is not replicated between regions. A limited
+// fence, and every fence in a pair of regions, therefore commits one mark for each pattern. A mark
+// expires automatically, and every release that supports regions can merge it without side effects.
 #pragma once
 
 #include <optional>
@@ -28,6 +34,7 @@ inline constexpr ClusterVersion fence_marks_version = 5;
 // A list of patterns. Each is a collection name, or a durable actor's method as KIND/METHOD. A
 // trailing '*' matches any suffix.
 using FenceScope = std::vector<std::string>;
+// Returns whether any of the patterns matches `name`.
 bool fits_any(const std::vector<std::string>& patterns, std::string_view name);
 
 // Returns the command that fences an idempotency key. With an empty scope, or before cluster
@@ -36,6 +43,7 @@ Command fence_command(std::string operation, const FenceScope& scope = {});
 // A fence command carries its scope as conditions, one for each pattern. Returns whether `check` is
 // such a condition.
 bool is_fence_pattern(const RecordCheck& check);
+// Returns whether the record with this collection and key is a mark.
 bool is_fence_mark(std::string_view collection, std::string_view key);
 
 // Returns whether the row is a fence that is limited to some collections or actor methods. A write
@@ -47,6 +55,8 @@ std::optional<Operation> find_outcome(const StateReader& view, std::string_view 
 // Returns the combined scope of all fences of this idempotency key.
 FenceScope fenced_scope(const StateReader& view, std::string_view operation);
 
+// Returns whether the scope matches at least one of the `written` collections, and all of them that
+// are not internal to Mainstay.
 bool covers_collections(const FenceScope& scope, const std::vector<std::string_view>& written);
 // Returns whether the scope covers these actions or changes, so that a fence with this scope stops
 // them. A declaration counts as a write to the collection that it declares.
@@ -70,6 +80,8 @@ std::optional<std::string> fenced_call(const StateReader& view, std::string_view
 
 // Returns the rejection that is stored under the fenced key, and that a later write receives.
 Outcome fence_outcome(const Command& fence, ClusterVersion version);
+// Commits one mark for each pattern of the fence. An unlimited fence gets the single mark "*", but
+// only in a pair of regions. Does nothing before cluster version 5.
 void commit_fence_marks(Draft& draft, const Command& fence);
 // Creates the local deduplication row for a fence mark that arrived from the other region. Does
 // nothing for any other record.

@@ -34,6 +34,9 @@ bool create_inheriting_directory(const Path& path, std::error_code& error) {
   bool is_new = false;
   if (::stat(path.parent_path().c_str(), &parent) == 0 && (parent.st_mode & S_ISGID) != 0) {
     std::thread{[&] {
+      // umask(0) returns the old mask, which can be read only by setting it. The outer call
+      // restores that mask without the group permissions that the parent has, so the directory gets
+      // them.
       if (::unshare(CLONE_FS) == 0) ::umask(::umask(0) & ~(parent.st_mode & S_IRWXG));
       is_new = std::filesystem::create_directory(path, error);
     }}.join();

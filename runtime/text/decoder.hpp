@@ -82,7 +82,8 @@ class Decoder {
   // `begun_` is true once the first bytes were examined, and `settled_` once the encoding is
   // chosen.
   bool begun_ = false, settled_ = false;
-  // True once an error has suggested other encodings.
+  // True once wrong_byte() has been called. Only the first error tries other encodings in order to
+  // suggest them, because that is slow.
   bool tried_others_ = false;
   std::uint64_t line_ = 1;
   bool after_return_ = false;  // True after a CR, so that CR LF counts as one line end.

@@ -72,8 +72,9 @@ struct NemesisOptions {
   std::filesystem::path directory;  // The directory for recordings and crash images.
   std::filesystem::path tool;       // The path of this program, which opens the images.
   std::uint64_t seed = 1;
-  // The number of positions in a recording at which crash images are built. Each position gets
-  // three images.
+  // A crash image is a data directory as a power failure could have left it. This is the number of
+  // points in a node's recorded disk operations at which a failure is simulated. Each point gets
+  // three images: one without any unsynced data, and two with a random part of it.
   std::uint32_t images = 8;
   // True if the nodes may switch between the executables of two releases.
   bool two_programs = false;

@@ -72,9 +72,10 @@ class RegionHistory {
   // ledger accounts. Transactions are numbered from 1.
   void add_transaction(std::uint32_t region, const std::string& from, const std::string& to,
                        std::int64_t quantity);
-  // Each transaction stores its number in two records. A client of `region` has read the numbers
-  // `first` and `second` from the records that the other region writes. This checks that they are
-  // equal, and not lower than in the previous read.
+  // Checks one read of a pair of records. Each transaction of the other region writes its own
+  // number to both records, and a client of `region` has read `first` and `second` from them.
+  // Unequal numbers mean that a transaction was only partly visible. A lower number than in the
+  // previous read means that replication went backwards. Both are reported as violations.
   void see_pair(std::uint32_t region, std::uint64_t first, std::uint64_t second);
 
   // Records that the region has stopped and that its peer is going to take over. This starts a new

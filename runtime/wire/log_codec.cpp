@@ -54,6 +54,8 @@ std::size_t words_below(const consensus::Member& member) {
 }
 
 std::size_t words_below(const consensus::Membership& membership) {
+  // words_of<T> is the size of the struct T itself. The extra word is the tag with which Cap'n
+  // Proto begins a list of structs, here the members.
   std::size_t words = words_of<schema::Membership> + 1;
   for (const auto& member : membership.members) words += words_below(member);
   return words;

@@ -1,6 +1,7 @@
-// A machine's production counter does not say why it fell or jumped, so CounterSeries must guess
-// between a reset, a correction and other causes. This class reports the totals that depend on such
-// a guess.
+// CounterSeries (counter_series.hpp) turns one machine's counter readings into totals per
+// production order. For example, the readings 90, 100, 0, 5 give the total 105. A counter does not
+// say why it fell or jumped, so CounterSeries must guess between a reset, a correction and other
+// causes. CounterDoubts reports the totals that depend on such a guess.
 //
 // Each affected order gets a notice, which is a report for an operator. If configuring the kind of
 // counter would resolve the ambiguity, the machine also gets one dead letter. The kinds are
@@ -28,11 +29,13 @@ struct CounterStep {
   std::string label;  // The machine and the order, in human-readable form.
   std::string order;  // The order's identifier in CounterSeries.
   CounterReadings readings;
+  // The irregular changes in this reading, such as resets and corrections.
   std::vector<CounterJump> jumps = {};
-  bool is_declared = false;  // The kind of counter is configured instead of detected.
-  // The mapping keeps the highest count, so it ignores downward corrections.
+  // True if the setting `kind` says "running" or "final", so the kind need not be guessed.
+  bool is_declared = false;
+  // True if the mapping keeps the highest count, and so ignores downward corrections.
   bool loses_corrections = false;
-  // The counters are configured to hold the final count of each order.
+  // True if the configured kind is "final".
   bool is_final = false;
 };
 
@@ -58,11 +61,13 @@ class CounterDoubts {
   // The name of the open notice about pieces made without an order, or "". The notice is withdrawn
   // if the next order gets these pieces.
   std::string unassigned_;
-  bool has_stepped_ = false;  // A counter has changed within the current order.
-  // The counters are known to count piece by piece instead of holding final counts.
+  // may_be_final() uses the next three flags to tell running counters from final counts.
+  // `has_stepped_` is true if a counter has changed within the current order.
+  bool has_stepped_ = false;
+  // True once the counters have been seen to count piece by piece. It is never cleared.
   bool is_running_ = false;
-  // The counter was not cleared when the current order began, so its value at that time was
-  // subtracted as belonging to the previous order.
+  // True if a counter was not cleared when the current order began. Its value at that time was then
+  // subtracted (withheld) from this order's total. That is wrong if the counts are final.
   bool is_withheld_ = false;
   // The sum of the readings before a downward correction that the mapping has ignored. The notice
   // about it is withdrawn when the sum reaches this value again.

@@ -83,10 +83,14 @@ struct MqttSettings {
   // The type of the messages that report a machine going online or offline. If it is "", there are
   // no such messages.
   std::string equipment;
-  // The minimum time between two requests that ask an edge node to resend its full state.
+  // The minimum time between two rebirth requests. Such a request asks a Sparkplug edge node (a
+  // machine's gateway) to resend its full state.
   Millis rebirth_every{};
+  // How long to wait for the external system's response to a request, or for the broker to confirm
+  // published acknowledgements.
   Millis answer_timeout{};
-  // The maximum number of received messages that may wait for their commit.
+  // The adapter acknowledges a received message only after the hub has committed it. This is the
+  // maximum number of messages that may wait for that commit.
   std::size_t unacknowledged_max = 0;
   std::vector<CounterRule> counters;
   std::vector<ReportRule> reports;

@@ -308,7 +308,8 @@ class DocumentWriter {
     return loop(rule.inner, value, where);
   }
 
-  // Rejects any field that the guide does not define, so that no data is silently dropped.
+  // Rejects a field of the segment's object unless the guide defines it or it is "element_<n>". The
+  // fields inside a composite element are checked by components_of().
   static Result<void> check_members(const SegmentRule& rule, const Value& value,
                                     const std::string& where) {
     for (const auto& [name, unused] : value.members()) {
@@ -375,7 +376,8 @@ class DocumentWriter {
       components.push_back(std::move(text));
     }
     // The object may have up to ten more components than the guide names. Their fields are called
-    // "part_<n>", where n is the 1-based position in the element.
+    // "part_<n>", where n is the 1-based position in the element. Any other field that starts with
+    // "part_", such as "part_99", passes the check above and is ignored.
     for (std::size_t i = names.size(); i < names.size() + 10; ++i) {
       TRY_ASSIGN(std::string text, text_of(value.find(part_name(i)), where));
       components.push_back(std::move(text));

@@ -18,11 +18,18 @@
 namespace mainstay::tool {
 
 struct RebuildOptions {
+  // The values of the command-line options with these names.
   std::string join, arbiter;
   bool restore = false, replace = false, resume = false;
   RestoreSource source;  // The recovery key, the restore point and --accept-loss.
 };
 
+// The state of one rebuild. join_site() and restore_site() call its functions in this order:
+//
+//   1. inspect(), and then check_hosts() and the choice of a backup source. These change no host.
+//   2. add_installation(), the command's own additions to `steps`, and add_start(). These only
+//      plan steps. The command's own steps call stop_nodes() and note_restored().
+//   3. carry_out(), which runs the steps.
 struct SiteRebuild {
   const Run& run;
   const DeploySettings& settings;
@@ -56,6 +63,8 @@ struct SiteRebuild {
   void add_installation(const std::string& request);
   // Returns the description of the step stop_nodes().
   std::string stop_text() const;
+  // Stops and disables the node on each host, and moves any data to a subdirectory of its data
+  // directory.
   Result<void> stop_nodes() const;
   // Saves the ID of the restored cluster, before its data is sent.
   Result<void> note_restored(const std::string& cluster);
@@ -70,7 +79,9 @@ struct SiteRebuild {
 // Returns true if any node of this deployment directory responds.
 bool is_site_running(const Run& run, const std::filesystem::path& folder);
 
+// Runs `mainstay deploy --join`, and returns the exit code.
 Result<int> join_site(SiteRebuild& rebuild);
+// Runs `mainstay deploy --restore`, and returns the exit code.
 Result<int> restore_site(SiteRebuild& rebuild);
 
 }  // namespace mainstay::tool

@@ -127,8 +127,9 @@ Result<json::Value> ImportSource::value_of_cell(const std::string& column,
   return is_number_cell(column) ? json::parse(field) : typed(column, field);
 }
 
-// Adds the warning `notice` under `topic`. If the topic already has a warning, only `line` is added
-// to that warning, unless `line` is 0.
+// Adds the warning `notice`, and returns its Note so that the caller can make it conditional.
+// `topic` is an internal key that merges equal warnings. If the topic already has a warning,
+// `notice` is dropped and only `line` is added to that warning, unless `line` is 0.
 ImportSource::Note& ImportSource::note(const std::string& topic, std::string notice,
                                        std::uint64_t line) {
   const auto [at, is_new] = notes_.try_emplace(topic, Note{std::move(notice)});
@@ -238,6 +239,7 @@ void ImportSource::check_dates(const text::TableRow& row) {
 // reported.
 void ImportSource::check_separators(const text::TableRow& row) {
   if (!row.fault.empty() || row.is_note) return;
+  // `row.doubt` is the table parser's warning that a stray quote may enclose other rows.
   if (!row.doubt.empty()) note("quote", row.doubt + repair_advice(options_), row.line);
   // `surplus` is a row's number of extra fields, and `wide` is the line to warn about, or 0. A row
   // gets a warning if it has more extra fields than the narrowest row so far. If a row is narrower
@@ -351,6 +353,8 @@ void ImportSource::check_layout(const json::Value& row, bool is_sum) {
 // The `data` column of a ledger is parsed as JSON if it starts with a brace. The columns of
 // --as-json were parsed earlier, and are converted here only if they are quantities.
 Result<void> ImportSource::read_cells(json::Value& row) {
+  // A "scaled" cell is displayed as a percentage or in thousands, so it differs from its stored
+  // value.
   const bool has_scaled = std::ranges::any_of(displays_, &text::NumberDisplay::is_scaled);
   for (auto& [column, cell] : row.members()) {
     if (!(cell.is(json::Type::string) || cell.is(json::Type::number)) || cell.text().empty())
@@ -364,6 +368,7 @@ Result<void> ImportSource::read_cells(json::Value& row) {
                 "the sheet shows as a percentage or in thousands. It is imported as stored, and "
                 "not as shown");
     if (is_amount) check_thousands(column, cell.text());
+    // A quantity that --as-json has parsed as a JSON string stays as it is.
     if (kind == ColumnKind::quantity && !(is_json_column && cell.is(json::Type::string))) {
       // If the conversion fails but the cell is a valid decimal as written, the cell is kept and
       // the error becomes a warning.
@@ -376,6 +381,7 @@ Result<void> ImportSource::read_cells(json::Value& row) {
       }
     }
     if (kind == ColumnKind::quantity || is_json_column) continue;
+    // The remaining kinds follow. The key column is not parsed as JSON or as a timestamp.
     if (kind == ColumnKind::typed && column != options_.key) {
       TRY_ASSIGN(cell, value_of_cell(column, cell.text()));
     } else if (kind == ColumnKind::typed && is_whole_number(cell.text())) {
@@ -417,14 +423,18 @@ Result<void> ImportSource::read_entry_time(json::Value& row) const {
 }
 
 // In a file from `export --spreadsheet` (`has_text_cells_`), converts a text cell to the type of
-// the stored field. For example, "12" becomes a number again if the stored field is a number.
-// Returns false if the cell is empty and stands for an absent field, which the caller removes.
+// the field in the stored record. For example, "12" becomes a number again if that field is a
+// number. `stored` is that field, or a null pointer if the record lacks it.
+//
+// The result says whether to keep the field, and not whether it was converted. It is false only for
+// an empty cell that stands for an absent field.
 bool ImportSource::keep_type(const std::string& column, json::Value& cell,
                              const json::Value* stored) {
   if (!has_text_cells_ || !cell.is(json::Type::string) ||
       (stored != nullptr && stored->is(json::Type::string)) ||
       std::ranges::count(options_.json_columns, column) != 0)
     return true;
+  // An empty cell becomes a JSON null if the stored field is null. Otherwise, the field is dropped.
   const bool is_null = stored != nullptr && stored->is(json::Type::null);
   if (cell.text().empty()) {
     if (is_null) cell = json::Value{};

@@ -45,8 +45,10 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
   RestorePlan plan;
   while (!plan.new_cluster)
     plan.new_cluster.words = {run.world.random.next(), run.world.random.next()};
-  // Release 0.6.0 reads only plans of format 1. A backup that is old enough for that release gets
-  // such a plan, so that the plan stays usable after a rollback to that release.
+  // A backup's data format is its cluster version plus one, so the constant below stands for
+  // cluster version 4. The plan file has its own format number, and release 0.6.0 reads only format
+  // 1. A backup from before cluster version 4 is old enough for that release. It gets a plan of
+  // format 1, which stays usable after a rollback to 0.6.0.
   constexpr std::uint32_t data_format_of_version_4 = 5;
   if (source.rebuild.manifest().data_format < data_format_of_version_4) plan.format = 1;
   plan.nodes = peer_ids_of(config);

@@ -23,7 +23,10 @@ std::string digest_part(std::string_view text, std::size_t digits = 12) {
   return hex_of(xxh3_128(text)).substr(0, digits);
 }
 
-// A digest's key consists of these hashes, so that a prefix scan can match the leading ones:
+// A "digest" is a small row in `hub-states` that proves that a message was received, even after its
+// inbox row has expired. Its key starts with the literal text "%read/", which sets it apart from
+// the other rows there. Five hashes follow the adapter's name, so that a prefix scan can match the
+// leading ones:
 //
 //   %read/<adapter>/<object><version><ID><body><type and topic>
 //

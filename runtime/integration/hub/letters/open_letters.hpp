@@ -57,6 +57,9 @@ class OpenLetters {
   // order.
   std::vector<std::string> due(std::size_t most) const;
 
+  // A dead letter is "truncated" if it stores only part of its message's body, because the body is
+  // too large or is not valid UTF-8. Returns the messages of these dead letters. The external
+  // system must keep them, because a replay reads them again.
   TruncatedMessages truncated() const;
   // Returns the truncated dead letters that an operator has replayed, by key.
   std::map<std::string, LetterRow> truncated_replays() const;

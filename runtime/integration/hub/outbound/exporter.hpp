@@ -50,7 +50,8 @@ class Exporter {
   // outcome, the caller must create another Exporter.
   Result<Step> step();
   const ExporterCounts& counts() const { return counts_; }
-  // Returns the revision up to which all changes are exported.
+  // Returns the revision of `cursor_`. Unless a catch-up scan is running, all changes up to it are
+  // exported.
   record::Revision seen() const { return cursor_.revision; }
   // Returns the writes for the operations and dead letters that this record version would cause.
   std::vector<record::Action> preview(const record::StateReader& view,
@@ -68,8 +69,10 @@ class Exporter {
 
     RecordVersion version;
     After after = After::previous_version;
-    bool may_be_known = false;  // The other region may have handled it already.
-    bool only_added = false;    // Whether only the exports in `added_` process it.
+    // True if the other region may have handled the version, or if catch_up() finds it at or before
+    // the stored position. An existing dead letter about it is then not overwritten.
+    bool may_be_known = false;
+    bool only_added = false;  // Whether only the exports in `added_` process it.
     ExportCause cause = ExportCause::feed;
   };
 
@@ -79,7 +82,14 @@ class Exporter {
   // Scans all records instead of the change feed. This is needed if the feed no longer reaches back
   // to the position, or if an export was added.
   Result<Step> catch_up();
-  // Processes the dead letters that an operator has replayed, and other periodic checks.
+  // Runs the periodic work. If the adapter has no source worker and an operator's replay command is
+  // pending, it only executes that command. Otherwise, it does the following:
+  //   1. After a lost region has returned, it reports operation keys that both regions have used.
+  //   2. It replays the dead letters in `asked_`. A replay maps the record again or, if the dead
+  //      letter is about derived fields, recomputes these fields.
+  //   3. It retries the dead letters in `waiting_`.
+  //   4. If no write is planned so far, it checks the operations that a restore has undone.
+  // Items 3 and 4 are skipped while catch_up() is running.
   Result<Step> try_again();
   // Plans the replay of the dead letter under `key`, and resolves it unless it fails again.
   void plan_replay(const record::StateReader& view, const std::string& key, const LetterRow& letter,
@@ -138,7 +148,10 @@ class Exporter {
   const std::function<bool()> may_shrink_;
   ExporterCounts counts_;
   bool loaded_ = false;
-  ExportPosition cursor_;     // All changes up to here are planned and committed.
+  // The feed position up to which changes are planned. write() then commits their operations. While
+  // catch_up() replaces an expired feed, this is already the position at which follow() will
+  // resume.
+  ExportPosition cursor_;
   ExportPosition committed_;  // The position that is stored in the row.
   // The exported collections, and those that their derived fields depend on.
   const std::vector<std::string> read_;
@@ -147,7 +160,8 @@ class Exporter {
   std::set<std::string> asked_;  // The keys of the dead letters that an operator has replayed.
   MonotonicTime next_poll_{};
   MonotonicTime next_heartbeat_{};
-  PathRow path_;  // The export's heartbeat row, as last committed.
+  // The export's heartbeat row. It may hold progress that only the next heartbeat commits.
+  PathRow path_;
   // The state of catch_up(): whether it is running, and the collection and key that it has reached.
   bool catching_up_ = false;
   std::size_t catch_up_at_ = 0;  // An index into `read_`.

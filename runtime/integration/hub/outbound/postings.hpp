@@ -12,7 +12,9 @@
 
 namespace mainstay::integration {
 
-// Returns the open steps after this one, in order. Operations with revisions are not included.
+// Returns the posting's open steps after `step`, in order. It omits operations for which the
+// mapping sets `revisions`. These send successive states of one object, under the keys "<key>/1",
+// "<key>/2" and so on.
 std::vector<EffectRow> later_steps(const record::StateReader& view, const EffectRow& step);
 
 // Builds the dead letter for a failed operation. Its reason is the operation's `detail`.

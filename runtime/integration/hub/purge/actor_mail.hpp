@@ -1,7 +1,8 @@
 // Removes the stored mail that would recreate a purged or deleted durable actor: its timers,
-// messages and dead letters, and the replies that it has requested. Receipts, which record finished
-// calls, are kept so that a retried call does not run again. A `kind` is a type of actor, and `key`
-// identifies one actor. The class only reads the view and returns commands.
+// messages and dead letters, and the replies that it has requested. Receipts record finished calls,
+// so that a retried call does not run again. remove() keeps them, but remove_all() deletes them. A
+// `kind` is a type of actor, and `key` identifies one actor. The class only reads the view and
+// returns commands.
 #pragma once
 
 #include <map>
@@ -31,6 +32,7 @@ class ActorMail {
   // an actor kind.
   ActorMail(const record::StateReader& view, std::string kind);
 
+  // Removes the mail of one actor, except its receipts.
   Removal remove(const std::string& key);
   // Removes the mail of all actors of the kind, including their receipts.
   Removal remove_all();

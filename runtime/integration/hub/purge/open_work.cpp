@@ -108,6 +108,12 @@ Result<OpenWork> OpenWork::read(const record::StateReader& view, const Definitio
   return work;
 }
 
+// Returns the first reason that prevents the record's purge, or "". It looks in this order for:
+//
+//   1. Open work that names the record's collection and key.
+//   2. A dead letter or discrepancy that names no collection. It may refer to the record by its
+//      key, by its business number, or as "<collection>:<key>".
+//   3. An adapter that has not exported this version. `names` is a collection and an adapter.
 std::string OpenWork::about(const RecordVersion& version, const std::string& number) const {
   if (const auto found = reasons_.find({version.collection, version.key}); found != reasons_.end())
     return found->second;

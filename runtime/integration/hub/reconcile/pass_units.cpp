@@ -4,6 +4,15 @@
 //
 // A "group" is the key of one balance, made of its dimensions. A "family" is the set of balances
 // that differ only in their unit. merge_units() converts each family that disagrees to one unit.
+//
+// The functions use these members:
+//
+//   what_              the reconciliation's definition, which names the ledger
+//   dimensions_        the dimensions that the external system reports; unset if it has
+//                      reported no balance
+//   sums_              both sides of each balance, by group; `parts` splits the hub's side by unit
+//   waiting_           the groups whose difference a change in transit may explain
+//   waiting_families_  the families of these groups
 #include <algorithm>
 #include <utility>
 
@@ -53,7 +62,11 @@ const std::string& ReconcilePass::compared_as(const std::string& dimension,
   return found == warehouses_.end() ? value : found->second;
 }
 
-// Returns whether the filter accepts a balance. `except` can name a bin or its warehouse.
+// Returns whether a balance is compared at all. The definition has two filters: `where_` selects
+// balances, and `except_` excludes them. The free function takes_part() applies the filters that it
+// is given, here only `except_`, to the balance's own bin. The member takes_part() then applies
+// both filters, with the bin replaced by its warehouse if it is compared as part of that. `except_`
+// can thus name either.
 bool ReconcilePass::takes_part_at(const record::Dimensions& dimensions) const {
   json::Value value = json::Value::object();
   for (const auto& [name, text] : dimensions) value.set(name, json::Value::string(text));
@@ -63,6 +76,8 @@ bool ReconcilePass::takes_part_at(const record::Dimensions& dimensions) const {
   return takes_part(value);
 }
 
+// Returns the balance's group without its unit. Returns "" if the comparison is not by item,
+// because conversion factors belong to an item.
 std::string ReconcilePass::family_of(record::Dimensions dimensions) const {
   if (dimension_in(dimensions, "item").empty() || (dimensions_ && !dimensions_->contains("item")))
     return "";
@@ -80,6 +95,9 @@ ReconcilePass::Sum& ReconcilePass::sum_at(const record::Dimensions& dimensions) 
   return sum;
 }
 
+// Marks a balance (a stock "position") as affected by a change in transit, so that its difference
+// is not reported yet. Its family is marked too, because merge_units() may merge the balance into
+// one with another unit.
 void ReconcilePass::position_waits(const record::Dimensions& dimensions) {
   waiting_.insert(group_of(dimensions));
   if (std::string family = family_of(dimensions); !family.empty())
@@ -101,8 +119,11 @@ void ReconcilePass::sum_entries(const record::StateReader& view, const std::set<
   view.scan_records(what_.collection, "", "", [&](std::string_view key, const auto& stored) {
     if (!may_name_item(stored.value.view(), items)) return true;
     if (const auto entry = record::parse_entry(*ledger_, key, stored.value.view())) {
+      // Skip an entry that is later than the time for which the balances are compared.
       if (is_later_entry(entry->data, stored)) return true;
-      // A reversal uses the conversion factors of its original, so that it cancels the same amount.
+      // fact_time() returns the time whose conversion factors apply: the entry's stated time, but
+      // no later than its commit. A reversal uses its original's time, so that it cancels the same
+      // amount.
       const auto original =
           entry->reverses ? view.find_record(what_.collection, *entry->reverses) : std::nullopt;
       const WallTime time =
@@ -121,7 +142,7 @@ void ReconcilePass::sum_entries(const record::StateReader& view, const std::set<
 Result<void> ReconcilePass::merge_family(const std::vector<Sums::iterator>& members,
                                          const DatedAmounts& here, ItemUnits& units) {
   // The merged balance is kept in the first of these balances that the external system has
-  // reported, or else in the first of them.
+  // reported, or else in the first of them. Only a reported balance has an `id`.
   const auto stated =
       std::ranges::find_if(members, [](const auto& one) { return !one->second.id.empty(); });
   Sum& sum = (stated == members.end() ? members.front() : *stated)->second;
@@ -143,6 +164,12 @@ Result<void> ReconcilePass::merge_family(const std::vector<Sums::iterator>& memb
   return {};
 }
 
+// Merges each family in which a balance disagrees. `here` collects the hub's amounts of these
+// families in one of two ways:
+//
+//   - Normally, the amounts are the `parts` of the family's balances.
+//   - If the item's conversion factors have changed over time, the balances are not enough, because
+//     each entry needs the factor of its own time. sum_entries() then reads the ledger's entries.
 void ReconcilePass::merge_units(const record::StateReader& view) {
   if (std::ranges::count(ledger_->dimensions, "unit") == 0) return;
   std::map<std::string, DatedAmounts> here;
