@@ -158,10 +158,12 @@ void Recall::take_possible_copy(const std::string& key) {
     const std::string lot = named_lot(text_of(line, "lot")), item = text_of(line, "item");
     const bool is_reached = trace().books.contains(lot);
     has_lot = has_lot || is_reached;
-    // Decide whether the item is already counted, so that the copy's lines for it must be skipped.
-    // If the copy agrees with its original, the original's line only needs to name a lot. If they
-    // differ, that lot must be affected and must have left the plant. The item is also counted if
-    // the ledger shows its lot for this shipment.
+    // The copy's lines for this item are skipped if the item is already counted. Any one of these
+    // cases is enough:
+    //
+    //   - The documents agree, and the original's line names a lot.
+    //   - They differ, the original's line names an affected lot, and its goods have left.
+    //   - The ledger has a move of this item for this shipment, and the move names a lot.
     if ((agrees ? !lot.empty() : is_reached && has_left) ||
         !graph().shipped_with_lot(number, item).empty())
       counted.insert(item);

@@ -72,9 +72,10 @@ class ChangeStream final : public http::BodySource,
   // Called by the HTTP server for each chunk. `give` receives the chunk, possibly after a wait.
   void next(std::function<void(Bytes)> give) override {
     if (ended_) return give({});
-    // After catching up, the stream waits before it reads again, even if there are further changes.
-    // The node throttles feeds only by delaying such waits. On a busy node, which always has
-    // further changes, the stream would otherwise never be throttled.
+    // If the previous chunk reached the newest revision, the stream calls wait() before it reads
+    // again, although more changes may have arrived since. The node throttles feeds only by
+    // prolonging that wait. A stream that waited only when it had nothing to read would never be
+    // throttled on a busy node.
     if (std::exchange(caught_up_, false) && now() < idle_end()) return wait(give, false);
     poll_feed(give);
   }

@@ -19,8 +19,12 @@ using json::Value;
 constexpr const char* declaration = R"({"description":"Changes that services could not process"})";
 constexpr std::size_t id_bytes_max = 48;
 
-// Converts a letter's ID to the ORDER part of its key. The revision is padded to 20 digits and the
-// position to 5, so that keys sort in the order of the changes. A "-NODE" suffix is kept.
+// Converts a letter's ID to the ORDER part of its key. An ID is "REVISION-POSITION", such as
+// "812-3", and identifies the failed change. For a service that runs on every node, "-NODE"
+// follows.
+//
+// The result joins the revision, padded to 20 digits, and the position, padded to 5, so that keys
+// sort in the order of the changes. The "-NODE" suffix is kept.
 std::string order_of(const std::string& id) {
   const std::size_t first = std::min(id.find('-'), id.size());
   const std::size_t second = std::min(id.find('-', first + 1), id.size());

@@ -27,8 +27,9 @@ class CommitNote {
   std::optional<sys::File> file_;  // Empty if the file cannot be opened.
 };
 
-// Returns whether this incarnation has ever applied a committed entry. It works without opening the
-// store.
+// Returns true if the directory has a note from this incarnation, which shows that it has applied a
+// committed entry. False does not prove the opposite, because the note may be lost or unreadable.
+// The function works without opening the store.
 bool has_noted_commit(const sys::Path& directory, Incarnation incarnation);
 
 // Applies the log up to the noted entry, durably. REQUIRES: nothing else applies entries yet.

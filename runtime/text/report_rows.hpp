@@ -14,12 +14,20 @@
 
 namespace mainstay::text {
 
+// The result for one row. At most one field is set, and none for an ordinary record. For example,
+// after the records "A1 | bolt | 10" and "A2 | nut | 20":
+//
+//   Subtotal |   | 30   is_skipped
+//   Subtotal |   | 31   doubt, because the label says total but the amount is not the sum
+//   All      |   | 30   is_sum, because the amount is the sum but no word says total
 struct RowVerdict {
   bool is_skipped = false;  // True if the row is certainly not a record.
-  // A message such as "looks like …" if it is unclear whether the row is a record.
+  // Not empty if the row may be either a record or a total or signature line. The text gives the
+  // reason for the user, such as "looks like a row of totals …". The caller decides what to do.
   std::string doubt = {};
-  // True if the row counts as a record, although it stands out and its amounts equal the sums of
-  // the records above.
+  // True if the row counts as a record, but may be a total. At least one of its amounts is the sum
+  // of several records above. It also has an unusual empty field, or a first field that looks like
+  // a label.
   bool is_sum = false;
 };
 
@@ -77,8 +85,10 @@ class ReportRows {
   //   5             35      0, 30
   //   Subtotal 5    35      0, 30, 35   matches 35 - 30
   //   Total 35      35                  matches 35 - 0
-  Sums sums_;       // The sums of all records so far.
-  Sums suspected_;  // The sums of the records that resemble a total.
+  Sums sums_;  // The sums of all records so far.
+  // The part of `sums_` that comes from rows with RowVerdict::is_sum. It is added to `starts_`, so
+  // that a later total also matches if it leaves those rows out.
+  Sums suspected_;
   // The earlier values of `sums_` at each point where a total's range may start. Such a point is
   // the header or a recent row of totals.
   std::deque<Sums> starts_;
@@ -87,7 +97,8 @@ class ReportRows {
   std::vector<bool> was_empty_;
   // The last line of the previous row.
   std::uint64_t line_ = 0;
-  // True once a row was skipped as a total or a closing row.
+  // True once a row was skipped as a total or as a closing row. A closing row has a single filled
+  // field, with an end mark ("blank below") or a bare label such as "Grand total".
   bool has_subtotals_ = false;
 };
 

@@ -2,15 +2,23 @@
 // pass is one such query, read to its last page. The polls take turns, one pass each, and every
 // fetch() returns one batch of items (a piece).
 //
-// The read position holds this state for each poll:
+// The read position holds a JSON object (`state`) with up to seven fields for each poll. Two of
+// them are the items' modification times, in the server's format:
 //
-//   since   The modification time up to which all items have been read.
-//   seen    The latest modification time read so far. It becomes `since` after the pass.
-//   next    The place at which the current pass continues.
-//   began   The time at which the current pass started.
-//   span    The duration of the previous pass, in milliseconds.
+//   since   All items up to this time have been read. It advances only when a pass ends.
+//   seen    The latest time read so far, even in mid-pass. It becomes `since` after the pass.
+//
+// Two fields exist only during a pass:
+//
+//   next    The page, or the place within a page, at which the pass continues.
+//   began   The time at which the pass started, in milliseconds on this node's clock.
+//
+// Three fields carry facts from one pass to the following one:
+//
+//   span    The duration of the pass in milliseconds, if it took more than one piece.
 //   etag    The ETag of the last response, if that held the whole list.
-//   passed  A time that shows that a repeated hour is over (see repeats_hour()).
+//   passed  A modification time after the hour that repeats at the end of daylight saving time.
+//           It stops repeats_hour() from returning to that hour again.
 //
 // A query starts at `since` minus `span` and minus the configured `overlap`. For example, with
 // `since` at 10:00:00, a span of 20 seconds and an overlap of one minute, it starts at 09:58:40.
@@ -82,7 +90,7 @@ bool can_skip(const HttpPoll& poll, const HttpPages::Query& question, const Http
   return poll.ascending && is_page && is_later(earlier(seen, poll.overlap), question.since);
 }
 
-// Moves a poll's saved times (`since` and `seen`) back, for servers that report local times without
+// May change `state`: moves `since` and `seen` back, for servers that report local times without
 // a zone. At the end of daylight saving time, an hour repeats, so a change at the second 02:10
 // sorts before a position at the first 02:50.
 //
@@ -123,6 +131,7 @@ void finish_pass(const HttpPoll& poll, Value& state, const HttpPages::Piece& las
   else
     state.set("etag", Value::string(last.etag));
   const std::string seen = text_of(state, "seen");
+  // `since` advances to `seen`, unless repeats_hour() has just moved both times back in `state`.
   if (repeats_hour(poll, state, last.next.empty()) || !is_later(seen, text_of(state, "since")))
     return;
   state.set("since", Value::string(seen));
@@ -188,9 +197,9 @@ Result<Value> HttpAdapter::parse_position(const std::string& text) const {
   return at;
 }
 
-// Logs timestamps that lie in the future. If the saved position lies in the future, for example
-// because the server's clock was set back, an unknown number of changes was missed. The function
-// then clears the poll's state and returns true.
+// Clears `state` and returns true if the saved position lies in the future, for example because the
+// server's clock was set back. An unknown number of changes was then missed, so the poll must read
+// all items again. The function also logs items whose timestamps lie in the future.
 bool HttpAdapter::rewinds(const HttpPoll& poll, Value& state, const HttpPages::Piece& piece) {
   if (std::string& logged = future_[poll.type]; is_later(piece.future, logged)) {
     logged = piece.future;
@@ -250,7 +259,7 @@ Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, 
   }
   if (!piece->ambiguous.empty()) TRY(report(notices_of_ambiguous(poll, piece->ambiguous)));
   page.messages = std::move(piece->messages);
-  // If the saved time lies in the future, the poll's state is cleared and the poll starts again.
+  // rewinds() clears `state` if the saved time lies in the future. The poll then starts again.
   page.more = rewinds(poll, state, *piece);
   if (page.more) return {};
   if (is_later(piece->since, text_of(state, "seen")))
@@ -281,6 +290,14 @@ Result<void> HttpAdapter::open() {
   return {};
 }
 
+// Returns the next piece of a poll, followed by queued webhook messages. These names track errors:
+//
+//   failed       The error of a poll in this call.
+//   fails        True if this call returns that error, because it has no messages to return.
+//   failing_     The type of the poll that failed last, until that poll completes a pass.
+//   failed_at_   The position that the previous call received, if that call returned an error.
+//   resume_at_   The position to use instead of `failed_at_`. In it, the next poll has its turn,
+//                so that a failing poll does not starve the others.
 Result<Page> HttpAdapter::fetch(const std::string& position, std::size_t messages_max) {
   TRY(open());
   TRY_ASSIGN(Value at, parse_position(position == failed_at_ ? resume_at_ : position));

@@ -1,5 +1,9 @@
 // The additional interface through which the hub queries an adapter that exchanges files. It is
-// called only on the adapter's thread.
+// called only on the adapter's thread. Two class names differ by one letter:
+//
+//   ExchangeFiles    "The exchange's files": the interface with the queries.
+//   ExchangesFiles   "The adapter exchanges files": a base class of the adapter, which only hands
+//                    out its ExchangeFiles object.
 #pragma once
 
 #include <optional>
@@ -21,7 +25,8 @@ class ExchangeFiles {
  public:
   virtual ~ExchangeFiles() = default;
 
-  // Returns the inbound files that the last fetch skipped.
+  // Returns the inbound files that the adapter does not read, because their names match no pattern
+  // or mark an unfinished upload.
   virtual Result<LeftFiles> unread() = 0;
   // Returns the outbound files that the external system has not collected.
   virtual Result<LeftFiles> uncollected() = 0;
@@ -32,7 +37,8 @@ class ExchangeFiles {
   virtual Result<std::vector<RawMessage>> quarantined() = 0;
   // Returns the archive file name, current or future, of each message of the last fetched page.
   virtual const std::vector<std::string>& files_of_page() const = 0;
-  // Returns the number of complete inbound files that the last fetch deferred.
+  // Returns the number of complete inbound files that are listed but not read yet. Unlike the files
+  // of unread(), they are only waiting for a later fetch.
   virtual std::uint64_t waiting() const { return 0; }
   // Returns whether the delivery that this receipt confirms may have written its file a second
   // time. This is possible if the receiver removes the files that it collects, because the adapter

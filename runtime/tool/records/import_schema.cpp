@@ -2,6 +2,13 @@
 // that holds the record's key, and `options.json_columns` lists the columns whose cells contain
 // JSON.
 //
+// A record's key is stored apart from its value, so content_of_row() normally removes the key
+// field. With the key column "sku", the row {"sku": "A", "qty": 1} gives the value {"qty": 1}. The
+// field can stay for two reasons:
+//
+//   1. The schema requires or describes it. fit_to_schema() decides that.
+//   2. An index uses it. content_of_row() then puts the removed field back, if the schema allows.
+//
 // Schema::check() returns the first violation of the schema, so its result is true for an INVALID
 // value. json::step_to("qty") returns the JSON pointer "/qty". An empty json::Value, written {}, is
 // null.
@@ -24,8 +31,8 @@ bool is_empty_cell(const json::Value& field) {
   return field.is(json::Type::string) && field.text().empty();
 }
 
-// Removes the key field and the empty cells that the schema rejects. A required empty cell becomes
-// null instead, if the schema accepts that.
+// Removes the key field unless the schema has a use for it, and removes the empty cells that the
+// schema rejects. A required empty cell becomes null instead, if the schema accepts that.
 void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportOptions& options,
                    bool is_table) {
   const std::string& key = options.key;
@@ -40,7 +47,8 @@ void fit_to_schema(json::Value& row, const record::Schema& schema, const ImportO
     row.erase(key);
   for (const std::string& column : options.json_columns)
     if (is_table && is_required(column) && row.find(column) == nullptr) row.set(column, {});
-  // Returns true for a field that may be removed or set to null to satisfy the schema.
+  // may_yield() is true for the fields that may be given up (removed or set to null) to satisfy the
+  // schema. These are the key field, unless it is required, and the other empty cells of a table.
   const auto may_yield = [&](const json::Member& field) {
     return field.first == key ? !is_required(key) : is_table && is_empty_cell(field.second);
   };
@@ -150,8 +158,9 @@ json::Value content_of_row(json::Value row, const ImportOptions& options, bool i
     fit_to_schema(row, *schema, options, is_table);
   else
     row.erase(options.key);
-  // If an index uses the key field, that field is put back into the row. It is removed again if the
-  // row then violates the schema.
+  // `indexed_key` is the key field's value, saved above because an index needs it in the record. If
+  // the field was removed, it is put back. If check() then finds a violation, it is removed for
+  // good.
   if (indexed_key && row.find(options.key) == nullptr) {
     row.set(options.key, *indexed_key);
     if (schema != nullptr && schema->check(row)) row.erase(options.key);

@@ -104,9 +104,13 @@ std::optional<LateDecision> decide_by_clock(const LateUpdate& update) {
   return park_late(update, "The stored time is in the future, so the order is unknown.");
 }
 
-// Skips the update, and counts the consecutive late updates of this record in `hub-states`. If
-// their sequences keep rising below the same stored sequence, the source has probably restarted its
-// counter, and the message becomes a dead letter. An example is 1, 2, 3 against a stored 500.
+// Skips the update, and counts the consecutive late updates of this record in `hub-states`. They
+// form a series while their sequences do not fall and the stored sequence stays the same. An exact
+// repeat of the previous update is not counted.
+//
+// Once a series has at least 3 updates and has lasted at least a minute, the source has probably
+// restarted its counter. The message then becomes a dead letter instead. An example is 1, 2, 3 over
+// two minutes against a stored 500.
 LateDecision decide_by_series(const record::StateReader& view, const LateUpdate& update) {
   const MappedRecord& mapped = update.mapped;
   const std::string key =

@@ -77,9 +77,9 @@ Memory memory_of(const record::StateReader& view, const std::string& adapter);
 std::vector<record::Action> save_memory(const record::StateReader& view, const std::string& adapter,
                                         const Memory& memory);
 
-// Returns an age beyond which an archived file was certainly read before the source's position was
-// last saved. After a restore, only younger files may have to be read again. The age includes a
-// wide safety margin.
+// Returns the age limit for reading archived files again after a restore. The saved read position
+// already covers older files. The limit is the age of that position, adjusted by a wide safety
+// margin.
 Millis age_of_read_files(const record::StateReader& view, const AdapterDefinition& definition,
                          WallTime now);
 

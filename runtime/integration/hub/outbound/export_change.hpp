@@ -48,7 +48,10 @@ class ExportChange {
   const std::optional<RecordVersion>& before;
   // Why the version is processed, such as the change feed or a replay.
   ExportCause cause;
-  bool may_be_known;  // Whether the other region may already have handled this version.
+  // True if this version may have been handled before, either by the other region or by this
+  // exporter. The latter applies when Exporter::catch_up() scans a version at or before the stored
+  // feed position.
+  bool may_be_known;
   // Plans the outbound operations for a mapping's output.
   Send send;
 

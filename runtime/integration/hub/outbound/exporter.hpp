@@ -148,9 +148,11 @@ class Exporter {
   const std::function<bool()> may_shrink_;
   ExporterCounts counts_;
   bool loaded_ = false;
-  // The feed position up to which changes are planned. write() then commits their operations. While
-  // catch_up() replaces an expired feed, this is already the position at which follow() will
-  // resume.
+  // The feed position up to which changes are planned. write() then commits their operations.
+  //
+  // If the change history no longer goes back to this position, the cursor jumps to the newest
+  // revision. catch_up() then scans all records for the missed changes, and follow() resumes here
+  // afterwards.
   ExportPosition cursor_;
   ExportPosition committed_;  // The position that is stored in the row.
   // The exported collections, and those that their derived fields depend on.

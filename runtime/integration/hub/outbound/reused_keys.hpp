@@ -19,8 +19,11 @@ std::string unsent_letter_key(const std::string& adapter, const std::string& col
 
 // Creates, updates or resolves the record's dead letter, and returns whether it has written an open
 // one. Only operations that differ from those of the version `before` count, so neither a changed
-// mapping nor an old difference causes a dead letter. `may_be_known` means that the other region
-// may have handled this version already.
+// mapping nor an old difference causes a dead letter.
+//
+// `may_be_known` means that the version may have been handled before, by the other region or by
+// this exporter before its catch_up() scan. A dead letter about this or a later version is then
+// left unchanged.
 bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
                         const std::optional<RecordVersion>& before, bool may_be_known);
 // Does the same, with a function that returns the operations of the earlier version.

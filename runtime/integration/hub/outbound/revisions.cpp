@@ -1,12 +1,27 @@
 // number_revision() is the main function. It skips content that is already delivered, and otherwise
-// picks the next number. A revision's `content` field holds the hash of its content, or the marker
-// `other_content` if the external system has different content under that number.
+// picks the next number. A revision is an outbound operation (`effect`). Its `content` field holds
+// the hash of its content, or the marker `other_content` if the external system has different
+// content under that number. `ExportPlan` holds the record version that is being exported, and
+// reads both committed and planned rows.
 //
-// `ExportPlan` holds the record version that is being exported, and reads both committed and
-// planned rows. "The loss" is the last restore or take-over. novelty_of() tells whether a change
-// repeats a lost one (`repeated`) or was first made afterwards (`fresh`). An "undone" revision was
-// sent after the restore point, and is known from the archived log (undone.hpp). covers() is true
-// if an operation stems from this record version or a later one.
+//   the loss   The last restore, or the last take-over from a failed region.
+//   lost       A lost revision was sent before the loss, but the hub no longer has its row.
+//              The hub usually knows neither its content nor whether it exists.
+//   undone     An undone revision is a lost one that a restore found in the archived log, so
+//              its number and hash are known (undone.hpp).
+//   series     Consecutive revision numbers of one object. A jump begins another series.
+//
+// Five similar tests ask about different things:
+//
+//   has_lost_operations()       The adapter: can any of its operations be lost?
+//   may_have_lost_revisions()   The object: can it be affected by that loss?
+//   may_differ_from_lost()      The next number: can a lost revision have used it for other
+//                               content?
+//   is_ahead_of_loss()          A known revision: was it really sent after the loss?
+//   is_news()                   A known revision: is it certain not to repeat a lost one?
+//
+// novelty_of() tells whether a change repeats a lost one (`repeated`) or was first made after the
+// loss (`fresh`). covers() is true if an operation stems from this record version or a later one.
 #include "runtime/integration/hub/outbound/revisions.hpp"
 
 #include <algorithm>
@@ -143,9 +158,10 @@ bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const std:
   return (same && !given_up) || covers(plan.view, newest, plan.version.record);
 }
 
-// Keeps the newest revision findable for releases before 0.7.0 after the numbering has jumped, such
-// as from 3 to 220,000,000. Those releases stop at the first missing number, unless revision 1 has
-// no `content`. This function therefore removes that field from revision 1.
+// Signals to releases before 0.7.0 that the numbering has a gap, such as from 3 to 220,000,000.
+// Those releases search for the newest revision from 1 and stop at the first missing number, so
+// they would find 3. They scan all numbers only if revision 1 has no `content`. This function
+// therefore removes that field from revision 1, once that revision is committed and no longer open.
 void show_gap(const ExportPlan& plan, const std::string& key) {
   const auto first = plan.effect(revision_key(key, 1));
   if (first && !first->content.empty() && !is_open(first->state) &&
@@ -168,7 +184,9 @@ bool may_have_lost_revisions(const ExportPlan& plan, std::uint64_t newest) {
          author_of(plan.view, plan.version) == Author::client;
 }
 
-// Whether a lost operation with this key may have had other content.
+// Returns whether a lost operation with this key may have had other content. That is ruled out only
+// if the change repeats a lost one, and an earlier restore cannot have caused its number to be
+// reused.
 bool may_differ_from_lost(const ExportPlan& plan, std::string key) {
   if (novelty_of(plan.view, plan.version) != Novelty::repeated) return true;
   EffectRow planned;
@@ -206,7 +224,8 @@ bool is_ahead_of_loss(const ExportPlan& plan, const EffectRow& row) {
          is_written_since_loss(plan, hub::effects, effect_key(plan.adapter, row.key));
 }
 
-// Starts another series of revision numbers, and returns its first number.
+// Starts another series, and returns its first number. If the object may have lost revisions, the
+// number jumps to the seconds since 2020. It is always higher than `newest`.
 std::uint64_t begin_series(const ExportPlan& plan, const std::string& key, std::uint64_t newest) {
   std::uint64_t start = newest + 1;
   if (may_have_lost_revisions(plan, newest) && plan.now > revision_epoch) {
@@ -277,19 +296,25 @@ std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::str
   return plan.effect(revision_key(key, newest_revision(plan, key, start)));
 }
 
-// Chooses the number for the next revision of an exported object. The steps are:
+// Chooses the number for the next revision of an exported object. Without a loss, only steps 1 and
+// 4 matter, and the result is the newest number plus 1.
 //
-//   1. Find the newest revision `number`, and stop if it already has this content.
-//   2. Take the next number, or continue after an undone revision with other content.
-//   3. If lost revisions may have used that number, jump ahead or require a lookup.
-//   4. Map the record again with the chosen number.
+//   1. Find the newest known revision, `number`. Stop if there is nothing to send.
+//   2. If an undone revision with other content is in the way, continue after its number.
+//   3. If a lost revision may have used the number `next`, guard against that collision.
+//   4. Map the record again with `next`.
 //
-// An undone revision was sent, but a restore has removed it from the hub. The number jumps if
-// `is_blind` is set, which means that the external system silently drops a known key. For example,
-// a restored hub knows revisions 1 and 2, and the archived log shows a revision 3 with other
-// content. The change then becomes revision 4, or gets a much higher number if `is_blind` is set.
+// `is_blind` means that the external system silently drops a known key, so that a collision would
+// go unnoticed. For example, a restored hub knows revisions 1 and 2, and the record gets a fresh
+// change:
+//
+//   archived log shows          not blind               blind
+//   nothing                     3, after a lookup       jumps to the seconds since 2020
+//   3, with other content       4, after a lookup       jumps to the seconds since 2020
 bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row) {
   row.content = content_of(effect.type, effect.document);
+  // Step 1. `start` is the first number of the current series. `number` is 0 if the object has no
+  // known revision.
   const std::string series_key = revision_series_key(plan, effect.key);
   const auto series = plan.row(hub::states, series_key);
   const std::uint64_t start = series ? json::number_at(*series, "start") : 1;
@@ -300,6 +325,7 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
   if (number == 0 && !may_be_first(plan, effect) &&
       !(has_lost_operations(plan.view, plan.adapter) && may_have_lost_revisions(plan, number)))
     return false;
+  // An earlier call has begun a later series, but may have been unable to mark the gap then.
   if (start > 1 && number >= start) show_gap(plan, effect.key);
   const auto newest = plan.effect(revision_key(effect.key, number));
   if (number != 0 && newest && !MUTANT(revision_made_again) &&
@@ -307,14 +333,16 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
     note_unsent_change(plan, effect.key, *newest);
     return false;
   }
-  // `start` is the first number of the current run of revision numbers. It exceeds `number` if the
-  // row that stores it was committed without the run's first operation.
+  // `start` exceeds `number` if the series' row was committed without its first operation.
   std::uint64_t next = std::max(number + 1, start);
+  // `is_adopted` means that the numbering continues from an undone revision (adopt_revision()).
   bool is_adopted = series && json::flag_at(*series, "adopted");
-  // The external system has a revision with different content that a restore has removed from the
-  // hub (an undone revision). The numbering continues after that revision if `next` would reuse its
-  // number. If `next` is lower, the same happens only for a new change, and not for one that
-  // repeats a lost change.
+  // Step 2. The external system has the undone revision `last`, with other content. The numbering
+  // continues after it in two cases:
+  //
+  //   - `next` equals `last`, so the number would be reused.
+  //   - `next` is lower, and the change is not a repeat of a lost one (`is_new`). A repeat keeps
+  //     its lower number. Once has_compared_undone() is true, every change counts as new.
   if (auto undone = undone_operation(plan, effect.key);
       undone && !undone->content.empty() && undone->content != row.content) {
     const std::uint64_t last = revision_number(*undone);
@@ -326,25 +354,28 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
       is_adopted = true;
     }
   }
+  // Step 3. A lost revision may have used `next` for other content.
   if (has_lost_operations(plan.view, plan.adapter) &&
       may_differ_from_lost(plan, revision_key(effect.key, next))) {
-    // If the external system silently drops a known key (`is_blind`), the number jumps ahead. It
-    // does so once after each restore or take-over, and again after continuing from an undone
-    // revision.
+    // A blind adapter avoids the collision by beginning another series. It does so once after each
+    // loss, and again after continuing from an undone revision.
     if (is_blind && (is_adopted || !is_written_since_loss(plan, hub::states, series_key)))
       next = begin_series(plan, effect.key, is_adopted ? next - 1 : number);
-    // The delivery workers look up each revision until one has actually been sent after the restore
-    // or take-over.
+    // Any other adapter detects the collision during delivery. The state `unknown` makes the
+    // delivery worker look the key up in the external system before it sends the revision. No
+    // lookup is needed if the newest revision was really sent after the loss.
     const bool is_ahead = newest && is_ahead_of_loss(plan, *newest);
     if (!is_blind && !is_ahead && may_have_lost_revisions(plan, number))
       row.state = EffectState::unknown;
   } else if (is_blind) {
+    // No collision is expected, so the revision keeps its usual number.
     note_lost_jump(plan, effect.key);
   }
   // A revision is being sent, so an empty text withdraws the notice about an unsent change.
   if (number != 0 &&
       (has_lost_operations(plan.view, plan.adapter) || verification_of(plan.view, plan.adapter)))
     plan.note({unsent_change_notice, effect.key, ""});
+  // Step 4.
   effect = numbered(plan, next, std::move(effect));
   return true;
 }

@@ -5,10 +5,18 @@
 //
 // Below, `undone` is the listed operation, and `own` is the restored cluster's newest operation
 // under the same key. A revision is an operation that amends an object. Its key ends in
-// "/<number>", and only revisions have a hash in `content`. The state `refused` means that an
-// operator discarded the operation. `ExportPlan` holds the record version that is being exported,
-// and collects the writes. author_of() tells who wrote that version, such as an API client or the
-// hub's own calculation (`derivation`).
+// "/<number>", and only revisions have a hash in `content`. Further terms are:
+//
+//   disputed        The backup was restored before, and the two clusters' logs end with different
+//                   content for an object. The external system may have either content.
+//   other_content   A marker in place of the hash. It matches no content, and means that the
+//                   external system has something else under that key.
+//   shrunk          A row whose document was replaced by a digest to save space (is_shrunk()).
+//   refused         The state of an operation that an operator discarded.
+//
+// `ExportPlan` holds the record version that is being exported, and collects the writes.
+// author_of() tells who wrote that version, such as an API client or the hub's own calculation
+// (`derivation`).
 #include "runtime/integration/hub/outbound/undone.hpp"
 
 #include "runtime/base/json_members.hpp"
@@ -87,13 +95,15 @@ bool is_calculated_change(const ExportPlan& plan) {
          !(writer && writer->is_caller());
 }
 
-// Returns whether a revision may be sent although its content differs from the undone one. In two
-// cases, it creates a dead letter instead and returns false:
+// Decides about a revision whose content differs from the undone one. Returns true to send it, and
+// false to hold it back for an operator. An actor's or a calculated change is held back while a
+// dead letter is already parked. The function also creates a dead letter and returns false in two
+// cases:
 //
-// - An actor has created the object, and may have given it the number of a lost document
-//   (`reuses_number`).
-// - The hub has calculated that a lot is released, but the undone revision may have been a quality
-//   hold (`may_lift_hold`).
+//   - An actor has created the object, and may have given it the number of a lost document
+//     (`reuses_number`).
+//   - The hub has calculated that a lot is released, but the undone revision may have been a
+//     quality hold (`may_lift_hold`).
 bool may_replace_undone(const ExportPlan& plan, const MappedEffect& effect, EffectRow undone) {
   const Author author = author_of(plan.view, plan.version);
   const auto writer = record::decode_author(plan.version.record.author.view());
@@ -120,8 +130,9 @@ bool may_replace_undone(const ExportPlan& plan, const MappedEffect& effect, Effe
   return false;
 }
 
-// Reports one listed operation if necessary. Returns false if its row is no longer needed, because
-// the hub has created the operation again.
+// Reports one listed operation if necessary. The result does not tell whether a report was made.
+// True keeps the listed row. False lets the caller delete the row, because the hub has created the
+// operation again.
 bool report_undone(const ExportPlan& plan, const AdapterDefinition& definition,
                    const json::Value& row) {
   EffectRow undone = effect_row(row).value_or(EffectRow{});
@@ -167,6 +178,8 @@ void list_undone(const record::StateReader& restored, const std::string& row_key
   if (const std::string mark = discarded_prefix + row_key;
       text_of(value, "state") == to_string(EffectState::refused) && value.find("digest") == nullptr)
     list[mark] = put_action(hub::states, mark, json::Value::object());
+  // Only an acknowledged operation is listed. A shrunk row merely rewrites an old operation, and a
+  // row with `other_content` does not describe the content that the external system has.
   const auto sent = effect_row(value);
   if (!sent || is_shrunk(value) || sent->state != EffectState::acknowledged ||
       sent->content == other_content)
@@ -274,6 +287,8 @@ bool repeats_undone(const record::StateReader& view, const EffectRow& row) {
   return undone && has_document(*undone, row.document);
 }
 
+// Returns true if the exporter may create the operation, and false if may_replace_undone() holds it
+// back. A created operation normally resolves the open dead letter about its key.
 bool settle_undone(const ExportPlan& plan, const MappedEffect& effect) {
   const auto undone = undone_operation(plan, effect.key);
   if (!undone) return true;
