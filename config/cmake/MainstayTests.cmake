@@ -76,6 +76,13 @@ function(mainstay_add_test_executable NAME)
   endif()
 endfunction()
 
+# The linker keeps the first copy of a template. This function puts two optimized layers before the program's own objects, so that all of
+# its code calls their copies of std::string and the containers.
+function(mainstay_prefer_optimized_templates PROGRAM)
+  target_link_options(${PROGRAM} PRIVATE $<TARGET_OBJECTS:mainstay_base> $<TARGET_OBJECTS:mainstay_record>)
+  target_link_libraries(${PROGRAM} PRIVATE mainstay_record)
+endfunction()
+
 function(mainstay_test_program PROGRAM)
   cmake_parse_arguments(ARG "ACTORS" "" "FOLDERS" ${ARGN})
   if(ARG_ACTORS)
@@ -83,9 +90,8 @@ function(mainstay_test_program PROGRAM)
   else()
     mainstay_add_test_executable(${PROGRAM} runtime_test)
   endif()
-  # The linker keeps the first copy of a template. The optimized copies in these two layers make the unoptimized code faster.
-  target_link_options(${PROGRAM} PRIVATE $<TARGET_OBJECTS:mainstay_base> $<TARGET_OBJECTS:mainstay_record>)
-  target_link_libraries(${PROGRAM} PRIVATE mainstay_test_main mainstay_record)
+  target_link_libraries(${PROGRAM} PRIVATE mainstay_test_main)
+  mainstay_prefer_optimized_templates(${PROGRAM})
   foreach(folder IN LISTS ARG_FOLDERS)
     set_property(GLOBAL PROPERTY mainstay_program_for_${CMAKE_SOURCE_DIR}/tests/${folder} ${PROGRAM})
   endforeach()

@@ -14,6 +14,7 @@ mainstay_test(region_sim_test
   OPTIMIZED
   SOURCES region_sim_test.cpp
   DEPENDS mainstay_region_sim)
+mainstay_prefer_optimized_templates(region_sim_test)
 
 # The mutation gate (`./check --mutants`). It shares the hub's layers with the hub's gate.
 mainstay_mutation_gate(mainstay-region-mutants
