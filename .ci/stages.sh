@@ -122,7 +122,10 @@ stage_tests() {
   step "smoke tests" run_group smoke
 }
 
-stage_system() { step "system tests" run_group system; }
+stage_system() {
+  step "packages of the stage" ensure_packages system
+  step "system tests" run_group system
+}
 
 stage_timed() {
   step "timed tests" run_group timed
@@ -169,7 +172,7 @@ stage_tsan() {
 
 stage_coverage() {
   step "release 0.7.0, on which the oracle must fail" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
-  step "packages of --all" ensure_packages all
+  step "packages of --all" ensure_packages all system
   step "external systems" ensure_counterparts
   step "clang with coverage: build" coverage_build
   step "clang with coverage: tests with real processes" coverage_tests
@@ -182,7 +185,7 @@ stage_coverage() {
 }
 
 stage_packages() {
-  step "packages of --all" ensure_packages all image
+  step "packages of --all" ensure_packages all image system
   step "the test release" next_daemon
   step "Debian packages" debian_packages
   step "containers" containers
