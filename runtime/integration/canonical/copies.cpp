@@ -10,6 +10,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lookup.hpp"
+#include "runtime/integration/canonical/related_order.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -161,6 +162,30 @@ CopyDifferences copy_differences(const Fact& original, const Fact& copy, bool ar
   return differences;
 }
 
+// Returns whether, for each item and lot, the original's amounts and the copy's negated amounts sum
+// to zero.
+bool has_same_amounts(const Fact& original, const Fact& copy, bool are_orders, ItemUnits& units) {
+  return std::ranges::all_of(copy_differences(original, copy, are_orders), [&](const auto& one) {
+    const auto& [item_and_lot, amounts] = one;
+    const auto rest = units.total(item_and_lot.first, amounts, amounts.back().unit);
+    return rest && rest->is_zero();
+  });
+}
+
+Fact without_additions(const record::StateReader& view, const Fact& shipment) {
+  std::map<std::string, RelatedOrder> orders;
+  json::Array goods;
+  for (const Value& line : json::items_at(shipment.value, "lines")) {
+    const std::string number = order_of_line(shipment.value, line);
+    const RelatedOrder& order =
+        orders.try_emplace(number, view, "shipments", shipment, number, "").first->second;
+    if (!order.is_extra(shipment.value, line)) goods.push_back(line);
+  }
+  Fact reduced = shipment;
+  reduced.value.set("lines", Value::array(std::move(goods)));
+  return reduced;
+}
+
 }  // namespace
 
 std::optional<Fact> original_of(const record::StateReader& view, std::string_view collection,
@@ -213,12 +238,10 @@ bool copy_agrees(std::string_view collection, const Fact& original, const Fact& 
   // The copy is an active order or a shipment whose goods have left. It agrees only if the same is
   // true of the original.
   if (are_orders ? original_status == "cancelled" : !has_left(original.value)) return false;
-  // For each item and lot, the original's amounts and the copy's negated amounts must sum to zero.
-  // `one.first.first` is the item, and `one.second` holds the amounts.
-  return std::ranges::all_of(copy_differences(original, copy, are_orders), [&](const auto& one) {
-    const auto rest = units.total(one.first.first, one.second, one.second.back().unit);
-    return rest && rest->is_zero();
-  });
+  if (has_same_amounts(original, copy, are_orders, units)) return true;
+  // An export may leave out additions, such as pallets, so the ERP's copy need not have them.
+  return !are_orders &&
+         has_same_amounts(without_additions(units.view(), original), copy, are_orders, units);
 }
 
 }  // namespace mainstay::integration

@@ -28,37 +28,6 @@ using json::Value;
 
 namespace {
 
-const json::Array& list_in(const Value& object, std::string_view name) {
-  static const json::Array none;
-  const Value* found = object.is(Type::object) ? object.find(name) : nullptr;
-  return found != nullptr && found->is(Type::array) ? found->items() : none;
-}
-
-// Finds `meant` in `names`. Leading zeros are ignored, as systems may write 10 or 000010.
-const std::string* same_name(const std::vector<std::string>& names, const std::string& meant) {
-  const auto exact = std::find(names.begin(), names.end(), meant);
-  if (exact != names.end()) return &*exact;
-  const auto number_of = [](const std::string& name) -> std::string_view {
-    const bool is_number = !name.empty() && name.find_first_not_of("0123456789") == name.npos;
-    if (!is_number) return {};
-    return std::string_view{name}.substr(std::min(name.find_first_not_of('0'), name.size() - 1));
-  };
-  const std::string_view number = number_of(meant);
-  const std::string* found = nullptr;
-  for (const std::string& name : names) {
-    if (number.empty() || number_of(name) != number) continue;
-    if (found != nullptr) return nullptr;  // The match is ambiguous.
-    found = &name;
-  }
-  return found;
-}
-
-std::vector<std::string> names_in(const json::Array& list, const char* member) {
-  std::vector<std::string> names;
-  for (const Value& one : list) names.push_back(text_of(one, member));
-  return names;
-}
-
 // Returns 0 if the field is missing or empty.
 Result<Decimal> quantity_of(const Value& fact, const char* name) {
   const std::string text = text_of(fact, name);
@@ -70,8 +39,7 @@ Result<Decimal> quantity_of(const Value& fact, const char* name) {
 // The quantities that were shipped for one order line.
 struct Shipped {
   DatedAmounts amounts;
-  std::string wrong;    // An error message if a shipped amount is invalid, and otherwise "".
-  std::string unnamed;  // The last shipment that did not state `order_line`.
+  std::string wrong;  // An error message if a shipped amount is invalid, and otherwise "".
 };
 
 Result<LineState> state_of(const Value& line, bool is_cancelled, const Shipped& shipped,
@@ -95,6 +63,7 @@ Result<void> add_shipped(const Value& ordered, const Value& line, WallTime at, I
 
 // Returns true if the shipment `later` repeats an earlier shipment of another system, with the same
 // number and quantities. A clerk has then entered it twice. A partial match only adds a warning.
+// Shipments that both state an order key are copies only if they say so (copies.hpp).
 bool is_entered_again(const Value& order, const Fact& later, const Facts& shipments,
                       ItemUnits& units, Uncounted& uncounted) {
   const std::string system = system_prefix(later.key);
@@ -104,6 +73,7 @@ bool is_entered_again(const Value& order, const Fact& later, const Facts& shipme
     if (first.key.starts_with(system) || !has_left(first.value) ||
         std::tie(later.created, later.key) < std::tie(first.created, first.key))
       continue;
+    if (!order_keys_of(first.value).empty() && !order_keys_of(later.value).empty()) continue;
     const bool has_number = text_of(first.value, "shipment") == text_of(later.value, "shipment");
     const bool agrees = (has_number || is_of_erp) && copy_agrees("shipments", first, later, units);
     if (has_number && agrees) return true;
@@ -124,51 +94,23 @@ std::map<std::size_t, Shipped> shipped_of(const Value& order, const Facts& shipm
     if (!has_left(shipment.value)) continue;
     if (!has_one_system && is_entered_again(order, shipment, shipments, units, uncounted)) continue;
     const LineMatcher matcher{order, shipment.value, units};
-    for (const Value& line : list_in(shipment.value, "lines")) {
+    for (const Value& line : items_at(shipment.value, "lines")) {
       if (order_of_line(shipment.value, line) != text_of(order, "order")) continue;
       const auto index = matcher.match_line(line);
       if (!index) {
-        if (const auto quantity = quantity_of(line, "shipped"); !quantity || !quantity->is_zero())
+        const auto quantity = quantity_of(line, "shipped");
+        if ((!quantity || !quantity->is_zero()) &&
+            !is_extra_line(order, shipment.value, line, units))
           uncounted.push_back(shipment.key + " " + index.error().message);
         continue;
       }
       Shipped& of_line = shipped[*index];
-      if (text_of(line, "order_line").empty()) of_line.unnamed = shipment.key;
       const auto added =
-          add_shipped(list_in(order, "lines")[*index], line, shipment.at, units, of_line);
+          add_shipped(items_at(order, "lines")[*index], line, shipment.at, units, of_line);
       if (!added) of_line.wrong = shipment.key + ": " + added.error().message;
     }
   }
   return shipped;
-}
-
-// Detects a line that is overdelivered by more than 10% while another line of its item is open. The
-// match may be wrong, because a warehouse may number the lines of each shipment from 1.
-bool may_have_goods_of_other_line(const Value& line, const json::Array& lines) {
-  const auto amount = [](const Value& of, const char* name) {
-    return quantity_of(of, name).value_or(Decimal{});
-  };
-  const Decimal shipped = amount(line, "shipped");
-  return !text_of(line, "item").empty() &&
-         shipped > amount(line, "quantity").times({11, 1}).value_or(shipped) &&
-         std::ranges::any_of(lines, [&](const Value& other) {
-           return text_of(other, "item") == text_of(line, "item") &&
-                  !amount(other, "open").is_zero();
-         });
-}
-
-// Returns true if the line's shipped quantity would also fit an earlier open line of the same item.
-// A warehouse may number the lots of one order line as if they were separate lines.
-bool may_be_rest_of_earlier_line(std::size_t index, const json::Array& lines,
-                                 const std::map<std::size_t, Shipped>& shipped) {
-  const Decimal own = quantity_of(lines[index], "shipped").value_or(Decimal{});
-  return !own.is_zero() && std::any_of(shipped.begin(), shipped.find(index), [&](const auto& one) {
-    const Value& earlier = lines[one.first];
-    const Decimal open = quantity_of(earlier, "open").value_or(Decimal{});
-    return one.second.unnamed == shipped.at(index).unnamed &&
-           text_of(earlier, "item") == text_of(lines[index], "item") &&
-           own <= open.times({11, 1}).value_or(open);
-  });
 }
 
 // --- The output of a production order, from its reports ---
@@ -185,14 +127,14 @@ enum class ReportedStep : std::uint8_t {
 class ProductionSteps {
  public:
   explicit ProductionSteps(const Value& order)
-      : names_{names_in(list_in(order, "segments"), "segment")},
-        equipment_{names_in(list_in(order, "segments"), "equipment")} {}
+      : names_{texts_in_list(order, "segments", "segment")},
+        equipment_{texts_in_list(order, "segments", "equipment")} {}
 
   std::size_t size() const { return names_.size(); }
 
   ReportedStep of(const Value& report) const {
     const std::string segment = text_of(report, "segment"), machine = text_of(report, "machine");
-    if (const std::string* known = segment.empty() ? nullptr : same_name(names_, segment))
+    if (const std::string* known = segment.empty() ? nullptr : find_line_number(names_, segment))
       return known == &names_.back() ? ReportedStep::last : ReportedStep::earlier;
     const auto uses = machine.empty() ? 0 : std::ranges::count(equipment_, machine);
     if (uses == 0) return ReportedStep::unknown;
@@ -349,70 +291,10 @@ std::optional<ProductionTotals> made_of(const Value& order, const ReportGroups& 
 
 }  // namespace
 
-std::string order_of_line(const Value& document, const Value& line) {
-  // The schema of receipts has no `order` field in a line, so a receipt keeps it in `extension`.
-  const Value* extension =
-      text_of(document, "receipt").empty() ? nullptr : json::find(line, "/extension");
-  std::string own = text_of(line, "order");
-  if (own.empty() && extension != nullptr) own = text_of(*extension, "order");
-  return own.empty() ? text_of(document, "order") : own;
-}
-
-LineMatcher::LineMatcher(const Value& order, const Value& document, const ItemUnits& units)
-    : names_{names_in(list_in(order, "lines"), "line")},
-      items_{names_in(list_in(order, "lines"), "item")} {
-  shares_codes_ = std::ranges::any_of(list_in(document, "lines"), [&](const Value& line) {
-    const std::string item = text_of(line, "item");
-    return !item.empty() &&
-           (std::ranges::find(items_, item) != items_.end() || units.is_own_item(item, items_));
-  });
-}
-
-Result<std::size_t> LineMatcher::match_line(const Value& line) const {
-  const std::string stated = text_of(line, "order_line");
-  const std::string meant = stated.empty() ? text_of(line, "line") : stated;
-  const std::string item = shares_codes_ ? text_of(line, "item") : "";
-  if (const std::string* name = same_name(names_, meant)) {
-    const auto index = static_cast<std::size_t>(name - names_.data());
-    if (item.empty() || items_[index] == item || MUTANT(rule_line_matched_by_number)) return index;
-  }
-  const auto lines = item.empty() ? 0 : std::ranges::count(items_, item);
-  if (lines == 1) return static_cast<std::size_t>(std::ranges::find(items_, item) - items_.begin());
-  if (same_name(names_, meant) == nullptr)
-    return fail(Errc::not_found, "ships for line '" + meant + "', which the order does not have");
-  return fail(Errc::not_found, "has item '" + item +
-                                   (lines == 0 ? "', which the order does not have"
-                                               : "', but names none of the order's lines for it"));
-}
-
-bool keep_own_facts(const Fact& order, const Facts& rivals, Facts& facts) {
-  if (rivals.empty()) return true;
-  bool is_clear = true;
-  std::erase_if(facts, [&](const Fact& fact) {
-    std::vector<const Fact*> owners{&order};
-    for (const Fact& rival : rivals) owners.push_back(&rival);
-    // The customer fields in a shipment's header apply only to the order that the header names.
-    const bool is_named = text_of(fact.value, "order") == text_of(order.value, "order");
-    for (const char* field : {"customer", "customer_reference"}) {
-      const std::string stated = is_named ? text_of(fact.value, field) : "";
-      const auto differs = [&](const Fact* one) { return text_of(one->value, field) != stated; };
-      if (!stated.empty() && !std::ranges::all_of(owners, differs)) std::erase_if(owners, differs);
-    }
-    const auto is_later = [&fact](const Fact* one) { return one->created > fact.created; };
-    if (std::ranges::any_of(owners, [&](const Fact* one) {
-          return !is_later(one) && text_of(one->value, "status") == "closed";
-        }))
-      std::erase_if(owners, is_later);
-    is_clear = is_clear && (owners.size() == 1 || owners.front() != &order);
-    return owners.front() != &order;
-  });
-  return is_clear;
-}
-
 bool fill_lines(Value& order, const Facts& shipments, ItemUnits& units, Uncounted& uncounted) {
   auto shipped = shipped_of(order, shipments, units, uncounted);
   const bool cancelled = text_of(order, "status") == "cancelled";
-  json::Array lines = list_in(order, "lines");
+  json::Array lines = items_at(order, "lines");
   if (lines.empty() || (shipped.empty() && !cancelled)) return false;
   for (std::size_t index = 0; index < lines.size(); ++index) {
     Value& line = lines[index];
@@ -434,23 +316,12 @@ bool fill_lines(Value& order, const Facts& shipments, ItemUnits& units, Uncounte
     line.set("shipped", Value::string(state->shipped.to_string()));
     line.set("open", Value::string(state->open.to_string()));
   }
-  for (const auto& [index, of_line] : shipped) {
-    if (of_line.unnamed.empty()) continue;
-    if (may_have_goods_of_other_line(lines[index], lines))
-      uncounted.push_back(of_line.unnamed +
-                          " exceeds one line, although another line of its item is open. Set "
-                          "'order_line' in the order's shipments");
-    else if (may_be_rest_of_earlier_line(index, lines, shipped))
-      uncounted.push_back(of_line.unnamed +
-                          " counts for two lines of one item, but may all belong to the first. Set "
-                          "'order_line' in the order's shipments");
-  }
   order.set("lines", Value::array(std::move(lines)));
   return true;
 }
 
 void forget_lines(Value& order) {
-  json::Array lines = list_in(order, "lines");
+  json::Array lines = items_at(order, "lines");
   for (Value& line : lines)
     for (const char* name : {"status", "shipped", "open"})
       if (line.is(Type::object) && text_of(line, name) != "cancelled") line.erase(name);

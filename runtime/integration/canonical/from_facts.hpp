@@ -9,72 +9,22 @@
 // and does not block the other facts.
 #pragma once
 
-#include <cstddef>
 #include <string>
 #include <vector>
 
 #include "runtime/base/json.hpp"
 #include "runtime/integration/canonical/item_units.hpp"
+#include "runtime/integration/canonical/line_matching.hpp"
+#include "runtime/integration/canonical/order_references.hpp"
 
 namespace mainstay::integration {
 
-struct Fact {
-  std::string key;
-  json::Value value;
-  // The time at which the unit conversion factors are looked up. The default selects the current
-  // factors.
-  WallTime at = WallTime::max();
-  // The revision at which the record was created, which gives the order of arrival.
-  record::Revision created = UINT64_MAX;
-};
-using Facts = std::vector<Fact>;
 // Messages for users about facts that could not be counted, or that may be counted wrongly.
 using Uncounted = std::vector<std::string>;
 
-// Returns the number of the order to which a line of a shipment or receipt belongs.
-std::string order_of_line(const json::Value& document, const json::Value& line);
-
-// Finds the order lines that the lines of one shipment or receipt fulfill.
-class LineMatcher {
- public:
-  // `units` must be the unit conversions of the order.
-  LineMatcher(const json::Value& order, const json::Value& document, const ItemUnits& units);
-
-  // Returns the index of the order line that `line` fulfills. The rules are, in this order:
-  //
-  //   1. The order line whose number `line` states, if it has the same item. The number is in
-  //      `order_line`, or else in `line`.
-  //   2. The only order line with that item.
-  //
-  // If neither the order nor its system knows any of the document's item codes, the number alone
-  // decides. Fails with `not_found`. The message continues a sentence that begins with the
-  // document's name.
-  Result<std::size_t> match_line(const json::Value& line) const;
-
- private:
-  std::vector<std::string> names_, items_;  // The line numbers and the items of the order's lines.
-  // Whether the document uses the same item codes as the order, so that items can be compared.
-  bool shares_codes_ = false;
-};
-
-// Removes the facts, such as shipments, that belong to one of the `rivals`, which are other orders
-// with the same number. For each fact, the possible owners are narrowed down in two steps:
-//
-//   1. If the fact's customer or customer reference matches some of the orders, only they remain.
-//   2. If one of them existed when the fact arrived and is closed, the orders that were created
-//      after the fact are excluded.
-//
-// A fact is kept if `order` is still a possible owner. Returns false if a kept fact could also
-// belong to a rival.
-bool keep_own_facts(const Fact& order, const Facts& rivals, Facts& facts);
-
 // Sets `shipped`, `open` and `status` of each order line. It sums up the lines of the shipments
 // that have left, converted to the unit of the order line. A shipment that was entered in two
-// systems counts once.
-//
-// If a shipment does not state `order_line`, its match is a guess. It is counted, but `uncounted`
-// gets a warning if the quantities suggest another line of the same item. These tests allow an
-// overdelivery of 10%, which is the factor Decimal{11, 1} = 1.1.
+// systems counts once, and an addition such as a pallet counts for no line.
 bool fill_lines(json::Value& order, const Facts& shipments, ItemUnits& units, Uncounted& uncounted);
 void forget_lines(json::Value& order);
 

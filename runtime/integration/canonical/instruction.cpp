@@ -146,8 +146,7 @@ class InstructionBuilder {
                                                               : build_other();
     if (!is_wanted) return {};
     const Due due = due_of(collection_, moved_ != nullptr ? whole_.value : record_.value);
-    return {due, std::move(whole_.value), std::move(whole_.unknown), std::move(defect_),
-            std::move(guessed_line_)};
+    return {due, std::move(whole_.value), std::move(whole_.unknown), std::move(defect_)};
   }
 
  private:
@@ -422,8 +421,7 @@ class InstructionBuilder {
       const auto ordered = share.related.line_for(stated);
       const std::string item = text_of(ordered ? **ordered : stated, "item");
       // An addition is shipped on top of the ordered goods, such as a pallet. It joins no total.
-      const bool is_addition =
-          !ordered && collection_ == "shipments" && share.related.is_extra(record_.value, stated);
+      const bool is_addition = !ordered && share.related.is_extra(record_.value, stated);
       line.set("quantity", quantity->to_string());
       use_known_unit(line.value, item);
       if (ordered)
@@ -431,15 +429,14 @@ class InstructionBuilder {
       else
         mark_unmatched_line(line, share, ordered.error().message, is_addition);
       add_base(line, item, amounts);
-      if (ordered && !quantity->is_zero() && share.related.is_guess(stated))
-        guessed_line_ = text_of(stated, "line");
       if (!quantity->is_zero() && !is_addition)
         add_to_total(share, stated, ordered, amounts.front());
     }
     const Fact* order = share.related.order();
     // `extra_lines` gets the lines whose item the order lacks, and `ordered_lines` gets the others.
-    const bool is_extra = order != nullptr && line.value.find("order_line") == nullptr &&
-                          !has_item_of(*order, stated);
+    const bool is_extra =
+        is_marked_extra(stated) || (order != nullptr && line.value.find("order_line") == nullptr &&
+                                    !has_item_of(*order, stated));
     if (is_extra && share.lists.value.find("extra_lines") == nullptr)
       share.lists.value.set("extra_lines", Value::array());
     share.lists.append(is_extra ? "extra_lines" : "ordered_lines", line);
@@ -482,7 +479,8 @@ class InstructionBuilder {
         add_moved_line(share, line);
     }
     std::erase_if(shares, [](const auto& one) { return !one.second.is_wanted; });
-    if (shares.empty()) return false;
+    if (shares.empty() || (!lines.empty() && std::ranges::all_of(lines, is_marked_extra)))
+      return false;
     set_order_header(whole_, shares.begin()->second);
     // An order without a shipped or received quantity is left out. If no order has one, all are
     // kept, and `defect_` is set so that the instruction cannot be sent.
@@ -552,8 +550,7 @@ class InstructionBuilder {
   const char* const moved_;
   ItemUnits units_;
   Assembly whole_;
-  // See Instruction::defect and Instruction::guessed_line.
-  std::string defect_, guessed_line_;
+  std::string defect_;  // See Instruction::defect.
 };
 
 }  // namespace
@@ -591,8 +588,11 @@ Due due_of(std::string_view collection, const Value& value) {
 
 Instruction instruction_for(const record::StateReader& view, std::string_view collection,
                             const Fact& record, const InstructionReceiver& receiver) {
-  if (record.value.is(Type::object))
-    return InstructionBuilder{view, collection, record, receiver}.build();
+  if (record.value.is(Type::object)) {
+    Fact numbered = record;
+    if (moved_field(collection) != nullptr) add_order_numbers(view, numbered.value);
+    return InstructionBuilder{view, collection, numbered, receiver}.build();
+  }
   if (!receiver.wants(record.value, {})) return {};
   return {Due::start, Value::object({{"value", record.value}}), {}, {}};
 }

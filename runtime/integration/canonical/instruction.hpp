@@ -61,8 +61,7 @@ struct Instruction {
   // The instruction without its `action` field. Null if the record is not for this receiver.
   json::Value document;
   std::vector<UnknownField> unknown;
-  std::string defect;             // Why no mapping can send the instruction, or "".
-  std::string guessed_line = {};  // A line whose assignment to an order line is uncertain, or "".
+  std::string defect;  // Why no mapping can send the instruction, or "".
 };
 
 struct InstructionReceiver {

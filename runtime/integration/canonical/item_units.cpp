@@ -71,6 +71,24 @@ bool covers_factors(const std::vector<OwnUnit>& all, const std::vector<OwnUnit>&
   });
 }
 
+// Adds the value of each string field `item` in the JSON text. Searching the text is much faster
+// than parsing each order.
+void add_item_codes(std::string_view stored, std::set<std::string, std::less<>>& codes) {
+  constexpr std::string_view field = "\"item\"";
+  for (std::size_t at = stored.find(field); at != stored.npos; at = stored.find(field, at)) {
+    at += field.size();
+    const std::size_t begin = stored.find_first_not_of(" \t\r\n:", at);
+    if (begin == stored.npos || stored[begin] != '"') continue;
+    for (at = begin + 1; at < stored.size() && stored[at] != '"';) at += stored[at] == '\\' ? 2 : 1;
+    const std::string_view code = stored.substr(begin + 1, at - begin - 1);
+    if (code.find('\\') == code.npos) {
+      if (!codes.contains(code)) codes.emplace(code);
+    } else if (const auto unescaped = json::parse(stored.substr(begin, code.size() + 2))) {
+      codes.insert(unescaped->text());
+    }
+  }
+}
+
 }  // namespace
 
 Result<void> add_amount(DatedAmounts& amounts, DatedAmount more) {
@@ -97,10 +115,11 @@ WallTime fact_time(const json::Value& fact, const record::Record& stored) {
 }
 
 ItemUnits::ItemUnits(const record::StateReader& view, std::string_view key, bool uses_factors)
-    : view_{&view}, system_{system_prefix(key)}, uses_factors_{uses_factors} {}
+    : view_{&view}, key_{key}, system_{system_prefix(key)}, uses_factors_{uses_factors} {}
 
 void ItemUnits::use_view(const record::StateReader& view, std::string_view key) {
   view_ = &view;
+  key_ = key;
   system_ = system_prefix(key);
 }
 
@@ -116,6 +135,17 @@ bool ItemUnits::is_own_item(const std::string& item,
              return exists_in(system, one);
            });
   });
+}
+
+bool ItemUnits::is_ordered_item(const std::string& orders, const std::string& item) const {
+  const bool is_read = ordered_items_.contains(orders);
+  auto& codes = ordered_items_[orders];
+  if (!is_read)
+    view_->scan_records(orders, "", "", [&codes](std::string_view, const record::Record& order) {
+      if (!order.tombstone) add_item_codes(order.value.view(), codes);
+      return true;
+    });
+  return codes.contains(item);
 }
 
 const ItemFactors& ItemUnits::factors_of(const std::string& item) {

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -50,11 +51,16 @@ class ItemUnits {
 
   // Switches to another view or record, and keeps the cached items.
   void use_view(const record::StateReader& view, std::string_view key = {});
+  const record::StateReader& view() const { return *view_; }
+  const std::string& key() const { return key_; }
 
   // Returns whether `item` has a record in the system of `key`, or is an imported item without a
   // system. An item of another system also counts if that system has one of the item codes in
   // `ordered`.
   bool is_own_item(const std::string& item, const std::vector<std::string>& ordered) const;
+  // Returns whether any record of `orders`, which names a collection, has the item. The first call
+  // reads the whole collection.
+  bool is_ordered_item(const std::string& orders, const std::string& item) const;
   // The unit in which the item is counted, or "" if that is unknown.
   const std::string& base_unit(const std::string& item);
   // Returns whether any factor of the item has been replaced. A balance then cannot be converted
@@ -78,12 +84,15 @@ class ItemUnits {
   const ItemFactors& factors_of(const std::string& item);
 
   const record::StateReader* view_;
+  std::string key_;
   std::string system_;  // The key prefix, such as "erp/". It is empty if the key names no system.
   bool uses_factors_;
   // The key prefixes of all systems that have items, read on first use.
   std::optional<std::vector<std::string>> systems_;
   // The cache. Its key is `system_`, a zero byte and the item code.
   std::unordered_map<std::string, ItemFactors> items_;
+  // The item codes that occur in each collection of orders, read on first use.
+  mutable std::map<std::string, std::set<std::string, std::less<>>> ordered_items_;
 };
 
 }  // namespace mainstay::integration

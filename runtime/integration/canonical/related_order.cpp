@@ -25,6 +25,7 @@
 
 #include "runtime/base/assert.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/lookup.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -46,6 +47,15 @@ Facts records_of_order(const record::StateReader& view, std::string_view collect
             return true;
           });
   return found;
+}
+
+// Returns the order key that the document states for its order `number`, or "".
+std::string key_for_number(const Value& document, const std::string& number) {
+  for (const Value& line : items_at(document, "lines"))
+    if (std::string key = order_key_of(document, line);
+        !key.empty() && order_of_line(document, line) == number)
+      return key;
+  return text_of(document, "order") == number ? order_key_of(document) : "";
 }
 
 // Keeps only the candidates that satisfy `fits`. If none does, all are kept.
@@ -89,23 +99,45 @@ bool has_same_quantity(const Value& first, const Value& second) {
 struct LineInCopy {
   // Null if no matching line was found.
   const Value* line = nullptr;
-  bool is_guess = false;
   // False if the copy has no line that could match. True if it has, even if none was chosen.
   bool has_candidates = true;
 };
 
+// Follows `extension.copy_of_line` from `line` to `other`, or from `other` back to `line`. Returns
+// nothing if neither states it.
+std::optional<LineInCopy> stated_line_in_copy(const Value& line, const Value& other) {
+  const auto original_line = [](const Value& one) {
+    const Value* extension = one.find("extension");
+    const Value* number = extension == nullptr ? nullptr : extension->find("copy_of_line");
+    const bool is_stated =
+        number != nullptr && (number->is(json::Type::string) || number->is(json::Type::number));
+    return is_stated ? number->text() : "";
+  };
+  const std::string stated = original_line(line);
+  bool is_declared = !stated.empty();
+  for (const Value& one : items_at(other, "lines")) {
+    const std::string back = original_line(one);
+    is_declared = is_declared || !back.empty();
+    if (stated.empty() ? !back.empty() && is_same_line_number(back, text_of(line, "line"))
+                       : is_same_line_number(stated, text_of(one, "line")))
+      return LineInCopy{&one};
+  }
+  return is_declared ? std::optional{LineInCopy{}} : std::nullopt;
+}
+
 // Finds the line of `copy` that corresponds to `line` of `order`. Two records of the same order may
 // differ in line numbers, line order and item codes. The steps are:
 //
-//   1. Select the lines with the same item. If `copy` has exactly one, that is the result. If it
+//   1. If one record is a copy whose lines state `extension.copy_of_line`, that number decides.
+//   2. Select the lines with the same item. If `copy` has exactly one, that is the result. If it
 //      has none, select the lines whose items occur in only one of the two records.
-//   2. Narrow the selection by quantity, and then by requested date.
-//   3. Pair the remaining lines of both records by position.
+//   3. Narrow the selection by quantity, and then by requested date.
+//   4. Pair the remaining lines of both records by position.
 //
 // For example, if `order` has 5 and 8 bolts and `copy` has 8 and 5, the quantity decides. If both
-// have 5 and 5, only the position decides. A match without the item, or by position, is marked as a
-// guess.
+// have 5 and 5, only the position decides.
 LineInCopy line_in_copy(const Value& order, const Value& line, const Value& copy) {
+  if (const auto stated = stated_line_in_copy(line, copy)) return *stated;
   const std::string item = text_of(line, "item");
   // `from` holds the lines of `order` that cannot yet be told apart from `line`, and `to` holds the
   // candidates in `copy`. Both lists are narrowed, and are then paired by position.
@@ -118,7 +150,7 @@ LineInCopy line_in_copy(const Value& order, const Value& line, const Value& copy
     from = lines_unknown_to(copy, order);
     to = lines_unknown_to(order, copy);
   }
-  if (to.empty()) return {nullptr, false, false};
+  if (to.empty()) return {nullptr, false};
   const bool shares_no_code = !has_item && from.size() == items_at(order, "lines").size();
   // Keeps only the lines that satisfy `agrees`, but only if both lists have equally many such
   // lines. Returns whether the filter was applied.
@@ -135,8 +167,7 @@ LineInCopy line_in_copy(const Value& order, const Value& line, const Value& copy
   // have no item code in common.
   if (from.size() != to.size() || !(has_item || has_quantity || shares_no_code)) return {};
   // If `line` is the n-th entry of `from`, the result is the n-th entry of `to`.
-  return {*(to.begin() + (std::ranges::find(from, &line) - from.begin())),
-          to.size() > 1 || !has_item};
+  return {*(to.begin() + (std::ranges::find(from, &line) - from.begin()))};
 }
 
 std::string unpadded_line(std::string_view number) {
@@ -170,9 +201,15 @@ RelatedOrder::RelatedOrder(const record::StateReader& view, std::string_view col
   }
   // Find `named_` first, and then the receiver's record of the same order.
   const bool is_purchase = collection == "receipts";
-  choose(view, records_of_order(view, is_purchase ? "purchase_orders" : "orders", number));
+  const char* orders = is_purchase ? "purchase_orders" : "orders";
+  const std::string key = key_for_number(document.value, number);
+  if (key.empty())
+    choose(view, records_of_order(view, orders, number));
+  else
+    take_keyed(orders, key);
   if (reference_.empty() && named_) reference_ = text_of(named_->value, "customer_reference");
   customer_number_ = reference_.empty() ? number : reference_;
+  if (!key.empty() && !named_) return;  // No other order may stand in for the one with the key.
   if (named_ && named_->key.starts_with(system_))
     own_ = named_;
   else if (!is_purchase)
@@ -208,6 +245,15 @@ void RelatedOrder::choose(const record::StateReader& view, Facts candidates) {
     absence_ = fmt::format("the order '{}' is unknown", number_);
   else
     absence_ = fmt::format("several orders have the number '{}'", number_);
+}
+
+void RelatedOrder::take_keyed(const char* orders, const std::string& key) {
+  auto order = key.size() <= limits::record_key_bytes_max ? record::find_value(view_, orders, key)
+                                                          : std::nullopt;
+  if (order)
+    named_ = Fact{key, *std::move(order)};
+  else
+    absence_ = fmt::format("the order '{}' is unknown", key);
 }
 
 // Looks for a second record (`other`) of the order that the document names (`named_`). If that
@@ -268,6 +314,11 @@ Result<const Value*> RelatedOrder::line_for(const Value& line) const {
   const auto index = matcher_->match_line(line);
   if (!index) return fail(Errc::not_found, document_ + " " + index.error().message);
   const Fact& matched = named_ ? *named_ : *order();
+  if (const std::string key = order_key_of(Value{}, line); !key.empty() && key != matched.key)
+    return fail(
+        Errc::not_found,
+        fmt::format("{} has lines of two orders with the number '{}'. Send one document for each",
+                    document_, number_));
   const Value* found = &items_at(matched.value, "lines")[*index];
   if (matched.key == order()->key) return found;
   if (const Value* own = line_in_copy(matched.value, *found, order()->value).line) return own;
@@ -275,27 +326,8 @@ Result<const Value*> RelatedOrder::line_for(const Value& line) const {
                                            matched.key, order()->key, text_of(*found, "item")));
 }
 
-bool RelatedOrder::is_guess(const Value& line) const {
-  const auto index = matcher_ ? matcher_->match_line(line).value_or(SIZE_MAX) : SIZE_MAX;
-  if (index == SIZE_MAX) return false;
-  ASSERT(order() != nullptr);
-  const Fact& matched = named_ ? *named_ : *order();
-  const Value& found = items_at(matched.value, "lines")[index];
-  const std::string item = text_of(found, "item"), stated = text_of(line, "item");
-  if (text_of(line, "order_line").empty()) {
-    // The line names no order line, and the order has its item on several lines.
-    if (lines_with_item(matched.value, item).size() > 1) return true;
-    // The line states another item code than the order line. Unless the item has a record, that
-    // code could be either the sender's own code or a wrongly picked item.
-    if (!stated.empty() && !item.empty() && stated != item &&
-        !ItemUnits{view_, matched.key}.is_own_item(item, {item}))
-      return true;
-  }
-  return matched.key != order()->key && line_in_copy(matched.value, found, order()->value).is_guess;
-}
-
 bool RelatedOrder::may_be_ordered(const Value& line) const {
-  if (!matcher_) return false;
+  if (!matcher_ || is_marked_extra(line)) return false;
   if (!lines_with_item(order()->value, text_of(line, "item")).empty()) return true;
   const auto index = matcher_->match_line(line);
   // The line matches a line of `named_`, and the receiver's record has candidates for that line.
@@ -305,7 +337,8 @@ bool RelatedOrder::may_be_ordered(const Value& line) const {
 }
 
 bool RelatedOrder::is_extra(const Value& document, const Value& line) const {
-  if (!matcher_ || matcher_->match_line(line)) return false;
+  if (!matcher_) return is_marked_extra(line);
+  if (matcher_->match_line(line)) return false;
   ASSERT(order() != nullptr);
   const Fact& matched = named_ ? *named_ : *order();
   return is_extra_line(matched.value, document, line, ItemUnits{view_, matched.key});
@@ -337,30 +370,6 @@ Result<bool> RelatedOrder::is_own() const {
   if (order() != nullptr || number_.empty()) return own_.has_value();
   if (request_) return request_->key.starts_with(system_);
   return fail(Errc::not_found, absence_);
-}
-
-bool is_extra_line(const Value& order, const Value& document, const Value& line,
-                   const ItemUnits& units) {
-  const std::string item = text_of(line, "item"), number = order_of_line(document, line);
-  if (item.empty() || !text_of(line, "order_line").empty() ||
-      !lines_with_item(order, item).empty() || !units.is_own_item(item, {item}))
-    return false;
-  // `line` is an addition only if the document has another line (`other`) whose item is in the
-  // order.
-  //
-  // A further test applies if the order has a line with the same number as `line`
-  // (`has_ordered_number`). A sender that never sets the field `order_line` puts the order line's
-  // number in the field `line`, so `line` could be that ordered line. It then counts as an addition
-  // only if `other` shows that the sender does set `order_line`.
-  const bool has_ordered_number =
-      std::ranges::any_of(items_at(order, "lines"), [&line](const Value& one) {
-        return is_same_line_number(text_of(one, "line"), text_of(line, "line"));
-      });
-  return std::ranges::any_of(items_at(document, "lines"), [&](const Value& other) {
-    return order_of_line(document, other) == number &&
-           (!has_ordered_number || !text_of(other, "order_line").empty()) &&
-           !lines_with_item(order, text_of(other, "item")).empty();
-  });
 }
 
 std::string delivery_number(const Value& shipment) {

@@ -30,12 +30,10 @@ class RelatedOrder {
   const std::string& absence() const { return absence_; }
   // The line of order() that a line of the document fulfills. Errors: not_found.
   Result<const json::Value*> line_for(const json::Value& line) const;
-  // Returns whether line_for() may have chosen a different line than the sender meant.
-  bool is_guess(const json::Value& line) const;
   // Returns whether a line for which line_for() fails may still belong to some line of order().
   bool may_be_ordered(const json::Value& line) const;
   // Returns whether the line is an addition to the ordered goods, such as a pallet. is_extra_line()
-  // below gives the rules.
+  // gives the rules.
   bool is_extra(const json::Value& document, const json::Value& line) const;
 
   // Returns whether the receiver has a "namesake" of the order. That is the receiver's order with
@@ -53,10 +51,11 @@ class RelatedOrder {
   const std::string& customer_number() const { return customer_number_; }
 
  private:
-  // The constructor's steps. choose() finds the order that the document refers to (`named_`).
-  // find_own() finds the receiver's record of it (`own_` or `namesake_`). find_request() finds the
-  // shipping request of a shipment that has no order (`request_`).
+  // The constructor's steps. choose() or take_keyed() finds the order that the document refers to
+  // (`named_`). find_own() finds the receiver's record of it (`own_` or `namesake_`).
+  // find_request() finds the shipping request of a shipment that has no order (`request_`).
   void choose(const record::StateReader& view, Facts candidates);
+  void take_keyed(const char* orders, const std::string& key);
   void find_own(const record::StateReader& view);
   void find_request(const record::StateReader& view, const Fact& document);
   // Fails if the party that the document states contradicts the order.
@@ -76,12 +75,6 @@ class RelatedOrder {
   // is no order.
   std::optional<LineMatcher> matcher_;
 };
-
-// Returns whether a line that matches no order line is an addition to the ordered goods, such as a
-// pallet. This requires that its item is known, that it names no order line, and that another line
-// of the document matches the order.
-bool is_extra_line(const json::Value& order, const json::Value& document, const json::Value& line,
-                   const ItemUnits& units);
 
 // Returns the number under which a shipment was requested. This is `extension.depositor_order`, or
 // else the shipment's own number.

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "runtime/base/json_members.hpp"
@@ -23,34 +24,35 @@ using json::Value;
 
 namespace {
 
-// Returns the facts for an order or lot number. They are found through the index on `by`, and
-// through `hub-references` if only their lines name the number. Copies of shipments are left out,
-// so that no shipment counts twice.
+// Returns the facts that name an order or lot number, or that state the order's `key`. They are
+// found through the index on `by`, or else through `hub-references`. Copies of shipments are left
+// out, so that no shipment counts twice.
 Facts facts_about(const record::StateReader& view, const Derivation& derivation,
-                  const std::string& subject) {
+                  const std::string& subject, const std::string& key = "") {
   Facts facts;
-  const auto take = [&](std::string_view key, const Value& value, const record::Record& stored) {
-    if (derivation.facts != "shipments" || !original_of(view, derivation.facts, key, value))
-      facts.push_back({std::string{key}, value, fact_time(value, stored), stored.created_revision});
+  std::set<std::string> seen;
+  const auto take = [&](std::string_view at, const Value& value, const record::Record& stored) {
+    if (seen.emplace(at).second &&
+        (derivation.facts != "shipments" || !original_of(view, derivation.facts, at, value)))
+      facts.push_back({std::string{at}, value, fact_time(value, stored), stored.created_revision});
     return true;
   };
+  const auto take_referenced = [&](std::string_view, const Value& row) {
+    const std::string at = text_of(row, "key");
+    const auto stored = view.find_record(derivation.facts, at);
+    if (!stored || stored->tombstone) return true;
+    const auto value = json::parse(stored->value.view());
+    return !value || take(at, *value, *stored);
+  };
   scan_by(view, derivation.facts, derivation.by, subject, "", take);
-  if (derivation.listed == nullptr) return facts;
-  scan_rows(view, hub::references, reference_key(derivation.facts, subject, ""),
-            [&](std::string_view, const Value& row) {
-              const std::string key = text_of(row, "key");
-              const auto stored = view.find_record(derivation.facts, key);
-              if (!stored || stored->tombstone) return true;
-              const auto value = json::parse(stored->value.view());
-              // Skip a fact that is unreadable, or that the index scan above has already found.
-              return !value || text_of(*value, derivation.by) == subject ||
-                     take(key, *value, *stored);
-            });
+  if (derivation.has_number)
+    for (const std::string& name : {subject, key})
+      scan_rows(view, hub::references, reference_key(derivation.facts, name, ""), take_referenced);
   return facts;
 }
 
-// If other orders have the same number, keeps only the facts that certainly belong to this order.
-// An order that the ERP has copied gets no facts, because the warehouse ships the copy.
+// Keeps only the facts that certainly belong to this order. If the ERP has copied it under the same
+// number, the warehouse ships the copy, so only facts that state this order's key remain.
 void keep_unambiguous_facts(const record::StateReader& view, std::string_view collection,
                             std::string_view key, const Value& order, Facts& facts,
                             Uncounted& uncounted) {
@@ -67,8 +69,8 @@ void keep_unambiguous_facts(const record::StateReader& view, std::string_view co
               rivals.push_back({std::string{at}, value, {}, stored.created_revision});
             return true;
           });
-  if (rivals.empty()) return;
-  if (has_been_copied(key, order)) return facts.clear();
+  if (!rivals.empty() && has_been_copied(key, order))
+    std::erase_if(facts, [](const Fact& fact) { return order_keys_of(fact.value).empty(); });
   std::erase_if(rivals, [&](const Fact& rival) { return has_been_copied(rival.key, rival.value); });
   if (keep_own_facts({std::string{key}, order, {}, created}, rivals, facts)) return;
   facts.clear();
@@ -169,7 +171,7 @@ Uncounted fill_derived(const record::StateReader& view, std::string_view collect
     if (derivation.collection != collection || !record.is(Type::object)) continue;
     const std::string subject = text_of(record, derivation.by);
     if (subject.empty()) continue;
-    Facts facts = facts_about(view, derivation, subject);
+    Facts facts = facts_about(view, derivation, subject, std::string{key});
     if (collection == "lot_status") return settle_lot_status(view, key, facts, record);
     if (derivation.has_number && !facts.empty())
       keep_unambiguous_facts(view, collection, key, record, facts, uncounted);

@@ -85,6 +85,10 @@ void add_followers(const record::StateReader& view, std::string_view collection,
                    const std::function<bool(std::string_view)>& wanted, Followers& followers,
                    bool is_old = false);
 
+// Returns whether the change concerns an export's dead letter for a shipment. That dead letter
+// replaces one about the same line in the shipment's order, so the caller sets `retries_letters`.
+bool is_shipment_letter(const record::Change& change);
+
 // Updates the records whose derived fields disagree with their facts. A record with uncountable
 // facts has a dead letter until they can be counted. Returns Step::idle when all records are up to
 // date, or Step::worked if a concurrent write interfered and the caller must call again.

@@ -92,20 +92,28 @@ Result<Followers::Records> with_open_letters(cluster::Port& port, const AdapterE
   return records;
 }
 
-// Returns the order or lot numbers that this version has in its field `by`, or in the list at the
-// JSON pointer `listed`. A number maps to true if it occurs only in that list.
-std::map<std::string, bool> subjects_in(const record::Record& version, const char* by,
-                                        const char* listed) {
+// Returns the order or lot numbers that this version of a record or fact names, and the order keys
+// that it states. A subject maps to true if the index on `by` does not find it.
+std::map<std::string, bool> subjects_in(const record::Record& version,
+                                        const Derivation& derivation) {
   std::map<std::string, bool> subjects;
   if (version.tombstone) return subjects;
   const auto value = json::parse(version.value.view());
   if (!value) return subjects;
-  if (std::string subject = text_of(*value, by); !subject.empty())
+  if (std::string subject = text_of(*value, derivation.by); !subject.empty())
     subjects.emplace(std::move(subject), false);
-  if (listed != nullptr)
-    for (std::string& subject : texts_at(*value, listed))
+  if (derivation.listed != nullptr)
+    for (std::string& subject : texts_at(*value, derivation.listed))
       subjects.emplace(std::move(subject), true);
+  if (derivation.has_number)
+    for (std::string& key : order_keys_of(*value))
+      if (key.size() <= limits::record_key_bytes_max) subjects.emplace(std::move(key), true);
   return subjects;
+}
+
+// Returns whether the records of `collection` may need rows in `hub-references`.
+bool has_references(const Derivation& derivation, std::string_view collection) {
+  return derivation.has_number && collection == derivation.facts;
 }
 
 // Returns the order or lot numbers that the record refers to. Those of its previous version are
@@ -116,11 +124,11 @@ std::map<std::string, bool> subjects_in(const record::Record& version, const cha
 // late would bring back an obsolete row.
 std::map<std::string, bool> subjects_of(const record::StateReader& view,
                                         std::string_view collection, std::string_view key,
-                                        const record::Record& record, const char* by,
-                                        const char* listed) {
+                                        const record::Record& record,
+                                        const Derivation& derivation) {
   std::map<std::string, bool> subjects;
   const auto add = [&](const record::Record& version, bool is_now) {
-    for (const auto& [subject, is_listed] : subjects_in(version, by, listed))
+    for (const auto& [subject, is_listed] : subjects_in(version, derivation))
       subjects[subject] = is_now && is_listed;
   };
   view.scan_history(collection, key, record.revision - 1, [&](const record::Record& before) {
@@ -128,7 +136,7 @@ std::map<std::string, bool> subjects_of(const record::StateReader& view,
     return false;
   });
   add(record, false);
-  if (listed != nullptr)
+  if (has_references(derivation, collection))
     if (const auto now = view.find_record(collection, key)) add(*now, true);
   return subjects;
 }
@@ -153,22 +161,45 @@ void refer_to_block(const record::StateReader& view, const std::string& lot, std
 }
 
 // Adds to `records` the records that are derived from the facts about `subject`, which is an order
-// or lot number. Orders must already exist, whereas a missing lot status is created.
+// key, an order number or a lot number. Orders must already exist, whereas a missing lot status is
+// created.
 void add_records_of(const record::StateReader& view, const Derivation& derivation,
                     const std::string& subject, record::Revision revision,
                     Followers::Records& records) {
   const std::string collection{derivation.collection};
-  if (derivation.has_number)
+  if (derivation.has_number) {
+    if (subject.size() <= limits::record_key_bytes_max && view.find_record(collection, subject))
+      records.emplace(std::pair{collection, subject}, Value{});
     return scan_by(view, collection, derivation.by, subject, "",
                    [&](std::string_view at, const Value&, const record::Record&) {
                      records.emplace(std::pair{collection, std::string{at}}, Value{});
                      return true;
                    });
+  }
   add_stored_lots(view, subject, records);
   // An interrupted purge can leave some of a lot's results, which must not recreate its status.
   if (!is_purged_at(view, collection, key_part(subject), revision))
     records.insert_or_assign({collection, key_part(subject)},
                              Value::object({{derivation.by, Value::string(subject)}}));
+}
+
+// Returns whether an export has already reported this problem in a dead letter for the shipment.
+// The message begins with the shipment's key.
+bool is_reported_by_export(const record::StateReader& view, const std::string& message) {
+  const std::string shipment = "shipments/" + message.substr(0, message.find(' '));
+  bool is_reported = false;
+  scan_rows(view, hub::positions, "", [&](std::string_view position, const Value&) {
+    if (!position.ends_with("/feed")) return true;
+    const std::string_view adapter = position.substr(0, position.find('/'));
+    scan_rows(view, hub::letters, letter_key(adapter, "export", shipment),
+              [&](std::string_view, const Value& row) {
+                is_reported = letter_state_of(row) != LetterState::resolved &&
+                              text_of(row, "reason").find(message) != std::string::npos;
+                return !is_reported;
+              });
+    return !is_reported;
+  });
+  return is_reported;
 }
 
 constexpr std::size_t uncounted_bytes_max = 4 * limits::kib;
@@ -224,6 +255,7 @@ std::optional<Action> correction(const record::StateReader& view, const AdapterE
   if (!before) return std::nullopt;
   Value value = *before;
   uncounted = fill_derived(view, collection, key, value);
+  std::erase_if(uncounted, [&view](const auto& one) { return is_reported_by_export(view, one); });
   if (value == *before) return std::nullopt;
   Action action = put_action(collection, key, value);
   if (action.value.size() <= limits::record_value_bytes_max) return action;
@@ -327,15 +359,14 @@ void add_followers(const record::StateReader& view, std::string_view collection,
       records.emplace(std::pair{std::string{collection}, std::string{key}}, Value{});
       // Deleting a lot's status must not recreate it, so only existing records are added.
       if (!derivation.has_number) {
-        for (const auto& lot : subjects_of(view, collection, key, record, derivation.by, nullptr)) {
+        for (const auto& lot : subjects_of(view, collection, key, record, derivation)) {
           add_stored_lots(view, lot.first, records);
           refer_to_block(view, lot.first, key, followers.references);
         }
         continue;
       }
     }
-    const char* listed = collection == derivation.facts ? derivation.listed : nullptr;
-    auto subjects = subjects_of(view, collection, key, record, derivation.by, listed);
+    auto subjects = subjects_of(view, collection, key, record, derivation);
     // A newly created copy changes which facts belong to the original order, so the original is
     // recomputed too.
     if (collection == "orders" && record.revision == record.created_revision)
@@ -343,13 +374,18 @@ void add_followers(const record::StateReader& view, std::string_view collection,
                                             json::parse(record.value.view()).value_or(Value{})))
         subjects.emplace(text_of(original->value, "order"), false);
     for (const auto& [subject, is_listed] : subjects) {
-      if (listed != nullptr)
+      if (has_references(derivation, collection))
         followers.references.insert_or_assign(
             {hub::references, reference_key(collection, subject, key)},
             is_listed ? Value::object({{"key", Value::string(std::string{key})}}) : Value{});
       add_records_of(view, derivation, subject, record.revision, records);
     }
   }
+}
+
+bool is_shipment_letter(const record::Change& change) {
+  return change.collection == hub::letters &&
+         change.key.find(letter_key("", "export", "shipments/")) != std::string::npos;
 }
 
 Result<Step> write_followers(cluster::Port& port, const AdapterEpoch& epoch,

@@ -274,7 +274,6 @@ class Mill(ExamplePlant):
             path = self.directory / "partner" / "out" / f"856_notice_{number}.edi"
             wait_until(path.exists, 30, lambda: f"the ship notice: {self.hub.letters()}")
             self.assertIn(f"SN1*{expected}*9*MR", path.read_text(), number)
-        self.assertEqual(self.notices("partner", "guessed_line"), ["shipments/warehouse/A", "shipments/warehouse/D"])
         self.assertIn("partner/B (erp/SB may be its copy)", self.cluster.run_tool("orders", "--open", check=False).stderr)
 
     def test_another_customers_order_with_the_same_number_stays_apart(self) -> None:
@@ -350,11 +349,7 @@ class Mill(ExamplePlant):
         sent, = wait_until(lambda: [one for key, one in self.operations().items() if key[::2] == ("whole", "warehouse/A")], 30, "the copy")
         self.assertEqual([line["item"] for line in sent[0]["document"]["lines"]], ["T", "PALLET"])
         wait_until(lambda: self.hub.records("orders")["erp/SA"]["lines"][0].get("open") == "0", 30, "the order is shipped")
-        self.await_letter("warehouse/A")
-        self.assertEqual(["which the order does not have" in str(one) for one in self.hub.letters().values()], [True])
-        self.assertEqual(self.notices("books", "guessed_line"), ["shipments/warehouse/C"])
-        for adapter in ("books", "whole"):
-            self.assertEqual(self.notices(adapter, "extra_line"), ["shipments/warehouse/A"])
+        self.assertEqual(self.hub.letters(), {})
 
     def test_the_lots_of_a_counter(self) -> None:
         for job, counts in (("RESET", (("1/L1", "300"), ("1/L2", "200"))), ("RUNS", (("1", "300"), ("1", "500")))):

@@ -11,7 +11,8 @@ mainstay_test(hub_test
 
 mainstay_test(hub_skips_test SOURCES hub/inbound/skipped_updates_test.cpp mapping/clock_changes_test.cpp DEPENDS mainstay_integration)
 
-mainstay_test(hub_quantities_test SOURCES hub/quantities_test.cpp hub/move_check_test.cpp DEPENDS mainstay_answers mainstay_integration)
+mainstay_test(hub_quantities_test SOURCES hub/quantities_test.cpp hub/move_check_test.cpp hub/order_references_test.cpp
+              DEPENDS mainstay_answers mainstay_integration)
 
 mainstay_test(hub_outcomes_test SOURCES hub/disasters_test.cpp hub/outbound/results_test.cpp DEPENDS mainstay_integration)
 

@@ -477,7 +477,8 @@ Result<Step> Exporter::follow() {
       return Step::idle;
     const placement::RegionRole role = placement::region_role(*view);
     const auto wants = [&](const std::string& collection) {
-      return role.take_over || std::find(read_.begin(), read_.end(), collection) != read_.end();
+      return role.take_over || collection == hub::letters ||
+             std::find(read_.begin(), read_.end(), collection) != read_.end();
     };
     // Each commit is planned completely or not at all, so that its revision is a valid position.
     const auto scanned = record::scan_changes_of(
@@ -487,6 +488,7 @@ Result<Step> Exporter::follow() {
             return false;
           ++examined;
           has_new_context_ = has_new_context_ || gives_context(seen.change->collection);
+          followers.retries_letters |= is_shipment_letter(*seen.change);
           reached.revision = seen.commit->revision;
           has_read_heartbeat = has_read_heartbeat || (seen.change->collection == hub::paths &&
                                                       seen.change->key == own_path);

@@ -56,7 +56,6 @@ class Instructed final : public Mapping {
   Due due() const { return instruction_->due; }
   const json::Value& document() const { return instruction_->document; }
   // Returns a line whose assignment to an order line is uncertain, or "".
-  const std::string& guessed_line() const { return instruction_->guessed_line; }
   // Returns why the operation cannot be built without guessing, or "".
   const std::string& obstacle() const { return obstacle_; }
 

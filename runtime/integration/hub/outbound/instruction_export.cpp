@@ -543,45 +543,15 @@ class InstructionExport {
 
   // Warns about a sent delivery with a guessed order line, unordered goods or omitted lots.
   ExportReport check_lines() const {
-    if (const std::string& line = now_.mapping.guessed_line(); !line.empty())
-      plan_.note(
-          {"guessed_line", change_.record_name(),
-           fmt::format(
-               "the item of line '{}' does not identify an order line, so the hub chose one by its "
-               "number, quantity or position. Check the item and the line in the external system",
-               line)});
     const json::Value& document = now_.mapping.document();
     const auto is_read = values_read_by(plan_.mapping, document);
     const auto reads = [&](const std::string& pointer) {
       const json::Value* value = json::find(document, pointer);
       return value != nullptr && is_read(*value);
     };
-    const auto reads_totals = [&reads](const std::string& at) {
-      return reads(at) || reads(at + "/order_lines") || reads(at + "/order_lines/0") ||
-             reads(at + "/order_lines/0/quantity") || reads(at + "/order_lines/0/base_quantity");
-    };
-    if (reads_totals("") || reads_totals("/orders/0")) note_extra_lines(is_read);
     if (reads("/order_lines/0/line") || reads("/orders/0/order_lines/0/line"))
       return change_.unsent_lots(document, now_.mapped);
     return {};
-  }
-
-  // Adds a notice about shipped goods that were not ordered, because the totals in `order_lines`
-  // omit them. Even if the whole instruction is sent, the adapter or the receiver may use only the
-  // totals.
-  void note_extra_lines(const std::function<bool(const json::Value&)>& is_read) const {
-    const json::Value& document = now_.mapping.document();
-    for (const json::Value& order : items_at(document, "orders"))
-      for (const json::Value& line : items_at(order, "extra_lines"))
-        if (const json::Value* quantity = line.find("quantity");
-            quantity != nullptr && (is_read(document) || !is_read(*quantity)) &&
-            !Decimal::parse(quantity->text()).value_or(Decimal{}).is_zero())
-          return plan_.note(
-              {"extra_line", change_.record_name(),
-               fmt::format(
-                   "the item '{}' was not ordered, so 'order_lines' omits it. If it is more "
-                   "than packaging, check that the external system has booked it",
-                   text_of(line, "item"))});
   }
 
   const ExportChange& change_;

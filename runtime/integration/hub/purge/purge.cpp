@@ -325,9 +325,13 @@ class PurgePlanner {
     if (original) group.records.push_back(*original);
     group.numbers.insert(alias_of(original));
     if (number.empty()) return true;
-    if (remaining_records(version.collection, by_, number,
-                          {version.key, original ? original->key : ""})
-            .empty()) {
+    const std::set<std::string> own_keys{version.key, original ? original->key : ""};
+    const auto states_no_other_key = [&own_keys](const RecordVersion& fact) {
+      const std::string key = order_key_of(fact.value());
+      return key.empty() || own_keys.contains(key);
+    };
+    if (remaining_records(version.collection, by_, number, own_keys).empty() &&
+        each_fact(number, states_no_other_key)) {
       group.numbers.insert(number);
       return true;
     }

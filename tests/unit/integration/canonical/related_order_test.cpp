@@ -41,14 +41,13 @@ struct RelatedOrderTest : AuthoredLab {
   const json::Value& shipped(std::size_t index) const {
     return json::items_at(shipment.value, "lines").at(index);
   }
-  // Returns the partner's number for a line of the ERP's order. A question mark is appended if the
-  // match is a guess.
+  // Returns the partner's number for a line of the ERP's order.
   std::string partners_line(const char* number, const char* item) {
     const RelatedOrder order = related(
         fmt::format(R"("lines":[{{"line":"1","order_line":"{}","item":"{}"}}])", number, item));
     const auto found = order.line_for(shipped(0));
     if (!found) return "none";
-    return text_of(**found, "line") + (order.is_guess(shipped(0)) ? "?" : "");
+    return text_of(**found, "line");
   }
 
   Fact shipment;
@@ -62,19 +61,44 @@ TEST_F(RelatedOrderTest, LinesOfOneItemArePairedByQuantityWithItsUnit) {
   EXPECT_EQ(partners_line("30", "BOLT"), "a");
 }
 
-TEST_F(RelatedOrderTest, EqualQuantitiesArePairedByDateAndThenGuessedByPosition) {
+TEST_F(RelatedOrderTest, EqualQuantitiesArePairedByDateAndThenByPosition) {
   orders({line("10", "BOLT", "5"), line("20", "BOLT", "5"), line("30", "BOLT", "5", "C62", "09")},
          {line("a", "BOLT", "5", "C62", "09"), line("b", "BOLT", "5"), line("c", "BOLT", "5")});
   EXPECT_EQ(partners_line("30", "BOLT"), "a");
-  EXPECT_EQ(partners_line("10", "BOLT"), "b?");
-  EXPECT_EQ(partners_line("20", "BOLT"), "c?");
+  EXPECT_EQ(partners_line("10", "BOLT"), "b");
+  EXPECT_EQ(partners_line("20", "BOLT"), "c");
 }
 
-TEST_F(RelatedOrderTest, ALineWithAnotherItemCodeIsAGuess) {
+TEST_F(RelatedOrderTest, ALineWithAnotherItemCodeIsPairedByItsQuantity) {
   orders({line("10", "BOLT", "5"), line("20", "NUT", "8")},
          {line("a", "4711", "8"), line("b", "BOLT", "5")});
   EXPECT_EQ(partners_line("10", "BOLT"), "b");
-  EXPECT_EQ(partners_line("20", "NUT"), "a?");
+  EXPECT_EQ(partners_line("20", "NUT"), "a");
+}
+
+TEST_F(RelatedOrderTest, ACopyThatNamesTheCustomersLinesNeedsNoPairing) {
+  const auto copy = [](const char* number, const char* of) {
+    return fmt::format(R"({{"line":"{}","item":"BOLT","quantity":"5","unit":"C62",
+                           "extension":{{"copy_of_line":"{}"}}}})",
+                       number, of);
+  };
+  orders({copy("10", "002"), copy("20", "1"), copy("30", "7")},
+         {line("1", "BOLT", "5"), line("2", "BOLT", "5"), line("3", "BOLT", "5")});
+  EXPECT_EQ(partners_line("10", "BOLT"), "2");
+  EXPECT_EQ(partners_line("20", "BOLT"), "1");
+  EXPECT_EQ(partners_line("30", "BOLT"), "none");
+}
+
+TEST_F(RelatedOrderTest, AnOrderKeyChoosesAmongEqualNumbersAndHasNoSubstitute) {
+  orders({line("10", "BOLT", "5")}, {line("a", "BOLT", "5")});
+  put("orders", "old/SO", R"({"order":"SO","status":"confirmed","customer":"X"})");
+  EXPECT_EQ(related(R"("status":"shipped")").order(), nullptr);
+  EXPECT_EQ(related(R"("extension":{"order_key":"old/SO"})").party().value(), "X");
+  EXPECT_EQ(related(R"("extension":{"order_key":"erp/SO"})").order()->key, "partner/PO");
+  const RelatedOrder unknown =
+      related(R"("customer_reference":"PO","extension":{"order_key":"new/SO"})");
+  EXPECT_EQ(unknown.order(), nullptr);
+  EXPECT_EQ(unknown.absence(), "the order 'new/SO' is unknown");
 }
 
 TEST_F(RelatedOrderTest, ALineThatThePartnerHasNotOrderedHasNoMatch) {

@@ -87,12 +87,23 @@ TEST_F(OrderProgressTest, AReceiptIsPostedToEachOfItsOrders) {
   EXPECT_THAT(notices(), IsEmpty());
 }
 
-TEST_F(OrderProgressTest, ABareLineNumberOfARepeatedItemIsReported) {
+TEST_F(OrderProgressTest, ABareLineNumberDecidesForARepeatedItem) {
   start_own("receipts", "");
   order("purchase_orders", "released",
         R"(},{"line":"2","item":"BOLT","quantity":"3","unit":"C62")");
   receive("received");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("does not identify an order line")));
+  EXPECT_THAT(sent(), ElementsAre(AllOf(HasSubstr(R"("order_line":"1")"),
+                                        HasSubstr(R"("order_line":"2")"))));
+  EXPECT_THAT(notices(), IsEmpty());
+}
+
+TEST_F(OrderProgressTest, AnUnmatchedLineMakesOneDeadLetter) {
+  start_own("orders", "", "[[export]]\ncollection='shipments'");
+  order("orders", "confirmed");
+  put("shipments", "wms/S 1", R"({"shipment":"S 1","order":"A","status":"shipped","lines":[
+      {"line":"1","item":"BOLT","unit":"C62","shipped":"3"},
+      {"line":"2","item":"FOIL","unit":"C62","shipped":"1"}]})");
+  EXPECT_THAT(letters(), ElementsAre(AllOf(HasSubstr("be sent yet"), HasSubstr("line '2'"))));
 }
 
 TEST_F(OrderProgressTest, AnExpectedReceiptIsAnnouncedAndWithdrawn) {
