@@ -41,6 +41,6 @@ mainstay_library(integration
     hub/purge/actor_mail.cpp
     hub/inbound/update_doubts.cpp hub/outbound/undone.cpp
     hub/purge/order_links.cpp hub/manual_status.cpp
-    canonical/order_lines.cpp hub/followers.cpp canonical/line_matching.cpp canonical/order_references.cpp
+    canonical/order_lines.cpp hub/followers.cpp canonical/line_matching.cpp canonical/order_references.cpp mapping/id_fields.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS mainstay_text Boost::headers absl::time fmt::fmt)

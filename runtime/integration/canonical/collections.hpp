@@ -7,18 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "runtime/integration/mapping/declared_collections.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
 
 namespace mainstay::integration {
-
-struct DeclaredCollection {
-  std::string name;
-  std::string declaration;  // The JSON body for PUT /v1/collections.
-  // The links of its records to other collections, as JSON (relations.hpp).
-  std::string relations = "{}";
-};
-
-const std::vector<DeclaredCollection>& canonical_collections();
 
 // Explains why a mapped record violates its canonical schema. It is meant for testing mappings,
 // because the state machine checks every real write itself. Returns nullopt if the record is valid,

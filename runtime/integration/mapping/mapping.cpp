@@ -20,6 +20,7 @@
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/integration/mapping/compiler.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
+#include "runtime/integration/mapping/id_fields.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/integration/mapping/reads.hpp"
 
@@ -475,6 +476,7 @@ class Compiled final : public Mapping {
     if (output.value) {
       TRY_ASSIGN(record.value, value(output, scope));
     }
+    write_ids_as_text(record);
     const auto [entry, is_new] =
         indexes.try_emplace({record.collection, record.key}, indexes.size());
     if (!is_new) {

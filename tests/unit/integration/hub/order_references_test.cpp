@@ -153,5 +153,21 @@ TEST_F(OrderReferences, TheCodesOfTheErpsRecordOfAnOrderAreNoWrongPick) {
   EXPECT_EQ(shipped("partner/1"), "5");
 }
 
+TEST_F(OrderReferences, AMappingWritesIntegerIdsAsStrings) {
+  const auto mapping = lab_mapping(R"({"mapping":"m","version":1,"records":[
+      {"collection":"orders","key":"/id","value":{"order":"/id","revision":"/id","extension":{"id":"/id"},
+       "lines":[{"line":"/id","item":"/price"}]}},
+      {"collection":"stock_moves","key":"/id","operation":"post",
+       "value":{"item":"/id","quantity":"/id","to":{"location":"/id"},"data":{"order":"/id"}}},
+      {"collection":"own","key":"/id","value":{"order":"/id"}}]})");
+  const auto records =
+      mapping->apply(json::parse(R"({"id":7,"price":1.5})").value(), {}).value().records;
+  EXPECT_EQ(json::to_text(records.at(0).value),
+            R"({"order":"7","revision":7,"extension":{"id":7},"lines":[{"line":"7","item":1.5}]})");
+  EXPECT_EQ(json::to_text(records.at(1).value),
+            R"({"item":"7","quantity":7,"to":{"location":"7"},"data":{"order":"7"}})");
+  EXPECT_EQ(json::to_text(records.at(2).value), R"({"order":7})");
+}
+
 }  // namespace
 }  // namespace mainstay::integration
