@@ -37,6 +37,8 @@ mainstay_library(integration
     hub/inbound/review.cpp hub/inbound/source_backfill.cpp canonical/violation.cpp hub/way_down.cpp
     canonical/instruction.cpp canonical/related_order.cpp mapping/definition_tables.cpp hub/outbound/instructed.cpp mapping/unread.cpp
     hub/outbound/export_change.cpp hub/outbound/instruction_export.cpp hub/outbound/record_export.cpp hub/outbound/export_review.cpp
+    hub/outbound/written_form.cpp hub/outbound/finished.cpp hub/outbound/export_remap.cpp hub/outbound/export_operations.cpp
+    canonical/due.cpp
     hub/outbound/call_window.cpp hub/outbound/results.cpp hub/inbound/overlaps.cpp
     hub/purge/actor_mail.cpp
     hub/inbound/update_doubts.cpp hub/outbound/undone.cpp

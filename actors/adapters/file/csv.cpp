@@ -28,13 +28,13 @@
 #include "actors/adapters/file/sheet_cells.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/json_items.hpp"
+#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/text/table.hpp"
 
 namespace mainstay::adapters {
 
 namespace {
 
-using json::Type;
 using json::Value;
 using text::Table;
 using text::TableForm;
@@ -412,18 +412,6 @@ Value object_of(const std::vector<std::string>& columns, std::vector<std::string
   return Value::object(std::move(members));
 }
 
-// Returns the text of one output cell. `column` is a JSON pointer if it starts with '/', and a
-// field name otherwise.
-Result<std::string> field_of(const Value& row, const std::string& column) {
-  const Value* found = column.starts_with('/') ? json::find(row, column)
-                       : row.is(Type::object)  ? row.find(column)
-                                               : nullptr;
-  if (found == nullptr || found->is(Type::null)) return std::string{};
-  if (found->is(Type::string) || found->is(Type::number)) return found->text();
-  if (found->is(Type::boolean)) return json::to_text(*found);
-  return fail(Errc::invalid_argument, "column " + column + " must be a string or a number");
-}
-
 }  // namespace
 
 TableForm table_form_of(const CsvForm& form) {
@@ -543,27 +531,15 @@ Result<std::string> write_csv(const Value& document, const std::string& rows, co
     return text::table_line(fields, delimiter_of(form), "\r\n", form.quote);
   };
   std::string out = form.header ? line(form.columns) : "";
-  std::vector<const Value*> all{&document};
-  if (!rows.empty()) {
-    const Value* found = json::find(document, rows);
-    if (found == nullptr || !found->is(Type::array))
-      return fail(Errc::invalid_argument,
-                  "the document must contain an array of rows at the JSON pointer " + rows);
-    all.clear();
-    for (const Value& item : found->items()) all.push_back(&item);
-  }
-  for (const Value* row : all) {
-    std::vector<std::string> fields;
-    for (const std::string& column : form.columns) {
-      TRY_ASSIGN(std::string field, field_of(*row, column));
-      if (form.quote == '\0' &&
-          field.find_first_of(std::string{delimiter_of(form)} + "\r\n") != std::string::npos)
+  TRY_ASSIGN(const auto cells, integration::csv_cells(document, rows, form.columns));
+  const std::string separators = std::string{delimiter_of(form)} + "\r\n";
+  for (const std::vector<std::string>& fields : cells) {
+    for (std::size_t i = 0; i < fields.size(); ++i)
+      if (form.quote == '\0' && fields[i].find_first_of(separators) != std::string::npos)
         return fail(Errc::invalid_argument,
-                    "column " + column +
+                    "column " + form.columns[i] +
                         " contains a delimiter or a line break and must be quoted, but quoting is "
                         "disabled (quote = \"none\")");
-      fields.push_back(std::move(field));
-    }
     out += line(fields);
   }
   return out;

@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/copies.hpp"
+#include "runtime/integration/canonical/line_amounts.hpp"
 #include "runtime/integration/canonical/lookup.hpp"
 #include "runtime/integration/canonical/related_order.hpp"
 #include "runtime/integration/canonical/warehouses.hpp"
@@ -19,71 +19,6 @@ using json::Type;
 using json::Value;
 
 namespace {
-
-Result<Decimal> stated_amount(const Value& object, const char* name) {
-  const Value* found = object.find(name);
-  if (found != nullptr && (found->is(Type::string) || found->is(Type::number)))
-    return Decimal::parse(found->text());
-  return fail(Errc::not_found, fmt::format("a line has no field '{}'", name));
-}
-
-bool is_above_zero(const Value& object, const char* name) {
-  return stated_amount(object, name).value_or(Decimal{}) > Decimal{};
-}
-
-// Returns the line's quantity (the field named by `gross`) minus its cancelled quantity, and never
-// less than zero.
-Decimal net_ordered(const Value& line, const char* gross = "quantity") {
-  if (text_of(line, "status") == "cancelled") return {};
-  const Decimal ordered = stated_amount(line, gross).value_or(Decimal{});
-  // The schema of purchase orders has no field `cancelled`, so their lines keep it in `extension`.
-  const Value* extension = line.find("cancelled") == nullptr ? line.find("extension") : nullptr;
-  const auto net = ordered.minus(
-      stated_amount(extension != nullptr ? *extension : line, "cancelled").value_or(Decimal{}));
-  return net && *net > Decimal{} && ordered > Decimal{} ? *net : Decimal{};
-}
-
-// The ERP can close an order before the warehouse's shipment arrives. A closed order is therefore
-// withdrawn only if the ERP has cancelled part of a line.
-Due due_of_closed_order(const Value& order) {
-  const json::Array& lines = items_at(order, "lines");
-  const auto has_rest = [](const Value& line) { return is_above_zero(line, "open"); };
-  const auto is_cut = [](const Value& line) {
-    return text_of(line, "status") != "cancelled" && is_above_zero(line, "cancelled");
-  };
-  // If the hub has derived the lines' progress and nothing is open, the order has fully shipped.
-  if (flag_at(order, "derived") && std::ranges::none_of(lines, has_rest)) return Due::change;
-  return std::ranges::any_of(lines, is_cut) ? Due::withdrawal : Due::nothing;
-}
-
-// A purchase order that was closed short is sent as a change. A withdrawal would also cancel the
-// goods that the supplier has delivered.
-Due due_of_closed_purchase(const Value& order) {
-  const auto is_cut = [](const Value& line) {
-    return net_ordered(line) < stated_amount(line, "quantity").value_or(Decimal{});
-  };
-  return std::ranges::any_of(items_at(order, "lines"), is_cut) ? Due::change : Due::nothing;
-}
-
-Due due_of_order(const Value& order, const std::string& status, bool is_sale) {
-  const auto is_void = [](const Value& line) { return net_ordered(line).is_zero(); };
-  if (order.find("lines") != nullptr && std::ranges::all_of(items_at(order, "lines"), is_void))
-    return Due::withdrawal;
-  if (status == "confirmed" || status == "released") return Due::start;
-  if (status == "partial") return Due::change;
-  if (status == "closed")
-    return is_sale ? due_of_closed_order(order) : due_of_closed_purchase(order);
-  return status == "exception" && !is_sale ? Due::change : Due::withdrawal;
-}
-
-// Returns the action that is due for a production order.
-Due due_of_job(const Value& job, const std::string& status) {
-  // After the final production report, only the statuses "aborted" and "firm" have an effect.
-  if (status != "aborted" && status != "firm" && flag_at(job, "finished")) return Due::nothing;
-  if (flag_at(job, "held")) return Due::withdrawal;
-  if (status == "firm" || status == "dispatched") return Due::start;
-  return status == "running" ? Due::change : Due::withdrawal;
-}
 
 // A JSON object under construction, with the list of its fields whose values are unknown. The JSON
 // pointers in `unknown` are relative to `value`.
@@ -554,37 +489,6 @@ class InstructionBuilder {
 };
 
 }  // namespace
-
-bool has_left(std::string_view status) {
-  return status == "shipped" || (status == "delivered" && !MUTANT(rule_delivered_has_not_left));
-}
-
-bool is_called_off(const Value& value) {
-  const std::string status = text_of(value, "status");
-  return status == "cancelled" || status == "aborted";
-}
-
-const char* moved_field(std::string_view collection) {
-  if (collection == "shipments") return "shipped";
-  return collection == "receipts" ? "received" : nullptr;
-}
-
-Due due_of(std::string_view collection, const Value& value) {
-  const std::string status = text_of(value, "status");
-  if (collection == "orders" || collection == "purchase_orders")
-    return due_of_order(value, status, collection == "orders");
-  if (collection == "production_orders") return due_of_job(value, status);
-  const char* moved = moved_field(collection);
-  if (moved == nullptr) return Due::start;
-  const json::Array& lines = items_at(value, "lines");
-  const auto is_zero = [moved](const Value& line) {
-    // A missing quantity does not count as zero.
-    return stated_amount(line, moved).value_or(Decimal{1, 0}).is_zero();
-  };
-  if (!lines.empty() && std::ranges::all_of(lines, is_zero)) return Due::withdrawal;
-  const bool has_moved = has_left(status) || status == "received" || status == "put_away";
-  return has_moved ? Due::start : Due::withdrawal;
-}
 
 Instruction instruction_for(const record::StateReader& view, std::string_view collection,
                             const Fact& record, const InstructionReceiver& receiver) {

@@ -83,6 +83,7 @@ Value to_value(const EffectRow& row) {
   value.set("source", std::move(source));
   if (row.position != 0) value.set("position", Value::number(row.position));
   set_if_any(value, "content", row.content);
+  set_if_any(value, "written", row.written);
   value.set("created", text(row.created));
   set_if_any(value, "sent", row.sent);
   set_if_any(value, "finished", row.finished);
@@ -121,6 +122,7 @@ Result<EffectRow> effect_row(const Value& value) {
                       static_cast<std::uint32_t>(source.number("counter"))};
   row.position = in.number("position");
   row.content = in.text("content");
+  row.written = in.text("written");
   row.created = in.text("created");
   row.sent = in.text("sent");
   row.finished = in.text("finished");

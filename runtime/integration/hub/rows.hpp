@@ -113,6 +113,9 @@ struct EffectRow {
   // The collection that receives the operation's result. It is set when the operation is
   // acknowledged or becomes a dead letter.
   std::string results = {};
+  // Like `content`, but only for the fields that the adapter writes. It is empty if the adapter
+  // writes the whole document, and in older rows.
+  std::string written = {};
 
   SourceOrder source_order() const { return {source_revision, source_stamp, source_region}; }
   void set_source_order(const SourceOrder& order) {

@@ -145,7 +145,7 @@ void note_columns(const json::Value& table, const json::Value& document, FoundPa
       items_at(table, table.find("columns") != nullptr ? "columns" : "parameters");
   // `columns` has two forms. In a database destination, it is an object that maps column names to
   // sources, and its pointers are relative to the whole document. Otherwise it is an array of
-  // sources, whose pointers are relative to the row.
+  // sources, whose pointers refer to the row or else to the document.
   const json::Value* named = json::find(table, "columns", json::Type::object);
   if (named != nullptr)
     for (const auto& [column, source] : named->members()) sources.push_back(source);
@@ -153,7 +153,8 @@ void note_columns(const json::Value& table, const json::Value& document, FoundPa
     for (const json::Value& source : sources) {
       const std::string path = cell_of(&source);
       if (path.starts_with('/'))
-        paths[path] |= json::find(named != nullptr ? document : row, path) != nullptr;
+        paths[path] |= json::find(document, path) != nullptr ||
+                       (named == nullptr && json::find(row, path) != nullptr);
       else if (!path.starts_with('$'))
         paths[path] |= row.find(path) != nullptr || json::find(row, "/" + path) != nullptr;
     }

@@ -11,6 +11,7 @@ import hmac
 import http.client
 import json
 import pathlib
+import re
 import shutil
 import subprocess
 import threading
@@ -52,6 +53,7 @@ class Mappings(unittest.TestCase):
             names = [*definition.get("source", {}).get("types", {}).values(),
                      *(table["mapping"] for kind in ("export", "reconcile") for table in definition.get(kind, []))]
             self.assertTrue(names, path)
+            names += re.findall(r"^#.* (\w+\.json) instead", path.read_text(encoding="utf-8"), re.MULTILINE)
             used |= {path.parent / name for name in names}
         self.assertEqual(used, set(mappings()))
 

@@ -5,8 +5,7 @@
 // `plan.version` is the record version that is being exported. `Mapped` is a mapping's output,
 // which is a list of MappedEffect values: operations that are not stored yet. An EffectRow is a
 // stored operation. newest_operation() finds the highest revision under a key, and covers() returns
-// whether an operation was made from a given version or a later one. A record's key begins with the
-// name of the system that it came from, which system_prefix() extracts.
+// whether an operation was made from a given version or a later one.
 #include "runtime/integration/hub/outbound/export_change.hpp"
 
 #include <algorithm>
@@ -16,15 +15,14 @@
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
-#include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
-#include "runtime/integration/canonical/lookup.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
-#include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::integration {
 
@@ -43,38 +41,24 @@ bool has_good_parts(const Value& job) {
   return Decimal::parse(text_of(job, "good")).value_or(Decimal{}) > Decimal{};
 }
 
-// Returns whether a closed order was probably delivered, at least in part, without the receiver's
-// knowledge. Any of these signs is enough:
-// - The order's own system shows more as shipped on a line than the hub has counted.
-// - The receiver has reported no shipment, but the order's own system has shipped.
-// - The receiver has reported no shipment, and nothing is shipped or under way at all.
-bool has_shipped_elsewhere(const ExportPlan& plan, const Value& order) {
-  // `has_own` means that a shipment from the receiver has left. `has_other` means that a shipment
-  // from the order's own system has left, and is not just that system's copy of a shipment that the
-  // hub sent to it.
-  bool is_under_way = false, has_own = false, has_other = false;
-  scan_by(plan.view, "shipments", "order", text_of(order, "order"), "",
-          [&](std::string_view key, const Value& shipment, const record::Record&) {
-            if (!has_left(shipment))
-              is_under_way = is_under_way || !is_called_off(shipment);
-            else if (key.starts_with(plan.adapter + "/"))
-              has_own = true;
-            else if (system_prefix(key) == system_prefix(plan.version.key))
-              has_other =
-                  has_other || !original_of(plan.view, "shipments", std::string{key}, shipment);
-            return true;
-          });
-  const auto is_ahead = [](const Value& line) {
-    return line_amount(line, "/extension/shipped") > line_amount(line, "/shipped");
-  };
-  return std::ranges::any_of(items_at(order, "lines"), is_ahead) ||
-         (!has_own && (has_other || (!is_under_way && !has_line_with(order, "/shipped"))));
+// Returns whether the record reports a movement or an output, which a receiver adds to its books. A
+// cumulative report states a running total instead.
+bool is_booking(const RecordVersion& version) {
+  const Value value = version.value();
+  if (version.collection == "production_reports") return !flag_at(value, "cumulative");
+  return moved_field(version.collection) != nullptr &&
+         due_of(version.collection, value) == Due::start;
 }
 
-bool reports_shipments(const AdapterDefinition& definition) {
-  return definition.source && std::ranges::any_of(definition.source->types, [](const auto& type) {
-           return std::ranges::count(type.second->collections(), "shipments") != 0;
-         });
+// Returns whether the mapping marks a revision of this operation as such, but only in fields that
+// the adapter does not write. A mapping with revisions but without any mark declares that the
+// receiver recognizes a revision by itself.
+bool drops_revision_mark(const ExportPlan& plan, const MappedEffect& effect) {
+  const WrittenForm form{plan.definition, effect.type};
+  if (form.is_whole() || form.replaces()) return false;
+  const MappedEffect first = numbered(plan, 1, effect), second = numbered(plan, 2, effect);
+  return first.type == second.type && first.document != second.document &&
+         form.of(first.document) == form.of(second.document);
 }
 
 }  // namespace
@@ -102,12 +86,6 @@ bool has_line_with(const Value& order, const char* pointer) {
 
 bool is_waiting_letter(const Value& row) {
   return flag_at(row, "waiting") && letter_state_of(row) == LetterState::parked;
-}
-
-bool has_effect_like(const Mapped& mapped, const MappedEffect& effect) {
-  return std::ranges::any_of(mapped.effects, [&effect](const MappedEffect& one) {
-    return one.key == effect.key && one.type == effect.type && one.document == effect.document;
-  });
 }
 
 bool has_effect_key(const Mapped& mapped, const std::string& key) {
@@ -193,7 +171,8 @@ bool ExportChange::receiver_holds(const Mapped& mapped) const {
     // Another export of the adapter may use the same keys.
     const auto sent = operation_of(one);
     return sent && sent->mapping.starts_with(plan.mapping.name() + "@") && was_sent(one) &&
-           (!one.revisions || has_content_of(*sent, one));
+           (!one.revisions || has_content_of(*sent, one) ||
+            sent->written == written_hash(plan, one));
   });
 }
 
@@ -219,6 +198,22 @@ std::string ExportChange::number_clash(const Mapped& mapped) const {
           sent->source_key);
   }
   return "";
+}
+
+bool ExportChange::books_again(const ExportPlan& with, const Mapped& mapped) const {
+  const auto is_booked_again = [&](const MappedEffect& one) {
+    auto sent = one.revisions ? operation_of(one) : std::nullopt;
+    if (!sent || !drops_revision_mark(with, one)) return false;
+    // A version that is exported a second time sends nothing, unless a remap asks for it.
+    if (cause != ExportCause::remap && covers(plan.view, *sent, plan.version.record)) return false;
+    if (sent->state != EffectState::refused)
+      return cause == ExportCause::remap || !looks_as_sent(with, *sent, one);
+    // The receiver has booked nothing if an operator has discarded every revision.
+    while (sent && sent->state == EffectState::refused)
+      sent = plan.effect(fmt::format("{}/{}", one.key, revision_number(*sent) - 1));
+    return sent.has_value();
+  };
+  return is_booking(plan.version) && std::ranges::any_of(mapped.effects, is_booked_again);
 }
 
 Mapped ExportChange::left_behind(Mapped earlier, const Mapped& now) const {
@@ -282,11 +277,23 @@ bool ExportChange::is_derived() const {
 
 ExportReport ExportChange::unsent_withdrawal(bool is_new) const {
   if (MUTANT(rule_cancellation_unreported)) return {};
+  if (is_cleanup(plan.view, plan.version)) return {ExportReport::Kind::unchanged};
   return {
       is_new || has_open_letter() ? ExportReport::Kind::letter : ExportReport::Kind::notice,
       fmt::format("{} was sent, but it or a part of it has since been cancelled, deleted or "
                   "reassigned. The mapping cannot withdraw it. Correct it in the external system",
                   record_name())};
+}
+
+// The reason includes the record's version number, so that a further change is reported even if an
+// operator has discarded the dead letter of an earlier one.
+ExportReport ExportChange::unsent_booking() const {
+  return {ExportReport::Kind::letter,
+          fmt::format("{} has changed in version {}, after it was sent. The external system would "
+                      "book it a second time, so correct it there and discard this dead letter. If "
+                      "that system accepts changes, make the adapter write /action or /revision, "
+                      "and replay the dead letter",
+                      record_name(), plan.version.record.version)};
 }
 
 ExportReport ExportChange::unsent_rest() const {
@@ -309,44 +316,6 @@ ExportReport ExportChange::unsent_change(bool can_be_sent) const {
                       "external system knows what has been delivered, replay the dead letter to "
                       "send the whole order. Otherwise, correct the order there",
                       record_name(), plan.version.record.version)};
-}
-
-ExportReport ExportChange::check_closed_order() const {
-  const Value order = plan.version.value();
-  // Whether less was received or cancelled than was ordered.
-  const auto is_short = [](const Value& line) {
-    const auto settled =
-        line_amount(line, "/received").plus(line_amount(line, "/extension/cancelled"));
-    return !text_of(line, "received").empty() && settled &&
-           *settled < line_amount(line, "/quantity");
-  };
-  const bool has_rest = plan.version.collection == "orders"
-                            ? reports_shipments(definition) && has_shipped_elsewhere(plan, order)
-                            : std::ranges::any_of(items_at(order, "lines"), is_short);
-  if (!has_rest) return {};
-  return {ExportReport::Kind::notice,
-          fmt::format("{} is closed, but the external system has not reported all of its goods. If "
-                      "the order is still open there, close it",
-                      record_name())};
-}
-
-ExportReport ExportChange::unsent_lots(const Value& delivery, const Mapped& mapped) const {
-  if (mapped.effects.empty() || is_dropped(plan.mapping, "/lines/0/lot")) return {};
-  std::string sent;
-  for (const MappedEffect& effect : mapped.effects) json::append_text(sent, effect.document);
-  for (const Value& line : items_at(delivery, "lines")) {
-    const std::string lot = text_of(line, "lot");
-    if (lot.empty() || lot == "-" ||
-        Decimal::parse(text_of(line, "shipped")).value_or(Decimal{}).is_zero() ||
-        sent.find(json::to_text(Value::string(lot))) != std::string::npos)
-      continue;
-    return {
-        ExportReport::Kind::notice,
-        fmt::format(
-            "{} was posted without its lots, such as '{}'. Check the lots in the external system",
-            record_name(), lot)};
-  }
-  return {};
 }
 
 bool ExportChange::is_remapped() const {

@@ -91,6 +91,10 @@ class ExportChange {
   // one of these operation keys, so that this record would overwrite it in the receiver. Otherwise
   // returns "".
   std::string number_clash(const Mapped& mapped) const;
+  // Returns whether the receiver would take one of these revisions for a further booking. That is
+  // so if the adapter neither writes the fields that mark a revision nor replaces the earlier one.
+  // `with` is the plan that has produced `mapped`.
+  bool books_again(const ExportPlan& with, const Mapped& mapped) const;
   // If a production order has moved to another MQTT topic, returns the operations that sent it to
   // the old topic. `earlier` and `now` are the mapping's outputs for the previous and the current
   // version.
@@ -105,20 +109,17 @@ class ExportChange {
   std::string record_name() const;
   // Returns the report for a sent record that was cancelled, but that the mapping cannot withdraw.
   // It is a dead letter if `is_new` is set or a dead letter is already open, and otherwise a
-  // notice.
+  // notice. Cleaning up a finished document causes neither.
   ExportReport unsent_withdrawal(bool is_new) const;
+  // Returns the dead letter for a change that books_again() keeps from being sent.
+  ExportReport unsent_booking() const;
   // Returns the notice for an order that was not sent because work on it had already begun.
   ExportReport unsent_rest() const;
   // Returns the report for a later version of an order that was not sent because work on it had
   // begun. `can_be_sent` is false if the order has been stopped since then.
   ExportReport unsent_change(bool can_be_sent) const;
-  // Returns a notice if a sent order is closed but the receiver may still be working on it.
-  ExportReport check_closed_order() const;
   // Adds the notice that a production order has moved to another MQTT topic.
   void note_moved_job() const;
-  // Returns a notice if the delivery has shipped a lot whose number appears in none of the
-  // operations. This happens with a mapping that sends only the total of each line.
-  ExportReport unsent_lots(const json::Value& delivery, const Mapped& mapped) const;
   // Adds the writes that store the report to the plan.
   void file(const ExportReport& report) const;
 
@@ -140,13 +141,14 @@ json::Array topic_values(const AdapterDefinition& definition, const std::string&
                          const json::Value& document);
 // Whether a line of the order has a quantity above 0 at this pointer.
 bool has_line_with(const json::Value& order, const char* pointer);
-bool has_effect_like(const Mapped& mapped, const MappedEffect& effect);
 bool has_effect_key(const Mapped& mapped, const std::string& key);
 
 // These functions export one change, and are defined in instruction_export.cpp and
 // record_export.cpp. export_record() passes on the errors of the mapping.
 ExportReport export_instruction(const ExportChange& change);
 Result<ExportReport> export_record(const ExportChange& change);
+// Returns why the receiver would misread the lines of a plain shipment or receipt, or "".
+std::string misread_lines(const ExportPlan& plan);
 // Returns whether an export without a filter could send one partner's documents to another partner.
 bool may_reach_other_partners(const ExportDefinition& exported);
 // Adds a notice if another adapter has sent the same record under the same operation key, so that

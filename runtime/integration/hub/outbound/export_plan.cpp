@@ -4,6 +4,7 @@
 
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
+#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/version_ranges.hpp"
@@ -77,6 +78,17 @@ Value document_of(const RecordVersion& version) {
 
 Result<Mapped> ExportPlan::map(const RecordVersion& input, std::uint64_t revision) const {
   return map_document(*this, input, document_of(input), revision);
+}
+
+Value ExportPlan::written(const MappedEffect& effect) const {
+  return WrittenForm{definition, effect.type}.of(effect.document);
+}
+
+bool ExportPlan::has_effect_like(const Mapped& mapped, const MappedEffect& effect) const {
+  return std::ranges::any_of(mapped.effects, [&](const MappedEffect& one) {
+    return one.key == effect.key && one.type == effect.type &&
+           (one.document == effect.document || written(one) == written(effect));
+  });
 }
 
 bool ExportPlan::is_ignored_deletion() const {

@@ -14,6 +14,7 @@
 
 namespace mainstay::integration {
 
+struct AdapterDefinition;
 struct Notice;
 
 // The reason why an export processes a record version.
@@ -27,6 +28,7 @@ enum class ExportCause : std::uint8_t {
   retry,    // Its dead letter was waiting for an order or an item.
   review,   // It is only checked, and nothing is sent.
   preview,  // Nothing is committed.
+  remap,    // An operator has asked to apply a corrected mapping.
 };
 
 // Returns the mapping's input: the record's value, with its metadata under /_record.
@@ -40,10 +42,23 @@ struct ExportPlan {
   const Mapping& mapping;
   const RecordVersion& version;
   WallTime now;
+  const AdapterDefinition& definition;
+
+  // These functions return the same plan for another mapping or another version.
+  ExportPlan with(const Mapping& other) const {
+    return {view, actions, adapter, other, version, now, definition};
+  }
+  ExportPlan with(const RecordVersion& other) const {
+    return {view, actions, adapter, mapping, other, now, definition};
+  }
 
   // Runs the mapping on a version. `revision` is the serial number of the operation among those for
   // the same object, which the mapping may include in its output.
   Result<Mapped> map(const RecordVersion& input, std::uint64_t revision = 0) const;
+  // Returns the part of the operation's document that the adapter writes (written_form.hpp).
+  json::Value written(const MappedEffect& effect) const;
+  // Returns whether one of the operations in `mapped` looks like `effect` to the receiver.
+  bool has_effect_like(const Mapped& mapped, const MappedEffect& effect) const;
   // Whether the version is a deletion, and the mapping treats it like any empty record.
   bool is_ignored_deletion() const;
 

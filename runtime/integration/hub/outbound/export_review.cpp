@@ -54,7 +54,7 @@ Result<Step> Exporter::compare_partners() {
     TRY_ASSIGN(const auto view, port_.view());
     for (const auto& [exported, key] : std::exchange(just_sent_, {}))
       if (const auto version = version_at(*view, exported->collection, key)) {
-        const ExportPlan plan{*view, actions, epoch_.adapter, *exported->mapping, *version, {}};
+        const ExportPlan plan = plan_of(*view, actions, *exported, *version);
         note_other_partners(
             {plan, definition_, *exported, version, ExportCause::review, false, {}});
       }

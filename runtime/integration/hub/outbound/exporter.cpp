@@ -6,6 +6,8 @@
 //   plan_export()   calls export_record() or export_instruction(), which decide what to send
 //   plan_effects()  is called back by these two, and creates the operations' rows
 //
+// The last three are in export_operations.cpp.
+//
 // write() then commits the planned rows. An ExportPlan bundles the record version, the mapping and
 // the planned writes. An ExportChange adds the previous version, and stores problems for the
 // operator as a dead letter or a notice.
@@ -20,8 +22,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/commands.hpp"
@@ -32,14 +32,11 @@
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
-#include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
-#include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
-#include "runtime/integration/hub/verification.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/filtered_changes.hpp"
@@ -77,18 +74,6 @@ std::vector<std::string> collections_read(const AdapterDefinition& definition) {
 bool gives_context(std::string_view collection) {
   return collection == "orders" || collection == "purchase_orders" || collection == "items" ||
          collection == "shipments";
-}
-
-// Returns whether the external system must be asked for the operation before it is sent, because a
-// restore or take-over may have lost the record of an earlier call. This always applies during the
-// verification that follows such a loss. It can also apply later, because a client can repeat a
-// lost write at any time. For an operation with revisions, number_revision() handles that later
-// case.
-bool needs_lookup(const ExportPlan& plan, const MappedEffect& effect) {
-  if (verification_of(plan.view, plan.adapter)) return true;
-  return !effect.revisions && has_lost_operations(plan.view, plan.adapter) &&
-         (undone_operation(plan, effect.key) ||
-          author_of(plan.view, plan.version) == Author::client);
 }
 
 // Returns whether a client has written back a lot's calculated status "released" although the
@@ -147,18 +132,6 @@ Result<void> Exporter::load() {
   letters_.forget();
   loaded_ = true;
   return {};
-}
-
-// Creates a dead letter for a change that the mapping rejects. An operator must fix the mapping or
-// the record, and then replay the dead letter.
-void Exporter::park(const ExportPlan& plan, const Error& why, bool may_be_known) {
-  const LetterRow letter = plan.letter(LetterClass::refused, to_string(why));
-  const std::string version = version_name(placement::region_role(plan.view), plan.version.record);
-  const std::string key =
-      letter_key(epoch_.adapter, "export", letter.id + "@" + version + "/" + plan.mapping.name());
-  if (find_action(plan.actions, hub::letters, key) != nullptr) return;
-  if (may_be_known && find_value(plan.view, hub::letters, key)) return;
-  plan.add(put_action(hub::letters, key, to_value(letter)));
 }
 
 void Exporter::see_letter(std::string_view key, const Value& value) {
@@ -236,102 +209,6 @@ Result<Step> Exporter::try_again() {
   // Writing the derived fields was interrupted, so the replayed dead letters are loaded again.
   if (filled != Step::idle) letters_.forget();
   return filled == Step::ended ? filled : Step::worked;
-}
-
-void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known) {
-  std::uint64_t position = 0;
-  for (MappedEffect effect : mapped.effects) {
-    EffectRow row;
-    // Skip the operation if an operator must decide about an earlier one that a restore undid.
-    if (!settle_undone(plan, effect)) continue;
-    if (effect.revisions && !number_revision(plan, is_blind_, effect, row)) continue;
-    const std::string key = effect_key(epoch_.adapter, effect.key);
-    // The key identifies the operation, so it is created only once, however often the change is
-    // exported.
-    const auto known = plan.view.find_record(hub::effects, key);
-    if (known && !known->tombstone && !MUTANT(intent_made_again)) continue;
-    row.adapter = epoch_.adapter;
-    row.key = effect.key;
-    row.type = effect.type;
-    row.subject = effect.subject.empty() ? effect.key : effect.subject;
-    row.trace = mapped.trace;
-    row.document = effect.document;
-    row.mapping = plan.mapping.label();
-    row.source_collection = plan.version.collection;
-    row.source_key = plan.version.key;
-    row.source_version = plan.version.record.version;
-    row.set_source_order(order_of(placement::region_role(plan.view), plan.version.record));
-    row.position = position++;
-    row.created = time_text(plan.now);
-    if (needs_lookup(plan, effect) && !MUTANT(effects_not_looked_up_in_doubt))
-      row.state = EffectState::unknown;
-    if (find_action(plan.actions, hub::effects, key) != nullptr) continue;
-    Action put = put_action(hub::effects, key, to_value(row));
-    if (!is_parkable(row.document, put.value.size())) {
-      park(plan,
-           {Errc::too_large,
-            fmt::format("the outbound operation '{}' is too large ({} bytes). Change the mapping "
-                        "so that it produces several smaller operations",
-                        effect.key, put.value.size())},
-           may_be_known);
-      continue;
-    }
-    plan.actions.push_back(std::move(put));
-    ++counts_.intents;
-  }
-}
-
-void Exporter::plan(const record::StateReader& view, const Change& change,
-                    std::vector<Action>& actions) {
-  if (change.cause != ExportCause::retry && change.cause != ExportCause::review) ++counts_.changes;
-  const RecordVersion& version = change.version;
-  if (is_purged_at(view, version.collection, version.key, version.record.revision)) return;
-  std::optional<RecordVersion> before;
-  if (change.after == Change::After::same_version) before = version;
-  if (change.after == Change::After::previous_version) before = version_before(view, version);
-  for (const ExportDefinition& exported : definition_.exports) {
-    if (exported.collection != version.collection ||
-        WallTime{Millis{version.record.stamp.millis}} < exported.since ||
-        (change.only_added && std::find(added_.begin(), added_.end(), &exported) == added_.end()))
-      continue;
-    const ExportPlan plan{view, actions, epoch_.adapter, *exported.mapping, version, port_.wall()};
-    plan_export(plan, exported, change, before);
-  }
-}
-
-void Exporter::plan_export(const ExportPlan& plan, const ExportDefinition& exported,
-                           const Change& change, const std::optional<RecordVersion>& before) {
-  const auto send = [&](const ExportPlan& with, const Mapped& mapped) {
-    plan_effects(with, mapped, change.may_be_known);
-  };
-  // `one.file()` below stores the outcome as a dead letter or a notice.
-  const ExportChange one{plan,         definition_,         exported, before,
-                         change.cause, change.may_be_known, send};
-  const bool is_review = change.cause == ExportCause::review;
-  // The export is skipped in two cases:
-  // - This is a retry, and the waiting dead letter belongs to another export.
-  // - The version was exported before (`is_passed`), and the export takes instructions. Such a
-  //   version would only be checked again, and these checks exist only for exports of plain
-  //   records.
-  const bool is_passed = is_review || (change.cause == ExportCause::catch_up && before);
-  if (change.cause == ExportCause::retry ? !one.is_waiting()
-                                         : is_passed && exported.takes_instruction)
-    return;
-  const std::size_t planned = plan.actions.size();
-  const std::uint64_t intents = counts_.intents;
-  const auto report = exported.takes_instruction ? Result<ExportReport>{export_instruction(one)}
-                                                 : export_record(one);
-  if (report)
-    one.file(*report);
-  else if (!is_review)
-    park(plan, report.error(), change.may_be_known);
-  if (may_reach_other_partners(exported) && (is_review || counts_.intents != intents))
-    just_sent_.emplace(&exported, plan.version.key);
-  for (std::size_t i = planned; i < plan.actions.size(); ++i)
-    if (plan.actions[i].collection == hub::letters &&
-        letter_state_of(json::parse(plan.actions[i].value.view()).value_or(Value{})) ==
-            LetterState::parked)
-      ++counts_.parked;
 }
 
 void Exporter::take(const record::StateReader& view, const Change& change,

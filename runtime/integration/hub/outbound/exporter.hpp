@@ -29,6 +29,8 @@
 
 namespace mainstay::integration {
 
+struct ExportRemap;
+
 struct ExporterCounts {
   std::uint64_t changes = 0;  // Changes to exported collections.
   // Operations created.
@@ -61,6 +63,11 @@ class Exporter {
     plan(view, {.version = {collection, key, record}, .cause = ExportCause::preview}, actions);
     return actions;
   }
+  // Compares what the exports would write for the record's current version with what they have
+  // sent, and appends the operations that correct the receiver (export_remap.hpp). It changes no
+  // count. REQUIRES: the exporter has processed the version.
+  ExportRemap remap(const record::StateReader& view, const RecordVersion& version,
+                    std::vector<record::Action>& actions);
 
  private:
   struct Change {
@@ -96,21 +103,27 @@ class Exporter {
                    std::vector<record::Action>& actions);
   // Updates `asked_` and `waiting_` from the row of one dead letter.
   void see_letter(std::string_view key, const json::Value& value);
-  // Plans a dead letter for a change that cannot be mapped.
-  void park(const ExportPlan& plan, const Error& why, bool may_be_known);
-  void plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known);
   // Reads the next changes from the feed, and commits their operations.
   Result<Step> follow();
   // Commits a heartbeat, which follow() later reads from the feed to measure the export's delay.
   Result<Step> send_heartbeat();
   // Reduces the size of a batch of old operation rows.
   Result<Step> shrink();
-  // These call each other in this order: plan() handles one change, plan_export() handles one
-  // export of that change, and plan_effects() creates the rows for the mapping's output.
+  // These are in export_operations.cpp, and call each other in this order: plan() handles one
+  // change, plan_export() handles one export of that change, and plan_effects() creates the rows
+  // for the mapping's output.
   void plan(const record::StateReader& view, const Change& change,
             std::vector<record::Action>& actions);
   void plan_export(const ExportPlan& plan, const ExportDefinition& exported, const Change& change,
                    const std::optional<RecordVersion>& before);
+  // A correction is sent even if an earlier revision was made from the same version.
+  void plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known,
+                    bool is_correction = false);
+  // Plans a dead letter for a change that cannot be mapped.
+  void park(const ExportPlan& plan, const Error& why, bool may_be_known);
+  ExportPlan plan_of(const record::StateReader& view, std::vector<record::Action>& actions,
+                     const ExportDefinition& exported, const RecordVersion& version) const;
+
   bool exports(std::string_view collection) const;
   // Plans the operations for a change, and collects the records whose derived fields depend on it.
   void take(const record::StateReader& view, const Change& change,

@@ -18,6 +18,7 @@
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/outbound/export_plan.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/integration/mapping/reads.hpp"
@@ -193,31 +194,8 @@ std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& coll
   return std::make_shared<const WholeInstruction>(collection, units);
 }
 
-bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinition& exported) {
-  if (dynamic_cast<const WholeInstruction*>(exported.mapping.get()) == nullptr) return false;
-  const std::string& kind = definition.kind;
-  // The name of the setting that lists the outbound tables, files or requests of this adapter.
-  const char* tables = kind == "odbc" ? "write" : kind == "postgres" ? "inbox" : "out";
-  for (const Value& table : items_at(definition.settings, tables)) {
-    if (text_of(table, "type") != exported.collection) continue;
-    const auto has = [&table](const char* name) { return table.find(name) != nullptr; };
-    Value head = table;
-    head.erase("lines");  // A withdrawal has no lines.
-    const auto names = [text = json::to_text(head)](const char* source) {
-      return text.find(source) != std::string::npos;
-    };
-    // The receiver can see a withdrawal if the table refers to the action or the whole document.
-    if (names(kind == "http" ? "{/action" : "\"/action\"") || names("$document")) return false;
-    // If the ODBC adapter replaces a document together with its lines, the withdrawal is visible to
-    // the receiver, because the lines disappear.
-    if (kind == "odbc") return !has("replace") || !has("lines");
-    if (kind == "postgres") return has("document") && text_of(table, "document").empty();
-    if (kind == "file") return has("columns") && !names("\"action\"");
-    // An HTTP body may include the lists of lines, but an empty list does not clearly mean a
-    // withdrawal.
-    return kind == "http" && (has("body") || text_of(table, "form") == "empty");
-  }
-  return false;
+bool sends_whole_instruction(const ExportDefinition& exported) {
+  return dynamic_cast<const WholeInstruction*>(exported.mapping.get()) != nullptr;
 }
 
 bool sends_shipping_orders(const ExportDefinition& exported) {
@@ -232,7 +210,7 @@ Instructed::Instructed(const record::StateReader& view, const AdapterDefinition&
   // the export's filter. That call also sets members of `judge`, such as `obstacle_`.
   const auto instruct = [&](const RecordVersion& one, Instructed& judge) {
     if (one.record.tombstone) return Instruction{};
-    Fact record{one.key, one.value()};
+    Fact record{one.key, with_rest_cancelled(view, one.collection, one.key, one.value())};
     if (!one.collection.ends_with("orders")) record.at = fact_time(record.value, one.record);
     return instruction_for(view, one.collection, record,
                            {definition.name, unit_symbols(definition.units),
@@ -319,7 +297,7 @@ std::vector<MappedEffect> possible_operations(const record::StateReader& view,
                                               std::uint64_t revision) {
   std::vector<record::Action> none;
   const auto effects_of = [&](const Mapping& mapping) {
-    const ExportPlan plan{view, none, definition.name, mapping, version, {}};
+    const ExportPlan plan{view, none, definition.name, mapping, version, {}, definition};
     return plan.map(version, revision).value_or(Mapped{}).effects;
   };
   if (!exported.takes_instruction) return effects_of(*exported.mapping);
@@ -337,8 +315,10 @@ std::vector<MappedEffect> possible_operations(const record::StateReader& view,
 Value sample_instruction(std::string collection, const Value& sample, const Mapping& mapping) {
   if (sample.find("action") != nullptr) return sample;
   if (collection.empty()) collection = collection_of_sample(sample);
-  Instruction made = instruction_for(record::MemoryState{}, collection, {"", sample},
-                                     {"", {}, [](const auto&...) { return true; }});
+  const record::MemoryState empty;
+  Instruction made =
+      instruction_for(empty, collection, {"", with_rest_cancelled(empty, collection, "", sample)},
+                      {"", {}, [](const auto&...) { return true; }});
   // A mapping that reads the announced quantity of unshipped goods produces shipping orders.
   if (const Value* requested =
           json::find(made.document, fmt::format("/lines/0/{}", announced_name(collection)));

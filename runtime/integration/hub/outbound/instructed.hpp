@@ -18,10 +18,8 @@ namespace mainstay::integration {
 std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& collection,
                                                          const json::Value& units);
 
-// Returns whether an export with the default mapping would hide withdrawals from its receiver. This
-// happens if the adapter's settings write only some fields of the instruction and omit `action`. A
-// withdrawal would then look like one more document to book.
-bool hides_withdrawal(const AdapterDefinition& definition, const ExportDefinition& exported);
+// Returns whether the export has no mapping of its own.
+bool sends_whole_instruction(const ExportDefinition& exported);
 
 // Returns whether the export asks a warehouse to ship or expect goods, rather than reporting goods
 // that have moved.
@@ -55,7 +53,6 @@ class Instructed final : public Mapping {
   bool skips_own_order() const { return skips_own_order_; }
   Due due() const { return instruction_->due; }
   const json::Value& document() const { return instruction_->document; }
-  // Returns a line whose assignment to an order line is uncertain, or "".
   // Returns why the operation cannot be built without guessing, or "".
   const std::string& obstacle() const { return obstacle_; }
 

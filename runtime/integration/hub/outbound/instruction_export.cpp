@@ -3,8 +3,9 @@
 // `Instructed` builds and maps it. `ExportPlan` holds the record version and collects the writes.
 // `ExportChange` adds the previous version, finds and plans operations, and words the reports
 // (unsent_…()). Both versions are mapped with the current mapping (`now_`, `previous_`) and
-// compared, so replacing the mapping does not resend anything. run() picks one of four handlers:
-// handle_unselected(), stop() for a withdrawal, check_finished_job(), or deliver().
+// compared in the fields that the adapter writes, so replacing the mapping does not resend
+// anything. run() picks one of four handlers: handle_unselected(), stop() for a withdrawal,
+// check_finished_job(), or deliver().
 //
 //   job, delivery  a production order; a shipment or a receipt
 //   selected       accepted by the export's filter
@@ -24,9 +25,11 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/verification.hpp"
@@ -51,15 +54,10 @@ class InstructionExport {
     const auto earlier = [this] { return previous_ ? previous_->mapped : Mapped{}; };
     if (now_.obstacle.empty())
       if (auto held = change_.check_output(now_.mapped, earlier)) return *std::move(held);
+    if (was_closed_short_before()) return {Kind::unchanged};
     if (now_.mapping.due() == Due::withdrawal) return stop();
     if (now_.mapping.due() == Due::nothing && is_job()) return check_finished_job();
-    ExportReport report = now_.is_active() ? deliver() : ExportReport{};
-    const bool is_quiet =
-        report.kind == Kind::none || (report.kind == Kind::unchanged && !change_.has_open_letter());
-    if (is_quiet && is_order() && now_.status() == "closed" && has_operations(now_.mapped) &&
-        now_.mapped.effects.front().revisions)
-      return change_.check_closed_order();
-    return report;
+    return now_.is_active() ? deliver() : ExportReport{};
   }
 
  private:
@@ -79,10 +77,9 @@ class InstructionExport {
     bool is_active() const { return mapping.due() == Due::start || mapping.due() == Due::change; }
   };
 
-  ExportPlan plan_with(const Mapping& mapping) const {
-    return {plan_.view, plan_.actions, plan_.adapter, mapping, plan_.version, plan_.now};
+  Result<Mapped> map(const Mapping& mapping) const {
+    return plan_.with(mapping).map(plan_.version);
   }
-  Result<Mapped> map(const Mapping& mapping) const { return plan_with(mapping).map(plan_.version); }
 
   Draft draft_of(const RecordVersion& version) const { return draft_of(version, change_.exported); }
   Draft draft_of(const RecordVersion& version, const ExportDefinition& exported) const {
@@ -105,6 +102,28 @@ class InstructionExport {
     return is_delivery_ ? is_cancelled && is_verifying : is_cancelled || is_verifying;
   }
 
+  // Returns whether the rest of a closed order needs no cancellation with this version. A rest is
+  // cancelled when the order's system first states it, and not when a changed mapping reveals it.
+  bool was_closed_short_before() const {
+    if (!previous_ || previous_->status() != "closed" || change_.is_waiting()) return false;
+    const auto rests = stated_rests(plan_.version.collection, plan_.version.value());
+    return !rests.empty() &&
+           (change_.is_remapped() ||
+            rests == stated_rests(plan_.version.collection, change_.before->value()));
+  }
+
+  // Returns whether the receiver would see only that the withdrawal has no lines. That cancels
+  // nothing, unless it deletes the earlier lines or the mapping has chosen that form.
+  bool is_unrecognizable(const MappedEffect& withdrawal, const Mapped& active) const {
+    const WrittenForm form{change_.definition, withdrawal.type};
+    if (form.is_blank(withdrawal.document))
+      return std::ranges::count(active.effects, withdrawal.type, &MappedEffect::type) != 0;
+    if (!sends_whole_instruction(change_.exported) || form.replaces_lines()) return false;
+    json::Value changed = withdrawal.document;
+    changed.set("action", json::Value::string("change"));
+    return form.of(changed) == form.of(withdrawal.document);
+  }
+
   // Withdraws the draft's sent operations, except for the keys in `kept`. Returns nothing if there
   // is nothing to withdraw. An operation without revisions is never repeated or reversed.
   std::optional<ExportReport> withdraw(const Draft& draft, const Mapped& kept = {}) const {
@@ -116,10 +135,11 @@ class InstructionExport {
     const Instructed withdrawing = draft.mapping.with_action("withdraw");
     const Mapped changed = map(draft.mapping.with_action("change")).value_or(Mapped{});
     Mapped withdrawal = map(withdrawing).value_or(Mapped{});
-    if (hides_withdrawal(change_.definition, change_.exported)) withdrawal.effects.clear();
     std::erase_if(withdrawal.effects, [&](const MappedEffect& one) {
+      if (is_unrecognizable(one, draft.mapped)) return true;
       // Keeps only real withdrawals, which differ from both the "new" and the "change" output.
-      if (has_effect_like(draft.mapped, one) || has_effect_like(changed, one)) return true;
+      if (plan_.has_effect_like(draft.mapped, one) || plan_.has_effect_like(changed, one))
+        return true;
       if (!has_effect_key(draft.mapped, one.key)) return !kept.effects.empty();
       return !one.revisions || !has_effect_key(gone, one.key);
     });
@@ -128,7 +148,7 @@ class InstructionExport {
       // letter. Deleting a record that is neither an order nor a delivery only causes a notice.
       return change_.unsent_withdrawal(!plan_.version.record.tombstone || is_delivery_ ||
                                        plan_.version.collection.ends_with("orders"));
-    change_.send(plan_with(withdrawing), withdrawal);
+    change_.send(plan_.with(withdrawing), withdrawal);
     return ExportReport{};
   }
 
@@ -239,10 +259,10 @@ class InstructionExport {
       const EffectRow sent = change_.operation_of(old).value_or(EffectRow{});
       const Instructed withdrawing = previous_->mapping.with_action("withdraw");
       Mapped withdrawal =
-          plan_with(withdrawing).map(plan_.version, revision_number(sent)).value_or(Mapped{});
+          plan_.with(withdrawing).map(plan_.version, revision_number(sent)).value_or(Mapped{});
       const auto stop = std::ranges::find(withdrawal.effects, old.key, &MappedEffect::key);
       const bool can_stop = stop != withdrawal.effects.end() &&
-                            !has_effect_like(map(withdrawing).value_or(Mapped{}), old);
+                            !plan_.has_effect_like(map(withdrawing).value_or(Mapped{}), old);
       if (!can_stop || ignores_output()) change_.note_moved_job();
       if (!can_stop) continue;
       stop->key = fmt::format("{}/withdrawal", sent.key);
@@ -366,6 +386,7 @@ class InstructionExport {
 
   // Handles a version that is deleted or that the export's filter excludes.
   ExportReport handle_unselected() const {
+    if (!is_delivery_ && is_cleanup(plan_.view, plan_.version)) return {Kind::unchanged};
     if (auto report = withdraw_earlier()) return *std::move(report);
     if (was_held_back() && change_.was_reported()) return change_.unsent_change(false);
     if (auto report = withdraw_after_filter_change()) return *std::move(report);
@@ -419,7 +440,7 @@ class InstructionExport {
       return false;
     const bool has_arrived = now_.status() == "delivered" && has_same_lines();
     return std::ranges::all_of(now_.mapped.effects, [&](const MappedEffect& one) {
-      return has_effect_like(previous_->mapped, one) ||
+      return plan_.has_effect_like(previous_->mapped, one) ||
              (has_arrived && !one.revisions && has_effect_key(previous_->mapped, one.key));
     });
   }
@@ -493,7 +514,10 @@ class InstructionExport {
       note_unsent_change(plan_, one.key, *sent);
       return true;
     });
-    if (now_.obstacle.empty()) change_.send(plan_with(now_.mapping), again);
+    const ExportPlan plan = plan_.with(now_.mapping);
+    if (now_.obstacle.empty() && change_.books_again(plan, again))
+      return change_.was_reported() ? ExportReport{Kind::unchanged} : change_.unsent_booking();
+    if (now_.obstacle.empty()) change_.send(plan, again);
     if (is_completely_sent || change_.has_open_letter()) return {Kind::unchanged};
     return {Kind::notice,
             fmt::format("an earlier version of {} was not sent completely. Compare it "
@@ -528,7 +552,8 @@ class InstructionExport {
       return {Kind::letter, fmt::format("{} has new lines since it was sent. Correct it in the "
                                         "external system",
                                         change_.record_name())};
-    const ExportPlan plan = plan_with(now_.mapping);
+    const ExportPlan plan = plan_.with(now_.mapping);
+    if (change_.books_again(plan, now_.mapped)) return change_.unsent_booking();
     change_.send(plan, with_withdrawals());
     const auto earlier = [this] {
       if (change_.is_waiting() || !change_.before) return Mapped{};
@@ -538,20 +563,7 @@ class InstructionExport {
     report_reused_keys(plan, now_.mapped, earlier, change_.may_be_known);
     if (!is_delivery_ || now_.mapped.effects.empty()) return {};
     const auto withdrawn = has_same_lines() ? std::nullopt : withdraw_earlier(now_.mapped);
-    return withdrawn && withdrawn->kind != Kind::none ? *withdrawn : check_lines();
-  }
-
-  // Warns about a sent delivery with a guessed order line, unordered goods or omitted lots.
-  ExportReport check_lines() const {
-    const json::Value& document = now_.mapping.document();
-    const auto is_read = values_read_by(plan_.mapping, document);
-    const auto reads = [&](const std::string& pointer) {
-      const json::Value* value = json::find(document, pointer);
-      return value != nullptr && is_read(*value);
-    };
-    if (reads("/order_lines/0/line") || reads("/orders/0/order_lines/0/line"))
-      return change_.unsent_lots(document, now_.mapped);
-    return {};
+    return withdrawn.value_or(ExportReport{});
   }
 
   const ExportChange& change_;

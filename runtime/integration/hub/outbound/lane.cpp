@@ -364,21 +364,16 @@ std::vector<Lane::QueuePosition> Lane::ready() const {
 
 // Reduces `positions` to the next batch. Operations normally go oldest first, but old ones that
 // keep failing would then use up all calls. After a repeated failure, untried operations therefore
-// go first, and failing ones follow in the order of their retry times.
-//
-// An operation that needs a lookup keeps its position. If its lookup fails too, the whole external
-// system may be down, and more calls would only add unknown outcomes.
+// go first, and failing ones follow in the order of their retry times. It makes no difference
+// whether the call or the lookup has failed.
 void Lane::keep_next(std::vector<QueuePosition>& positions) const {
   const MonotonicTime now = port_.monotonic();
   const bool is_trial = breaker_.state(now) == Breaker::State::half_open;
   if (is_trial || now < take_turns_until_)
-    std::ranges::stable_sort(
-        positions, {},
-        [this, looks_up = !adapter_.traits().idempotent](const QueuePosition& position) {
-          const Waiting& waiting = effects_.at(position);
-          return waiting.failures == 0 || (looks_up && waiting.must_look_up) ? MonotonicTime{}
-                                                                             : waiting.due;
-        });
+    std::ranges::stable_sort(positions, {}, [this](const QueuePosition& position) {
+      const Waiting& waiting = effects_.at(position);
+      return waiting.failures == 0 ? MonotonicTime{} : waiting.due;
+    });
   positions.resize(std::min(positions.size(), is_trial ? 1 : batch_));
 }
 

@@ -146,7 +146,7 @@ std::set<std::string> other_types_of(const record::StateReader& view,
     for (const char* action : {"new", "change", "withdraw"}) {
       std::vector<Action> none;
       const Instructed mapping = instructed.with_action(action);
-      const ExportPlan plan{view, none, row.adapter, mapping, *version, {}};
+      const ExportPlan plan{view, none, row.adapter, mapping, *version, {}, definition};
       const Mapped mapped = plan.map(*version).value_or(Mapped{});
       for (const MappedEffect& one : mapped.effects)
         // Compares the two keys without their revision numbers, by giving both the number 0.
@@ -288,6 +288,7 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
   if (!found) {
     breaker_.failed(port_.monotonic());
     trouble_ = to_string(found.error());
+    take_turns_until_ = port_.monotonic() + definition_.effects.call_timeout;
     waiting.due = port_.monotonic() + backoff_.after(waiting.failures++);
     return;
   }

@@ -76,6 +76,7 @@ void take_document(EffectRow& step, const Remapped& made) {
     return;
   EffectRow next = step;
   next.document = found->document;
+  next.written.clear();
   // `source_revision` is not changed, because it determines the step's position in the queue.
   next.source_version = made.version;
   // A revision keeps the name of the mapping with which its `content` hash was computed.

@@ -22,6 +22,7 @@
 #include "runtime/integration/canonical/related_order.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
@@ -46,6 +47,12 @@ RecordVersion version_with(RecordVersion version, const Value& value) {
 // Maps the record as if it had this value. A mapping error yields no operations.
 Mapped map_variant(const ExportPlan& plan, const Value& value) {
   return plan.map(version_with(plan.version, value)).value_or(Mapped{});
+}
+
+// Returns whether the adapter writes the same fields for both lists of operations.
+bool write_the_same(const ExportPlan& plan, const Mapped& first, const Mapped& second) {
+  const auto written = [&plan](const MappedEffect& one) { return plan.written(one); };
+  return std::ranges::equal(first.effects, second.effects, {}, written, written);
 }
 
 // Returns a copy of the record with the status in which mappings usually send it.
@@ -77,7 +84,7 @@ bool is_package(std::string_view unit) {
 // mapping sends the quantity without its unit.
 //
 // The constructor runs check() on each line. Each suspicion alters the suspect field in a copy of
-// the record (a Correction). fault() and doubt() then map these copies, and report a suspicion only
+// the record (a Correction). fault() then maps these copies, and reports a suspicion only
 // if the output changes. `RelatedOrder` finds the order line for a line, and `ItemUnits` converts
 // quantities.
 class LineCheck {
@@ -102,20 +109,6 @@ class LineCheck {
     return reason_if_relevant(quantities_).value_or(reason_if_relevant(numbers_).value_or(""));
   }
 
-  // Returns whether the mapping reads the order line number of any line.
-  bool posts_to_order_lines() const { return posts_to_order_lines_; }
-
-  // Returns why the receiver might book something wrong, or "".
-  std::string doubt() const {
-    if (!orders_.empty() && plan_.version.collection == "shipments" && uses_only_line_numbers_)
-      if (const auto whole = check_requested_lines(plan_.view, record_.value, plan_.adapter);
-          !whole)
-        return whole.error().message;
-    for (const Correction* one : {&unproven_, &header_, &extensions_})
-      if (auto reason = reason_if_relevant(*one)) return *std::move(reason);
-    return "";
-  }
-
  private:
   // A copy of the record in which suspect fields are altered. The suspicion matters only if the
   // mapping produces different documents from that copy.
@@ -128,21 +121,17 @@ class LineCheck {
     return object.find(name) != nullptr && is_read_(*object.find(name));
   }
 
-  // Returns the correction's copy of the record, for the caller to alter. The first call creates
-  // the copy and stores `reason`. Later calls keep that first reason.
-  Value& correct(Correction& correction, std::string reason) const {
-    if (correction.reason.empty()) correction = {record_.value, std::move(reason)};
-    return correction.value;
-  }
+  // Returns a line of the correction's copy of the record, for the caller to alter. The first call
+  // creates the copy and stores `reason`. Later calls keep that first reason.
   Value& correct_line(Correction& correction, std::size_t index, std::string reason) const {
-    return correct(correction, std::move(reason)).find("lines")->items()[index];
+    if (correction.reason.empty()) correction = {record_.value, std::move(reason)};
+    return correction.value.find("lines")->items()[index];
   }
 
   // Returns the correction's reason if the altered copy changes the mapping's output.
   std::optional<std::string> reason_if_relevant(const Correction& correction) const {
     if (correction.reason.empty() ||
-        std::ranges::equal(map_variant(plan_, correction.value).effects, mapped_.effects, {},
-                           &MappedEffect::document, &MappedEffect::document))
+        write_the_same(plan_, map_variant(plan_, correction.value), mapped_))
       return std::nullopt;
     return correction.reason;
   }
@@ -157,7 +146,6 @@ class LineCheck {
                                       .first->second;
     const Value* ordered = related.line_for(line).value_or(nullptr);
     units_.use_view(plan_.view, related.order() != nullptr ? related.order()->key : record_.key);
-    if (reads(line, "order_line")) posts_to_order_lines_ = true;
     if (!reads(line, "unit")) check_unit(index, line, *quantity, ordered);
     // The mapping sends only the order line number, but that line is not for this item.
     if (related.order() != nullptr && reads(line, "order_line") && !reads(line, "item") &&
@@ -168,20 +156,6 @@ class LineCheck {
                    fmt::format("line '{}' of the order is not for the item '{}'",
                                text_of(line, "order_line"), text_of(line, "item")))
           .set("order_line", Value::string("0"));
-    // The line belongs to another order than the header, and the mapping does not send its order.
-    if (number != text_of(record_.value, "order") && !reads(line, "order") && orders_.size() > 1)
-      for (const char* name : {"order", "customer_reference"})
-        correct(header_, "the mapping sends the lines of several orders under one number")
-            .set(name, Value::string(number));
-    if (ordered != nullptr && ordered->find("extension") != nullptr) {
-      Value more = *ordered->find("extension");
-      if (const Value* own = line.find("extension")) json::merge(more, *own);
-      correct_line(extensions_, index,
-                   "a line lacks custom fields of its order line that the mapping needs")
-          .set("extension", std::move(more));
-    }
-    uses_only_line_numbers_ =
-        uses_only_line_numbers_ || (reads(line, "line") && !reads(line, "item"));
   }
 
   // Checks a quantity whose unit the mapping ignores. If there is no order line, the unit of the
@@ -195,25 +169,12 @@ class LineCheck {
                                      : first_units_.try_emplace(item, unit).first->second;
     // `meant` is the quantity converted to the expected unit, if a conversion is known.
     const auto meant = units_.total(item, {{quantity, unit, record_.at}}, expected);
-    if (meant && *meant == quantity) {
-      const std::string base = units_.base_unit(item);
-      if (ordered == nullptr &&
-          units_.total(item, {{quantity, unit, record_.at}}, base).value_or(Decimal{}) != quantity)
-        mistrust_quantity(unproven_, index, quantity, base);
-      return;
-    }
+    if (meant && *meant == quantity) return;
     // Without a conversion factor, two units may still be equal, such as PCE and C62. A package
     // unit and a non-package unit hardly ever are.
-    const bool may_be_equal = !meant && is_package(unit) == is_package(expected);
-    mistrust_quantity(may_be_equal ? unproven_ : quantities_, index, quantity, expected);
-  }
-
-  void mistrust_quantity(Correction& correction, std::size_t index, const Decimal& quantity,
-                         const std::string& expected) const {
-    const Value& line = items_at(record_.value, "lines")[index];
-    const std::string unit = text_of(line, "unit");
+    if (!meant && is_package(unit) == is_package(expected)) return;
     correct_line(
-        correction, index,
+        quantities_, index,
         fmt::format("line '{}' is counted in {} instead of {}, but the mapping ignores the unit",
                     text_of(line, "line"), unit, expected))
         // The quantity is doubled only to test whether the mapping's output depends on it.
@@ -228,15 +189,8 @@ class LineCheck {
   ItemUnits units_;
   std::map<std::string, RelatedOrder> orders_;
   std::map<std::string, std::string> first_units_;
-  // One Correction for each kind of suspicion:
-  //
-  //   quantities_  fault: a quantity is in the wrong unit
-  //   numbers_     fault: the order line number belongs to another item
-  //   unproven_    doubt: a quantity may be in the wrong unit
-  //   header_      doubt: lines of several orders are sent under one order number
-  //   extensions_  doubt: a line lacks custom fields of its order line
-  Correction quantities_, numbers_, unproven_, header_, extensions_;
-  bool uses_only_line_numbers_ = false, posts_to_order_lines_ = false;
+  // A quantity is in the wrong unit, and an order line number belongs to another item.
+  Correction quantities_, numbers_;
 };
 
 class RecordExport {
@@ -261,12 +215,13 @@ class RecordExport {
             change_.check_output(mapped, [this] { return map_variant(plan_, earlier_value()); }))
       return *std::move(held);
     if (has_moved_job()) change_.note_moved_job();
-    if (is_called_off(value_) || is_taken_back()) return cancel(mapped);
+    if (is_called_off(value_) || is_taken_back() || closes_short()) return cancel(mapped);
     if (starts_by_progress(mapped)) return change_.unsent_rest();
     if (const std::string clash = change_.number_clash(mapped); !clash.empty())
       plan_.note({"same_number", change_.record_name(), suspect(clash).reason});
     if (moved_field(collection_) != nullptr && !mapped.effects.empty())
       return send_lines(plan_, mapped);
+    if (collection_ == "production_reports") return send_unless_booked(plan_, mapped);
     send(plan_, mapped);
     // The mapping may skip a partly shipped order that was never sent. The operator is notified.
     if (collection_ == "orders" && status == "partial") {
@@ -288,9 +243,6 @@ class RecordExport {
   Mapped map_sendable(const Value& value) const {
     return map_variant(plan_, in_sendable_status(collection_, value));
   }
-  ExportPlan plan_for(const RecordVersion& version) const {
-    return {plan_.view, plan_.actions, plan_.adapter, plan_.mapping, version, plan_.now};
-  }
   bool has_operations(const Mapped& mapped) const {
     return std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
       return one.revisions ? newest_operation(plan_, one.key).has_value()
@@ -309,8 +261,8 @@ class RecordExport {
   bool is_old(const Mapped& mapped) const {
     if (!change_.before || change_.has_open_letter() || !has_operations(mapped)) return false;
     const Mapped earlier = map_variant(plan_, earlier_value());
-    return std::ranges::all_of(mapped.effects, [&earlier](const MappedEffect& one) {
-      return has_effect_like(earlier, one);
+    return std::ranges::all_of(mapped.effects, [&](const MappedEffect& one) {
+      return plan_.has_effect_like(earlier, one);
     });
   }
 
@@ -330,7 +282,7 @@ class RecordExport {
         !collection_.ends_with("orders") || mapped.effects.empty() || !change_.is_derived())
       return false;
     return !has_operations(mapped) && is_selected(earlier_value()) &&
-           has_effect_like(map_variant(plan_, earlier_value()), mapped.effects.front());
+           plan_.has_effect_like(map_variant(plan_, earlier_value()), mapped.effects.front());
   }
 
   // Plans the operations. Returns whether a reused operation key has caused a dead letter.
@@ -348,8 +300,7 @@ class RecordExport {
     if (value_.is(Type::array))
       for (const Value& item : value_.items())
         shown.members().emplace_back(std::to_string(shown.members().size() - 1), item);
-    return !std::ranges::equal(map_variant(plan_, shown).effects, mapped.effects, {},
-                               &MappedEffect::document, &MappedEffect::document);
+    return !write_the_same(plan_, map_variant(plan_, shown), mapped);
   }
 
   // Reports a record that is not sent because it is not a JSON object.
@@ -371,27 +322,15 @@ class RecordExport {
                                         "with input = \"instruction\"",
                                         change_.record_name(), fault)};
     if (!fault.empty()) return suspect(fault);
-    const bool is_second_original = repeats_original(mapped);
-    send(plan, mapped);
-    if (is_second_original)
-      plan.note({"repeated_original", change_.record_name(),
-                 suspect("the mapping sends a changed shipping order like a new one").reason});
-    const std::string doubt = check.doubt();
-    if (doubt.empty() && check.posts_to_order_lines()) return change_.unsent_lots(value_, mapped);
-    return suspect(doubt);
+    return send_unless_booked(plan, mapped);
   }
 
-  // Returns whether a changed shipping order would be sent like an original. An EDI partner gets no
-  // revision number, so the document itself must mark the change.
-  bool repeats_original(const Mapped& mapped) const {
-    const MappedEffect& effect = mapped.effects.front();
-    return change_.definition.kind == "edi" && effect.revisions &&
-           text_of(value_, "status") == "requested" &&
-           text_of(earlier_value(), "status") == "requested" && change_.was_sent(effect) &&
-           !is_old(mapped) &&
-           // The test maps the record as revision 2, and checks whether the document stays the
-           // same.
-           has_effect_like(plan_.map(plan_.version, 2).value_or(Mapped{}), effect);
+  // Sends the operations, unless the receiver would book the record a second time.
+  ExportReport send_unless_booked(const ExportPlan& plan, const Mapped& mapped) const {
+    if (change_.books_again(plan, mapped))
+      return is_old(mapped) ? ExportReport{Kind::unchanged} : change_.unsent_booking();
+    send(plan, mapped);
+    return {};
   }
 
   // Returns a notice that the record may have been sent wrongly, or no report if `doubt` is empty.
@@ -409,13 +348,13 @@ class RecordExport {
         version_with(plan_.version, in_sendable_status(collection_, value_));
     const auto mapped = plan_.map(shipped);
     if (mapped && mapped->effects.empty()) return {};
-    if (mapped && change_.is_replayed()) return send_lines(plan_for(shipped), *mapped);
+    if (mapped && change_.is_replayed()) return send_lines(plan_.with(shipped), *mapped);
     const Value earlier = earlier_value();
     const bool had_left = has_left(text_of(earlier, "status"));
     if (change_.has_open_letter() || (!mapped && had_left)) return {Kind::unchanged};
     const bool is_known = mapped && has_operations(*mapped);
     if (is_known && !(had_left && has_other_lines(*mapped, earlier)))
-      return suspect(LineCheck{plan_for(shipped), *mapped}.fault());
+      return suspect(LineCheck{plan_.with(shipped), *mapped}.fault());
     return {
         had_left && !is_known ? Kind::notice : Kind::letter,
         fmt::format("{} is delivered, but the mapping sends it only in the status 'shipped', "
@@ -427,14 +366,21 @@ class RecordExport {
   bool has_other_lines(const Mapped& mapped, const Value& earlier) const {
     Value same_lines = value_;
     same_lines.set("lines", Value::array(items_at(earlier, "lines")));
-    return !std::ranges::equal(map_sendable(same_lines).effects, mapped.effects, {},
-                               &MappedEffect::document, &MappedEffect::document);
+    return !write_the_same(plan_, map_sendable(same_lines), mapped);
   }
 
   // Returns whether a shipment or receipt that had moved goods has been reversed.
   bool is_taken_back() const {
     return moved_field(collection_) != nullptr && due_of(collection_, value_) == Due::withdrawal &&
            (due_of(collection_, earlier_value()) == Due::start || change_.has_open_letter());
+  }
+
+  // Returns whether this version closes a sales order whose rest the receiver may still ship.
+  bool closes_short() const {
+    const bool was_open =
+        change_.follows_before() && text_of(earlier_value(), "status") != "closed";
+    return collection_ == "orders" && (was_open || change_.has_open_letter()) &&
+           with_rest_cancelled(plan_.view, collection_, plan_.version.key, value_) != value_;
   }
 
   // Returns whether the change came from the external system that this export sends to.
@@ -461,7 +407,7 @@ class RecordExport {
       const auto sent = change_.operation_of(one);
       if (!sent) return false;
       if (covers(plan_.view, *sent, plan_.version.record)) return true;
-      if (is_comparable) return !has_effect_like(active, one);
+      if (is_comparable) return !plan_.has_effect_like(active, one);
       return one.revisions || is_called_off(earlier);
     };
     if (std::ranges::any_of(mapped.effects, informs_counterpart)) return {};
@@ -498,7 +444,7 @@ class RecordExport {
     if (!is_deleted && !is_known) return ExportReport{};
     RecordVersion deletion = plan_.version;
     deletion.record.tombstone = true;
-    const ExportPlan plan = plan_for(deletion);
+    const ExportPlan plan = plan_.with(deletion);
     const auto mapped = plan.map(deletion);
     // `is_ignored` means that the mapping treats a deletion like any empty record.
     const bool is_ignored = plan.is_ignored_deletion();
@@ -529,6 +475,12 @@ Result<ExportReport> export_record(const ExportChange& change) {
   return RecordExport{change}.run();
 }
 
+std::string misread_lines(const ExportPlan& plan) {
+  if (moved_field(plan.version.collection) == nullptr) return "";
+  const Mapped mapped = plan.map(plan.version).value_or(Mapped{});
+  return LineCheck{plan, mapped}.fault();
+}
+
 bool may_reach_other_partners(const ExportDefinition& exported) {
   // An export of shipping orders always filters by status. If that is its only condition, the
   // filter does not restrict it to one partner.
@@ -555,7 +507,8 @@ void note_other_partners(const ExportChange& change) {
   scan_rows(plan.view, hub::adapters, "", [&](std::string_view name, const Value&) {
     const std::string other{name};
     if (other == plan.adapter) return true;
-    const ExportPlan theirs{plan.view, plan.actions, other, plan.mapping, plan.version, plan.now};
+    const ExportPlan theirs{plan.view,    plan.actions, other,          plan.mapping,
+                            plan.version, plan.now,     plan.definition};
     const auto sent =
         effect.revisions ? newest_operation(theirs, effect.key) : theirs.effect(effect.key);
     if (!sent || sent->source_key != plan.version.key || !sent->mapping.starts_with(family))

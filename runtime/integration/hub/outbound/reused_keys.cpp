@@ -11,6 +11,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/record/regions/conflicts.hpp"
@@ -50,26 +51,6 @@ bool agrees_where_stable(const Value& sent, const Value& now, const Value& later
            return old != nullptr && next != nullptr &&
                   agrees_where_stable(*old, member.second, *next);
          });
-}
-
-// Returns whether the documents are equal apart from the version and time of the write. To find the
-// fields that hold these, the same value is mapped again as if it had been written much later.
-bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const EffectRow& sent) {
-  if (effect.type != sent.type) return false;
-  if (effect.document == sent.document) return true;
-  if (const auto row = plan.row(hub::effects, effect_key(plan.adapter, sent.key));
-      row && is_shrunk(*row))
-    return has_document(*row, effect.document);
-  using namespace std::chrono_literals;
-  RecordVersion rewritten = plan.version;
-  rewritten.record.version += 1;
-  rewritten.record.revision += 1;
-  // The offset is chosen so that the formatted date, hour, minute, second and millisecond all
-  // change.
-  rewritten.record.stamp.millis += Millis{400 * 24h + 3h + 1min + 1s + 1ms}.count();
-  const Mapped again = plan.map(rewritten).value_or(Mapped{});
-  const MappedEffect* later = effect_named(again, effect.key);
-  return later != nullptr && agrees_where_stable(sent.document, effect.document, later->document);
 }
 
 // Returns whether the operation comes from the same record and mapping as the plan.
@@ -139,12 +120,9 @@ Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
         covers(plan.view, *sent, plan.version.record))
       continue;
     if (!earlier) earlier = map_before();
-    const MappedEffect* last = effect_named(*earlier, effect.key);
     // The earlier version produced the same operation, so this change has not caused a difference.
     // The key is examined further only if the open dead letter already lists it.
-    if (last != nullptr && last->type == effect.type && last->document == effect.document &&
-        reported.find(effect.key) == nullptr)
-      continue;
+    if (plan.has_effect_like(*earlier, effect) && reported.find(effect.key) == nullptr) continue;
     std::vector<std::string> candidates{text_of(reported, effect.key)};
     for (const MappedEffect& one : earlier->effects) candidates.push_back(one.key);
     const std::string overriding = is_own ? overriding_key(plan, mapped, *sent, candidates) : "";
@@ -156,6 +134,29 @@ Value unsent_keys(const ExportPlan& plan, const Mapped& mapped,
 }
 
 }  // namespace
+
+// To find the fields that hold the version and the time, the same value is mapped again as if it
+// had been written much later.
+bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const EffectRow& sent) {
+  if (effect.type != sent.type) return false;
+  if (effect.document == sent.document) return true;
+  if (const auto row = plan.row(hub::effects, effect_key(plan.adapter, sent.key));
+      row && is_shrunk(*row))
+    return has_document(*row, effect.document);
+  const WrittenForm form{plan.definition, effect.type};
+  const Value old = form.of(sent.document), now = form.of(effect.document);
+  if (old == now) return true;
+  using namespace std::chrono_literals;
+  RecordVersion rewritten = plan.version;
+  rewritten.record.version += 1;
+  rewritten.record.revision += 1;
+  // The offset is chosen so that the formatted date, hour, minute, second and millisecond all
+  // change.
+  rewritten.record.stamp.millis += Millis{400 * 24h + 3h + 1min + 1s + 1ms}.count();
+  const Mapped again = plan.map(rewritten).value_or(Mapped{});
+  const MappedEffect* later = effect_named(again, effect.key);
+  return later != nullptr && agrees_where_stable(old, now, form.of(later->document));
+}
 
 std::string unsent_letter_key(const std::string& adapter, const std::string& collection,
                               const std::string& key, const std::string& mapping) {

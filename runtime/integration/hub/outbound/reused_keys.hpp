@@ -30,6 +30,10 @@ bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
 bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
                         const std::function<Mapped()>& map_before, bool may_be_known);
 
+// Returns whether the written fields of `effect` equal those of the sent operation, apart from the
+// version and time of the record's write.
+bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const EffectRow& sent);
+
 // Returns the key of an operation that the same mapping has sent with other content, or "".
 std::string outdated_operation(const ExportPlan& plan);
 

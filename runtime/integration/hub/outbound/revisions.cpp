@@ -34,6 +34,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
+#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
@@ -110,15 +111,6 @@ std::uint64_t newest_revision(const ExportPlan& plan, const std::string& key, st
   return base + present;
 }
 
-// Maps the record again with this revision number, and appends the number to the key.
-MappedEffect numbered(const ExportPlan& plan, std::uint64_t number, MappedEffect effect) {
-  if (const auto again = plan.map(plan.version, number))
-    for (const MappedEffect& one : again->effects)
-      if (one.key == effect.key) effect = one;
-  effect.key = revision_key(effect.key, number);
-  return effect;
-}
-
 // Returns whether the mapping produces this operation as revision 1. A mapping can exclude that
 // case, so that only an object that was sent gets a withdrawal.
 bool may_be_first(const ExportPlan& plan, const MappedEffect& effect) {
@@ -138,24 +130,15 @@ std::string content_of(const std::string& type, Value document) {
 
 // Returns whether the newest revision has this content, or was created from this or a later version
 // of the record.
-bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const std::string& content,
-                  std::uint64_t number, const EffectRow& newest) {
-  bool same = newest.content == content;
-  if (newest.content.empty()) {
-    const Value document = numbered(plan, number, effect).document;
-    const Value row =
-        plan.row(hub::effects, effect_key(plan.adapter, newest.key)).value_or(Value{});
-    same = is_shrunk(row)
-               ? newest.type == effect.type && has_document(row, document)
-               : content_of(newest.type, newest.document) == content_of(effect.type, document);
-  }
+bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const EffectRow& newest) {
   // The same content is sent again if the record was rewritten after an operator discarded the
   // operation.
   const bool given_up =
       newest.state == EffectState::refused &&
       plan.view.find_record(hub::effects, effect_key(plan.adapter, newest.key))->revision <
           plan.version.record.revision;
-  return (same && !given_up) || covers(plan.view, newest, plan.version.record);
+  return covers(plan.view, newest, plan.version.record) ||
+         (!given_up && looks_as_sent(plan, newest, effect));
 }
 
 // Signals to releases before 0.7.0 that the numbering has a gap, such as from 3 to 220,000,000.
@@ -266,6 +249,30 @@ bool has_content_of(const EffectRow& sent, const MappedEffect& effect) {
   return sent.content == content_of(effect.type, effect.document);
 }
 
+MappedEffect numbered(const ExportPlan& plan, std::uint64_t number, MappedEffect effect) {
+  if (const auto again = plan.map(plan.version, number))
+    for (const MappedEffect& one : again->effects)
+      if (one.key == effect.key) effect = one;
+  effect.key = revision_key(effect.key, number);
+  return effect;
+}
+
+std::string written_hash(const ExportPlan& plan, const MappedEffect& effect) {
+  return content_of(effect.type, plan.written(effect));
+}
+
+bool looks_as_sent(const ExportPlan& plan, const EffectRow& sent, const MappedEffect& effect) {
+  if (sent.content == other_content) return false;
+  if (has_content_of(sent, effect) || sent.written == written_hash(plan, effect)) return true;
+  // The row may lack these hashes, or have them for other settings. Its document is then compared
+  // with the one that the record would get under the same number.
+  const MappedEffect again = numbered(plan, revision_number(sent), effect);
+  if (!sent.document.is(Type::null))
+    return written_hash(plan, {sent.type, "", "", sent.document}) == written_hash(plan, again);
+  const auto row = plan.row(hub::effects, effect_key(plan.adapter, sent.key));
+  return row && is_shrunk(*row) && sent.type == again.type && has_document(*row, again.document);
+}
+
 std::uint64_t revision_number(const EffectRow& row) {
   std::uint64_t number = 0;
   std::from_chars(row.key.data() + (row.key.rfind('/') + 1), row.key.data() + row.key.size(),
@@ -311,8 +318,11 @@ std::optional<EffectRow> newest_operation(const ExportPlan& plan, const std::str
 //   archived log shows          not blind               blind
 //   nothing                     3, after a lookup       jumps to the seconds since 2020
 //   3, with other content       4, after a lookup       jumps to the seconds since 2020
-bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row) {
+bool number_revision(const ExportPlan& plan, bool is_blind, bool is_correction,
+                     MappedEffect& effect, EffectRow& row) {
   row.content = content_of(effect.type, effect.document);
+  if (!WrittenForm{plan.definition, effect.type}.is_whole())
+    row.written = written_hash(plan, effect);
   // Step 1. `start` is the first number of the current series. `number` is 0 if the object has no
   // known revision.
   const std::string series_key = revision_series_key(plan, effect.key);
@@ -328,8 +338,9 @@ bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect
   // An earlier call has begun a later series, but may have been unable to mark the gap then.
   if (start > 1 && number >= start) show_gap(plan, effect.key);
   const auto newest = plan.effect(revision_key(effect.key, number));
-  if (number != 0 && newest && !MUTANT(revision_made_again) &&
-      is_delivered(plan, effect, row.content, number, *newest)) {
+  if (is_correction && newest) row.position = newest->position + 1;
+  if (number != 0 && newest && !is_correction && !MUTANT(revision_made_again) &&
+      is_delivered(plan, effect, *newest)) {
     note_unsent_change(plan, effect.key, *newest);
     return false;
   }

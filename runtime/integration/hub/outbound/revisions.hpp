@@ -15,9 +15,14 @@
 
 namespace mainstay::integration {
 
-// Appends the next revision number to the operation's key, and sets `row.content` and `row.state`.
-// Returns false if the external system needs no further revision.
-bool number_revision(const ExportPlan& plan, bool is_blind, MappedEffect& effect, EffectRow& row);
+// Appends the next revision number to the operation's key, and sets the hashes and the state in
+// `row`. Returns false if the external system needs no further revision. For a correction, the
+// caller has already decided that it does, and `row.position` places it after the last revision.
+bool number_revision(const ExportPlan& plan, bool is_blind, bool is_correction,
+                     MappedEffect& effect, EffectRow& row);
+
+// Maps the record again with this revision number, and appends the number to the key.
+MappedEffect numbered(const ExportPlan& plan, std::uint64_t number, MappedEffect effect);
 
 // Must be called when a change is not sent because the `newest` revision has the same content. The
 // external system may still have a later revision that a restore or take-over has lost, and the
@@ -28,6 +33,11 @@ void note_unsent_change(const ExportPlan& plan, const std::string& key, const Ef
 
 // Returns whether the sent operation had this content, ignoring its revision number.
 bool has_content_of(const EffectRow& sent, const MappedEffect& effect);
+// Returns whether the receiver could not tell `effect` from the sent revision, because they differ
+// at most in their number and in fields that the adapter does not write.
+bool looks_as_sent(const ExportPlan& plan, const EffectRow& sent, const MappedEffect& effect);
+// Returns the hash of the fields that the adapter writes for this operation.
+std::string written_hash(const ExportPlan& plan, const MappedEffect& effect);
 
 // Returns the revision number at the end of the operation's key.
 std::uint64_t revision_number(const EffectRow& row);

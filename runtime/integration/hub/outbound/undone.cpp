@@ -244,7 +244,7 @@ std::vector<record::Action> compare_undone(const record::StateReader& view,
   std::vector<record::Action> actions;
   const RecordVersion none{};
   const ExportPlan plan{view, actions, definition.name, *definition.exports.front().mapping,
-                        none, now};
+                        none, now,     definition};
   std::size_t count = 0;
   view.scan_records(hub::states, name + "/", after,
                     [&](std::string_view key, const record::Record& stored) {

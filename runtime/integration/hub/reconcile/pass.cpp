@@ -18,6 +18,7 @@
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/declaration.hpp"
@@ -77,14 +78,14 @@ record::Revision revision_until(const record::StateReader& view, std::uint64_t m
 }
 
 // Returns whether the hub withdraws this order from the receiver, which may then rightly lack it.
-bool is_withdrawn_from(const AdapterDefinition& receiver, const std::string& collection,
-                       std::string_view key, const Value& order) {
+bool is_withdrawn_from(const record::StateReader& view, const AdapterDefinition& receiver,
+                       const std::string& collection, std::string_view key, const Value& order) {
   const auto instructs = [&collection](const ExportDefinition& one) {
     return one.takes_instruction && one.collection == collection;
   };
   return collection.ends_with("orders") && !key.starts_with(receiver.name + "/") &&
          std::ranges::any_of(receiver.exports, instructs) &&
-         due_of(collection, order) == Due::withdrawal;
+         due_of(collection, with_rest_cancelled(view, collection, key, order)) == Due::withdrawal;
 }
 
 // Corrects the key of a production order by searching for its number. An MES reports only that
@@ -266,7 +267,7 @@ Result<void> ReconcilePass::find_unseen(const record::StateReader& view) {
                       if (MUTANT(absent_record_not_named)) return true;
                       const auto value = json::parse(record.value.view());
                       if (!value || !takes_part(*value)) return true;
-                      if (is_withdrawn_from(definition_, what_.collection, key, *value))
+                      if (is_withdrawn_from(view, definition_, what_.collection, key, *value))
                         return true;
                       failed = add({DifferenceKind::missing_there, std::string{key}, "", {}});
                       return failed.has_value();

@@ -258,7 +258,7 @@ class TraceReader {
       if (undelivered_ || exported.takes_instruction || exported.collection != version.collection)
         continue;
       const std::string operation = outdated_operation(
-          {hub_.view, none, exporter.name, *exported.mapping, version, hub_.now});
+          {hub_.view, none, exporter.name, *exported.mapping, version, hub_.now, exporter});
       if (operation.empty()) continue;
       undelivered_ =
           TraceVerdict{"unknown",

@@ -185,7 +185,8 @@ class LabCounterpart {
   bool several_calls = false;
   std::string asked_from;  // The position that the last fetch started from.
   bool down = false;
-  std::set<std::string> without_past;  // The message types for which backfill() fails.
+  std::set<std::string> broken_lookups;  // The ordering keys for which lookup() fails.
+  std::set<std::string> without_past;    // The message types for which backfill() fails.
   // Whether the system supports probe(), a call without side effects.
   bool answers_questions = true;
   // The number of probe() calls.
@@ -240,6 +241,7 @@ class LabAdapter final : public Adapter {
   Result<std::optional<json::Value>> lookup(const Effect& effect) override {
     executioner_.point();
     if (counterpart_.down) return fail(Errc::unavailable, "connection refused");
+    if (counterpart_.broken_lookups.contains(effect.subject)) return fail(Errc::unavailable, "500");
     if (counterpart_.times(effect.key) == 0) return std::optional<json::Value>{};
     return std::optional{json::Value::string("found " + effect.key)};
   }

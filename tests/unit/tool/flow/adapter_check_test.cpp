@@ -16,7 +16,7 @@ class AdapterCheckTest : public ToolTest {
     write_file("in.json", R"({"mapping":"in","version":1,"records":[{"collection":"things",
         "key":"/no","value":{"n":{"$decimal":"/n"},"note":"/note","currency":"EUR"}}]})");
     write_file("out.json", R"({"mapping":"out","version":1,"effects":[{"type":"thing",
-        "key":"/_record/key","document":{"n":{"$decimal":"/n"}}}]})");
+        "key":"/_record/key","document":{"n":{"$decimal":"/n"},"list":[{"m":1}]}}]})");
   }
   std::string define(const std::string& more, const std::string& type = "thing",
                      const std::string& fields = "columns = ['n']") {
@@ -70,6 +70,8 @@ TEST_F(AdapterCheckTest, CountsWhatANewExportWouldSend) {
   expect({define(exported + "}]", "thing", "columns = ['/n', 'm']")}, 1, "use the field 'm'");
   expect({define(exported + "}]", "thing", "columns = ['n'], rows = '/all'")}, 1,
          "the field '/all'");
+  expect({define(exported + "}]", "thing", "columns = ['/n', '/m'], rows = '/list'")}, 0,
+         "would send 3 operations");
   expect({define(exported + ", where = {'/m' = '1'}}]")}, 1, "things has 3 records, but none");
   put("things", "D", R"({"n":"many"})");
   expect({define(exported + "}]")}, 7, "would cause 1 dead letter\n          things/D");

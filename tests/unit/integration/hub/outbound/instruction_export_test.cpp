@@ -155,19 +155,15 @@ TEST_F(InstructionExportTest, AShippingOrderIsNewOnlyIfTheWarehouseLacksIt) {
   EXPECT_THAT(notices(), ElementsAre(HasSubstr("sent to both")));
 }
 
-TEST_F(InstructionExportTest, LotsThatAnErpDoesNotGetAreANotice) {
+TEST_F(InstructionExportTest, APlainOrderCanBeAShippingOrder) {
+  start_own("orders", example_file("edi/warehouse_order_release.json"),
+            "input='instruction'\n[units]\nEA='C62'\nKG='KGM'");
   put_order("erp", "A");
-  ship({line("BOLT", "3", "C62", R"(,"lot":"L1","order_line":"10")")});
-  for (const std::string name : {"odoo", "business-central"}) {
-    start_example(name, fmt::format("{0}/{0}.toml", name));
-    EXPECT_THAT(notices(), ElementsAre(HasSubstr("lots, such as 'L1'"))) << name;
-  }
-  start_own(
-      "shipments",
-      R"({"drop":["/lines/*/lot"],)" + example_file("business-central/bc_shipped.json").substr(1),
-      "input='instruction'");
-  EXPECT_THAT(sent(), SizeIs(3));
-  EXPECT_THAT(notices(), IsEmpty());
+  patch("orders", "erp/A", R"({"ship_to":"7"})");
+  patch("orders", "erp/A", R"({"status":"cancelled"})");
+  const auto has = [](const std::string& code) { return HasSubstr(R"("status":")" + code); };
+  EXPECT_THAT(sent(), ElementsAre(AllOf(has("N"), HasSubstr(R"("quantity":"27","unit":"EA")")),
+                                  has("R"), has("F")));
 }
 
 TEST_F(InstructionExportTest, AStuckAmendmentDoesNotSwallowTheCancellation) {
@@ -471,28 +467,6 @@ TEST_F(JobExportTest, AnOperatorDecidesWhetherAJobLeavesALineThatIsDown) {
   deliver();
   EXPECT_THAT(accepted, ElementsAre("job/M/2"));
   EXPECT_THAT(letters(), IsEmpty());
-}
-
-TEST_F(InstructionExportTest, AWithdrawalIsWrittenOnlyIfTheTableShowsIt) {
-  int number = 0;
-  for (const auto& [write, shows] : {std::pair{"columns={no='/order'}", false},
-                                     {"columns={no='/order'}\nreplace='no'", false},
-                                     {"columns={no='/order',what='/action'}", true},
-                                     {"parameters=['$document']", true},
-                                     {"replace='no'\nlines=[{each='/lines'}]", true}}) {
-    const std::string name = fmt::format("wms{}", ++number);
-    start(
-        name,
-        fmt::format(
-            "kind='odbc'\nexport=[{{collection='orders'}}]\n[[settings.write]]\ntype='orders'\n{}",
-            write),
-        {});
-    put_order("erp", name);
-    sent();
-    remove("orders", "erp/" + name);
-    EXPECT_THAT(sent(), SizeIs(shows ? 1 : 0)) << write;
-    EXPECT_THAT(letters(), testing::Contains(HasSubstr(name)).Times(shows ? 0 : 1)) << write;
-  }
 }
 
 TEST_F(JobExportTest, ProgressIsNotIgnored) {

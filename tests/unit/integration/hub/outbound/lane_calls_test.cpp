@@ -6,6 +6,7 @@
 
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
+#include "tests/unit/integration/hub/lane_lab.hpp"
 #include "tests/unit/integration/hub/outbound/delivery_lab.hpp"
 
 namespace mainstay::integration {
@@ -104,6 +105,25 @@ TEST_F(LaneCallsTest, AWarningInAReceiptIsADeadLetterThatBlocksNothing) {
   order("A", "picked");
   settle();
   EXPECT_THAT(received, ElementsAre("ship/A/1", "ship/A/2 picked"));
+}
+
+TEST_F(LaneTest, OrdersWhoseCallsAndLookupsFailDoNotStarveTheOthers) {
+  counterpart.answer = [this](const Effect& effect) {
+    if (counterpart.broken_lookups.contains(effect.subject))
+      return EffectResult::failed(Verdict::unknown, "500");
+    counterpart.effects.push_back(effect.key);
+    return EffectResult::done();
+  };
+  for (int i = 0; i < 22; ++i) {
+    const std::string number = "A-" + std::to_string(i);
+    if (i < 12) counterpart.broken_lookups.insert(number);
+    order(number);
+  }
+  run(Millis{40'000});
+  EXPECT_EQ(counterpart.effects.size(), 10U);
+  counterpart.broken_lookups.clear();
+  run(Millis{60'000});
+  EXPECT_EQ(counterpart.effects.size(), 22U);
 }
 
 }  // namespace

@@ -48,21 +48,12 @@ TEST_F(OrderProgressTest, AnOperatorSendsAnOrderThatHasBegunAsItsFirstRevision) 
   EXPECT_THAT(letters(), IsEmpty());
 }
 
-TEST_F(OrderProgressTest, AClosedOrderHasANoticeUntilItsShipmentArrives) {
+TEST_F(OrderProgressTest, AnOrderThatClosesBeforeItsShipmentArrivesNeedsNothing) {
   order("orders", "confirmed");
   order("orders", "closed");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("is closed")));
-  ship({bolts});
   EXPECT_THAT(notices(), IsEmpty());
+  ship({bolts});
   EXPECT_THAT(sent(), SizeIs(1));
-}
-
-TEST_F(OrderProgressTest, TheErpsOwnShipmentDoesNotFinishTheWarehousesOrder) {
-  order("orders", "confirmed");
-  put("shipments", "erp/1",
-      R"({"shipment":"1","order":"A","status":"shipped","lines":[)" + bolts + "]}");
-  patch("orders", "erp/A", R"({"status":"closed"})");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("is closed")));
 }
 
 TEST_F(OrderProgressTest, APurchaseIsNotExpectedInFullOnceGoodsHaveArrived) {
@@ -70,9 +61,9 @@ TEST_F(OrderProgressTest, APurchaseIsNotExpectedInFullOnceGoodsHaveArrived) {
   EXPECT_THAT(sent(), IsEmpty());
   order("purchase_orders", "released");
   order("purchase_orders", "closed", R"(,"received":"2")");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("is closed")));
-  order("purchase_orders", "closed", R"(,"received":"2","extension":{"cancelled":"1"})");
   EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("quantity":"3")"), HasSubstr(R"("quantity":"2")")));
+  order("purchase_orders", "closed", R"(,"received":"2","extension":{"cancelled":"1"})");
+  EXPECT_THAT(sent(), IsEmpty());
   EXPECT_THAT(notices(), IsEmpty());
 }
 

@@ -27,7 +27,7 @@ TEST_F(RecordExportTest, AQuantityWithoutItsUnitIsHeld) {
   EXPECT_THAT(letters(), IsEmpty());
 }
 
-TEST_F(RecordExportTest, AQuantityThatMayBeRightIsSentWithANotice) {
+TEST_F(RecordExportTest, AQuantityThatMayBeRightIsSent) {
   start_own("shipments", old_shop);
   put_order("shop", "A");
   int quantity = 0;
@@ -35,7 +35,7 @@ TEST_F(RecordExportTest, AQuantityThatMayBeRightIsSentWithANotice) {
     ship({line("GLUE", std::to_string(++quantity).c_str(), unit.c_str())});
     EXPECT_THAT(sent(), SizeIs(1));
     EXPECT_THAT(letters(), IsEmpty());
-    EXPECT_THAT(notices(), ElementsAre(HasSubstr(unit + " instead of KGM")));
+    EXPECT_THAT(notices(), IsEmpty());
   }
   put("items", "erp/GLUE",
       R"({"item":"GLUE","unit":"KGM","conversions":[{"unit":"C62","quantity":"5"}]})");
@@ -44,14 +44,6 @@ TEST_F(RecordExportTest, AQuantityThatMayBeRightIsSentWithANotice) {
     EXPECT_THAT(sent(), IsEmpty());
     EXPECT_THAT(letters(), ElementsAre(HasSubstr(unit + " instead of KGM")));
   }
-}
-
-TEST_F(RecordExportTest, BoxesWithoutAnOrderAreSentWithANotice) {
-  start_own("shipments", old_shop);
-  put_box();
-  ship({boxes});
-  EXPECT_THAT(sent(), SizeIs(1));
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("BX instead of C62")));
 }
 
 TEST_F(RecordExportTest, AMappingThatSendsTheUnitOrNoQuantityIsNotHeld) {
@@ -72,22 +64,6 @@ TEST_F(RecordExportTest, AQuantityForTheLineOfAnotherItemIsHeld) {
   ship({line("BOLT", "3", "C62", R"(,"order_line":"20")")});
   EXPECT_THAT(letters(), ElementsAre(HasSubstr("not for the item 'BOLT'")));
   EXPECT_THAT(sent(), IsEmpty());
-}
-
-TEST_F(RecordExportTest, DoubtfulLinesAreSentWithANotice) {
-  put("orders", "shop/A", R"({"order":"A","status":"confirmed","lines":[
-    {"line":"1","item":"BOLT","quantity":"3","unit":"C62","extension":{"id":5}}]})");
-  put("shipments", "sap/S", R"({"shipment":"S","status":"requested","lines":[
-    {"line":"2","item":"GLUE","unit":"KGM"}]})");
-  ship({bolts, line("BOLT", "1", "C62", R"(,"order":"B")")});
-  start_own("shipments", old_shop);
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("several orders")));
-  EXPECT_THAT(sent(), SizeIs(1));
-  start_own("shipments", sending(R"({"$each":"/lines","value":["line","shipped"]})"), "", "sap");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("does not report line '2'")));
-  start_own("shipments", sending(R"({"$each":"/lines","value":["extension/id","shipped"]})"),
-            "where={'/status'='shipped'}", "k3");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("custom fields")));
 }
 
 TEST_F(RecordExportTest, AShipmentFirstSeenAsDeliveredIsSentByAReplay) {
@@ -111,18 +87,6 @@ TEST_F(RecordExportTest, ACancellationIsReportedButAnArrivalIsNot) {
     EXPECT_THAT(letters(), ElementsAre(HasSubstr("wms/S was sent")));
   }
   EXPECT_THAT(sent(), SizeIs(1));
-}
-
-TEST_F(RecordExportTest, OmittedLotsAndASecondOriginalAreNotices) {
-  start_own("shipments",
-            sending(R"(["/ship_to",{"$each":"/lines","value":["order_line","shipped"]}])"));
-  definition.kind = "edi";
-  ship({line("BOLT", "3", "C62", R"(,"lot":"L1","order_line":"10")")});
-  put("shipments", "erp/R", R"({"shipment":"R","status":"requested"})");
-  patch("shipments", "erp/R", R"({"carrier":"X"})");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("lots, such as 'L1'")));
-  patch("shipments", "erp/R", R"({"ship_to":"7"})");
-  EXPECT_THAT(notices(), testing::Contains(HasSubstr("like a new one")));
 }
 
 TEST_F(RecordExportTest, AReportThatTheFinalOneHasOvertakenStillGoesToTheErp) {

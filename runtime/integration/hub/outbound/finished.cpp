@@ -1,0 +1,181 @@
+#include "runtime/integration/hub/outbound/finished.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "runtime/base/json_members.hpp"
+#include "runtime/integration/canonical/instruction.hpp"
+#include "runtime/integration/canonical/line_amounts.hpp"
+#include "runtime/integration/canonical/lookup.hpp"
+#include "runtime/integration/hub/derived.hpp"
+
+namespace mainstay::integration {
+
+using json::Type;
+using json::Value;
+
+namespace {
+
+// A quantity for each line number of an order, in the line's unit.
+using LineQuantities = std::map<std::string, Decimal>;
+
+bool is_trade_order(std::string_view collection) {
+  return collection == "orders" || collection == "purchase_orders";
+}
+
+std::optional<Decimal> quantity_at(const Value& line, const char* pointer) {
+  const Value* field = json::find(line, pointer);
+  if (field == nullptr || !(field->is(Type::string) || field->is(Type::number))) return {};
+  const auto quantity = Decimal::parse(field->text());
+  return quantity ? std::optional{*quantity} : std::nullopt;
+}
+
+// Returns the quantity that the order's own system states as delivered.
+std::optional<Decimal> stated_delivery(std::string_view collection, const Value& order,
+                                       const Value& line) {
+  if (collection == "purchase_orders") return quantity_at(line, "/received");
+  const auto stated = quantity_at(line, "/extension/shipped");
+  return stated || flag_at(order, "derived") ? stated : quantity_at(line, "/shipped");
+}
+
+LineQuantities shipped_totals(const record::StateReader& view, std::string_view key, Value order) {
+  // The stored progress can be missing or outdated, because the hub adds it after a client's write.
+  static_cast<void>(fill_derived(view, "orders", key, order));
+  LineQuantities totals;
+  for (const Value& line : items_at(order, "lines"))
+    totals[text_of(line, "line")] = quantity_at(line, "/shipped").value_or(Decimal{});
+  return totals;
+}
+
+// Adds one receipt to the totals of a purchase order. The receipt's instruction has already matched
+// its lines with the order's, and converted their units.
+void add_receipt(const Instruction& receipt, const std::string& number, LineQuantities& totals) {
+  if (receipt.due != Due::start) return;
+  const json::Array& lines = items_at(receipt.document, "order_lines");
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const auto is_unsure = [at = "/order_lines/" + std::to_string(i)](const UnknownField& field) {
+      return field.object == at && field.name == "quantity";
+    };
+    if (text_of(lines[i], "receiver_order") != number ||
+        std::ranges::any_of(receipt.unknown, is_unsure))
+      continue;
+    Decimal& total = totals[text_of(lines[i], "line")];
+    total = total.plus(quantity_at(lines[i], "/quantity").value_or(Decimal{})).value_or(total);
+  }
+}
+
+LineQuantities received_totals(const record::StateReader& view, std::string_view key,
+                               const Value& order) {
+  const std::string number = text_of(order, "order");
+  const InstructionReceiver erp{
+      std::string{key.substr(0, key.find('/'))}, {}, [](const auto&...) { return true; }};
+  LineQuantities totals;
+  scan_by(view, "receipts", "order", number, "",
+          [&](std::string_view receipt_key, const Value& value, const record::Record& stored) {
+            const Fact receipt{std::string{receipt_key}, value, fact_time(value, stored)};
+            add_receipt(instruction_for(view, "receipts", receipt, erp), number, totals);
+            return true;
+          });
+  return totals;
+}
+
+void set_cancelled(std::string_view collection, Value& line, const Decimal& quantity) {
+  const Value cancelled = Value::object({{"cancelled", Value::string(quantity.to_string())}});
+  // The schema of purchase orders has no field `cancelled`.
+  json::merge(line, collection == "orders" ? cancelled : Value::object({{"extension", cancelled}}));
+}
+
+bool is_delivered_in_full(std::string_view collection, const Value& order) {
+  const auto is_done = [&](const Value& line) {
+    const Decimal stated = stated_delivery(collection, order, line).value_or(Decimal{});
+    const Decimal shipped = quantity_at(line, "/shipped").value_or(Decimal{});
+    return std::max(stated, shipped) >= net_ordered(line);
+  };
+  const auto is_wanted = [](const Value& line) { return !net_ordered(line).is_zero(); };
+  const json::Array& lines = items_at(order, "lines");
+  return std::ranges::any_of(lines, is_wanted) && std::ranges::all_of(lines, is_done);
+}
+
+bool is_carried_out(std::string_view collection, const Value& order) {
+  const std::string status = text_of(order, "status");
+  if (collection == "production_orders")
+    return status == "completed" || status == "closed" || flag_at(order, "finished");
+  return is_trade_order(collection) &&
+         (status == "closed" || is_delivered_in_full(collection, order));
+}
+
+struct OrderCount {
+  std::size_t closed = 0, others = 0;
+};
+
+// Counts the orders that have the number that a shipment or receipt names.
+OrderCount count_orders_of(const record::StateReader& view, std::string_view collection,
+                           const Value& delivery) {
+  OrderCount count;
+  scan_by(view, collection == "shipments" ? "orders" : "purchase_orders", "order",
+          text_of(delivery, "order"), "",
+          [&count](std::string_view, const Value& order, const record::Record&) {
+            ++(text_of(order, "status") == "closed" ? count.closed : count.others);
+            return true;
+          });
+  return count;
+}
+
+bool has_moved_for_order(std::string_view collection, const Value& value) {
+  return moved_field(collection) != nullptr && due_of(collection, value) == Due::start &&
+         !text_of(value, "order").empty();
+}
+
+}  // namespace
+
+std::vector<Decimal> stated_rests(std::string_view collection, const Value& order) {
+  std::vector<Decimal> rests;
+  if (!is_trade_order(collection) || text_of(order, "status") != "closed") return rests;
+  for (const Value& line : items_at(order, "lines"))
+    if (const auto stated = stated_delivery(collection, order, line);
+        stated && *stated < net_ordered(line))
+      rests.push_back(net_ordered(line).minus(*stated).value_or(Decimal{}));
+  return rests;
+}
+
+Value with_rest_cancelled(const record::StateReader& view, std::string_view collection,
+                          std::string_view key, Value order) {
+  if (stated_rests(collection, order).empty()) return order;
+  LineQuantities moved =
+      collection == "orders" ? shipped_totals(view, key, order) : received_totals(view, key, order);
+  for (Value& line : order.find("lines")->items()) {
+    const auto stated = stated_delivery(collection, order, line);
+    if (!stated) continue;
+    const Decimal delivered = std::max(*stated, moved[text_of(line, "line")]);
+    const auto rest = quantity_at(line, "/quantity").value_or(Decimal{}).minus(delivered);
+    if (rest && delivered < net_ordered(line)) set_cancelled(collection, line, *rest);
+  }
+  return order;
+}
+
+bool is_finished_document(const record::StateReader& view, const RecordVersion& version) {
+  const std::string& collection = version.collection;
+  const Value value = version.value();
+  const bool is_delivery = moved_field(collection) != nullptr;
+  if (!is_delivery && !is_trade_order(collection) && collection != "production_orders")
+    return false;
+  const std::string status = text_of(value, "status");
+  if (is_called_off(value) || is_carried_out(collection, value) || status == "delivered" ||
+      status == "put_away")
+    return true;
+  if (!has_moved_for_order(collection, value)) return false;
+  const OrderCount orders = count_orders_of(view, collection, value);
+  return orders.closed != 0 && orders.others == 0;
+}
+
+bool is_cleanup(const record::StateReader& view, const RecordVersion& version) {
+  const auto before = version.record.tombstone ? version_before(view, version) : std::nullopt;
+  if (!before) return false;
+  const Value value = before->value();
+  if (has_moved_for_order(version.collection, value))
+    return count_orders_of(view, version.collection, value).others == 0;
+  return is_carried_out(version.collection, value);
+}
+
+}  // namespace mainstay::integration

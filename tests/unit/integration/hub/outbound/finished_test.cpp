@@ -1,0 +1,150 @@
+// Tests what an export sends when an order is closed, and when a finished document is deleted.
+#include "tests/unit/integration/hub/outbound/export_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+struct FinishedTest : ExportLab {
+  // Writes the order A of 10 bolts. `more` is appended to its line.
+  void sell(const char* status, const std::string& more = "", const char* collection = "orders") {
+    put(collection, "erp/A",
+        fmt::format(R"({{"order":"A","status":"{}","origin":{{"system":"erp"}},"lines":[
+          {{"line":"1","item":"BOLT","quantity":"10","unit":"C62"{}}}]}})",
+                    status, more));
+  }
+  void buy(const char* status, const std::string& more = "") {
+    sell(status, more, "purchase_orders");
+  }
+  static std::string delivered(const char* quantity) {
+    return fmt::format(R"(,"extension":{{"shipped":"{}"}})", quantity);
+  }
+  void start_sold(const std::string& mapping = "") {
+    start_own("orders", mapping);
+    sell("confirmed");
+    ASSERT_THAT(sent(), SizeIs(1));
+  }
+  void start_bought() {
+    start_own("purchase_orders", "");
+    buy("confirmed");
+    ASSERT_THAT(sent(), SizeIs(1));
+  }
+  void receive(const char* quantity) {
+    put("receipts", "wms/R",
+        fmt::format(R"({{"receipt":"R","order":"A","status":"received","lines":[
+          {{"line":"1","item":"BOLT","received":"{}","unit":"BX"}}]}})",
+                    quantity));
+  }
+  void expect_quiet() {
+    EXPECT_THAT(sent(), IsEmpty());
+    EXPECT_THAT(letters(), IsEmpty());
+    EXPECT_THAT(notices(), IsEmpty());
+  }
+
+  const std::string plain_order = R"({"mapping":"m","version":1,"effects":[{"type":"t",
+    "revisions":true,"key":"/order","document":{"quantity":"/lines/0/quantity"}}]})";
+};
+
+TEST_F(FinishedTest, TheRestOfAnOrderThatClosesShortIsWithdrawnOnce) {
+  start_sold();
+  ship({line("BOLT", "6", "C62")});
+  sell("closed", delivered("6"));
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("action":"withdraw")")));
+  ship({line("BOLT", "10", "C62")});
+  patch("orders", "erp/A", R"({"note":"late"})");
+  remove("orders", "erp/A");
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, AnAbsentQuantityStatesNothing) {
+  start_sold();
+  sell("closed");
+  expect_quiet();
+  sell("closed", delivered("0"));
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+}
+
+TEST_F(FinishedTest, TheLargerOfTheTwoFiguresIsDelivered) {
+  start_sold();
+  sell("closed", delivered("10"));
+  sell("confirmed");
+  ship({line("BOLT", "10", "C62")});
+  sell("closed", delivered("6"));
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, AnOrderThatClosedShortEarlierStaysAsItIs) {
+  start_sold();
+  exporter.reset();
+  sell("closed", delivered("6"));
+  patch(hub::positions, "shop/feed",
+        fmt::format(R"({{"position":"{}"}})", cluster.state.counters().revision));
+  start_own("orders", "");
+  patch("orders", "erp/A", R"({"note":"archived"})");
+  ship({line("BOLT", "6", "C62")});
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, AMappingThatCannotCancelTheRestIsReported) {
+  start_sold(plain_order);
+  sell("closed", delivered("6"));
+  patch("orders", "erp/A", R"({"note":"archived"})");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("cannot withdraw")));
+}
+
+TEST_F(FinishedTest, APurchaseThatClosesShortIsReducedToWhatHasArrived) {
+  start_bought();
+  put_box();
+  receive("0.5");
+  buy("closed", R"(,"received":"4")");
+  EXPECT_THAT(sent(), ElementsAre(AllOf(HasSubstr(R"("quantity":"6)"), HasSubstr("change"))));
+  patch("purchase_orders", "erp/A", R"({"currency":"EUR"})");
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, APurchaseThatHasArrivedOrStatesNothingIsLeftAlone) {
+  start_bought();
+  buy("closed");
+  put_box();
+  receive("1");
+  buy("closed", R"(,"received":"4")");
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, DeletingAFinishedOrderSendsAndRaisesNothing) {
+  for (const std::string& mapping : {std::string{}, plain_order}) {
+    start_own("orders", mapping, "", mapping.empty() ? "whole" : "plain");
+    sell("confirmed");
+    ship({line("BOLT", "10", "C62")});
+    EXPECT_THAT(sent(), SizeIs(1));
+    remove("orders", "erp/A");
+    remove("shipments", "wms/S");
+    expect_quiet();
+  }
+}
+
+TEST_F(FinishedTest, DeletingAProductionOrderAfterItsFinalReportSendsNothing) {
+  start_own("production_orders", "");
+  put("production_orders", "erp/M",
+      R"({"order":"M","item":"A","quantity":"9","unit":"C62","status":"firm"})");
+  put("production_reports", "mes/1",
+      R"({"report":"1","order":"M","good":"8","unit":"C62","state":"finished"})");
+  sent();
+  remove("production_orders", "erp/M");
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, ADeletedShipmentIsReportedOnlyWhileItsOrderIsOpen) {
+  start_example("erp", "http/odata.toml");
+  sell("confirmed");
+  ship({bolts});
+  EXPECT_THAT(sent(), SizeIs(1));
+  remove("shipments", "wms/S");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("cannot withdraw")));
+  ship({bolts});
+  sell("closed");
+  remove("shipments", "wms/S");
+  expect_quiet();
+}
+
+}  // namespace
+}  // namespace mainstay::integration

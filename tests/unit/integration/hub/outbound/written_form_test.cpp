@@ -1,0 +1,261 @@
+// Tests that an export compares only the fields that its adapter writes.
+#include "runtime/integration/hub/outbound/written_form.hpp"
+
+#include "runtime/integration/hub/purge/shrink.hpp"
+#include "tests/unit/integration/hub/outbound/export_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+struct WrittenFormTest : ExportLab {
+  // The settings that write the number and the quantities of a shipment.
+  struct Form {
+    const char* kind;
+    const char* list;
+    const char* table;
+  };
+
+  // Starts another adapter, which ignores the records that earlier ones have sent.
+  void start_form(const Form& form, const std::string& collection = "shipments",
+                  const std::string& mapping = "", const std::string& input = "instruction") {
+    cluster.advance(Millis{1'000});
+    const std::string more =
+        fmt::format("since='{}'\nwhere={{'/order'='A'}}\n{}", time_text(cluster.wall()),
+                    mapping.empty() ? "" : "mapping='m'\ninput='" + input + "'");
+    start(fmt::format("erp{}", ++adapters),
+          fmt::format("kind='{0}'\n[[export]]\ncollection='{1}'\n{2}\n[[settings.{3}]]\n"
+                      "type='{1}'\n{4}",
+                      form.kind, collection, more, form.list, form.table),
+          [&mapping](const std::string&) { return mapping; });
+  }
+  // Exports a shipment of 3 bolts.
+  void start_shipped(const Form& form, const std::string& mapping = "",
+                     const std::string& input = "instruction") {
+    start_form(form, "shipments", mapping, input);
+    put_order("erp", "A");
+    ship({bolts});
+    ASSERT_THAT(sent(), SizeIs(1));
+  }
+  void expect_quiet() {
+    EXPECT_THAT(sent(), IsEmpty());
+    EXPECT_THAT(letters(), IsEmpty());
+    EXPECT_THAT(notices(), IsEmpty());
+  }
+  void track_and_deliver(const std::string& lines) {
+    ship({lines}, "shipped", R"(,"tracking":"T")");
+    ship({lines}, "delivered", R"(,"tracking":"T")");
+  }
+  void discard() {
+    const std::string id = letters(true).at(0).substr(definition.name.size() + 1);
+    cluster.run(discard_letter(cluster.state, {definition.name, id}, "ann", "now").value());
+  }
+  static std::string mapping_with(const std::string& mark) {
+    return R"({"mapping":"m","version":1,"effects":[{"type":"shipments","revisions":true,
+      "key":"/_record/key","document":{"tracking":"/tracking",)" +
+           mark + R"("order_lines":{"$each":"/lines",
+      "value":{"item":"item","quantity":"shipped","unit":"unit"}}}}]})";
+  }
+
+  static constexpr Form csv{"file", "out",
+                            "format='csv'\nrows='/order_lines'\ncolumns=['item','quantity']"};
+  const std::string more_bolts = line("BOLT", "4", "C62");
+  int adapters = 0;
+};
+
+TEST_F(WrittenFormTest, ABookingThatCannotBeRevisedIsSentOnce) {
+  for (const Form& form : std::initializer_list<Form>{
+           csv,
+           {"file", "out", "format='ndjson'\nrows='/order_lines'"},
+           {"odbc", "write",
+            "columns={k='$key',no='/shipment'}\nlines=[{each='/lines',columns={n='quantity'}}]"},
+           {"odbc", "write", "procedure='book'\nparameters=['/lines/0/quantity']"},
+           {"odbc", "write",
+            "statement=\"insert into t (last_update, a) values (?, replace('update', 'a', 'b'))\"\n"
+            "parameters=['/lines/0/quantity']"},
+           {"postgres", "inbox", "document=''\ncolumns={n='/lines/0/quantity'}"},
+           {"http", "out", "path='/s'\nbody={no='{/shipment}',lines='{/order_lines}'}"},
+           {"http", "out", "method='PUT'\npath='/s/{key}'\nbody={lines='{/order_lines}'}"},
+           {"http", "out", "path='/s?n={/lines/0/quantity}'\nform='empty'"}}) {
+    SCOPED_TRACE(form.table);
+    start_shipped(form);
+    track_and_deliver(bolts);
+    expect_quiet();
+    ship({more_bolts});
+    replay();
+    track_and_deliver(more_bolts);
+    EXPECT_THAT(letters(), ElementsAre(HasSubstr("a second time")));
+    ship({bolts});
+    expect_quiet();
+  }
+}
+
+TEST_F(WrittenFormTest, AFormThatReplacesOrMarksARevisionGetsOnlyVisibleChanges) {
+  for (const Form& form : std::initializer_list<Form>{
+           {"file", "out", "format='csv'\nrows='/order_lines'\ncolumns=['/action','quantity']"},
+           {"file", "out", "format='csv'\nrows='/order_lines'\ncolumns=['/revision','quantity']"},
+           {"file", "out", "name='{/action}{key}'\nformat='ndjson'\nrows='/order_lines'"},
+           {"odbc", "write", "columns={no='/shipment',n='/lines/0/quantity'}\nreplace='no'"},
+           {"odbc", "write",
+            "statement='insert into t values (?) ON CONFLICT (no) DO UPDATE set n = excluded.n'\n"
+            "parameters=['/lines/0/quantity']"},
+           {"odbc", "write", "statement='merge into t'\nparameters=['/lines/0/quantity']"},
+           {"http", "out", "method='PUT'\npath='/s/{/shipment}'\nbody={l='{/order_lines}'}"}}) {
+    SCOPED_TRACE(form.table);
+    start_shipped(form);
+    track_and_deliver(bolts);
+    expect_quiet();
+    ship({more_bolts});
+    EXPECT_THAT(sent(), ElementsAre(StartsWith("shipments/wms/S/2 ")));
+    track_and_deliver(more_bolts);
+    expect_quiet();
+  }
+}
+
+TEST_F(WrittenFormTest, AReceiverOfTheWholeDocumentGetsEveryChange) {
+  for (const Form& form : std::initializer_list<Form>{{"file", "out", "format='json'"},
+                                                      {"file", "out", "format='xml'"},
+                                                      {"odbc", "write", "columns={d='$document'}"},
+                                                      {"postgres", "inbox", "columns={n='/order'}"},
+                                                      {"http", "out", "path='/s'"},
+                                                      {"mqtt", "dispatch", "topic='s'"},
+                                                      {"own", "out", "format='csv'"}}) {
+    SCOPED_TRACE(form.table);
+    start_shipped(form);
+    track_and_deliver(bolts);
+    EXPECT_THAT(sent(), SizeIs(2));
+    expect_quiet();
+  }
+}
+
+TEST_F(WrittenFormTest, ALibraryGetsTheWholeDocumentWhateverItsKindIsCalled) {
+  start_form(csv);
+  EXPECT_FALSE((WrittenForm{definition, "shipments"}.is_whole()));
+  definition.library = "own.so";
+  EXPECT_TRUE((WrittenForm{definition, "shipments"}.is_whole()));
+}
+
+TEST_F(WrittenFormTest, ASparkplugCommandHasNoLines) {
+  start_shipped({"mqtt", "dispatch", "topic='s'\nform='command'"});
+  ship({more_bolts});
+  expect_quiet();
+}
+
+TEST_F(WrittenFormTest, AMappingIsComparedInTheSameWay) {
+  for (const char* input : {"instruction", "record"}) {
+    SCOPED_TRACE(input);
+    start_shipped(csv, mapping_with(R"("revision":{"$context":"revision"},)"), input);
+    track_and_deliver(bolts);
+    expect_quiet();
+    ship({more_bolts});
+    EXPECT_THAT(letters(), ElementsAre(HasSubstr("a second time")));
+    discard();
+    track_and_deliver(more_bolts);
+    expect_quiet();
+    // Revisions without any mark declare that the receiver recognizes them.
+    start_shipped(csv, mapping_with(""), input);
+    track_and_deliver(bolts);
+    ship({more_bolts});
+    EXPECT_THAT(sent(), SizeIs(1));
+    expect_quiet();
+  }
+}
+
+TEST_F(WrittenFormTest, AnUnwrittenFieldOfAnEventIsNoConflict) {
+  std::string event = mapping_with("");
+  event.replace(event.find("true"), 4, "false");
+  for (const char* input : {"instruction", "record"}) {
+    start_shipped(csv, event, input);
+    track_and_deliver(bolts);
+    expect_quiet();
+    ship({more_bolts});
+    EXPECT_THAT(letters(), ElementsAre(HasSubstr("already used")));
+  }
+}
+
+TEST_F(WrittenFormTest, EachChangeOfABookingIsReportedOnce) {
+  start_shipped(csv);
+  ship({more_bolts});
+  discard();
+  track_and_deliver(more_bolts);
+  expect_quiet();
+  ship({line("BOLT", "5", "C62")});
+  EXPECT_THAT(letters(), SizeIs(1));
+  definition.settings.find("out")->items()[0].set("name", json::Value::string("{/action}{key}"));
+  replay();
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("action":"change")")));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(WrittenFormTest, ABookingThatWasDiscardedCanBeCorrected) {
+  start_shipped(csv);
+  patch(hub::effects, effect_key(definition.name, "shipments/wms/S/1"), R"({"state":"refused"})");
+  ship({more_bolts});
+  EXPECT_THAT(sent(), SizeIs(1));
+  expect_quiet();
+}
+
+TEST_F(WrittenFormTest, RowsWithoutTheHashOrTheDocumentSendNothingAgain) {
+  for (const bool is_shrunk : {false, true}) {
+    start_shipped(csv);
+    const std::string key = effect_key(definition.name, "shipments/wms/S/1");
+    json::Value row = cluster.value(hub::effects, key).value();
+    if (is_shrunk)
+      row = shrunk_row(cluster.state, row, false);
+    else
+      ASSERT_TRUE(row.erase("written"));
+    put(hub::effects, key, json::to_text(row));
+    track_and_deliver(bolts);
+    expect_quiet();
+  }
+}
+
+TEST_F(WrittenFormTest, AnOrderIsAmendedButNotForItsPrice) {
+  start_form(csv, "orders");
+  put_order("erp", "A");
+  patch("orders", "erp/A", R"({"total":"9"})");
+  EXPECT_THAT(sent(), SizeIs(1));
+  patch("orders", "erp/A", R"({"lines":[{"line":"1","item":"A","quantity":"1","unit":"C62"}]})");
+  EXPECT_THAT(sent(), SizeIs(1));
+  expect_quiet();
+}
+
+TEST_F(WrittenFormTest, AWithdrawalIsWrittenOnlyIfTheReceiverCanSeeIt) {
+  const std::pair<Form, bool> forms[] = {
+      {{"odbc", "write", "columns={no='/order'}"}, false},
+      {{"odbc", "write", "columns={no='/order'}\nreplace='no'"}, false},
+      {{"odbc", "write", "lines=[{each='/lines',columns={n='quantity'}}]"}, false},
+      {{"odbc", "write", "columns={no='/order',what='/action'}"}, true},
+      {{"odbc", "write", "parameters=['$document']"}, true},
+      {{"odbc", "write", "replace='no'\nlines=[{each='/lines',columns={n='quantity'}}]"}, true},
+      {{"http", "out", "body={lines='{/lines}'}"}, false},
+      {{"http", "out", "path='/{/action}'\nform='empty'"}, true},
+      {csv, false},
+      {{"file", "out", "format='csv'\nrows='/lines'\ncolumns=['action','item']"}, false},
+      {{"file", "out", "format='csv'\nrows='/lines'\ncolumns=['/action','item']"}, true},
+      {{"file", "out", "format='csv'\ncolumns=['action','order']"}, true},
+      {{"file", "out", "format='ndjson'\nrows='/lines'"}, false}};
+  for (const auto& [form, is_visible] : forms) {
+    SCOPED_TRACE(form.table);
+    start_form(form, "orders");
+    put_order("erp", "A");
+    EXPECT_THAT(sent(), SizeIs(1));
+    patch("orders", "erp/A", R"({"status":"cancelled"})");
+    EXPECT_THAT(sent(), SizeIs(is_visible ? 1 : 0));
+    EXPECT_THAT(letters(), SizeIs(is_visible ? 0 : 1));
+  }
+}
+
+TEST(CsvCellsTest, APointerFallsBackToTheDocumentAndAWithdrawalHasOneRow) {
+  const auto cells = [](const char* document, const std::vector<std::string>& columns) {
+    return csv_cells(json::parse(document).value(), "/lines", columns).value();
+  };
+  EXPECT_EQ(cells(R"({"order":"A","more":{},"lines":[{"item":"X"},{"item":"Y","order":"B"}]})",
+                  {"/order", "order", "/item", "/more"}),
+            (CsvCells{{"A", "", "X", ""}, {"B", "B", "Y", ""}}));
+  const char* withdrawal = R"({"order":"A","action":"withdraw","lines":[]})";
+  EXPECT_EQ(cells(withdrawal, {"/order", "/action", "item"}), (CsvCells{{"A", "withdraw", ""}}));
+  EXPECT_THAT(cells(withdrawal, {"/order", "item"}), IsEmpty());
+}
+
+}  // namespace
+}  // namespace mainstay::integration
