@@ -215,7 +215,7 @@ class Parser {
     TRY(in.finish());
     // An export without a mapping file sends the whole instruction, which is the record as prepared
     // for the receiver, with an action and net quantities.
-    out.mapping = whole_instruction_mapping(out.collection, out_.units);
+    out.mapping = whole_instruction_mapping(out.collection, out_);
     if (is_mapped) {
       TRY_ASSIGN(out.mapping, mapping(where + ".mapping", file));
     }

@@ -19,6 +19,7 @@
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/outbound/export_plan.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
+#include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/integration/mapping/reads.hpp"
@@ -34,8 +35,12 @@ namespace {
 // The default mapping. It sends the instruction itself as one operation with revisions.
 class WholeInstruction final : public Mapping {
  public:
-  WholeInstruction(std::string collection, const Value& units)
-      : collection_{std::move(collection)}, symbols_{unit_symbols(units)} {}
+  WholeInstruction(std::string collection, const AdapterDefinition& definition)
+      : collection_{std::move(collection)}, symbols_{unit_symbols(definition.units)} {
+    adapter_.kind = definition.kind;
+    adapter_.library = definition.library;
+    adapter_.settings = definition.settings;
+  }
 
   const std::string& name() const override { return name_; }
   std::uint64_t version() const override { return 1; }
@@ -44,18 +49,16 @@ class WholeInstruction final : public Mapping {
   Result<Mapped> apply(const Value& document, const MapContext& context) const override {
     const Value* about = document.find("_record");
     const std::string key = about != nullptr ? text_of(*about, "key") : context.message_id;
-    Value sent = is_order() ? without_derived(collection_, document) : document;
-    for (const char* name : {"_record", "origin"}) sent.erase(name);
-    if (moved_field(collection_) != nullptr)
-      for (const char* name : {"orders", "delivery_lines"}) sent.erase(name);
-    sent.set("revision", Value::number(context.revision.empty() ? "0" : context.revision));
-    TRY(tidy(sent));
-    for (const char* name : {"lines", "order_lines", "inputs"}) {
-      Value* list = sent.find(name);
-      if (list == nullptr || !list->is(Type::array)) continue;
-      if (text_of(sent, "action") == "withdraw") list->items().clear();
-      for (Value& line : list->items())
-        if (line.is(Type::object)) TRY(tidy(line));
+    MissingUnit missing;
+    Value sent = document_for(document, context, missing);
+    // A unit without a symbol is an error only if the adapter writes it, which shows in a
+    // comparison with another stand-in.
+    if (!missing.code.empty()) {
+      const WrittenForm form{adapter_, collection_};
+      MissingUnit other{"?"};
+      if (form.of(sent) != form.of(document_for(document, context, other)))
+        return fail(Errc::invalid_argument,
+                    fmt::format("[units] has no symbol for {}", missing.code));
     }
     Mapped mapped;
     mapped.trace = text_of(sent, "order");
@@ -66,6 +69,28 @@ class WholeInstruction final : public Mapping {
   }
 
  private:
+  struct MissingUnit {
+    std::string stand_in = {};  // The text that replaces each unit without a symbol.
+    std::string code = {};      // The last such unit, or "".
+  };
+
+  Value document_for(const Value& document, const MapContext& context, MissingUnit& missing) const {
+    Value sent = is_order() ? without_derived(collection_, document) : document;
+    for (const char* name : {"_record", "origin"}) sent.erase(name);
+    if (moved_field(collection_) != nullptr)
+      for (const char* name : {"orders", "delivery_lines"}) sent.erase(name);
+    sent.set("revision", Value::number(context.revision.empty() ? "0" : context.revision));
+    tidy(sent, missing);
+    for (const char* name : {"lines", "order_lines", "inputs"}) {
+      Value* list = sent.find(name);
+      if (list == nullptr || !list->is(Type::array)) continue;
+      if (text_of(sent, "action") == "withdraw") list->items().clear();
+      for (Value& line : list->items())
+        if (line.is(Type::object)) tidy(line, missing);
+    }
+    return sent;
+  }
+
   bool is_order() const {
     return collection_ == "orders" || collection_ == "purchase_orders" ||
            collection_ == "production_orders";
@@ -73,7 +98,7 @@ class WholeInstruction final : public Mapping {
 
   // Removes internal fields, and replaces unit codes with the receiver's symbols. An order also
   // loses its progress fields, because otherwise each pick would send it to the warehouse again.
-  Result<void> tidy(Value& object) const {
+  void tidy(Value& object, MissingUnit& missing) const {
     if (moved_field(collection_) != nullptr)
       for (const char* name : {"order_extension", "warehouse"}) object.erase(name);
     if (is_order()) {
@@ -83,7 +108,7 @@ class WholeInstruction final : public Mapping {
         if (more->members().empty()) object.erase("extension");
       }
     }
-    if (symbols_.is(Type::null)) return {};
+    if (symbols_.is(Type::null)) return;
     for (const std::string_view name : {"unit", "order_unit", "base_unit"}) {
       const std::string code = text_of(object, name);
       if (code.empty()) continue;
@@ -93,14 +118,15 @@ class WholeInstruction final : public Mapping {
         object.erase("base_unit");
         object.erase("base_quantity");
       } else {
-        return fail(Errc::invalid_argument, fmt::format("[units] has no symbol for {}", code));
+        object.set(std::string{name}, Value::string(missing.stand_in));
+        missing.code = code;
       }
     }
-    return {};
   }
 
   const std::string name_ = "instruction", collection_;
   const Value symbols_;
+  AdapterDefinition adapter_;  // Only the fields that decide what the adapter writes.
 };
 
 // Returns whether the mapping depends on the unknown field. `is_read` tells whether the mapping
@@ -190,8 +216,8 @@ std::string collection_of_sample(const Value& sample) {
 }  // namespace
 
 std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& collection,
-                                                         const Value& units) {
-  return std::make_shared<const WholeInstruction>(collection, units);
+                                                         const AdapterDefinition& definition) {
+  return std::make_shared<const WholeInstruction>(collection, definition);
 }
 
 bool sends_whole_instruction(const ExportDefinition& exported) {

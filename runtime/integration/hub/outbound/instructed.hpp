@@ -13,10 +13,10 @@
 
 namespace mainstay::integration {
 
-// Returns the default mapping of an export, which sends the whole instruction. `units` is the
-// definition's [units] table.
+// Returns the default mapping of an export, which sends the whole instruction. The definition's
+// settings and units must have been read.
 std::shared_ptr<const Mapping> whole_instruction_mapping(const std::string& collection,
-                                                         const json::Value& units);
+                                                         const AdapterDefinition& definition);
 
 // Returns whether the export has no mapping of its own.
 bool sends_whole_instruction(const ExportDefinition& exported);

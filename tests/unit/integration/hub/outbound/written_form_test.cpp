@@ -219,6 +219,18 @@ TEST_F(WrittenFormTest, AnOrderIsAmendedButNotForItsPrice) {
   expect_quiet();
 }
 
+TEST_F(WrittenFormTest, OnlyAWrittenUnitNeedsASymbol) {
+  put("items", "erp/PALLET", R"({"item":"PALLET","unit":"PF"})");
+  put_box();
+  start_shipped({"file", "out",
+                 "format='csv'\nrows='/order_lines'\ncolumns=['quantity','unit']\n"
+                 "[units]\npcs='C62'"});
+  ship({bolts, line("PALLET", "1", "PF")});
+  expect_quiet();
+  ship({bolts, line("GLUE", "1", "KGM")});
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("no symbol for KGM")));
+}
+
 TEST_F(WrittenFormTest, AWithdrawalIsWrittenOnlyIfTheReceiverCanSeeIt) {
   const std::pair<Form, bool> forms[] = {
       {{"odbc", "write", "columns={no='/order'}"}, false},
