@@ -1937,7 +1937,7 @@ paths:
                 to: {type: string, description: The target release. It must be installed on every host.}
                 watch_ms: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 0, maximum: 86400000,
                     description: "How long to monitor each node, in milliseconds.
-                    The default is 120000."}
+                    The default is 45000."}
                 accept_gap: {type: [boolean, "null"], not: {type: "null"},
                     description: "Allow an upgrade with fewer than three voters. Requests wait while a node
                     restarts."}

@@ -52,7 +52,6 @@ using http::Method;
 using json::Value;
 
 // How long each node is monitored after it has started the target release.
-constexpr std::uint64_t watch_default_ms = 120'000;
 constexpr std::uint64_t watch_most_ms = 24 * 3'600'000;
 
 Value upgrade_value(const record::StateReader& view) {
@@ -106,8 +105,7 @@ Value release_comparison_value(const upgrade::Plan& plan, const upgrade::Facts& 
                                const upgrade::Host& host) {
   using upgrade::Verdict;
   // The names are in the order of upgrade::Verdict.
-  constexpr std::array verdicts{"unknown", "incomparable", "as_good",
-                                "slower",  "unclear",      "leaking"};
+  constexpr std::array verdicts{"unknown", "incomparable", "as_good", "slower", "leaking"};
   const upgrade::Judgement judgement = upgrade::judge(facts.hosts, host.node, plan.to);
   const auto ratio = [](bool is_known, double times) {
     return is_known ? Value::number(fmt::format("{:.2f}", times)) : Value{};
@@ -216,7 +214,7 @@ Result<upgrade::UpgradeRequest> upgrade_request_of(const Call& call, std::string
   TRY_ASSIGN(Members members, Members::of(body, BodyLocation{wrong_at}));
   TRY_ASSIGN(wanted.to, members.text("to"));
   TRY_ASSIGN(const auto watch, members.optional_number("watch_ms", 0, watch_most_ms));
-  wanted.watch = Millis{watch.value_or(watch_default_ms)};
+  wanted.watch = watch ? Millis{*watch} : upgrade::watch_default;
   TRY_ASSIGN(wanted.accept_gap, members.flag("accept_gap"));
   TRY_ASSIGN(wanted.accept_loss, members.flag("accept_loss"));
   TRY_ASSIGN(wanted.skip_rehearsal, members.flag("skip_rehearsal"));
@@ -247,7 +245,7 @@ Result<void> check_lowering(const Call& call, const upgrade::Plan& plan, std::ui
 std::string upgrade_command_of(const upgrade::UpgradeRequest& wish, bool lowers_version) {
   std::string command = lowers_version ? tool_command({"downgrade", "--to", wish.to})
                                        : tool_command({"upgrade", "run", "--to", wish.to});
-  if (wish.watch != Millis{watch_default_ms})
+  if (wish.watch != upgrade::watch_default)
     command += fmt::format(" --watch {}ms", wish.watch.count());
   if (wish.accept_gap) command += " --accept-gap";
   if (wish.accept_loss) command += " --accept-loss";
@@ -442,7 +440,8 @@ void steer_upgrade(const CallPtr& call) {
         TRY_ASSIGN(const upgrade::Plan after,
                    upgrade::steer(plan, ask, call->principal.name,
                                   sys::millis_of(call->context->clock.wall())));
-        if (ask == upgrade::Ask::finalize) TRY(check_peer_allows_finalizing(*call, view));
+        if (ask == upgrade::Ask::finalize && plan.is_open())
+          TRY(check_peer_allows_finalizing(*call, view));
         return write_plan(view, after);
       },
       {},

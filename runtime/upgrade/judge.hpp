@@ -4,6 +4,7 @@
 // I/O.
 #pragma once
 
+#include <cmath>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -30,8 +31,7 @@ struct Window {
 json::Value to_value(const Window& window);
 Window window_of(const json::Value& value);
 
-// A node is first compared when it has this many windows, and again after each further group of
-// this size.
+// A node's speed is judged once, by this many windows after its switch.
 inline constexpr std::size_t windows_needed = 12;
 inline constexpr std::size_t windows_kept = 5 * windows_needed;
 inline constexpr Millis window_min{1'000};  // A shorter window is not meaningful.
@@ -41,7 +41,6 @@ enum class Verdict : std::uint8_t {
   incomparable,  // The node was always the leader, or was not measured with the old release.
   as_good,
   slower,
-  unclear,  // The node may be slower, but the result is inconclusive.
   leaking,
 };
 std::string_view to_string(Verdict verdict);
@@ -61,8 +60,16 @@ struct Judgement {
 Judgement judge(const std::vector<Window>& node, const std::vector<std::vector<Window>>& others,
                 const std::string& release);
 
-// Returns the one-sided p-value for the hypothesis that the values in `after` tend to be larger
-// than those in `before`.
-double rank_chance(const std::vector<double>& before, const std::vector<double>& after);
+}  // namespace mainstay::upgrade
 
+// This function remains only for programs that were written against earlier releases.
+namespace mainstay::upgrade {
+// Returns the one-sided p-value of the rank-sum test that `after` tends to be larger than `before`.
+inline double rank_chance(const std::vector<double>& before, const std::vector<double>& after) {
+  double above = 0;
+  for (const double later : after)
+    for (const double earlier : before) above += later > earlier ? 1 : later == earlier ? 0.5 : 0;
+  const auto n = static_cast<double>(before.size()), m = static_cast<double>(after.size());
+  return std::erfc((above - n * m / 2) / std::sqrt(n * m * (n + m + 1) / 6)) / 2;
+}
 }  // namespace mainstay::upgrade

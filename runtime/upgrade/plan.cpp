@@ -23,9 +23,9 @@ namespace {
 constexpr const char* first_rolling_release = "0.5.1";
 // The time that each node has to report whether the new release would start.
 constexpr Millis answer_max{30'000};
-// A node is normally monitored for the period `Plan::watch` after its switch. If the latency
-// comparison is inconclusive, it is monitored for up to this many such periods.
-constexpr int watch_periods_max = 4;
+// The first node's windows begin only after its restart, so they end a little after `Plan::watch`.
+// The plan waits for them for at most this many such periods.
+constexpr int watch_periods_max = 2;
 // The time limit for one node's switch. It exceeds the time limit of a trial (releases.hpp), and
 // the time that a node needs to rebuild its records.
 constexpr Millis step_max{180'000};
@@ -225,22 +225,15 @@ std::optional<Plan> rehearse(const Plan& plan, const Facts& facts, std::uint64_t
   return in_state(plan, State::ended, now, upgrade_node_text(node) + ": " + host->problem);
 }
 
-// Pauses the upgrade after an inconclusive comparison, so that an operator can decide.
-std::optional<Plan> paused_for_operator(const Plan& plan, std::uint64_t node,
-                                        const Judgement& judgement, std::uint64_t now) {
-  Plan waits = in_state(plan, State::moving, now, upgrade_node_text(node) + " " + judgement.why);
-  waits.paused = true;
-  return waits;
-}
-
 // The state `moving` monitors the node that switched last, in these steps:
 //
 //   1. A fault or a lost node starts the rollback.
 //   2. The node must run the new release within `step_max`, and must not stay unready.
 //   3. The node is monitored for the period `watch`.
-//   4. If nodes are compared, a slower or leaking node starts the rollback. An inconclusive
-//      result extends the monitoring, and finally pauses the upgrade.
-//   5. The next node switches. After the last node, the state becomes `soaking`.
+//   4. If nodes are compared, a leak starts the rollback, and so does a slower first node. Only the
+//      first node can be compared with a follower that has run the old release all the time.
+//   5. The next node switches. After the last node, an upgrade becomes `soaking`, and a downgrade
+//      ends.
 std::optional<Plan> move(const Plan& plan, const Facts& facts, std::uint64_t now) {
   if (std::string why = fault(plan, facts); !why.empty())
     return in_state(plan, State::returning, now, std::move(why));
@@ -262,13 +255,14 @@ std::optional<Plan> move(const Plan& plan, const Facts& facts, std::uint64_t now
   if (!watched(1)) return std::nullopt;
   if (plan.window() != Millis{}) {
     const Judgement judgement = judge(facts.hosts, node, plan.to);
-    if (judgement.verdict == Verdict::slower || judgement.verdict == Verdict::leaking)
+    const bool is_first = plan.moved == 1;
+    if (judgement.verdict == Verdict::leaking || (is_first && judgement.verdict == Verdict::slower))
       return in_state(plan, State::returning, now, upgrade_node_text(node) + " " + judgement.why);
-    if (judgement.verdict == Verdict::unknown || judgement.verdict == Verdict::unclear)
-      return watched(watch_periods_max) ? paused_for_operator(plan, node, judgement, now)
-                                        : std::nullopt;
+    if (is_first && judgement.verdict == Verdict::unknown && !watched(watch_periods_max))
+      return std::nullopt;
   }
-  if (plan.moved == plan.order.size()) return in_state(plan, State::soaking, now, "");
+  if (plan.moved == plan.order.size())
+    return in_state(plan, plan.is_downgrade() ? State::ended : State::soaking, now, "");
   return next_node(plan, facts, now);
 }
 
@@ -316,6 +310,10 @@ std::optional<Plan> go_back(const Plan& plan, const Facts& facts, std::uint64_t 
 Millis Plan::window() const {
   const Millis length = watch / windows_needed;
   return compare && length >= window_min ? length : Millis{};
+}
+
+bool Plan::is_downgrade() const {
+  return is_older(to, from);
 }
 
 std::string Plan::release_for(std::uint64_t node) const {
@@ -444,8 +442,9 @@ Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint
                          ? ". To raise the cluster version, run `mainstay upgrade finalize`"
                          : ""));
   // A downgrade gets neither a rehearsal (a trial run on a copy of the data) nor shadow reads (a
-  // comparison of both releases' responses). The older release has already run in this cluster, and
-  // it may lack features that a later release added.
+  // comparison of both releases' responses), and its speed is not judged. The older release has
+  // already run in this cluster, and it may lack features that a later release added.
+  plan.compare = !plan.is_downgrade();
   const bool is_later = is_older(plan.from, to) && !version_needed_by(to, facts);
   plan.rehearse = is_later && !wish.skip_rehearsal;
   plan.shadow_reads = is_later && !wish.skip_shadow_reads;
@@ -457,6 +456,7 @@ Result<Plan> make_plan(const UpgradeRequest& wish, const Facts& facts, std::uint
 }
 
 Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now) {
+  if (ask == Ask::finalize && plan.is_finished_downgrade()) return plan;
   if (!plan.is_open()) return fail(Errc::conflict, "no upgrade is in progress");
   switch (ask) {
     case Ask::pause:
@@ -464,8 +464,8 @@ Result<Plan> steer(Plan plan, Ask ask, const std::string& who, std::uint64_t now
       if (plan.state == State::returning)
         return fail(Errc::conflict,
                     "cannot pause or resume a rollback. Reason for the rollback: " + plan.why);
-      // Resuming after an inconclusive comparison turns the comparison off. Only faults can then
-      // cause a rollback.
+      // A leader with an earlier release pauses after an inconclusive comparison, and would do so
+      // again. Resuming an automatic pause therefore turns the comparison off.
       if (ask == Ask::resume && plan.paused && !plan.why.empty() && !waits_for_snapshot(plan))
         plan.compare = false;
       if (ask == Ask::resume) plan = in_state(plan, plan.state, plan.since, "");

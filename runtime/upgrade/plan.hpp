@@ -14,7 +14,7 @@
 //   ended       The upgrade was finalized, was rolled back, or failed before any node switched.
 //
 // A change to an older release is not rehearsed. It goes through `lowering` if that release cannot
-// read the stored data.
+// read the stored data, and it ends without `soaking`.
 #pragma once
 
 #include <cstdint>
@@ -79,6 +79,9 @@ struct Plan {
   // Returns the length of the measurement windows, or 0 if nodes are not compared.
   Millis window() const;
   bool is_open() const { return state != State::ended; }
+  bool is_downgrade() const;
+  // Such a plan needs no finalization, but scripts may still ask for one.
+  bool is_finished_downgrade() const { return !is_open() && why.empty() && is_downgrade(); }
   // Returns the release that the node must run, or "" if the node is not in the plan.
   std::string release_for(std::uint64_t node) const;
   bool operator==(const Plan&) const = default;
@@ -134,6 +137,10 @@ struct Facts {
 // Derives the facts from the cluster status, which any node or the tool can get. It leaves `lost`
 // and `unready` empty.
 Facts facts_of(const cluster::ClusterView& view, std::vector<Host> hosts);
+
+// The default of `Plan::watch`. An upgrade of three nodes takes five such periods and the restarts:
+// one for the baseline, at most one for the rehearsal, and one for each node.
+inline constexpr Millis watch_default{45'000};
 
 // The options of an operator's request for an upgrade.
 struct UpgradeRequest {

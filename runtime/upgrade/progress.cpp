@@ -220,7 +220,7 @@ SteeringPlan describe_steering(const Plan& plan, Ask ask) {
       break;
   }
   if (auto obstacle = obstacle_to(ask, plan)) result.warnings.push_back(*std::move(obstacle));
-  // Resuming after an inconclusive comparison turns the comparison off, which needs a warning.
+  // Resuming an automatic pause turns the comparison off, which needs a warning.
   if (const auto after = steer(plan, ask, "", 0); after && plan.compare && !after->compare)
     result.warnings.push_back(with_reason(
         "stops_comparing", plan.why,

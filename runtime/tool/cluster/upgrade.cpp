@@ -37,7 +37,8 @@ constexpr Millis upgrade_poll_interval{500};
 constexpr Millis finalize_max{10'000};
 
 struct UpgradeOptions {
-  std::string to, operation, watch = "2m", wait_max = "24h";
+  std::string to, operation, wait_max = "24h";
+  std::string watch = fmt::format("{}s", upgrade::watch_default.count() / 1'000);
   bool wait = false, accept_gap = false, accept_loss = false, skip_rehearsal = false,
        skip_shadow_reads = false;
 };
@@ -237,6 +238,8 @@ Result<int> compare_releases(Run& run) {
   }
   if (paused)
     print_notice(run, sentence_of(*plan));
+  else if (rows.empty() && upgrade::is_older(to, text_of(*plan, "from")))
+    print_notice(run, "there is no report, because a downgrade is not measured");
   else if (rows.empty())
     print_notice(
         run,
@@ -250,8 +253,9 @@ Result<int> compare_releases(Run& run) {
                      {"IT IS", "verdict"}});
 }
 
-// Waits until the upgrade has ended or needs a decision by the operator.
-Result<int> wait_for_upgrade(Run& run, Millis longest) {
+// Waits until the upgrade is soaking or finished, and returns its plan. A rollback or a pause is an
+// error.
+Result<json::Value> wait_for_upgrade(Run& run, Millis longest) {
   std::string printed, noted;
   for (Millis waited{}; waited < longest; waited += upgrade_poll_interval) {
     TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
@@ -260,9 +264,7 @@ Result<int> wait_for_upgrade(Run& run, Millis longest) {
     if (now != printed) print_notice(run, now);
     printed = now;
     print_rehearsal_note(run, plan, noted);
-    if (state == "soaking") return print(run, plan, "all nodes run release " + text_of(plan, "to"));
-    const std::string why = text_of(plan, "why");
-    if (state == "ended" && why.empty()) return print(run, plan, now);
+    if (state == "soaking" || (state == "ended" && text_of(plan, "why").empty())) return plan;
     if (state == "ended" || flag_at(plan, "paused")) return fail(Errc::conflict, now);
     run.world.pause(upgrade_poll_interval);
   }
@@ -283,6 +285,21 @@ Result<json::Value> ask_upgrade(Run& run, const UpgradeOptions& options, const s
   return object_of(reply);
 }
 
+// Ends a downgrade that the older release has left soaking, and returns its plan. If that would
+// raise the cluster version, the decision stays with the operator.
+Result<json::Value> finish_downgrade(Run& run, json::Value plan) {
+  if (text_of(plan, "state") != "soaking" ||
+      !upgrade::is_older(text_of(plan, "to"), text_of(plan, "from")))
+    return plan;
+  TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
+  const auto raises = [&view](const cluster::MemberView& member) {
+    return member.cluster_version_max > view.cluster_version;
+  };
+  if (std::ranges::any_of(view.members, raises)) return plan;
+  TRY(ask_upgrade(run, {}, "/finalize", json::Value::object()));
+  return wait_for_upgrade(run, finalize_max);
+}
+
 Result<int> run_upgrade(Run& run, const UpgradeOptions& options) {
   TRY_ASSIGN(const Millis wait_max, config::parse_duration(options.wait_max));
   if (run.plan) return check_upgrade(run, options);
@@ -298,9 +315,12 @@ Result<int> run_upgrade(Run& run, const UpgradeOptions& options) {
     // The call is made only for the warnings that it prints if the target release is older.
     preview_downgrade(run, text_of(nodes.front(), "release"), options.to);
   TRY_ASSIGN(const json::Value answer, ask_upgrade(run, options, "", body));
-  if (options.wait) return wait_for_upgrade(run, wait_max);
-  return print(run, answer,
-               "the upgrade to release " + options.to + " begins: mainstay upgrade status");
+  if (!options.wait)
+    return print(run, answer,
+                 "the upgrade to release " + options.to + " begins: mainstay upgrade status");
+  TRY_ASSIGN(json::Value reached, wait_for_upgrade(run, wait_max));
+  TRY_ASSIGN(const json::Value plan, finish_downgrade(run, std::move(reached)));
+  return print(run, plan, "all nodes run release " + options.to);
 }
 
 Result<int> run_downgrade(Run& run, const UpgradeOptions& options) {
@@ -391,6 +411,10 @@ void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
       TRY_ASSIGN(const json::Value state, run.get("/v1/upgrade"));
       TRY_ASSIGN(const auto version, version_to_finalize(run, state));
       if (version) return raise_cluster_version(run, *version);
+      if (const json::Value* plan = state.find("upgrade");
+          plan != nullptr && !run.plan &&
+          upgrade::plan_of(*plan).value_or(upgrade::Plan{}).is_finished_downgrade())
+        return print(run, *plan, sentence_of(*plan));
     }
     if (run.plan)
       return print_action_preview(run, std::string{"/v1/upgrade/"} + steering.action, "",
@@ -413,8 +437,9 @@ void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
     TRY_ASSIGN(
         const json::Value answer,
         ask_upgrade(run, *options, std::string{"/"} + steering.action, json::Value::object()));
-    if (steering.done == nullptr) return wait_for_upgrade(run, finalize_max);
-    return print(run, answer, steering.done);
+    if (steering.done != nullptr) return print(run, answer, steering.done);
+    TRY_ASSIGN(const json::Value plan, wait_for_upgrade(run, finalize_max));
+    return print(run, plan, sentence_of(plan));
   });
 }
 

@@ -7,8 +7,15 @@ endfunction()
 plant_at(MERGE _ZN8mainstay4json5mergeERNS0_5ValueERKS1_)
 plant_at(RECORD_AT _ZN8mainstay6record9record_atERKNS0_11StateReaderESt17basic_string_viewIcSt11char_traitsIcEES7_m)
 plant_at(INSTALLED _ZN8mainstay7upgrade9installedERKNSt10filesystem7__cxx114pathE)
-plant_at(ANSWERED _ZN8mainstay7metrics6Ledger8answeredENSt6chrono8durationIlSt5ratioILl1ELl1000EEEEb)
-plant_at(OBSERVE _ZN8mainstay7metrics9Histogram7observeEd)
+string(CONCAT symbol _ZN8mainstay8requests11ReadBatcher3addENSt6chrono10time_pointINS2_3_V212steady_clockENS2_8
+                     durationIlSt5ratioILl1ELl1000000000EEEEEESt8functionIFvNS_6ResultIvEEEE)
+plant_at(ADD_READ ${symbol})
+string(CONCAT symbol _ZN8mainstay8requests11WriteQueues3addENS0_10WriteClassENS0_11QueuedWriteENSt6chrono10time
+                     _pointINS4_3_V212steady_clockENS4_8durationIlSt5ratioILl1ELl1000000000EEEEEE)
+plant_at(ADD_WRITE ${symbol})
+string(CONCAT symbol _ZN8mainstay8requests15RevisionWaiters6expireENSt6chrono10time_pointINS2_3_V212steady_cloc
+                     kENS2_8durationIlSt5ratioILl1ELl1000000000EEEEEE)
+plant_at(EXPIRE_WAITERS ${symbol})
 target_compile_definitions(mainstayd-lab PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(mainstayd-lab PRIVATE mainstay_daemon_program)
 mainstay_use_pch(mainstayd-lab runtime speed)

@@ -5,19 +5,19 @@
 //   LAB_WRONG=patch  A merge patch changes nothing.
 //   LAB_WRONG=read   A read at a given revision returns the state of the previous revision.
 //   LAB_WRONG=actor  The upgrader actor fails four times.
-//   LAB_SLOWER       Each read and write takes this many percent longer.
-#include <algorithm>
+//   LAB_SLOWER       Each read and write takes three times as long, and 20 ms more.
 #include <atomic>
-#include <chrono>
+#include <cstdint>
 #include <cstdlib>
 #include <stdexcept>
 #include <string_view>
 #include <utility>
 
 #include "runtime/base/json.hpp"
-#include "runtime/metrics/ledger.hpp"
-#include "runtime/metrics/registry.hpp"
 #include "runtime/record/state_machine.hpp"
+#include "runtime/requests/read_batcher.hpp"
+#include "runtime/requests/revision_waiters.hpp"
+#include "runtime/requests/write_queues.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/upgrade/releases.hpp"
 
@@ -31,10 +31,14 @@ decltype(record::record_at) real_record_at asm("__real_" RECORD_AT), record_at
 decltype(upgrade::installed) real_installed asm("__real_" INSTALLED), installed
     asm("__wrap_" INSTALLED);
 // These wrap member functions, so the object is the first parameter.
-using CountAnswer = void(metrics::Ledger&, Millis, bool);
-using Observe = void(metrics::Histogram&, double);
-CountAnswer real_count_answer asm("__real_" ANSWERED), count_answer asm("__wrap_" ANSWERED);
-Observe real_observe asm("__real_" OBSERVE), observe asm("__wrap_" OBSERVE);
+using AddRead = void(requests::ReadBatcher&, MonotonicTime, requests::ReadHandler);
+using AddWrite = void(requests::WriteQueues&, requests::WriteClass, requests::QueuedWrite,
+                      MonotonicTime);
+using ExpireWaiters = void(requests::RevisionWaiters&, MonotonicTime);
+AddRead real_add_read asm("__real_" ADD_READ), add_read asm("__wrap_" ADD_READ);
+AddWrite real_add_write asm("__real_" ADD_WRITE), add_write asm("__wrap_" ADD_WRITE);
+ExpireWaiters real_expire_waiters asm("__real_" EXPIRE_WAITERS), expire_waiters
+    asm("__wrap_" EXPIRE_WAITERS);
 
 namespace {
 
@@ -44,10 +48,21 @@ const char* variable(const char* name) {
 }
 
 const std::string_view wrong = variable("LAB_WRONG");
-const double slower = std::strtod(variable("LAB_SLOWER"), nullptr) / 100;
-// A longer delay would make the node miss its heartbeats.
-constexpr double longer_seconds_max = 0.01;
-thread_local bool answering = false;
+const bool is_slower = *variable("LAB_SLOWER") != 0;
+// The gateway's list of requests that wait for a revision. It serves as a timer, because sleeping
+// would also delay the node's heartbeats.
+requests::RevisionWaiters* timers = nullptr;
+
+template <class Answer>
+std::function<void(Answer)> delayed(std::function<void(Answer)> done) {
+  if (!is_slower) return done;
+  return [done, began = sys::system_clock().monotonic()](Answer answer) {
+    if (timers == nullptr) return done(std::move(answer));
+    const MonotonicTime due = began + 3 * (sys::system_clock().monotonic() - began) + Millis{20};
+    timers->add(UINT64_MAX, due, requests::RevisionWaiters::Late::failed,
+                [done, answer](const auto&) { done(answer); });
+  };
+}
 
 }  // namespace
 
@@ -66,20 +81,19 @@ std::vector<std::string> installed(const sys::Path& directory) {
   return real_installed(directory);
 }
 
-// Before the gateway responds to a read or a write, it counts the response and then records its
-// latency in a histogram. The flag makes observe() delay only that histogram call.
-void count_answer(metrics::Ledger& ledger, Millis took, bool served) {
-  answering = slower > 0;
-  real_count_answer(ledger, took, served);
+void add_read(requests::ReadBatcher& reads, MonotonicTime deadline, requests::ReadHandler done) {
+  real_add_read(reads, deadline, delayed(std::move(done)));
 }
 
-void observe(metrics::Histogram& histogram, double seconds) {
-  if (std::exchange(answering, false)) {
-    const std::chrono::duration<double> longer{std::min(seconds * slower, longer_seconds_max)};
-    const auto until = sys::system_clock().monotonic() + longer;
-    while (sys::system_clock().monotonic() < until) continue;
-  }
-  real_observe(histogram, seconds);
+void add_write(requests::WriteQueues& writes, requests::WriteClass write_class,
+               requests::QueuedWrite write, MonotonicTime now) {
+  write.done = delayed(std::move(write.done));
+  real_add_write(writes, write_class, std::move(write), now);
+}
+
+void expire_waiters(requests::RevisionWaiters& waiters, MonotonicTime now) {
+  if (timers == nullptr) timers = &waiters;
+  real_expire_waiters(waiters, now);
 }
 
 }  // namespace mainstay::planted

@@ -22,10 +22,8 @@ from .hosts import GOOD, Hosts
 
 OLD, NEW = "0.9.1", "0.9.2"
 MEASURED = "12s"  # the shortest watch with which reads and writes are measured
-CONCLUSIVE = "36s"  # On an idle machine, this watch has enough probes for a verdict.
-PRECISE = "1m"  # a watch that sees a third more, on a machine that has time left
 TRIES_A_CLUSTER = 2
-PATIENCE = 900 * SLOWNESS  # for three nodes that are each watched four times as long
+PATIENCE = 900 * SLOWNESS
 # What follows happens only when a node runs the release.
 AS_A_NODE = 'for last; do :; done; case "$last" in --check-config | --rehearse) ' + GOOD + ";; esac; "
 # Kills the node three seconds after it first becomes ready with the new release, unless it has rolled back by then.
@@ -40,10 +38,6 @@ def forgets_after(seconds: float) -> str:
     return f"{AS_A_NODE}LAB_RETENTION_WINDOW_MS={int(1000 * seconds)} {GOOD}"
 
 
-def slower_by(percent: int) -> str:
-    return f"LAB_SLOWER={percent} {GOOD}"
-
-
 class Bad(typing.NamedTuple):
     """`why`: a pattern of what the upgrade says in the end."""
     script: str
@@ -56,7 +50,7 @@ SLOWER = r"^node \d is slower: "
 RATIOS = r"reads take ([\d.]+) times as long and writes take ([\d.]+)"
 BAD = {
     "hang": Bad(AS_A_NODE + "exec sleep 1000", NOT_READY),
-    "slower": Bad(slower_by(50), SLOWER, CONCLUSIVE),
+    "slower": Bad("LAB_SLOWER=1 " + GOOD, SLOWER, MEASURED),
     "leak": Bad("LAB_LEAK_MIB_S=16 " + GOOD, r"^node \d uses [\d.]+ times as much memory as the other nodes$", MEASURED),
     "configuration": Bad("echo 'line 3: no such option'; exit 2", r"^node \d: line 3: no such option"),
     "crash": Bad(AS_A_NODE + "kill -SEGV $$", NOT_READY),
@@ -135,16 +129,13 @@ def main() -> int:
     parser.add_argument("--build", default="build/check", help="build directory with the programs")
     parser.add_argument("--times", type=int, default=10)
     parser.add_argument("--clusters", type=int, default=3)
-    parser.add_argument("--slower", type=int, default=13, metavar="PERCENT",
-                        help="more work for each request; it holds up others, too, so that 13 makes about 30 %% more time")
     parser.add_argument("names", nargs="*", default=list(BAD), metavar="NAME", help="of these: " + ", ".join(BAD))
     options = parser.parse_args()
     if unknown := set(options.names) - set(BAD):
         parser.error("no such release: " + ", ".join(sorted(unknown)))
-    releases = {**BAD, "slower": Bad(slower_by(options.slower), SLOWER, PRECISE)}
     shares = [min(TRIES_A_CLUSTER, left) for left in range(options.times, 0, -TRIES_A_CLUSTER)]
     with ThreadPoolExecutor(options.clusters) as pool:
-        tries = {name: [pool.submit(try_often, options.build, name, releases[name], times) for times in shares] for name in options.names}
+        tries = {name: [pool.submit(try_often, options.build, name, BAD[name], times) for times in shares] for name in options.names}
         rows = [row_of(name, [cluster.result() for cluster in clusters]) for name, clusters in tries.items()]
     print("| release | back by itself | median, s | longest, s | longest from the verdict, s | errors, lost, doubled |")
     print("|---|---|---|---|---|---|", *(row for _, row in rows), sep="\n")

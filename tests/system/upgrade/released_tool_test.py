@@ -57,7 +57,7 @@ class ReleasedToolTest(unittest.TestCase):
         self.hosts.wait_able(to)
         self.step((*command.split(), "--to", to, "--watch", "1s", "--wait"),
                   f"{first_step}take all nodes from release {self.release} to {to}, in the order <n> <n> <n>",
-                  "soaking", to, version)
+                  "soaking" if command != "downgrade" or to == OLD else "ended", to, version)
 
     def upgrade(self, to, version):
         self.move("upgrade run", f"rehearse release {to} on node <n>; then ", to, version)

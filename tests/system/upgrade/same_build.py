@@ -1,8 +1,8 @@
 """Upgrades to a release that is as good as the last, over and over: how many are taken back for nothing, or held?
 
-    python3 -m tests.system.upgrade.same_build --build DIR [--times 50] [--clusters 4] [--watch 12s]
+    python3 -m tests.system.upgrade.same_build --build DIR [--times 50] [--clusters 4] [--watch DURATION]
 
-The clusters work side by side. The exit code is 0 if at most one upgrade in fifty was taken back.
+The clusters work side by side. The exit code is 0 if no upgrade was taken back or held.
 """
 import argparse
 import json
@@ -37,7 +37,7 @@ def try_upgrade(hosts: Hosts, release: str, watch: str) -> Outcome:
     tool = hosts.cluster.run_tool
     hosts.wait_able(release)
     last = hosts.status()["upgrade"]
-    answer = tool("upgrade", "run", "--to", release, "--watch", watch, "--wait", check=False, seconds=3600 * SLOWNESS)
+    answer = tool("upgrade", "run", "--to", release, *(["--watch", watch] if watch else []), "--wait", check=False, seconds=3600 * SLOWNESS)
     plan = hosts.status()["upgrade"]
     if plan == last:
         raise RuntimeError(answer.stderr)
@@ -81,11 +81,11 @@ def main() -> int:
     parser.add_argument("--build", default="build/check", help="build directory with the programs")
     parser.add_argument("--times", type=int, default=50)
     parser.add_argument("--clusters", type=int, default=4)
-    parser.add_argument("--watch", default="12s")
+    parser.add_argument("--watch", default="", help="the default is that of the tool")
     options = parser.parse_args()
     verdicts = run(options.build, options.times, options.clusters, options.watch)
     print(", ".join(f"{verdicts[verdict]} {verdict}" for verdict in ("passed", "held", "returned")))
-    return 1 if verdicts["returned"] > options.times // 50 else 0
+    return 1 if verdicts["returned"] or verdicts["held"] else 0
 
 
 if __name__ == "__main__":

@@ -21,7 +21,7 @@ from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.lab.stalls import Stalls
 from tests.system.lab.writers import verify
 
-from .bad_releases import AS_A_NODE, BAD, CONCLUSIVE, NEW, OLD, Bad, forgets_after, try_release
+from .bad_releases import AS_A_NODE, BAD, MEASURED, NEW, OLD, Bad, forgets_after, try_release
 from .hosts import GOOD, Hosts
 
 OPTIONS = argparse.Namespace(build="build/check")
@@ -221,7 +221,7 @@ class UpgradeTest(unittest.TestCase):
 
     def test_a_release_that_is_as_fast_is_not_taken_for_slower(self):
         hosts = self.hosts(GOOD)
-        hosts.cluster.run_tool("upgrade", "run", "--to", NEW, "--watch", CONCLUSIVE)
+        hosts.cluster.run_tool("upgrade", "run", "--to", NEW, "--watch", MEASURED)
 
         def decided():
             plan = hosts.status()["upgrade"]

@@ -36,7 +36,8 @@ class PlannedChangeTest : public FlowFixture {
     upgrade::Host host{.node = node, .release = release, .ready_since = 1, .problem = problem};
     for (std::uint64_t i = 0; i < 24; ++i) {
       const bool is_new = i >= 12 && release == "0.5.2";
-      host.windows.push_back({i, is_new ? "0.5.2" : "0.5.1", is_new ? 200U : 100U, 900, false, 50});
+      host.windows.push_back(
+          {i, is_new ? "0.5.2" : "0.5.1", is_new ? 20'000U : 10'000U, 900, false, 50});
     }
     put_row(backend, upgrade::rows, upgrade::node_key(node), to_value(host));
   }
@@ -92,8 +93,8 @@ TEST_F(PlannedChangeTest, AnUpgradeShowsEachNodesStepAndBothReleases) {
   EXPECT_EQ(progress("/nodes/1/figures/reads"), "null");
   set_host(1, "0.5.1"), set_host(2, "0.5.2"), set_host(3, "0.5.1");
   EXPECT_EQ(steps(), "waiting watching waiting");
-  EXPECT_EQ(progress("/nodes/1/figures/old/read_us"), "100");
-  EXPECT_EQ(progress("/nodes/1/figures/new/read_us"), "200");
+  EXPECT_EQ(progress("/nodes/1/figures/old/read_us"), "10000");
+  EXPECT_EQ(progress("/nodes/1/figures/new/read_us"), "20000");
   EXPECT_EQ(progress("/nodes/1/figures/reads"), "2.00");
   EXPECT_EQ(progress("/nodes/1/figures/verdict"), "slower");
   EXPECT_EQ(progress("/nodes/0/figures/new"), "null");

@@ -16,14 +16,16 @@ class Plant {
   explicit Plant(std::uint64_t seed) : random_{seed} {}
 
   // Simulates an upgrade of the first node, and returns the verdict. `times` is the latency of the
-  // new release relative to the old one. `alone` is the spread of each node's own noise.
+  // new release relative to the old one. `alone` is the spread of each node's own noise. The new
+  // process also differs from the old one by chance.
   Judgement upgrade(double times, std::size_t windows = 2 * windows_needed, double alone = 0.08) {
     std::vector<std::vector<Window>> nodes(3);
+    times *= noise(0.1);
     for (std::size_t number = 0; number < windows; ++number) {
       const bool after = number >= windows_needed;
       const double now = noise(0.5);
       for (std::size_t node = 0; node < nodes.size(); ++node) {
-        const double host = 300.0 * static_cast<double>(node + 1) * now;
+        const double host = 3'000.0 * static_cast<double>(node + 1) * now;
         const double own = node == 0 && after ? times : 1;
         nodes[node].push_back({number, node == 0 && after ? "0.5.2" : "0.5.1",
                                static_cast<std::uint64_t>(host * own * noise(alone)),
@@ -44,30 +46,13 @@ class Plant {
   SeededRandom random_;
 };
 
-TEST(Judge, KnowsTheChanceOfRanks) {
-  const std::vector<double> low{1, 2, 3, 4, 5, 6, 7, 8}, high{11, 12, 13, 14, 15, 16, 17, 18};
-  EXPECT_DOUBLE_EQ(rank_chance(low, low), 0.5);
-  EXPECT_LT(rank_chance(low, high), 0.001);
-  EXPECT_GT(rank_chance(high, low), 0.999);
-}
-
-TEST(Judge, TellsASlowerReleaseFromOneThatIsAsGood) {
-  int slower = 0, good = 0, wrong = 0;
-  constexpr std::uint32_t plants = 200;
-  for (std::uint32_t seed = 0; seed < plants; ++seed) {
-    Plant plant{seed};
-    slower += plant.upgrade(1.3, windows_kept).verdict == Verdict::slower ? 1 : 0;
-    const Verdict same = plant.upgrade(1.0).verdict;
-    good += same == Verdict::as_good ? 1 : 0;
-    wrong += same == Verdict::slower ? 1 : 0;
+TEST(Judge, TellsAThreefoldSlowdownFromNoise) {
+  int slower = 0;
+  for (std::uint32_t seed = 0; seed < 1'000; ++seed) {
+    EXPECT_EQ(Plant{seed}.upgrade(1.0, 2 * windows_needed, 0.25).verdict, Verdict::as_good) << seed;
+    slower += Plant{seed}.upgrade(3.0).verdict == Verdict::slower ? 1 : 0;
   }
-  EXPECT_GE(slower, 190);
-  EXPECT_GE(good, 190);
-  EXPECT_EQ(wrong, 0);
-}
-
-TEST(Judge, LetsGoOnWhatIsSurelyButHardlySlower) {
-  EXPECT_EQ(Plant{1}.upgrade(1.1, windows_kept, 0.01).verdict, Verdict::as_good);
+  EXPECT_GE(slower, 980);
 }
 
 TEST(Judge, TakesNoBusyMachineForASlowRelease) {
@@ -77,18 +62,41 @@ TEST(Judge, TakesNoBusyMachineForASlowRelease) {
   EXPECT_LE(wrong, 2);
 }
 
-TEST(Judge, SaysHowMuchSlower) {
-  const Judgement judgement = Plant{1}.upgrade(2.0);
-  EXPECT_EQ(judgement.why.substr(0, 21), "is slower: reads take");
-  EXPECT_NEAR(judgement.reads, 2.0, 0.3);
-  EXPECT_NEAR(judgement.writes, 2.0, 0.3);
+// Judges a node whose reads took `old_us`, like those of the other follower. After the switch, the
+// first `changed` windows take `new_us`.
+Judgement judge_reads(std::uint64_t old_us, std::uint64_t new_us, std::uint64_t changed,
+                      std::uint64_t first = windows_needed) {
+  std::vector<Window> node, other;
+  for (std::uint64_t number = 0; number < windows_kept; ++number) {
+    const bool is_changed = number >= first && number < first + changed;
+    node.push_back(
+        {number, number >= windows_needed ? "0.5.2" : "0.5.1", is_changed ? new_us : old_us, 900});
+    other.push_back({number, "0.5.1", old_us, 900});
+  }
+  return judge(node, {other}, "0.5.2");
+}
+
+TEST(Judge, NeedsTenWindowsThatTakeTwiceAsLongAndTenMillisecondsMore) {
+  EXPECT_EQ(judge_reads(10'000, 20'000, 10).verdict, Verdict::slower);
+  EXPECT_EQ(judge_reads(10'000, 20'000, 9).verdict, Verdict::as_good);
+  EXPECT_EQ(judge_reads(20'000, 39'000, 12).verdict, Verdict::as_good);
+  EXPECT_EQ(judge_reads(1'000, 10'900, 12).verdict, Verdict::as_good);
+  EXPECT_EQ(judge_reads(1'000, 11'000, 12).verdict, Verdict::slower);
+}
+
+TEST(Judge, DecidesOnceAndReportsEveryRatio) {
+  EXPECT_EQ(judge_reads(1'000, 90'000, 36, 2 * windows_needed).verdict, Verdict::as_good);
+  EXPECT_DOUBLE_EQ(judge_reads(1'000, 1'500, 12).reads, 1.5);
+  EXPECT_EQ(judge_reads(10'000, 30'000, 12).why,
+            "is slower: reads take 3.00 times as long and writes take 1.00 times as long as with "
+            "the old release");
 }
 
 TEST(Judge, ComparesNoNodeThatLed) {
   std::vector<Window> node, other;
   for (std::uint64_t number = 0; number < 2 * windows_needed; ++number) {
     const bool after = number >= windows_needed;
-    node.push_back({number, after ? "0.5.2" : "0.5.1", after ? 400U : 200U, 900, !after});
+    node.push_back({number, after ? "0.5.2" : "0.5.1", after ? 40'000U : 200U, 900, !after});
     other.push_back({number, "0.5.1", 300, 900});
   }
   EXPECT_EQ(judge(node, {other}, "0.5.2").verdict, Verdict::incomparable);
@@ -98,8 +106,8 @@ TEST(Judge, ComparesNoNodeWithOneThatLeads) {
   std::vector<Window> node, follower, leader;
   for (std::uint64_t number = 0; number < 2 * windows_needed; ++number) {
     const bool busy = number >= windows_needed;
-    node.push_back({number, busy ? "0.5.2" : "0.5.1", busy ? 800U : 400U, 900});
-    follower.push_back({number, "0.5.1", busy ? 800U : 400U, 900});
+    node.push_back({number, busy ? "0.5.2" : "0.5.1", busy ? 80'000U : 400U, 900});
+    follower.push_back({number, "0.5.1", busy ? 80'000U : 400U, 900});
     leader.push_back({number, "0.5.1", busy ? 150U : 100U, 900, true});
   }
   EXPECT_EQ(judge(node, {follower, leader}, "0.5.2").verdict, Verdict::as_good);
@@ -107,8 +115,6 @@ TEST(Judge, ComparesNoNodeWithOneThatLeads) {
 
 TEST(Judge, HasNoVerdictOnTooLittle) {
   EXPECT_EQ(Plant{1}.upgrade(3.0, windows_needed + 3).verdict, Verdict::unknown);
-  EXPECT_EQ(Plant{1}.upgrade(3.0, windows_needed + 3).why,
-            "was not measured long enough to compare its latency");
   EXPECT_EQ(judge({}, {}, "0.5.2").verdict, Verdict::incomparable);
 }
 

@@ -177,18 +177,45 @@ TEST_F(PlanTest, EachNodeIsWatchedBeforeTheNext) {
   EXPECT_EQ(plan.moved, 2U);
 }
 
-TEST_F(PlanTest, ANodeWithoutAVerdictHoldsItUntilPeopleDecide) {
-  plan.watch = windows_needed * window_min;
+TEST_F(PlanTest, AnUpgradeWithoutAVerdictFinishesInFiveMinutes) {
+  plan.watch = watch_default;
   for (Host& one : facts.hosts)
     for (std::uint64_t number = 0; number < windows_needed; ++number)
       one.windows.push_back({number, plan.from, 300, 900});
-  pass(Millis{100'000});
-  EXPECT_EQ(plan.moved, 1U);
-  EXPECT_TRUE(plan.paused);
-  EXPECT_EQ(plan.why, "node 2 was not measured long enough to compare its latency");
-  plan = steer(plan, Ask::resume, "ops", now).value();
-  pass(Millis{60'000});
+  pass(Millis{240'000});
   EXPECT_EQ(plan.state, State::soaking);
+}
+
+TEST_F(PlanTest, OnlyTheFirstNodeIsJudgedBySpeed) {
+  const Plan begun = plan;
+  for (const std::uint64_t slow : {3U, 2U}) {
+    plan = begun;
+    plan.watch = windows_needed * window_min;
+    for (Host& one : facts.hosts) {
+      one.release = plan.from;
+      one.windows.clear();
+      for (std::uint64_t number = 0; number < 2 * windows_needed; ++number) {
+        const bool is_new = number >= windows_needed;
+        one.windows.push_back({number, is_new ? plan.to : plan.from,
+                               is_new && one.node == slow ? 90'000U : 300U, 900});
+      }
+    }
+    pass(Millis{100'000});
+    EXPECT_EQ(plan.state, slow == 2 ? State::ended : State::soaking);
+    EXPECT_EQ(plan.why.starts_with("node 2 is slower"), slow == 2) << plan.why;
+  }
+}
+
+TEST_F(PlanTest, ADowngradeIsNotJudgedAndEndsByItself) {
+  for (Host& one : facts.hosts) one.release = "0.5.2";
+  plan = make_plan({"0.5.1", watch_default}, facts, 1).value();
+  plan.number = plan.since = now;
+  EXPECT_EQ(plan.window(), Millis{});
+  pass(Millis{150'000});
+  EXPECT_EQ(plan.state, State::ended);
+  EXPECT_EQ(plan.release_for(1), "0.5.1");
+  EXPECT_EQ(steer(plan, Ask::finalize, "ops", now).value(), plan);
+  EXPECT_EQ(steer(plan, Ask::back, "ops", now).error().code, Errc::conflict);
 }
 
 TEST_F(PlanTest, OneThatWouldNotStartKeepsAllAsTheyAre) {

@@ -49,7 +49,7 @@ TEST_F(UpgradeRunTest, TheOptionsReachTheNode) {
   exits(0, {"upgrade", "run", "--to", "0.5.2", "--watch", "12s", "--accept-gap", "--accept-loss",
             "--skip-rehearsal", "--skip-shadow-reads"});
   EXPECT_THAT(take_writes(),
-              ElementsAre(R"(POST /v1/upgrade {"to":"0.5.2","watch_ms":120000})",
+              ElementsAre(R"(POST /v1/upgrade {"to":"0.5.2","watch_ms":45000})",
                           R"(POST /v1/upgrade {"to":"0.5.2","watch_ms":12000,"accept_gap":true,)"
                           R"("accept_loss":true,"skip_rehearsal":true,"skip_shadow_reads":true})"));
 }
@@ -71,6 +71,24 @@ TEST_F(UpgradeRunTest, WaitingFailsAfterARollbackAPauseOrTheTimeLimit) {
   EXPECT_THAT(wait(4).err, HasSubstr("moving, paused"));
   script("GET /v1/upgrade", {progress("moving")});
   EXPECT_THAT(wait(5).err, HasSubstr("still in progress"));
+}
+
+TEST_F(UpgradeRunTest, ADowngradeIsFinalizedOnNodesThatWaitForIt) {
+  const auto downgrade = [](const std::string& state) {
+    return reply(
+        R"({"upgrade":{"number":1,"from":"0.5.2","to":"0.5.1","order":[1],"moved":1,"watch_ms":0,"state":")" +
+        state + "\"}}");
+  };
+  script("GET /v1/upgrade", {reply("{}"), reply("{}"), downgrade("soaking"), downgrade("ended")});
+  script("POST /v1/upgrade", {reply("{}")});
+  script("POST /v1/upgrade/finalize", {reply("{}")});
+  for (auto& member : node_.backend.cluster_view.members)
+    member.cluster_version_max = node_.backend.cluster_view.cluster_version;
+  EXPECT_EQ(exits(0, {"downgrade", "--to", "0.5.1", "--wait"}).out,
+            "all nodes run release 0.5.1\n");
+  EXPECT_THAT(take_writes(), ElementsAre(HasSubstr("0.5.1"), HasSubstr("/v1/upgrade/finalize")));
+  EXPECT_EQ(exits(0, {"upgrade", "finalize"}).out, "upgrade from 0.5.2 to 0.5.1: done\n");
+  EXPECT_THAT(take_writes(), IsEmpty());
 }
 
 TEST_F(UpgradeRunTest, ADowngradeDoesNotUpgrade) {
@@ -118,7 +136,7 @@ TEST_F(UpgradeRunTest, TheReportComparesANodeWithItsOwnPast) {
     for (std::uint64_t window = 1; window <= 2 * upgrade::windows_needed; ++window) {
       const bool is_new = node == 2 && window > upgrade::windows_needed;
       host.release = is_new ? "0.5.2" : "0.5.1";
-      host.windows.push_back({window, host.release, is_new ? 300U : 100U, 500, false, 1000});
+      host.windows.push_back({window, host.release, is_new ? 30'000U : 10'000U, 500, false, 1000});
     }
     put_host(host);
   }

@@ -5,7 +5,7 @@ import { type DryRun, Effects, type Wordings, wordingOf } from '../records/effec
 import { type NodeProgress, type Steering, type UpgradeProgress, openUpgrade } from './api';
 import { type UpgradeParams, useTexts } from './texts';
 
-const watchDefault = '120';
+const watchDefault = '45';
 const watchMax = 86_400;
 const firstReleaseWithConsole = '0.6.0';
 
