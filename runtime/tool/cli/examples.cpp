@@ -129,7 +129,7 @@ constexpr Example examples[] = {
      "--from /mnt/backups --identity recovery.key --config mainstayd.toml --out plan.json"},
     {"restore record", "parts P-1 --at '2036-05-04 14:05' --dry-run"},
     {"restore record", "parts P-1 --before move-4711"},
-    {"restore collection", "parts --at '2036-05-04 14:05' --dry-run"},
+    {"restore collection", "parts --at '2036-05-04 14:05' --until '2036-05-04 14:10' --dry-run"},
     {"restore open", "--from /mnt/backups --identity recovery.key --at '2036-05-04 14:05'"},
     {"restore resume", ""},
     {"restore resume", "wms"},

@@ -87,6 +87,12 @@ void RestoreEffects::add_created(const std::vector<std::string>& keys) {
         keys;
 }
 
+void RestoreEffects::add_changed_again(const std::vector<std::string>& keys) {
+  if (!keys.empty())
+    keys_["records that changed again after the period stay. Check each with `mainstay history`"] =
+        keys;
+}
+
 void RestoreEffects::warn_of_followers() const {
   // A durable actor kind can "follow" a collection, which means that it receives the collection's
   // changes. The two collections that are read below have one row for each such kind, with the

@@ -32,6 +32,9 @@ class RestoreEffects {
   Result<void> add_vanished(const std::string& key, std::uint64_t revision);
   // Adds a warning that these records were created after the restore point, and are kept.
   void add_created(const std::vector<std::string>& keys);
+  // Adds a warning that these records are not restored, because they changed again after the
+  // period.
+  void add_changed_again(const std::vector<std::string>& keys);
   // Warns if durable actors follow this collection, because they receive each restored record as a
   // change.
   void warn_of_followers() const;

@@ -332,19 +332,26 @@ Result<std::optional<json::Value>> record_written_by(Run& run, const std::string
   return record_at(run, collection, key, revision);
 }
 
-Result<std::map<std::string, bool>> keys_changed(Run& run, const std::string& collection,
-                                                 std::uint64_t revision) {
+Result<void> each_change(Run& run, const std::string& collection, std::uint64_t revision,
+                         const std::function<void(const json::Value&)>& take) {
   const std::string target =
       "/v1/changes?wait=0&limit=1000&collection=" + http::percent_encode(collection) + "&after=";
-  std::map<std::string, bool> keys;
   while (true) {
     TRY_ASSIGN(const json::Value page, run.get(target + std::to_string(revision)));
-    for (const json::Value& change : items_at(page, "changes"))
-      keys[text_of(change, "key")] = change.find("value") != nullptr;
+    for (const json::Value& change : items_at(page, "changes")) take(change);
     const std::uint64_t next = number_at(page, "next");
-    if (next <= revision) return keys;
+    if (next <= revision) return {};
     revision = next;
   }
+}
+
+Result<std::map<std::string, bool>> keys_changed(Run& run, const std::string& collection,
+                                                 std::uint64_t revision) {
+  std::map<std::string, bool> keys;
+  TRY(each_change(run, collection, revision, [&keys](const json::Value& change) {
+    keys[text_of(change, "key")] = change.find("value") != nullptr;
+  }));
+  return keys;
 }
 
 }  // namespace mainstay::tool

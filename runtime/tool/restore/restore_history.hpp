@@ -67,6 +67,11 @@ class OverwrittenWrites {
   std::map<std::string, Loser> newest_;  // The newest losing write of each key.
 };
 
+// Visits the collection's changes after `revision`, oldest first. Fails with `compacted` if they
+// have expired.
+Result<void> each_change(Run& run, const std::string& collection, std::uint64_t revision,
+                         const std::function<void(const json::Value&)>& take);
+
 // Returns the keys of the collection's records that changed after `revision`. Each key maps to true
 // if the record currently exists. Fails with `compacted` if those changes have expired.
 Result<std::map<std::string, bool>> keys_changed(Run& run, const std::string& collection,

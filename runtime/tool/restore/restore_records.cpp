@@ -8,11 +8,14 @@
 #include <map>
 #include <ostream>
 
+#include <fmt/format.h>
+
 #include "runtime/backup/restore/undone_log.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/cluster/coded_text.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/config/values.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
@@ -20,6 +23,7 @@
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/restore/restore_effects.hpp"
 #include "runtime/tool/restore/restore_history.hpp"
+#include "runtime/tool/restore/restore_period.hpp"
 #include "runtime/tool/restore/restore_scratch.hpp"
 #include "runtime/tool/restore/restore_write_back.hpp"
 
@@ -31,18 +35,9 @@ constexpr std::size_t shown_bytes_max = 60;  // Longer values are shortened in t
 
 struct RecordsOptions {
   RestoreSource source;
-  std::string collection, key, scratch, operation;
+  std::string collection, key, scratch, operation, until;
   std::uint64_t revision = 0;
   bool is_state_only = false;
-};
-
-// The differences between a collection at the restore point and its current state.
-struct Past {
-  // The earlier values of the records that have changed since.
-  std::map<std::string, json::Value> earlier_values;
-  std::vector<std::string> created;   // Records created since then. They are kept.
-  std::uint64_t revision = 0;         // The revision of the restore point, or 0 if unknown.
-  std::vector<std::string> vanished;  // Records created and deleted since then.
 };
 
 std::string shortened_value(const std::string& value) {
@@ -376,6 +371,22 @@ Result<Past> past_of(Run& run, const RecordsOptions& options, const backup::Mome
       [&] { return past_by_backup(run, options); });
 }
 
+// Limits the restore to the period that ends at --until, and returns the keys that changed again.
+// `records` must already be compared, so that any later change fails the condition of their write.
+Result<std::vector<std::string>> apply_until(Run& run, RecordsOptions options, Past& past,
+                                             std::vector<RecordToRestore>& records) {
+  TRY_ASSIGN(const backup::Moment first, wanted_moment(run, options));
+  options.source.at = options.until;
+  options.source.before.clear();
+  options.source.entry = 0;
+  TRY_ASSIGN(const backup::Moment last, wanted_moment(run, options));
+  const auto too_early = fail(Errc::invalid_argument, "--until must be after the restore point");
+  if (first.at && last.at <= first.at) return too_early;
+  TRY_ASSIGN(const Past end, past_of(run, options, last));
+  if (end.revision < past.revision) return too_early;
+  return limit_to_period(options.collection, past, end, records);
+}
+
 // Returns the error for a deleted collection, with its earlier declaration if that is known.
 Failure missing_collection(Run& run, RecordsOptions options, const backup::Moment& moment,
                            const Error& why) {
@@ -386,6 +397,40 @@ Failure missing_collection(Run& run, RecordsOptions options, const backup::Momen
                             " was deleted. Declare it again as it was, and repeat the restore: "
                             "mainstay collection declare " +
                             options.key + " " + shell_word(json::to_text(**then)));
+}
+
+// Returns the records that may be written back, and adds their warnings to `effects`. Fails if an
+// actor's state must not be restored.
+Result<std::vector<RecordToRestore>> restorable(Run& run, const RecordsOptions& options,
+                                                const Past& past,
+                                                std::vector<RecordToRestore> records,
+                                                RestoreEffects& effects) {
+  TRY_ASSIGN(const json::Value check, actor_check_of(run, options));
+  std::vector<RecordToRestore> kept;
+  for (RecordToRestore& record : records) {
+    TRY(check_undone_turns(run, options.collection, record.key, check));
+    // Version 0 means that the record is deleted. If a purge deleted it, it stays deleted.
+    if (record.version == 0) {
+      TRY_ASSIGN(const bool is_purged, effects.was_purged(record.key, past.revision));
+      if (is_purged) continue;
+    }
+    const json::Value& then = past.earlier_values.at(record.key);
+    TRY_ASSIGN(const json::Value now, undone_value(run, options, record, check));
+    if (record.version != 0 && effects.is_calculated(record.key, now, then)) continue;
+    effects.add(record.key, now, then);
+    kept.push_back(std::move(record));
+  }
+  return kept;
+}
+
+void print_changes(Run& run, const std::vector<RecordToRestore>& records) {
+  json::Array rows;
+  for (const RecordToRestore& one : records)
+    rows.push_back(json::Value::object(
+        {{"key", text(one.key)},
+         {"now", text(run.json ? one.now : shortened_at_difference(one.now, one.then))},
+         {"then", text(run.json ? one.then : shortened_at_difference(one.then, one.now))}}));
+  if (!rows.empty()) print_rows(run, rows, {{"KEY", "key"}, {"NOW", "now"}, {"THEN", "then"}});
 }
 
 // Restores the records that have changed or were deleted since the restore point. Records that were
@@ -404,58 +449,43 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
                 options.collection +
                     " is a ledger and cannot be restored, because its entries are never changed or "
                     "deleted. Post a correcting entry instead");
-  TRY_ASSIGN(const Past past, past_of(run, options, moment));
-  TRY_ASSIGN(const json::Value check, actor_check_of(run, options));
-  // All actors are checked first, so that a refusal leaves the collection unchanged.
-  for (const auto& [key, then] : past.earlier_values)
-    TRY(check_undone_turns(run, options.collection, key, check));
-  WriteBack back{run, options.collection};
-  // Collects the warnings about side effects, and recognizes the records that must be skipped.
-  RestoreEffects effects{run, options.collection};
-  std::vector<RecordToRestore> to_restore;
-  json::Array rows;  // The table that a dry run prints instead of filling `to_restore`.
-  std::uint64_t count = 0;
+  TRY_ASSIGN(Past past, past_of(run, options, moment));
+  std::vector<RecordToRestore> differing;
   for (const auto& [key, then] : past.earlier_values) {
     TRY_ASSIGN(auto record, compare(run, options.collection, key, then));
-    if (!record) continue;
-    // Version 0 means that the record is deleted. If a purge deleted it, it stays deleted.
-    if (record->version == 0) {
-      TRY_ASSIGN(const bool is_purged, effects.was_purged(key, past.revision));
-      if (is_purged) continue;
-    }
-    TRY_ASSIGN(const json::Value now, undone_value(run, options, *record, check));
-    if (record->version != 0 && effects.is_calculated(key, now, then)) continue;
-    effects.add(key, now, then);
-    ++count;
-    if (run.plan)
-      rows.push_back(json::Value::object(
-          {{"key", text(key)},
-           {"now",
-            text(run.json ? record->now : shortened_at_difference(record->now, record->then))},
-           {"then",
-            text(run.json ? record->then : shortened_at_difference(record->then, record->now))}}));
-    else
-      to_restore.push_back(*std::move(record));
+    if (record) differing.push_back(*std::move(record));
   }
+  const bool has_period = !options.until.empty();
+  std::vector<std::string> changed_again;
+  if (has_period) {
+    TRY_ASSIGN(changed_again, apply_until(run, options, past, differing));
+  }
+  RestoreEffects effects{run, options.collection};
+  TRY_ASSIGN(std::vector<RecordToRestore> to_restore,
+             restorable(run, options, past, std::move(differing), effects));
+  const std::size_t count = to_restore.size();
+  if (!has_period) warn_of_later_writes(run, options.collection, past.revision, to_restore);
   for (const std::string& key : past.vanished) TRY(effects.add_vanished(key, past.revision));
-  if (run.plan) effects.add_created(past.created);
+  if (run.plan || has_period) effects.add_created(past.created);
+  effects.add_changed_again(changed_again);
   effects.print_notices();
   if (count != 0) effects.warn_of_followers();
   if (count != 0) effects.warn_of_erasure(past.revision);
-  for (RecordToRestore& record : to_restore) TRY(back.add(std::move(record)));
-  const std::string tally = std::to_string(count) + " records of " + options.collection +
-                            " as of " + moment_text(moment) + "; " +
-                            std::to_string(past.created.size()) +
-                            " that were created since then stay";
+  const std::string tally = fmt::format(
+      "{} records of {} as of {}; {} that were created {} stay{}", count, options.collection,
+      moment_text(moment), past.created.size(), has_period ? "in the period" : "since then",
+      has_period ? fmt::format(", and so do {} that changed again", changed_again.size()) : "");
   if (run.plan) {
-    if (!rows.empty()) print_rows(run, rows, {{"KEY", "key"}, {"NOW", "now"}, {"THEN", "then"}});
+    print_changes(run, to_restore);
     return print_plan(run, "restore " + tally);
   }
+  WriteBack back{run, options.collection};
+  for (RecordToRestore& record : to_restore) TRY(back.add(std::move(record)));
   TRY(back.finish());
-  return print(
-      run,
-      json::Value::object({{"restored", number(count)}, {"created", number(past.created.size())}}),
-      "restored " + tally);
+  json::Value result =
+      json::Value::object({{"restored", number(count)}, {"created", number(past.created.size())}});
+  if (has_period) result.set("changed_again", cluster::string_array(changed_again));
+  return print(run, result, "restored " + tally);
 }
 
 void add_records_source(CLI::App* command, RecordsOptions& options) {
@@ -529,6 +559,14 @@ void add_restore_record_commands(CLI::App& restore, Run& run) {
       "--from and --identity to read a backup.");
   collection->add_option("collection", options->collection, "Name of the collection.")->required();
   add_records_source(collection, *options);
+  collection
+      ->add_option(
+          "--until", options->until,
+          "Undo only the changes between the restore point and this time, which is written like "
+          "`--at`. Records that changed again afterwards stay, and are listed.")
+      ->check([](const std::string& value) {
+        return std::string{value.empty() ? "the value must not be empty" : ""};
+      });
   add_plan(run, collection);
   on(run, collection, [&run, options]() -> Result<int> {
     TRY_ASSIGN(const RecordsOptions all, with_related_clusters(run, *options));

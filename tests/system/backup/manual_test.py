@@ -27,7 +27,7 @@ OPTIONS = argparse.Namespace(build="build/check")
 GUIDE, RUNBOOK = "docs/backup.md", "docs/disaster-recovery.md"
 SET_UP = "Set up backups"
 ALL_AT_ONCE = "Restore all nodes at once"
-MOMENT = "2036-05-04 14:05"
+MOMENT, END = "2036-05-04 14:05", "2036-05-04 14:10"
 GOOD, BAD = '{"bin":"A4"}', '{"bin":"X9"}'
 WITH_CREDENTIALS = '--cacert /etc/mainstay/ca.pem -H "Authorization: Bearer $(cat "$MAINSTAY_TOKEN_FILE")"'
 HOST = re.compile(r"/(etc|mnt|var)/|https://|sftp://")  # places of a real host, and other hosts
@@ -79,6 +79,7 @@ class ManualTest(unittest.TestCase):
         self.write_parts(GOOD)
         self.stands_for[MOMENT] = self.client.request("GET", "/v1/collections/parts/records/P-2/history").json()["versions"][0]["time"]
         self.write_parts(BAD)
+        self.stands_for[END] = self.client.request("GET", "/v1/collections/parts/records/P-2/history").json()["versions"][0]["time"]
 
     def forget(self):
         """Only a backup knows the state after a given entry."""

@@ -124,6 +124,17 @@ def edit_recipe(world, dice):
     return f"{key} {current}"
 
 
+@event(CONNECTED)
+def repair_recipe(world, _):
+    """One recipe is overwritten by mistake. Its repair must keep the later change of another."""
+    for key in ("primer", "glaze", "glaze"):
+        write_recipe(world, key, world.site)
+    wrong, right = world.read(record_path("recipes", "glaze") + "/history")["versions"][:2]
+    write_recipe(world, "primer", world.site)
+    world.site.tool("restore", "collection", "recipes", "--at", right["time"], "--until", wrong["time"])
+    world.model.recipes["glaze"].write(right["value"]["batch"], world.is_safe())
+
+
 @event("two-regions !peer-down", sets="needs-repair", weight=2)
 def edit_in_both_regions(world, dice):
     key = dice.choice(["glaze", "primer"])

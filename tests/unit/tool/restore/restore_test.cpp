@@ -425,6 +425,35 @@ TEST_F(RestoreTest, ACollectionComesBackAndNewRecordsStay) {
                  Errc::invalid_argument, "is a ledger");
 }
 
+TEST_F(RestoreTest, APeriodIsUndoneAndLaterWritesStay) {
+  for (const char* key : {"changed", "deleted", "later", "again", "recreated"})
+    ok({"put", "orders", key, "1"});
+  node_now_.clock.passed += Millis{60'000};
+  for (const char* key : {"changed", "again", "new"}) ok({"put", "orders", key, "2"});
+  for (const char* key : {"deleted", "recreated"}) ok({"delete", "orders", key});
+  node_now_.clock.passed += Millis{60'000};
+  for (const char* key : {"later", "again", "recreated", "newer"}) ok({"put", "orders", key, "3"});
+  std::vector<std::string> restore{"restore", "collection",           "orders",
+                                   "--at",    "2023-11-14T22:14:00Z", "--dry-run"};
+  EXPECT_THAT(
+      tool(restore).err,
+      HasSubstr("this undoes 7 writes after the restore point (the last at 2023-11-14T22:15:"));
+
+  restore.back() = "--until=2023-11-14T22:13:00Z";
+  expect_refused(restore, Errc::invalid_argument, "--until must be after the restore point");
+  restore.back() = "--until=2023-11-14T22:15:00Z";
+  const Ran ran = tool(restore);
+  EXPECT_EQ(ran.out,
+            "restored 2 records of orders as of 2023-11-14T22:14:00.000Z; 1 that were created in "
+            "the period stay, and so do 2 that changed again\n");
+  EXPECT_THAT(ran.err, AllOf(HasSubstr("Keys: again, recreated\n"), HasSubstr("Keys: new\n")));
+  for (const char* key : {"changed", "deleted"}) EXPECT_EQ(ok({"get", "orders", key}), "1\n");
+  for (const char* key : {"later", "again", "recreated"})
+    EXPECT_EQ(ok({"get", "orders", key}), "3\n");
+  EXPECT_THAT(ok(restore),
+              AllOf(HasSubstr("restored 0 records"), HasSubstr("2 that changed again")));
+}
+
 TEST_F(RestoreTest, ARejectedRecordIsNamedAndTheOthersComeBack) {
   for (const std::string key : {"A", "B", "C"}) ok({"put", "orders", key, key == "B" ? "[]" : "1"});
   ok({"collection", "declare", "orders", R"({"schema":{"type":"number"}})"});
