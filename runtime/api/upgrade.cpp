@@ -254,16 +254,21 @@ std::string upgrade_command_of(const upgrade::UpgradeRequest& wish, bool lowers_
   return command;
 }
 
-// Warns if adapter definitions use settings of cluster version 5, which `release` does not know.
+// Warns if adapter definitions use settings that `release` does not know.
 void warn_about_new_settings(const Context& context, const std::string& release,
                              PlannedChange& planned) {
-  if (upgrade::version_known_by(release) >= integration::beginnings_version) return;
   const auto definitions = adapter_definitions(context);
   std::string adapters;
-  for (const auto& definition : definitions->usable)
-    if (const auto names = integration::settings_of_version_five(*definition); !names.empty())
+  for (const auto& definition : definitions->usable) {
+    std::vector<std::string> names;
+    if (upgrade::version_known_by(release) < integration::beginnings_version)
+      names = integration::settings_of_version_five(*definition);
+    if (upgrade::is_older(release, "0.9.0"))
+      std::ranges::move(integration::contract_settings(*definition), std::back_inserter(names));
+    if (!names.empty())
       adapters += fmt::format("{}{} ({})", adapters.empty() ? "" : ", ", definition->name,
                               fmt::join(names, ", "));
+  }
   if (!adapters.empty())
     planned.warnings.push_back(
         {"rejects_definitions",

@@ -42,6 +42,8 @@ mainstay_library(integration
     hub/outbound/call_window.cpp hub/outbound/results.cpp hub/inbound/overlaps.cpp
     hub/purge/actor_mail.cpp
     hub/inbound/update_doubts.cpp hub/outbound/undone.cpp
+    hub/contract.cpp hub/inbound/content_hash.cpp hub/inbound/contract_decision.cpp hub/inbound/intake_repeats.cpp
+    hub/inbound/replaced_document.cpp hub/inbound/updated_record.cpp
     hub/purge/order_links.cpp hub/manual_status.cpp
     canonical/order_lines.cpp hub/followers.cpp canonical/line_matching.cpp canonical/order_references.cpp mapping/id_fields.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record

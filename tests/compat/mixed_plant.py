@@ -15,7 +15,7 @@ import time
 import typing
 
 from tests.compat.stored_plant import held_by
-from tests.system.flows.harness import Factory
+from tests.system.flows.harness import EXAMPLES, Factory
 from tests.system.flows.hub_view import HubView
 from tests.system.lab import scratch
 from tests.system.lab.client import Client
@@ -145,6 +145,8 @@ class Upgrade:
     def __init__(self, place: pathlib.Path, build: str, other: str, seed: int) -> None:
         self.build = {"this": pathlib.Path(build).resolve() / "bin/mainstayd", "other": pathlib.Path(other).resolve() / "bin/mainstayd"}
         self.factory = Factory(place, build, orders=6)
+        if (examples := pathlib.Path(other).resolve().parents[1] / EXAMPLES).is_dir():  # An older release rejects newer settings.
+            shutil.copytree(examples, self.factory.adapters, dirs_exist_ok=True)
         self.cluster = MixedCluster(place / "cluster", build=build, options={
             "adapters.directory": str(self.factory.adapters.resolve()), "storage.snapshot_entries": 1000})
         self.factory.cluster, self.factory.hub = self.cluster, HubView(self.cluster.endpoints)

@@ -18,3 +18,6 @@ mainstay_add_test(tidy_translation_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tes
 
 # The console translates each cause of a dead letter.
 mainstay_add_test(tidy_causes_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tests/tidy/causes_test.py)
+
+# Each kind of notice has a row in its table, from which its page is made.
+mainstay_add_test(tidy_notices_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tests/tidy/notices_test.py)

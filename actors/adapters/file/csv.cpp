@@ -14,8 +14,8 @@
 // rejected. origins_of() records a sheet's merged cells and number cells, which CSV text cannot
 // express. FileParts is a function that returns the next FilePart on each call.
 //
-// A row can have three kinds of problems. A `fault` is an error from the table parser. An
-// `objection` comes from RowRules, for example for a totals row. A `doubt` is only a warning.
+// A row can have two kinds of problems. A `fault` is an error from the table parser. An
+// `objection` comes from RowRules, for example for a totals row.
 #include "actors/adapters/file/csv.hpp"
 
 #include <algorithm>
@@ -463,25 +463,6 @@ Result<FileParts> table_as_one_part(Table table, const CsvForm& form) {
         part.body.size() > sheet_bytes_held_max)
       return too_many_fields();
   }
-}
-
-std::vector<std::pair<std::uint64_t, std::string>> row_doubts(const SharedText& text,
-                                                              const CsvForm& form) {
-  constexpr std::size_t doubts_max = 20;
-  std::vector<std::pair<std::uint64_t, std::string>> doubts;
-  if (text->find(form.quote) == std::string::npos) return doubts;
-  for (auto table = open_table(text, form); table && doubts.size() <= doubts_max;) {
-    auto row = table->next().value_or(std::nullopt);
-    if (!row) break;
-    if (!row->doubt.empty() && row->fault.empty())
-      doubts.emplace_back(row->line, std::move(row->doubt));
-  }
-  if (doubts.size() > doubts_max)
-    doubts.back().second = fmt::format(
-        "line {} has another quoted field that looks like several rows. Later lines are not "
-        "reported, so check the rest of the file",
-        doubts.back().first);
-  return doubts;
 }
 
 std::vector<std::string> missing_columns(const SharedText& text, const CsvForm& form) {

@@ -52,11 +52,6 @@ Result<FileParts> table_parts(const std::function<Result<text::Table>()>& open,
 // Returns all rows of a sheet as one part. Errors: invalid_argument for the first rejected row.
 Result<FileParts> table_as_one_part(text::Table table, const CsvForm& form);
 
-// Returns warnings, with line numbers, for rows in which a stray quote may have swallowed other
-// rows. The list is limited. If the limit is reached, the last entry states this.
-std::vector<std::pair<std::uint64_t, std::string>> row_doubts(const SharedText& text,
-                                                              const CsvForm& form);
-
 // Returns the names in `form.columns` that are not in the file's header.
 std::vector<std::string> missing_columns(const SharedText& text, const CsvForm& form);
 std::vector<std::string> missing_columns(const text::Table& table, const CsvForm& form);

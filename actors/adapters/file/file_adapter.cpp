@@ -95,18 +95,7 @@ struct CutFile {
   // was misread can be read again with other settings. It is empty for a text file in the
   // configured encoding.
   std::string reading;
-  // Warnings about stray quotes, each with its line number.
-  std::vector<std::pair<std::uint64_t, std::string>> doubts = {};
 };
-
-Result<void> report_doubts(const integration::ReportsNotices& notices, const std::string& name,
-                           const CutFile& file) {
-  std::vector<integration::Notice> all;
-  all.reserve(file.doubts.size());
-  for (const auto& [line, doubt] : file.doubts)
-    all.push_back({"stray_quote", name + ":" + std::to_string(line), doubt});
-  return all.empty() ? Result<void>{} : notices.report(all);
-}
 
 Result<CutFile> cut_file(std::string content, const FileForm& form) {
   if (form.format == FileFormat::xlsx) {
@@ -118,7 +107,6 @@ Result<CutFile> cut_file(std::string content, const FileForm& form) {
   CutFile result{std::move(parts), {}, file.as_set ? "" : "encoding"};
   if (form.format != FileFormat::csv) return result;
   if (!form.csv.columns.empty()) result.missing_columns = missing_columns(file.text, form.csv);
-  result.doubts = row_doubts(file.text, form.csv);
   return result;
 }
 
@@ -261,7 +249,6 @@ Result<FileMessages> FileAdapter::split(const std::string& name, std::string con
   const FileIn& in = *in_of_name(name);
   TRY_ASSIGN(CutFile file, cut_file(std::move(content), in.form));
   if (!in.form.csv.columns.empty()) warn_of_missing_columns(name, file.missing_columns);
-  TRY(report_doubts(*this, archive_name(name, version), file));
   const std::string effective_version =
       file.reading.empty() ? version : content_hash(version + file.reading);
   // The iterator stores an error here if the rest of the file cannot be read.
@@ -403,7 +390,6 @@ Result<void> FileAdapter::observe_file(const FileObserve& what, const FolderEntr
     TRY_ASSIGN(std::string content,
                folder_->read(what.directory + "/" + file.name, options_.source.file_bytes_max));
     TRY_ASSIGN(CutFile read, cut_file(std::move(content), what.form));
-    TRY(report_doubts(*this, what.directory + "/" + file.name, read));
     observed_ = BeingObserved{file.name, file.stamp, 0, std::move(read.parts), {}};
     observed_->ahead = observed_->parts();
     for (; observed_->given < given && observed_->ahead && !observed_->ahead->failure;

@@ -167,8 +167,9 @@ std::string Archive::version_of_archived(const FolderEntry& entry, std::string_v
   const std::string hash = content_hash(content);
   const std::string digits = digits_of_archived(entry.name);
   // Without `stamp_in_version`, the version consists of the digits in the archived name and the
-  // second half of the content hash.
-  if (!options_.stamp_in_version) return digits + hash.substr(half);
+  // second half of the content hash. A file that was archived before the option was set has the
+  // content's own digits in its name, and keeps that version.
+  if (!options_.stamp_in_version || hash.starts_with(digits)) return digits + hash.substr(half);
   const std::string first = content_hash(hash + entry.stamp);
   const std::string found =
       find_delivery(first, [&digits](const std::string& each) { return each.starts_with(digits); });

@@ -3,8 +3,8 @@
 // say why it fell or jumped, so CounterSeries must guess between a reset, a correction and other
 // causes. CounterDoubts reports the totals that depend on such a guess.
 //
-// Each affected order gets a notice, which is a report for an operator. If configuring the kind of
-// counter would resolve the ambiguity, the machine also gets one dead letter. The kinds are
+// An order whose counter fell gets a notice, which is a report for an operator. If configuring the
+// kind of counter would resolve the ambiguity, the machine also gets one dead letter. The kinds are
 // "running" (the counter rises piece by piece) and "final" (each value is an order's complete
 // count). The state is not saved, and the class is not thread-safe.
 #pragma once
@@ -37,6 +37,8 @@ struct CounterStep {
   bool loses_corrections = false;
   // True if the configured kind is "final".
   bool is_final = false;
+  // True if the settings show that the counters were reset before this reading.
+  bool is_reset = false;
 };
 
 class CounterDoubts {
@@ -47,14 +49,13 @@ class CounterDoubts {
                                                std::vector<integration::Notice>& notices);
 
  private:
-  // Reports decreases that may have been misread, and corrections that the mapping ignores.
+  // Reports decreases that have more than one meaning, and corrections that the mapping ignores.
   void judge_corrections(const CounterStep& step, std::vector<integration::Notice>& notices);
   // Reports pieces that the machine makes while it has no order.
   void judge_unassigned(const CounterStep& step, const CounterSeries& series,
                         std::vector<integration::Notice>& notices);
   // Returns true if the readings suggest that the machine sends final counts.
-  bool may_be_final(const CounterStep& step, const CounterSeries& series,
-                    std::vector<integration::Notice>& notices);
+  bool may_be_final(const CounterStep& step, const CounterSeries& series);
 
   // The previous reading.
   std::optional<CounterStep> last_;

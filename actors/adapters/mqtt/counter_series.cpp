@@ -127,12 +127,15 @@ Session CounterSeries::session_during(const Session& then) const {
   return previous_session_ && then.birth >= previous_session_->birth ? *previous_session_ : then;
 }
 
-bool CounterSeries::falls(const CounterReadings& readings) const {
-  return std::any_of(readings.begin(), readings.end(), [this](const auto& one) {
-    const auto count = counts_.find(one.first);
-    return count != counts_.end() && one.second.value < count->second.value &&
-           !wrapped_range(count->second.value, one.second);
-  });
+std::vector<CounterJump> CounterSeries::resets_to(const CounterReadings& readings) const {
+  std::vector<CounterJump> jumps;
+  for (const auto& [counter, reading] : readings) {
+    const auto count = counts_.find(counter);
+    if (count != counts_.end() && reading.value < count->second.value &&
+        !wrapped_range(count->second.value, reading))
+      jumps.push_back({CounterJump::Kind::reset, counter, count->second.value, reading.value});
+  }
+  return jumps;
 }
 
 bool CounterSeries::rises(const CounterReadings& readings) const {

@@ -96,8 +96,9 @@ class CounterSeries {
   // counter that was 0 only while the gateway was starting.
   void expect_return_to(const CounterSeries& before);
 
-  // Returns true if any counter has decreased without wrapping.
-  bool falls(const CounterReadings& readings) const;
+  // Returns a reset for each counter that has decreased without wrapping.
+  std::vector<CounterJump> resets_to(const CounterReadings& readings) const;
+  bool falls(const CounterReadings& readings) const { return !resets_to(readings).empty(); }
   // Returns true if any counter has increased.
   bool rises(const CounterReadings& readings) const;
   // Returns true if the highest counter has not decreased, and is too high to have reached that

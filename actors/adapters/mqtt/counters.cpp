@@ -232,31 +232,6 @@ std::string label_of(const SparkplugEvent& event, const CounterRule& rule) {
   return event.path;
 }
 
-// A birth message follows a period without readings. Returns a notice if counts may have been lost
-// in that period. `is_watched` means that the adapter kept running and only the machine
-// reconnected.
-std::optional<integration::Notice> gap_before(const CounterStep& step, const CounterSeries& series,
-                                              const std::string& context, bool is_watched) {
-  if (step.order == no_order || series.order() == no_order) return std::nullopt;
-  if (!step.order.empty() && !series.order().empty() && series.order() != step.order)
-    return integration::Notice{
-        "counter_changeover", step.label,
-        "the machine changed to this order while the adapter got no readings. Check the total of "
-        "its previous order, which may lack the last pieces"};
-  // `unseen` holds the readings in which a decrease could mean that produced pieces went uncounted.
-  // It omits the counters whose last 0 was replaced by their previous value. If only the machine
-  // reconnected (`is_watched`), it also omits the counters that read 0.
-  CounterReadings unseen = step.readings;
-  std::erase_if(unseen, [&](const auto& one) {
-    return series.is_bridged(one.first) || (is_watched && one.second.value.is_zero());
-  });
-  if (!series.stays_in(context, step.order) || !series.falls(unseen)) return std::nullopt;
-  return integration::Notice{
-      "counter_gap", step.label,
-      "a counter fell while the adapter got no readings. Check the total, which may lack the last "
-      "pieces before a reset"};
-}
-
 void add_corrected(integration::RawMessage& message, const Decimal& corrected) {
   json::Value document = json::parse(message.body).value_or(json::Value::object());
   if (document.find(corrected_field) != nullptr) return;
@@ -360,11 +335,10 @@ void Counters::follow_history(const std::string& name, SparkplugEvent& event,
 
 // Updates a machine's counter series with one event. Returns true if its totals start anew:
 //   1. If the machine has no series, create it and return.
-//   2. After a birth, report counts that may have been lost while no readings arrived.
-//   3. If the rule declares the kind of counter, replace each 0 with the last value.
-//   4. If the counts are final, store them as they are and return.
-//   5. If the edge node has reconnected and the machine has restarted, start another series.
-//   6. Otherwise, advance the series and log each irregular change.
+//   2. If the rule declares the kind of counter, replace each 0 with the last value.
+//   3. If the counts are final, store them as they are and return.
+//   4. If the edge node has reconnected and the machine has restarted, start another series.
+//   5. Otherwise, advance the series and log each irregular change.
 bool Counters::follow(const std::string& name, const SparkplugEvent& event, const CounterRule& rule,
                       CounterStep& step, Counted& counted) {
   CounterReadings& readings = step.readings;
@@ -382,18 +356,12 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
   if (is_birth) history_.insert_or_assign(name, series);
   // The counters were certainly reset if the node has reconnected under resets = "on_connect", or
   // if the rule has a session metric and the context has changed. A 0 is then not replaced.
-  const bool is_reset =
+  step.is_reset =
       (rule.resets == CounterResets::on_connect && series.connection != event.session) ||
       (event.metrics.contains(rule.session) && !series.is_in(context));
-  // Reports counts that may have been lost before this birth message. `doubts_` is held only in
-  // memory, so an entry in it shows that this adapter instance has seen the machine before.
-  if (is_birth && !step.is_final)
-    if (auto gap = gap_before(step, series, context,
-                              doubts_.contains(name) && series.connection != event.session))
-      counted.notices.push_back(*std::move(gap));
-  if (rule.kind == CounterKind::running && !is_reset)
+  if (rule.kind == CounterKind::running && !step.is_reset)
     series.share_reset(context, step.order, readings);
-  if (step.is_declared && !is_reset) series.bridge_zeros(context, step.order, readings);
+  if (step.is_declared && !step.is_reset) series.bridge_zeros(context, step.order, readings);
   if (step.is_final) {
     if (series.resumes(step.order))
       counted.notices.push_back(
@@ -409,12 +377,9 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
     const bool continues = series.is_in(context) && series.keeps_highest(readings);
     const bool restarted =
         rule.resets == CounterResets::on_connect || (series.falls(readings) && !continues);
-    if (!restarted && series.falls(readings))
-      counted.notices.push_back({"counter_partly_reset", step.label,
-                                 "only some counters were lower after a reconnection. If all were "
-                                 "reset, the total is too low"});
     // A series that has counted nothing has no total to preserve, so it is always replaced.
     if (!series.has_counted() || (restarted && !event.resumes)) {
+      if (series.stays_in(context, step.order)) step.jumps = series.resets_to(readings);
       CounterSeries next = series.next_session(event.session, context, readings);
       if (rule.resets != CounterResets::on_connect) next.expect_return_to(series);
       series = std::move(next);

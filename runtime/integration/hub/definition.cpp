@@ -100,9 +100,9 @@ class Parser {
   }
 
   // Reads and parses the mapping file `file`, and adds its text to the input of the definition's
-  // hash. `where` names the setting for error messages.
-  Result<std::shared_ptr<const Mapping>> mapping(const std::string& where,
-                                                 const std::string& file) {
+  // hash. `where` names the setting for error messages. `rules` receives the mapping's JSON.
+  Result<std::shared_ptr<const Mapping>> mapping(const std::string& where, const std::string& file,
+                                                 Value* rules = nullptr) {
     auto text = read_(file);
     if (!text) return fail(text.error().code, where + ": " + text.error().message);
     hashed_ += *text;
@@ -114,6 +114,7 @@ class Parser {
     if (!parsed)
       return fail(Errc::invalid_argument,
                   where + ": mapping '" + file + "': " + parsed.error().message);
+    if (rules != nullptr) *rules = *value;
     return parsed;
   }
 
@@ -130,6 +131,26 @@ class Parser {
     // again in the order of the file, because that order affects the mappings.
     hashed_ += json::to_text(value);
     return {};
+  }
+
+  // Parses one entry of `types`. It is a table with a contract, or only the name of a mapping file.
+  Result<void> parse_type(const std::string& where, const std::string& type, const Value& value,
+                          SourceDefinition& source) {
+    Value rules;
+    if (value.is(Type::string)) {
+      TRY_ASSIGN(source.types[type], mapping(where, value.text(), &rules));
+      source.contract_drafts[type] = draft_contract({out_, type, rules}, value.text());
+      return {};
+    }
+    if (!value.is(Type::object) || text_of(value, "mapping").empty())
+      return fail(Errc::invalid_argument,
+                  where +
+                      ": expected the name of a mapping file, or a table with 'mapping' and "
+                      "'messages'");
+    Table in{where, value};
+    TRY_ASSIGN(source.types[type], mapping(where + ".mapping", in.text("mapping", ""), &rules));
+    source.contracts[type] = read_contract(in, {out_, type, rules});
+    return in.finish();
   }
 
   Result<void> parse_source(const Value& value) {
@@ -151,17 +172,10 @@ class Parser {
     }
     const Value* types = in.find("types");
     if (types == nullptr || !types->is(Type::object) || types->members().empty()) {
-      in.problem("types", "expected a table such as types = {order = \"order.json\"}");
+      in.problem("types", "expected a table such as [source.types.order] for each message type");
     } else {
-      for (const auto& [type, file] : types->members()) {
-        if (!file.is(Type::string)) {
-          in.problem("types." + type, "expected the name of a mapping file");
-          continue;
-        }
-        auto found = mapping(in.where() + ".types." + type, file.text());
-        if (!found) return Failure{found.error()};
-        source.types.emplace(type, *std::move(found));
-      }
+      for (const auto& [type, entry] : types->members())
+        TRY(parse_type(in.where() + ".types." + type, type, entry, source));
     }
     TRY(in.finish());
     out_.source = std::move(source);

@@ -8,7 +8,7 @@
 //   [settings]                       Settings that are specific to the kind.
 //   [units]                          The external system's symbols for units.
 //   [source]                         Inbound messages: polling, batch size and ordering.
-//   types = {order = "order.json"}   The mapping file for each message type.
+//   [source.types.order]             The mapping file and the contract of a message type.
 //   [effects]                        Outbound operations: workers, rate, retries and timeouts.
 //   [[export]]                       The record changes that become outbound operations.
 //   [[reconcile]]                    A periodic comparison with the external system.
@@ -26,6 +26,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/contract.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
 
 namespace mainstay::integration {
@@ -46,6 +47,15 @@ struct SourceDefinition {
   // The interval at which the hub rereads all items of a polled source to find changes that polling
   // has missed. If it is set, the hub applies such changes. Otherwise it only reports them.
   std::optional<Millis> look_back = {};
+  std::map<std::string, Contract> contracts = {};  // The contract of each declared type.
+  // For each undeclared type, the TOML text of a contract to start from.
+  std::map<std::string, std::string> contract_drafts = {};
+
+  // Returns null for an undeclared type.
+  const Contract* contract_of(const std::string& type) const {
+    const auto found = contracts.find(type);
+    return found == contracts.end() ? nullptr : &found->second;
+  }
 };
 
 // The settings for delivering outbound operations ("effects").

@@ -66,4 +66,12 @@ std::vector<std::string> settings_of_version_five(const AdapterDefinition& defin
   return {names.begin(), names.end()};
 }
 
+std::vector<std::string> contract_settings(const AdapterDefinition& definition) {
+  std::vector<std::string> names;
+  if (definition.source)
+    for (const auto& [type, contract] : definition.source->contracts)
+      names.push_back("[source.types." + type + "]");
+  return names;
+}
+
 }  // namespace mainstay::integration

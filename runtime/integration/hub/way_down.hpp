@@ -1,5 +1,4 @@
-// Prepares the hub for a downgrade to release 0.7.0, which supports neither the rows nor the
-// settings that were introduced with cluster version 5.
+// Prepares the hub for a downgrade to a release that does not support some of its rows or settings.
 #pragma once
 
 #include <string>
@@ -22,5 +21,7 @@ Result<bool> remove_rows_of_version_five(cluster::Port& port);
 // Returns the settings of a definition that release 0.7.0 rejects. The list is used only for the
 // preview of a downgrade. The downgrade itself has the older daemon check the files on each node.
 std::vector<std::string> settings_of_version_five(const AdapterDefinition& definition);
+// Returns the tables of the declared message types, which releases before 0.9.0 reject.
+std::vector<std::string> contract_settings(const AdapterDefinition& definition);
 
 }  // namespace mainstay::integration

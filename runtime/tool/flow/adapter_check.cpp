@@ -281,9 +281,25 @@ void AdapterCheck::check_exports() {
         {preview->letters.first});
 }
 
+// The report ends with a contract for each message type that has none. That is advice, and does not
+// affect the exit code.
 int AdapterCheck::finish() const {
-  print(run_, json::Value::object({{"checks", json::Value::array(checks_)}}),
-        fmt::format("{}", fmt::join(lines_, "\n")));
+  std::string report = fmt::format("{}", fmt::join(lines_, "\n"));
+  json::Array drafts;
+  if (definition_.source && !definition_.source->contract_drafts.empty()) {
+    report +=
+        "\n\nThese message types have no contract, so the hub cannot tell a correction from a "
+        "second document.\nReplace their entries in 'types' with these tables, and adjust them to "
+        "what the sender does:";
+    for (const auto& [type, draft] : definition_.source->contract_drafts) {
+      report += "\n\n" + draft;
+      drafts.push_back(json::Value::object({{"type", text(type)}, {"toml", text(draft)}}));
+    }
+  }
+  print(run_,
+        json::Value::object({{"checks", json::Value::array(checks_)},
+                             {"contracts", json::Value::array(std::move(drafts))}}),
+        report);
   return static_cast<int>(worst_);
 }
 
@@ -314,7 +330,8 @@ void add_adapter_commands(CLI::App& app, Run& run) {
       "check",
       "Try an adapter definition without changing anything. The command connects to the external "
       "system, verifies its tables, maps some messages, and counts what new exports would send. "
-      "The exit code is 1 after a warning, 2 if the definition is invalid, and 7 if a check "
+      "It prints a contract to start from for each message type that has none. The exit code is 1 "
+      "after a warning, 2 if the definition is invalid, and 7 if a check "
       "fails.");
   check->add_option("file", options->file, "Adapter definition (a TOML file).")->required();
   check->add_option("sample", options->sample, "File or message from the external system.");

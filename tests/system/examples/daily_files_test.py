@@ -81,15 +81,8 @@ class DailyFiles(ExamplePlant):
         self.move()
         wait_until(lambda: "same operation key" in str(self.hub.letters()), 30, "a dead letter")
 
-    def test_a_job_is_found_by_its_number_and_an_overwritten_edit_is_reported(self) -> None:
+    def test_a_job_is_found_by_its_number(self) -> None:
         self.open_depot()
-        for good in (8, 9):
-            self.read("depot", "count.json", json.dumps({"device": "d", "session": "s", "order": "J-1", "good": good,
-                                                         "time_ms": 1_700_000_000_000}))
-            notices = self.hub.ask("/v1/adapters/depot/notices")["notices"]
-            self.assertEqual(good == 9, "overwritten_count" in str(notices))
-            (key, report), = self.hub.records("production_reports").items()
-            self.put("production_reports", key, {**report, "good": "5"})
         self.put("production_orders", "erp/J/1", {"order": "J-1", "item": "7", "quantity": "5", "unit": "C62", "status": "firm"})
         for item, differing in (("7", 0), ("7.0", 1)):
             self.show("jobs", time.time(), order="J-1", item=item, quantity="5.000", unit="EA")

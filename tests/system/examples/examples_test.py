@@ -50,7 +50,7 @@ class Mappings(unittest.TestCase):
         used = set()
         for path in definitions():
             definition = tomllib.loads(path.read_text(encoding="utf-8"))
-            names = [*definition.get("source", {}).get("types", {}).values(),
+            names = [*(one["mapping"] for one in definition.get("source", {}).get("types", {}).values()),
                      *(table["mapping"] for kind in ("export", "reconcile") for table in definition.get(kind, []))]
             self.assertTrue(names, path)
             names += re.findall(r"^#.* (\w+\.json) instead", path.read_text(encoding="utf-8"), re.MULTILINE)

@@ -102,7 +102,6 @@ class Retailers(unittest.TestCase):
         self.deliver(order("A", "07"), change("A", "N1*ST*Shop*92*8~POC*1*QD*5*4*EA***VN*B~DTM*002*20261224"), order("A", "07"))
         self.assertEqual((self.line("A")["quantity"], self.line("A")["requested"]), ("5", "2026-12-24"))
         self.assertNotIn("Old Road", str(self.hub.records("orders")["edi/A"]))
-        self.assertEqual(self.notices("replaced_item", "edi"), ["edi/A"])
 
     def test_doubtful_changes_become_dead_letters(self) -> None:
         for number, text, cause in (("B", change("B", "POC*1*QD*5*3*EA", 3), "new quantity"),
@@ -187,12 +186,6 @@ class Retailers(unittest.TestCase):
             self.deliver(x12("855", f"BAK*00*{whole}*P*20261128~PO1*1*9*EA***BP*A~ACK*{line}*9*EA"))
             self.assertEqual(self.notices("refused_purchase", "edi"), expected)
 
-    def test_a_replaced_ship_notice_names_what_it_leaves_behind(self) -> None:
-        for orders, expected in (("PQ", []), ("QP", []), ("P", ["N"])):
-            levels = "".join(f"~HL*{n}*1*O~PRF*{one}~HL*{n}0*{n}*I~LIN*1*BP*A~SN1*1*5*EA" for n, one in enumerate(orders, 2))
-            self.deliver(x12("856", "BSN*05*N*20261128*1000~HL*1**S" + levels))
-            self.assertEqual(self.notices("left_receipt", "edi"), expected)
-
     def test_a_backdated_correction_is_reported_but_a_late_status_is_not(self) -> None:
         for day, state, letters in ((3, "put_away", 0), (2, "received", 0), (1, "put_away", 1)):
             self.tell("receipt", receipt="K", order="K", state=state, time=f"2024-01-0{day}T09:00:00Z",
@@ -210,13 +203,13 @@ class Retailers(unittest.TestCase):
         for number in "GH":
             self.tell("shipment", shipment="S", order=number, state="shipped", time="2024-01-01T09:00:00Z")
             self.tell("receipt", receipt="R", order=number, state="received", time="2024-01-01T09:00:00Z")
-        self.assertEqual(self.notices("moved_shipment"), ["file/R", "file/S"])
+        self.assertEqual(self.notices("replaced_document"), ["receipts/file/R", "shipments/file/S"])
 
     def test_output_that_counts_for_no_order_is_reported(self) -> None:
         for number, good in (("M", 500), ("M", 10), ("N", 5)):
             self.tell("count", device="d", session="1", order=number, good=good, scrap=0, time_ms=1_700_000_000_000 + next(SERIAL))
             self.hub.client.put("production_orders", "M", {"order": "M", "item": "A", "quantity": "9", "unit": "EA", "status": "firm"})
-        self.assertEqual(self.notices("counter_restarted"), ["file/d/1/M"])
+        self.assertEqual(self.notices("counter_fell"), ["file/d/1/M"])
         self.assertEqual(self.notices("unknown_order"), ["N"])
 
 
@@ -288,14 +281,20 @@ class Mill(ExamplePlant):
         wait_until((self.directory / "partner/out/856_notice_C.edi").exists, 30, "the ship notice")
         self.assertFalse((self.directory / "partner/out/856_notice_R.edi").exists())
 
-    def test_a_shipping_advice_that_may_not_be_a_correction_is_reported(self) -> None:
+    def test_a_shipping_advice_that_may_be_a_further_part_is_held(self) -> None:
         for request, header, second in (("A", "20261203***SA", "20261210***SA"), ("B", "20261203***SA", "20261203***SA"),
                                         ("C", "20261203*C1**SA", "20261203*C1**SB"), ("D", "20261203*D1**SA", "20261203*D1**SA")):
             self.warehouse("945", f"W06*F*{request}*{header}~LX*1~W12*CC*6*6**MR**VN*T")
             self.warehouse("945", f"W06*F*{request}*{second}~LX*1~W12*CC*4*4**MR**VN*T")
-        self.assertEqual([one["lines"][0]["shipped"] for one in self.hub.records("shipments").values()], ["4", "4", "4", "4"])
-        self.assertEqual(self.notices("warehouse", "replaced_shipment"), ["warehouse/A", "warehouse/B"])
-        self.assertEqual(self.notices("warehouse", "moved_shipment"), ["warehouse/C1"])
+        self.assertEqual([one["lines"][0]["shipped"] for one in self.hub.records("shipments").values()], ["6", "6", "6", "6"])
+        held = [one["trace"] for one in self.hub.letters().values() if one["adapter"] == "warehouse" and one["class"] == "conflict"]
+        self.assertEqual(sorted(held), ["A", "B", "C", "D"])
+        self.assertEqual(self.notices("warehouse", "replaced_document"), [])
+
+    def test_marks_and_descriptions_of_a_shipping_advice_are_no_news(self) -> None:
+        self.warehouse("945", "W06*F*A*20261203*A1**SA~LX*1~MAN*GM*00012345678901234567~W12*CC*6*6**MR**VN*T~G69*Twill")
+        self.assertIn("warehouse/A1", self.hub.records("shipments"))
+        self.assertEqual(self.notices("warehouse", "unmapped_segment"), [])
 
     def test_ordinary_reports_of_a_warehouse(self) -> None:
         self.warehouse("945", "W06*F*A*20261203*A1**SA~N9*CN*1~N9*CN*2~LX*1~N9*LT*L~W12*CC*6*6**MR**VN*T~W12*CU*4**4*MR**VN*D")

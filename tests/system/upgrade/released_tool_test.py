@@ -76,10 +76,14 @@ class ReleasedToolTest(unittest.TestCase):
 
     def refuse_new_setting(self):
         definition = self.adapters / "wms.toml"
+        (self.adapters / "pick.json").write_text('{"mapping": "pick", "version": 1, "records": [{"collection": "picks", "key": "/id", '
+                                                 '"value": "."}]}')
         definition.write_text('kind = "file"\n[settings]\ndirectory = "."\n[[settings.out]]\ntype = "order"\nname = "{key}.json"\n'
-                              'format = "json"\n[[export]]\ncollection = "orders"\n')
+                              'format = "json"\n[[settings.in]]\ntype = "pick"\npattern = "*.pick"\nformat = "json"\n'
+                              '[source.types.pick]\nmapping = "pick.json"\nmessages = "events"\n[[export]]\ncollection = "orders"\n')
+        named = "wms (input, [source.types.pick])" if OLD == "0.7.0" else "wms ([source.types.pick])"
         self.hosts.wait_able(OLD)
-        wait_until(lambda: "wms (input)" in self.cluster.run_tool("downgrade", "--to", OLD, "--dry-run", check=False).stderr,
+        wait_until(lambda: named in self.cluster.run_tool("downgrade", "--to", OLD, "--dry-run", check=False).stderr,
                    30 * SLOWNESS, "the preview to name the definition")
         self.assertNotEqual(0, self.cluster.run_tool("downgrade", "--to", OLD, "--wait", check=False, seconds=PATIENCE).returncode)
         self.assertIn("wms.toml", self.hosts.status()["upgrade"]["why"])
@@ -107,8 +111,7 @@ class ReleasedToolTest(unittest.TestCase):
         self.move("downgrade", LOWERS if OLD == "0.7.0" else "", CURRENT, THIS_VERSION)
         self.finalize(THIS_VERSION)
 
-        if OLD == "0.7.0":
-            self.refuse_new_setting()
+        self.refuse_new_setting()
         self.move("downgrade", LOWERS if IS_BEHIND else "", OLD, OLD_VERSION)
         self.finalize(OLD_VERSION)
         self.restore_new_backup().check_returncode()

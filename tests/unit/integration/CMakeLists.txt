@@ -22,6 +22,10 @@ mainstay_test(hub_inbound_test
   SOURCES hub/inbound/intake_test.cpp hub/inbound/intake_letters_test.cpp hub/inbound/review_test.cpp
   DEPENDS mainstay_integration)
 
+mainstay_test(hub_contracts_test
+  SOURCES hub/contract_test.cpp hub/inbound/contract_decision_test.cpp hub/inbound/contract_model_test.cpp
+  DEPENDS mainstay_integration)
+
 mainstay_test(hub_exports_test
   SOURCES hub/outbound/instruction_export_test.cpp hub/outbound/order_progress_test.cpp hub/outbound/record_export_test.cpp
     hub/outbound/written_form_test.cpp hub/outbound/finished_test.cpp hub/outbound/export_remap_test.cpp

@@ -18,7 +18,6 @@
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/integration/canonical/lookup.hpp"
 #include "runtime/integration/canonical/violation.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/commit.hpp"
@@ -35,7 +34,6 @@
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/text/damage.hpp"
 
 namespace mainstay::integration {
 
@@ -51,22 +49,6 @@ constexpr std::size_t replans_max = 8;
 // The limits on the dead letters that are retried in one batch.
 constexpr std::size_t letters_tried_max = 200;
 constexpr std::size_t letters_tried_bytes_max = 8 * limits::mib;
-
-// Returns whether a code looks damaged, for example by outer spaces or invisible characters.
-bool is_padded_code(std::string_view code) {
-  return !text::damage_of_code(code).empty();
-}
-
-bool has_padded_code(const Value& value) {
-  if (value.is(json::Type::array)) return std::ranges::any_of(value.items(), has_padded_code);
-  if (!value.is(json::Type::object)) return false;
-  for (const auto& [name, field] : value.members()) {
-    const bool is_code =
-        field.is(json::Type::string) && (name == "item" || name == "lot" || name == "location");
-    if (is_code ? is_padded_code(field.text()) : has_padded_code(field)) return true;
-  }
-  return false;
-}
 
 const std::string& subject_of(const RawMessage& message) {
   return message.subject.empty() ? message.id : message.subject;
@@ -234,11 +216,6 @@ void Intake::find_letter(const InboxRow& message, Incoming& incoming) const {
 void Intake::complete(const record::StateReader& view, const Incoming& incoming, Plan& plan) {
   resolve_letters(view, incoming, plan);
   if (!plan.dispute.empty()) report_skipped(incoming, plan);
-  if (plan.was_read && !incoming.repairs && plan.records != 0)
-    plan.notice({"repeated_content", "",
-                 fmt::format("on {}, the hub applied content that it had already received long "
-                             "before. If that was a stray copy, have the current data sent again",
-                             plan.inbox.at.substr(0, plan.inbox.at.find('T')))});
   add_notices(view, plan);
 }
 
@@ -246,8 +223,12 @@ void Intake::add_notices(const record::StateReader& view, Plan& plan) const {
   for (Notice& notice : plan.notices)
     if (notice.document.empty())
       notice.document = plan.inbox.trace.empty() ? plan.inbox.id : plan.inbox.trace;
-  for (Action& action : notice_changes(view, epoch_.adapter, plan.notices))
-    plan.add(std::move(action));
+  for (Action& action : notice_changes(view, epoch_.adapter, plan.notices)) {
+    if (plan.has_room_for(bytes_of(action)))
+      plan.add(std::move(action));
+    else
+      plan.before.push_back({std::move(action)});
+  }
 }
 
 // Compares the document with the fingerprint of its type. Added fields are accepted and reported. A
@@ -337,7 +318,6 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
   const MapContext context = context_of(epoch_.adapter, message, plan.inbox.at);
   const auto refuse = [&](const auto& why) { park(incoming, LetterClass::refused, why, plan); };
   RecordNames names;
-  std::string receipt, system;
   for (const Value& document : *documents) {
     if (!fits_shape(incoming, mapping, document, plan, shapes)) return;
     auto mapped = mapping.apply(document, context);
@@ -354,25 +334,12 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
         return refuse(
             fmt::format("the message produces the record '{}' twice in the collection '{}'",
                         record.key, record.collection));
-      if (definition_.kind == "file" &&
-          (is_padded_code(record.key) || has_padded_code(record.value)))
-        plan.notice({"padded_code", record.key,
-                     "a key, item, lot or location has an outer space, a line break, or an "
-                     "invisible or lookalike character, or a spreadsheet has damaged it, so "
-                     "it is a separate code. If that is wrong, delete the record or reverse the "
-                     "entry, and correct the source"});
-      if (definition_.kind == "edi" && record.collection == "receipts") {
-        receipt = text_of(record.value, "receipt");
-        system = system_prefix(record.key);
-      }
       const MappedRecord name = without_value(record);
       const std::size_t skipped = plan.stale;
       if (!plan_record(view, incoming, mapping, std::move(record), plan)) return;
       if (plan.stale == skipped) plan.named.try_emplace({name.collection, name.key}, name);
     }
   }
-  if (!receipt.empty() && !plan.was_read)
-    plan.notice(notice_of_left_receipts(view, system, receipt, names));
 }
 
 // Decides whether one message is a duplicate, is accepted or becomes a dead letter (is "parked"),
@@ -412,18 +379,17 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
       plan.was_read = true;
     } else if (known.is_same && !incoming.letter) {
       plan.end = Plan::End::duplicate;
-      if (known.is_other || known.is_replaced) return plan;
-      if (!incoming.is_of_past()) plan_repeated(view, incoming, plan);
-      add_notices(view, plan);
+      if (!known.is_other && !known.is_replaced && !incoming.is_of_past())
+        plan_repeated_decision(view, incoming, plan);
       return plan;
     }
     if (!known.is_same && known.is_other) {
       // The message has a known ID and version, but other content. It is applied only if it
-      // corrects quality results. Otherwise each distinct body gets one dead letter.
+      // is another state of the same records. Otherwise each distinct body gets one dead letter.
       plan.letter_key = conflict_letter_key(plan.inbox, key);
       if (find_value(view, hub::letters, plan.letter_key))
         plan.end = Plan::End::duplicate;
-      else if (!corrects_results(view, incoming, plan))
+      else if (!restates_records(view, incoming, plan))
         park(incoming, LetterClass::conflict,
              "an earlier message had the same ID and version, but different content", plan);
       if (plan.end != Plan::End::accepted) return plan;

@@ -122,6 +122,7 @@ class Intake {
   }
 
  private:
+  struct Update;
   struct Plan;
   struct Group;
 
@@ -147,11 +148,15 @@ class Intake {
   // letter. An admits_*() function returns true if the update may proceed. A meets_*() function
   // returns true if its case applies and has been handled. The cases are:
   //
+  //   contract     The contract of the message's type holds it.
+  //   order        The update may be out of order. If so, the case "late" follows.
   //   late         The update appears older than the stored record.
   //   purge        The record was archived and removed.
   //   reread       The message may have been read before, and could undo a later change.
   //   other_topic  A message with the same ID from another topic wrote the record.
   //   reuse        The sender has reused the message's ID for another document.
+  bool admits_contract(const Update& update, Plan& plan);
+  bool admits_order(const record::StateReader& view, Update& update, Plan& plan);
   bool admits_late(const record::StateReader& view, const LateUpdate& update, Plan& plan);
   static bool meets_purge(const record::StateReader& view, const Incoming& incoming,
                           const MappedRecord& mapped, Plan& plan);
@@ -161,16 +166,24 @@ class Intake {
                          Plan& plan);
   bool admits_reuse(const record::StateReader& view, const Incoming& incoming,
                     const MappedRecord& mapped, const json::Value& stored, Plan& plan);
-  // Returns whether a message with a known ID and version only updates its own quality results.
-  bool corrects_results(const record::StateReader& view, const Incoming& incoming,
+  // Returns whether a message with a known ID and version is another state of its own records.
+  bool restates_records(const record::StateReader& view, const Incoming& incoming,
                         const Plan& plan);
-  // Reports a duplicate that may really be a return to an earlier state, as in A, B, A.
-  void plan_repeated(const record::StateReader& view, const Incoming& incoming, Plan& plan);
+  // Reports a duplicate that may really be a return to an earlier decision about a test result.
+  void plan_repeated_decision(const record::StateReader& view, const Incoming& incoming,
+                              Plan& plan);
   // Turns the plan's notices into writes.
   void add_notices(const record::StateReader& view, Plan& plan) const;
   // Plans the write of one record. Returns false if the message has become a dead letter.
   bool plan_record(const record::StateReader& view, const Incoming& incoming,
                    const Mapping& mapping, MappedRecord mapped, Plan& plan);
+  // plan_record() ends in one of the first three functions. Each may park the message instead.
+  void plan_duplicate(const record::StateReader& view, const Update& update, Plan& plan);
+  void plan_removal(const record::StateReader& view, const Update& update, Plan& plan);
+  void plan_write(const record::StateReader& view, Update& update, Plan& plan);
+  // With `keeps_content`, `value` is the stored record, and only its origin changes.
+  void plan_put(const record::StateReader& view, const Update& update, json::Value value,
+                bool keeps_content, Plan& plan);
   // Replaces the writes in `plan` with a dead letter. `barrier` identifies the stored state that
   // blocks the message.
   void park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,

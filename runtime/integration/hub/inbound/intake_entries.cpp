@@ -54,11 +54,13 @@ bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, con
   const bool is_same_item = id.empty() ? incoming.is_of_past()
                                        : id == message.id && !reads_files(definition_) &&
                                              (incoming.is_of_past() || only_polls(definition_));
-  if (is_same_item && contradicts_data(stored, read))
-    plan.notice({"changed_entry", key,
-                 "the ledger entry was read again with the same quantity but other data. The "
-                 "ledger keeps the first data"});
-  return is_same_item;
+  if (!is_same_item || !contradicts_data(stored, read)) return is_same_item;
+  // The entry of a declared type is an event, so other content is held.
+  if (definition_.source->contract_of(message.type) != nullptr) return false;
+  plan.notice({"changed_entry", key,
+               "the ledger entry was read again with the same quantity but other data. The "
+               "ledger keeps the first data"});
+  return true;
 }
 
 // Plans the write of one ledger entry. Returns false if the message has become a dead letter.

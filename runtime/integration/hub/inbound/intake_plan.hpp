@@ -7,10 +7,28 @@
 #include <iterator>
 
 #include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/inbound/contract_decision.hpp"
 #include "runtime/integration/hub/inbound/intake.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::integration {
+
+// One mapped record of a message, with the record that it meets.
+struct Intake::Update {
+  const Incoming& incoming;
+  const Mapping& mapping;
+  const Contract* contract;  // Null for an undeclared type.
+  const MappedRecord& mapped;
+  std::optional<json::Value> stored = {};  // Empty if the record is missing or deleted.
+  WallTime stored_at = {};
+  record::RecordCheck unchanged = {};  // It fails if another writer changes the record.
+  json::Value result = {};             // The record as it would be afterwards.
+  bool is_news = false;                // Whether the message is read for the first time.
+  bool is_late = false;                // Whether it appears older than the record or its deletion.
+  ContractDecision decision = {};
+
+  bool needs_write() const;
+};
 
 // The outcome and the planned writes of one message.
 struct Intake::Plan {
@@ -22,7 +40,7 @@ struct Intake::Plan {
   // The dead letters that it writes or resolves.
   std::vector<std::pair<std::string, LetterRow>> letters;
   // Writes that do not fit into the message's commit, and are committed before it. They update dead
-  // letters, or store the sequence values of deleted records.
+  // letters or notices, or store the sequence values of deleted records.
   ActionGroups before;
   std::size_t bytes = 0;
   // The numbers of records that the message changes, and of updates that it skips as outdated.

@@ -182,7 +182,7 @@ LateDecision decide_by_status(const record::StateReader& view, const LateUpdate&
                             "skipped this update",
                             quoted_value(status), record_name(update.mapped), quoted_value(before)),
       .warns = !update.incoming.asked_for,
-      .is_disputed = is_plausible && !is_old};
+      .is_disputed = !update.is_declared && is_plausible && !is_old};
 }
 
 // Returns whether an update with a lower sequence may be a correction. If the sequence is the time
@@ -224,6 +224,14 @@ Value origin_in(const Value& record) {
   return origin == nullptr ? Value{} : *origin;
 }
 
+bool is_from_mapping(const Value& origin, const Mapping& mapping) {
+  return text_of(origin, "mapping").starts_with(mapping.name() + "@");
+}
+
+std::string ordering_key_of(const MappedRecord& mapped) {
+  return mapped.collection + ":" + key_part(mapped.key);
+}
+
 std::string barrier_code(const LateUpdate& update) {
   return update.stored ? hex_of(xxh3_128(sequence_of(*update.stored))) : "deleted";
 }
@@ -261,10 +269,11 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
   // Decide whether an operator should review the skipped update. That is the case if it would
   // change the record and may be current: its time is in the hour that repeats when daylight saving
   // time ends, a poll has read it as the current state, or it may be a backdated correction.
+  if (!update.stored) return decision;
+  const bool may_be_current =
+      update.is_current || (!update.is_declared && may_be_backdated(update.mapped, *update.stored));
   decision.is_disputed =
-      update.stored &&
-      (may_repeat || ((update.is_current || may_be_backdated(update.mapped, *update.stored)) &&
-                      !is_older_version(update, *update.stored))) &&
+      (may_repeat || (may_be_current && !is_older_version(update, *update.stored))) &&
       changes_content(update.mapped, *update.stored);
   return decision;
 }

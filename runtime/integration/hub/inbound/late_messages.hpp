@@ -31,6 +31,9 @@ struct LateUpdate {
   // Whether the update is the current state, read by a poll, of the item that produced the stored
   // record.
   bool is_current = false;
+  // Whether a contract has decided that the update is outdated. Only a faulty clock or counter can
+  // then overturn that.
+  bool is_declared = false;
 };
 
 struct LateDecision {
@@ -55,6 +58,9 @@ struct LateDecision {
 bool is_lower_version(const std::string& version, const std::string& other);
 // Returns the record's field `origin`, which names the message that last wrote it, or null.
 json::Value origin_in(const json::Value& record);
+bool is_from_mapping(const json::Value& origin, const Mapping& mapping);
+// Returns the ordering key of a dead letter about a skipped update to this record.
+std::string ordering_key_of(const MappedRecord& mapped);
 
 // Returns a code for the stored sequence that blocks the update. The dead letter stores this code,
 // and a replay overrides the sequence only if the code is still the same.

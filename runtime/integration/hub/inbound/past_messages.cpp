@@ -95,6 +95,12 @@ bool has_dead_letter(const record::StateReader& view, const InboxRow& message,
          (letter->edited || letter->body == body || letter->body_hash == message.hash);
 }
 
+// Returns whether the message's version is only a hash of its content.
+bool has_hash_version(const InboxRow& message) {
+  return message.version.size() == message.hash.size() &&
+         message.version.find_first_not_of("0123456789abcdef") == std::string::npos;
+}
+
 std::string read_file_key(const std::string& adapter, const std::string& name) {
   return "%file/" + adapter + "/" + key_part(name);
 }
@@ -200,11 +206,6 @@ bool has_unresolved_letter(const record::StateReader& view, const InboxRow& mess
                                return letter && letter->state != LetterState::resolved &&
                                       is_same_channel(identity_of(*letter), message);
                              });
-}
-
-bool has_hash_version(const InboxRow& message) {
-  return message.version.size() == message.hash.size() &&
-         message.version.find_first_not_of("0123456789abcdef") == std::string::npos;
 }
 
 Remembered remembered_ever(const record::StateReader& view, const AdapterDefinition& definition,

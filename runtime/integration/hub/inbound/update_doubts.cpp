@@ -2,8 +2,8 @@
 // update that the mapping has produced and `stored` is the current record. If `mapped.lists` is not
 // empty, the update changes only single lines of a document. A record's `origin` names the message
 // that last wrote it. The "sequence" is the sender's counter or timestamp, and moves_on() returns
-// whether the update has a newer sequence than the record. has_left() is true for a shipment that
-// has departed, and is_called_off() for a cancelled document.
+// whether the update has a newer sequence than the record. is_called_off() is true for a cancelled
+// document.
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
 
 #include <algorithm>
@@ -12,17 +12,15 @@
 
 #include <fmt/format.h>
 
-#include "runtime/base/checksum.hpp"
-#include "runtime/base/ids.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
-#include "runtime/integration/canonical/lookup.hpp"
+#include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/inbound/content_hash.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/rows.hpp"
-#include "runtime/record/author.hpp"
 
 namespace mainstay::integration {
 
@@ -44,8 +42,8 @@ std::string foreign_sender(const RecordUpdate& update) {
   return update.message_id.substr(0, update.message_id.find('/'));
 }
 
-// Returns a warning text if a shipment that has left, or a receipt that has arrived, now names
-// another order. Otherwise returns "".
+// Returns the reason for a dead letter if a shipment that has left, or a receipt that has arrived,
+// now names another order. Otherwise returns "".
 std::string moved_shipment(const RecordUpdate& update) {
   const std::string& collection = update.mapped.collection;
   // Only a shipment or receipt whose goods have already moved is of interest.
@@ -64,32 +62,6 @@ std::string moved_shipment(const RecordUpdate& update) {
       "the shipment '{}' has left for the order '{}', but now names '{}'. If the sender reuses its "
       "IDs, add the order to the key in the mapping",
       update.mapped.key, before, now);
-}
-
-// Returns a notice text if an already shipped shipment is reported again with other data. A
-// warehouse may report partial shipments under the same number. This cannot be distinguished from a
-// correction, so the message is applied anyway.
-std::string second_departure(const RecordUpdate& update) {
-  const Value &stored = update.stored, &now = update.mapped.value;
-  if (update.mapped.collection != "shipments" || !has_left(stored) || !has_left(now)) return "";
-  const auto differs = [&](const char* name) {
-    return stored.find(name) != nullptr && now.find(name) != nullptr &&
-           *stored.find(name) != *now.find(name);
-  };
-  // `has_number` is false if the shipment has no number of its own and only repeats the number of
-  // the customer's request.
-  const Value* request = json::find(now, "/extension/depositor_order");
-  const bool has_number = request == nullptr || *request != Value::string(text_of(now, "shipment"));
-  // For EDI, a changed date shows that a second partial shipment has left. Changed lines show that
-  // too if the shipment has no number of its own. Other sources may put the time of each change in
-  // `shipped_at`, so for them both the date and the lines must differ.
-  if (update.definition.kind == "edi" ? !differs("shipped_at") && (has_number || !differs("lines"))
-                                      : !differs("shipped_at") || !differs("lines"))
-    return "";
-  return fmt::format(
-      "the shipment '{}' had already left, and the message {} has replaced its date or its lines. "
-      "If it reports a further part, enter the earlier part again under another number",
-      update.mapped.key, update.message_id);
 }
 
 // Returns each stored line that an order change refers to, paired with its change.
@@ -121,16 +93,6 @@ bool is_unknown_job(const record::StateReader& view, const std::string& number) 
   return has_jobs;
 }
 
-// Returns whether the update replaces a machine's running total that an API client has edited.
-bool overwrites_edited_count(const RecordUpdate& update) {
-  if (update.mapped.collection != "production_reports" || !flag_at(update.stored, "cumulative"))
-    return false;
-  const auto stored = update.view.find_record(update.mapped.collection, update.mapped.key);
-  if (!stored) return false;
-  const auto author = record::decode_author(stored->author.view());
-  return author && author->is_caller();
-}
-
 // Returns why an update of a quality result needs review, or "". Some senders use the disposition,
 // which is the decision about the tested goods, as the message's version. The duplicate check then
 // cannot detect a reused ID, or a result that arrives after its disposition.
@@ -155,7 +117,21 @@ std::string doubtful_result(const RecordUpdate& update) {
 
 std::string doubt_of_identity(const RecordUpdate& update) {
   if (update.mapped.collection == "quality_results") return doubtful_result(update);
-  if (update.definition.kind == "odbc") return moved_shipment(update);
+  return update.definition.kind == "odbc" ? moved_shipment(update) : "";
+}
+
+std::string doubt_of_status(const RecordUpdate& update, const Contract& contract) {
+  const std::string before = text_of(update.stored, "status");
+  const std::string status = text_of(update.mapped.value, "status");
+  if (update.definition.kind != "edi" || contract.messages == Contract::Messages::events ||
+      contract.newer != Contract::Newer::arrival ||
+      !goes_back(update.mapped.collection, before, status))
+    return "";
+  return fmt::format("the message would undo the status '{}' of '{}', and return it to '{}'",
+                     before, update.mapped.key, status);
+}
+
+std::string doubt_of_sender(const RecordUpdate& update) {
   const std::string sender = foreign_sender(update);
   if (sender.empty()) return "";
   const std::string earlier = text_of(origin_in(update.stored), "id");
@@ -209,8 +185,8 @@ std::string doubt_of_lines(const RecordUpdate& update) {
 }
 
 // Checks whether a repeated original EDI order would undo later changes. An original order is
-// recognized by having both a status and lines. A cancelled order needs no check here, because a
-// late message can never move its status backwards.
+// recognized by having both a status and lines. A cancelled order needs no check here, because its
+// status cannot move backwards unnoticed.
 std::string doubt_of_original(const RecordUpdate& update, const std::string& mapping) {
   const MappedRecord& mapped = update.mapped;
   if (update.definition.kind != "edi" || mapped.collection != "orders" ||
@@ -276,20 +252,6 @@ std::vector<Notice> notices_of_update(const RecordUpdate& update) {
     notices.push_back(
         {"other_sender", sender,
          "this sender is not partner_id. Check that its documents belong to this partner"});
-  if (const std::string moved = moved_shipment(update); !moved.empty())
-    notices.push_back({"moved_shipment", mapped.key, moved});
-  if (const std::string second = second_departure(update); !second.empty())
-    notices.push_back({"replaced_shipment", mapped.key, second});
-  for (const auto& [line, change] : amended_lines(update))
-    if (change->find("item") != nullptr && text_of(*change, "item") != text_of(*line, "item"))
-      notices.push_back({"replaced_item", mapped.key,
-                         fmt::format("a change has replaced the item '{}' of line '{}'. Check that "
-                                     "the sender meant this line",
-                                     text_of(*line, "item"), text_of(*line, "line"))});
-  if (overwrites_edited_count(update))
-    notices.push_back({"overwritten_count", mapped.key,
-                       "the machine's next count has replaced a client's edit of this record. "
-                       "Repeat the edit after the machine has left the order"});
   const std::string order = text_of(mapped.value, "order");
   if (order.empty()) return notices;
   // Each notice below is created with an empty `detail`, which withdraws any earlier notice of its
@@ -323,40 +285,18 @@ std::vector<Notice> notices_of_update(const RecordUpdate& update) {
   return notices;
 }
 
-Notice notice_of_left_receipts(const record::StateReader& view, const std::string& system,
-                               const std::string& number, const RecordNames& written) {
-  Notice notice{"left_receipt", number};
-  scan_by(view, "receipts", "receipt", number, system,
-          [&](std::string_view key, const Value& receipt, const record::Record&) {
-            if (key.starts_with(system) && text_of(receipt, "status") == "expected" &&
-                !written.contains({"receipts", std::string{key}}))
-              notice.detail = fmt::format(
-                  "the latest ship notice with this number omits receipts that are still expected, "
-                  "such as '{}'. If it replaces the earlier one, cancel them",
-                  key);
-            return notice.detail.empty();
-          });
-  return notice;
-}
-
-std::optional<Notice> notice_of_skipped_count(const RecordUpdate& update) {
-  const Value& report = update.mapped.value;
-  if (update.mapped.collection != "production_reports" || !flag_at(report, "cumulative"))
+std::optional<Notice> notice_of_skipped_count(const MappedRecord& mapped, const Value& stored) {
+  const Value& report = mapped.value;
+  if (mapped.collection != "production_reports" || !flag_at(report, "cumulative"))
     return std::nullopt;
-  // A count that has dropped by less than this factor (1.1) is taken to be a correction, and not a
-  // restart of the counter.
-  constexpr Decimal correction_max{11, 1};
   const Decimal good = amount_or_zero(report, "good");
-  if (good <= Decimal{} ||
-      good.times(correction_max).value_or(good) > amount_or_zero(update.stored, "good") ||
-      time_of(text_of(report, "time")).value_or(WallTime{}) <=
-          time_of(text_of(update.stored, "time")).value_or(WallTime{}))
-    return std::nullopt;
-  return Notice{
-      "counter_restarted", update.mapped.key,
-      fmt::format("the machine counts this order from the start again, after {} good pieces. Only "
-                  "the higher count is kept, so report the other pieces separately",
-                  text_of(update.stored, "good"))};
+  const bool is_later = time_of(text_of(report, "time")).value_or(WallTime{}) >
+                        time_of(text_of(stored, "time")).value_or(WallTime{});
+  if (!is_later || good <= Decimal{} || good >= amount_or_zero(stored, "good")) return std::nullopt;
+  return Notice{"counter_fell", mapped.key,
+                fmt::format("the count of good pieces fell from {} to {}, and the hub has kept the "
+                            "higher count. If these are further pieces, report them separately",
+                            text_of(stored, "good"), text_of(report, "good"))};
 }
 
 std::optional<Value> edited_since_same_content(const RecordUpdate& update) {
@@ -365,9 +305,7 @@ std::optional<Value> edited_since_same_content(const RecordUpdate& update) {
   if (mapped.operation != MappedRecord::Operation::put || !origin.is(json::Type::object) ||
       moves_on(mapped, update.stored))
     return std::nullopt;
-  const auto hash_of = [&mapped](const Value& value) {
-    return hex_of(xxh3_128(without_origin(without_derived(mapped.collection, value))));
-  };
+  const auto hash_of = [&](const Value& value) { return content_hash(mapped.collection, value); };
   const std::string hash = hash_of(mapped.value);
   if (hash == hash_of(update.stored)) return std::nullopt;
   if (hash == text_of(origin, "hash")) return update.stored;

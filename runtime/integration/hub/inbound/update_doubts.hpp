@@ -24,9 +24,14 @@ struct RecordUpdate {
   const json::Value& stored;  // Null for a new record.
 };
 
-// Returns why the update may belong to a different document than the stored one, or "". Replaying
-// the dead letter overrides this check.
+// Returns why an update of an undeclared type may belong to a different document than the stored
+// one, or "".
 std::string doubt_of_identity(const RecordUpdate& update);
+// Returns why the sender of an EDI message may not change the record, or "".
+std::string doubt_of_sender(const RecordUpdate& update);
+// EDI partners send documents again under new control numbers, so a later arrival does not prove a
+// return to an earlier status. Returns why such an update of a declared type is held, or "".
+std::string doubt_of_status(const RecordUpdate& update, const Contract& contract);
 // Returns whether `mapped` is a later state of the stored quality result. It must describe the same
 // test of the same lot, and have a higher sequence.
 bool is_later_result(const MappedRecord& mapped, const json::Value& stored);
@@ -43,14 +48,9 @@ std::vector<Notice> notices_of_unmapped(const RawMessage& message, const Mapped&
 // Returns the notices for the operator about an update that is applied. A notice with an empty
 // detail withdraws an earlier one.
 std::vector<Notice> notices_of_update(const RecordUpdate& update);
-// Returns the notice about expected receipts that a replacement ship notice no longer includes. A
-// ship notice, which announces a supplier's delivery, becomes one receipt per order, so its
-// replacement may cover fewer. `written` holds the records of the replacement.
-Notice notice_of_left_receipts(const record::StateReader& view, const std::string& system,
-                               const std::string& number, const RecordNames& written);
-// Returns a notice if a counter reading is newer than the stored one but far lower, which suggests
-// a counter restart.
-std::optional<Notice> notice_of_skipped_count(const RecordUpdate& update);
+// Returns a notice if a skipped count has a later time than the stored count, but is lower.
+std::optional<Notice> notice_of_skipped_count(const MappedRecord& mapped,
+                                              const json::Value& stored);
 // Detects a sender that repeats its earlier content after a client has edited the record. In that
 // case, it returns the stored record, and otherwise nothing. The result has the hash of the
 // sender's content in `origin.hash`, so that the content is still recognized after the history has

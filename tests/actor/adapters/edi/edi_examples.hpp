@@ -35,7 +35,8 @@ class EdiExamples : public FolderTest {
       // rejections_test.cpp covers these types.
       if (message.type == "AK9" || message.type == "UCI") continue;
       const auto documents = definition.adapter->decode(message);
-      const auto type = definition.table.at_path("source.types")[message.type].value<std::string>();
+      const auto type =
+          definition.table.at_path("source.types")[message.type]["mapping"].value<std::string>();
       EXPECT_TRUE(documents && type) << message.type << to_string(documents.error());
       if (!documents || !type) continue;
       const auto mapped =

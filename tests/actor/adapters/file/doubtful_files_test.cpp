@@ -13,14 +13,8 @@
 namespace mainstay::adapters {
 namespace {
 
-using testing::_;
-using testing::AllOf;
-using testing::Each;
 using testing::ElementsAre;
-using testing::HasSubstr;
 using testing::IsEmpty;
-using testing::Pair;
-using testing::SizeIs;
 using testing::StartsWith;
 
 class DoubtfulFilesTest : public FolderTest {
@@ -81,39 +75,11 @@ TEST_F(DoubtfulFilesTest, ASenderThatNeverEndsItsLastLineIsNotDelayed) {
   EXPECT_THAT(board_.all, IsEmpty());
 }
 
-TEST_F(DoubtfulFilesTest, AQuotedCellThatLooksLikeRowsIsDeliveredAndReported) {
+TEST_F(DoubtfulFilesTest, AQuotedCellWithSeveralLinesIsOneValue) {
   restart(100);
-  write("in/a.csv", "order,items,qty\nS1,\"A, B\nand C\",3\n");
+  write_aged("in/b.csv", "order,items,qty\nS2,\"A,6\nB,8\",3\n", 60);
   EXPECT_EQ(messages_after(2), 1u);
   EXPECT_THAT(board_.all, IsEmpty());
-  adapter_->take_notice_sink(
-      [](const auto&, auto) { return fail(Errc::unavailable, "no leader"); });
-  write_aged("in/b.csv", "order,items,qty\nS2,\"A,6\nB,8\",3\n", 60);
-  ASSERT_TRUE(adapter_->fetch("", 10));
-  clock_.now += std::chrono::seconds{2};
-  EXPECT_FALSE(adapter_->fetch("", 10)) << "the file must wait for its notice";
-  board_.connect(*adapter_);
-  EXPECT_EQ(messages_after(2), 2u);
-  EXPECT_THAT(board_.all, ElementsAre(StartsWith("stray_quote b.")));
-}
-
-TEST_F(DoubtfulFilesTest, AReconciliationReportsEachQuotedCellThatLooksLikeRows) {
-  restart(100);
-  write_aged("levels/a.csv", "sku,name,qty\nS1,\"A,6\nB,8\",3\nS2,\"C,6\nD,8\",3\n", 60);
-  EXPECT_EQ(adapter_->observe("stock", "").value().items.size(), 2u);
-  EXPECT_THAT(board_.all, ElementsAre("stray_quote levels/a.csv:2", "stray_quote levels/a.csv:4"));
-}
-
-TEST(QuotedCells, TheLastReportSaysThatMoreMayFollow) {
-  const auto doubts_of = [](int cells) {
-    std::string text = "sku,name,qty\n";
-    for (int cell = 0; cell < cells; ++cell) text += "S1,\"A,6\nB,8\",3\n";
-    return row_doubts(std::make_shared<const std::string>(text), CsvForm{});
-  };
-  EXPECT_THAT(doubts_of(20), AllOf(SizeIs(20), Each(Pair(_, HasSubstr("as one value")))));
-  const auto doubts = doubts_of(30);
-  ASSERT_EQ(doubts.size(), 21u);
-  EXPECT_THAT(doubts.back(), Pair(42, HasSubstr("check the rest of the file")));
 }
 
 TEST_F(DoubtfulFilesTest, ANewlyQuarantinedFileIsReportedUntilItLeaves) {

@@ -165,6 +165,19 @@ TEST_F(FolderSourceTest, EachEqualDeliveryCountsIfTheTimeIsPartOfTheIdentity) {
     EXPECT_EQ(known_.erase(message.id + message.version), 1u);
 }
 
+TEST_F(FolderSourceTest, ArchivedFilesKeepTheirIdentityWhenTheTimeBecomesPartOfIt) {
+  for (const char* content : {"1", "2"}) {
+    write("in/a", content);
+    settle();
+  }
+  options_.stamp_in_version = true;
+  restart();
+  const auto page = source_->backfill({}, "", 10).value();
+  ASSERT_THAT(page.messages, SizeIs(2));
+  for (const auto& message : page.messages)
+    EXPECT_EQ(known_.erase(message.id + message.version), 1u);
+}
+
 TEST_F(FolderSourceTest, ABacklogAndABackfillAreReadOldestFirst) {
   write_aged("in/31012026", "January", 3);
   write_aged("in/01022026", "February", 2);

@@ -465,7 +465,6 @@ TEST_F(OrderChangeTest, ADeclaredKindDecidesAmbiguousValues) {
       {CounterKind::running, "g100 g0 g1 g110", "A210"},
       {CounterKind::running, "g100,s2 g0,s0 g1 g100,s2", "A204"},
       {CounterKind::running, "g100,s2 g0,s0 s2 g1", "A105"},
-      {CounterKind::running, "g100,s2 g1,s0 s2", "A105"},
       {CounterKind::final, "g100 o oA", "A100"},
       {CounterKind::running, "g20 oB g0 g20", "A20B20"},
       {CounterKind::running, "g20 g0 oB g20", "A20B20"},
@@ -482,29 +481,26 @@ TEST_F(OrderChangeTest, ADeclaredKindDecidesAmbiguousValues) {
     }
 }
 
-TEST_F(OrderChangeTest, ARunningCounterThatReturnsFromZeroIsReported) {
-  const std::pair<const char*, const char*> scripts[] = {{"g100 g0 g110", "A110"},
-                                                         {"g100 g0 g100 g99 g101", "A101"},
-                                                         {"g100,s2 g0,s0 s2 g101", "A103"}};
+TEST_F(OrderChangeTest, ARunningCounterThatReturnsFromZeroHadNoValue) {
+  const std::pair<const char*, const char*> scripts[] = {
+      {"g100 g0 g110", "A110"}, {"g100 g0 g100 g101", "A101"}, {"g100,s2 g0,s0 s2 g101", "A103"}};
   rules[0].kind = CounterKind::running;
   for (const auto& [script, expected] : scripts)
     for (const bool fails_over : {false, true}) {
       play(script, fails_over);
       EXPECT_EQ(credited(), expected) << script;
       EXPECT_THAT(letters, IsEmpty()) << script;
-      // A failover may lose this notice, but must not cause a different one.
-      EXPECT_THAT(board.all, testing::Each(std::string{"counter_returned p/e/d A"})) << script;
-      if (fails_over) continue;
-      EXPECT_THAT(board.all, testing::ElementsAre("counter_returned p/e/d A")) << script;
+      EXPECT_THAT(board.all, IsEmpty()) << script;
     }
 }
 
-TEST_F(OrderChangeTest, GuessesGiveANoticeForEachOrderAndOneDeadLetter) {
-  for (const char* script : {"g100 g0 g110 oB,g0 g50 g0 g70", "g500 oB,g500 oC,g510"}) {
-    play(script);
-    EXPECT_THAT(board.all, AllOf(testing::SizeIs(2), Contains(HasSubstr("p/e/d B")))) << script;
-    EXPECT_EQ(letters.size(), 1U) << script;
-  }
+TEST_F(OrderChangeTest, AmbiguousValuesAskOnceForTheKindOfCounter) {
+  play("g100 g0 g110 oB,g0 g50 g0 g70");
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A", "counter_fell p/e/d B"));
+  EXPECT_EQ(letters.size(), 1U);
+  play("g500 oB,g500 oC,g510");
+  EXPECT_THAT(board.all, IsEmpty());
+  EXPECT_EQ(letters.size(), 1U);
   for (const char* script : {"g100 g0 g1 g110", "g500 oB g0 g3", "g1 g500 oB,g501 oC,g502"}) {
     play(script);
     EXPECT_THAT(board.all, IsEmpty()) << script;
@@ -515,9 +511,9 @@ TEST_F(OrderChangeTest, GuessesGiveANoticeForEachOrderAndOneDeadLetter) {
 TEST_F(OrderChangeTest, ACorrectionIsAppliedOrReported) {
   time = 1'767'225'600'000;  // The mapping needs a real date.
   play("g100 g97");
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_corrected p/e/d A"));
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_corrected p/e/d A", "counter_fell p/e/d A"));
   play("g100 g97 g100");
-  EXPECT_THAT(board.all, IsEmpty());
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
   map_with(R"({"$sum":["/good","/scrap","/corrected"]})");
   play("g100 g60");
   EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
@@ -532,7 +528,6 @@ TEST_F(OrderChangeTest, ACorrectionIsAppliedOrReported) {
                                       .sequence));
   EXPECT_TRUE(std::is_sorted(sequences.begin(), sequences.end()));
   EXPECT_THAT(messages.back().body, HasSubstr(R"("good":96)"));
-  EXPECT_THAT(board.all, IsEmpty());
 }
 
 TEST_F(CountersTest, ANullCounterIsReportedUntilItHasAValue) {
@@ -559,13 +554,13 @@ TEST_F(OrderChangeTest, PiecesThatMayBeMissingAreReported) {
   play("g500");
   restart();
   birth({metric_from("g7"), metric_from("s0"), metric_from("oB"), metric_from("mrun")});
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_changeover p/e/d B"));
+  EXPECT_THAT(board.all, IsEmpty());
 }
 
-TEST_F(CountersTest, AResetThatMayBeAnOverflowIsReported) {
+TEST_F(CountersTest, AFallThatIsNoExactOverflowIsReported) {
   birth({count_metric("Count/Good", 64'000, DataType::uint16)});
   publish("DDATA", {count_metric("Count/Good", 90, DataType::uint16)});
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_overflow p/e/d"));
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d"));
 }
 
 TEST_F(OrderChangeTest, AReturnToAForgottenOrderIsNoDuplicate) {
@@ -575,12 +570,15 @@ TEST_F(OrderChangeTest, AReturnToAForgottenOrderIsNoDuplicate) {
 
 TEST_F(OrderChangeTest, AFallWithTwoMeaningsIsReported) {
   rules[0].kind = CounterKind::running;
+  play("g100,s2 g1,s0 s2");
+  EXPECT_EQ(credited(), "A105");
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
   play("g90,s5 g93,s2");
   EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
   play("g500");
   restart();
   birth({metric_from("g7"), metric_from("s0"), metric_from("oA"), metric_from("mrun")});
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_gap p/e/d A"));
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
   rules[0].kind = CounterKind::final;
   play("g40 oB,g9 o oA,g60", true);
   EXPECT_THAT(board.all, testing::ElementsAre("counter_resumed p/e/d A"));

@@ -100,18 +100,20 @@ class ExampleTest(unittest.TestCase):
         for verdict, time_of_day in (("failed", "09:00"), ("passed", "10:00")):
             result = {**self.sample("quality"), "id": "Q-3", "lot": "L3", "verdict": verdict, "time": f"2026-11-29T{time_of_day}:00Z"}
             self.mes.client.publish("mes/line1/quality", json.dumps(result), 1)
-        wait_until(lambda: any("but different content" in line for line in self.node.story()), 30, self.node.story)
+        wait_until(lambda: any("/extension/failed" in line for line in self.node.story()), 30, self.node.story)
         self.assertEqual("failed", self.node.wait_record("quality_results/mes/Q-3")["verdict"])
 
-    def test_a_report_that_replaces_that_of_another_line_is_named(self):
+    def test_a_report_for_another_order_under_the_same_id_is_held(self):
         for name, line, order, version in (("R-3", 1, "M-3", 0), ("R-3", 1, "M-4", 1), ("R-4", 1, "M-3", 0), ("R-4", 2, "M-4", 1)):
             report = {**self.sample("report"), "id": name, "order": order, "version": version}
             self.mes.client.publish(f"mes/line{line}/reports", json.dumps(report), 1)
         self.mes.client.publish("mes/line1/reports", json.dumps({"id": "R-5", "order": "M-3", "state": "finished",
                                                                  "time": "2026-11-28T09:00:00Z"}), 1)
         self.assertEqual(self.node.wait_record("production_reports/mes/R-5")["good"], "0")
-        notices = self.node.hub.ask("/v1/adapters/mes/notices")["notices"]
-        self.assertEqual([one["document"] for one in notices if one["kind"] == "reused_id"], ["production_reports/mes/R-4"])
+        held = [one["id"] for one in self.node.hub.letters().values() if "fixed field '/order'" in one["reason"]]
+        self.assertEqual(sorted(held), ["R-3", "R-4"])
+        for name in held:
+            self.assertEqual(self.node.wait_record(f"production_reports/mes/{name}")["order"], "M-3")
 
     def test_a_production_order_becomes_a_job(self):
         order = self.sample("job")

@@ -248,9 +248,6 @@ class WarehouseMonth(Month):
             ends = ("LOST", item.bin) if shift > 0 else (item.bin, "LOST")
             self.office.post([self.office.move(item, None, abs(shift), item.unit, *ends)])
             self._close_letters(job.number, "discard")
-            for notice in self.plant.notices():
-                if job.number in names_in(notice["document"]):
-                    self.plant.cluster.run_tool("flow", "notices", "erp", "--document", notice["document"], "--dismiss")
         return self.faults.append(Fault(job.number, repair, {("stock", item.code, item.bin, item.unit): shift}))
 
     def _tell(self, story, shipment, state, suffix=""):
@@ -300,6 +297,9 @@ class WarehouseMonth(Month):
                 name = urllib.parse.quote(key.partition("/")[2], safe="")
                 answer = self.plant.hub.client.request("POST", f"/v1/adapters/{letter['adapter']}/letters/{name}/{action}")
                 assert answer.status < 300, answer.body
+        for notice in self.plant.notices():
+            if document in names_in(notice["document"]):
+                self.plant.cluster.run_tool("flow", "notices", notice["adapter"], "--document", notice["document"], "--dismiss")
 
     def _repair(self, story, shipment):
         if shipment.fault == "excess":

@@ -153,9 +153,9 @@ class Plant(contextlib.ExitStack):
         return not any(adapter["out"]["pending"] for adapter in self.hub.ask("/v1/adapters")["adapters"])
 
     def notices(self):
-        """Those about production."""
-        found = [] if self.released else self.hub.ask("/v1/adapters/erp/notices")["notices"]
-        return [one for one in found if one["kind"] in ("excess_output", "foreign_output", "posted_as_planned", "started_draft")]
+        """Those of all adapters, each with the name of its adapter."""
+        adapters = [] if self.released else [one["adapter"] for one in self.hub.ask("/v1/adapters")["adapters"]]
+        return [{**one, "adapter": name} for name in adapters for one in self.hub.ask(f"/v1/adapters/{name}/notices?limit=1000")["notices"]]
 
     def rest(self):
         """Waits until nothing is on its way. Between two markers, the adapter has read all of Tryton's models."""

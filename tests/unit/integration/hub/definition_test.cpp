@@ -54,7 +54,7 @@ TEST(DefinitionTest, MistakesAreNamedWithTheirPlace) {
               HasSubstr("source.poll: expected a duration"));
   EXPECT_THAT(refusal(R"({"kind":"file","source":{"types":{"o":"none.json"}}})"),
               HasSubstr("there is no file 'none.json'"));
-  EXPECT_THAT(refusal(R"({"kind":"file","source":{}})"), HasSubstr("types = {"));
+  EXPECT_THAT(refusal(R"({"kind":"file","source":{}})"), HasSubstr("[source.types.order]"));
   EXPECT_THAT(refusal(R"({"kind":"file","export":[{"collection":"c","input":"record"}]})"),
               HasSubstr("together with a mapping"));
   EXPECT_THAT(refusal(R"({"kind":"file","export":[{"since":"now"}]})"),

@@ -56,6 +56,23 @@ TEST_F(AdapterCheckTest, NamesEmptyPathsAndRejectedMessages) {
   expect({define("colour = 1")}, 2, "colour");
 }
 
+TEST_F(AdapterCheckTest, PrintsAContractThatTheDefinitionAccepts) {
+  const std::string sample = write_file("a.ndjson", R"({"no":"A","n":1,"note":"x","EUR":1})");
+  const Ran undeclared = tool({"adapter", "check", define(""), sample});
+  EXPECT_EQ(undeclared.code, 0) << undeclared.out;
+  const std::size_t draft = undeclared.out.find("[source.types.thing]");
+  ASSERT_NE(draft, std::string::npos) << undeclared.out;
+  const std::string declared =
+      "kind = 'file'\n" + undeclared.out.substr(draft) +
+      "\n[settings]\ndirectory = 'exchange'\n"
+      "in = [{type = 'thing', pattern = '*.ndjson', format = 'ndjson', split = 'row'}]\n";
+  expect({write_file("shop.toml", declared)}, 2, "needs an identity for each delivery");
+  const Ran ran = tool(
+      {"adapter", "check", write_file("shop.toml", declared + "identity = 'content_and_time'")});
+  EXPECT_EQ(ran.code, 0) << ran.out << ran.err;
+  EXPECT_THAT(ran.out, testing::Not(HasSubstr("contract")));
+}
+
 TEST_F(AdapterCheckTest, CountsWhatANewExportWouldSend) {
   const std::string exported = "export = [{collection = 'things', mapping = 'out.json'";
   const auto put = [this](const char* collection, const char* key, const char* value) {

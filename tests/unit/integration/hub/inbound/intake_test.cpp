@@ -164,36 +164,16 @@ TEST_F(IntakeTest, ATimeInTheRepeatedHourIsReported) {
   EXPECT_EQ(noticed(), "guessed_time repeated;");
 }
 
-TEST_F(IntakeTest, OldContentThatChangesARecordAgainIsReported) {
+TEST_F(IntakeTest, OldContentIsAppliedAgainAfterItHasExpired) {
   const RawMessage held = order_message("A", std::string(32, 'a'), "held");
   for (const RawMessage& one :
        {held, held, order_message("A", std::string(32, 'b'), "free"), held}) {
-    EXPECT_EQ(noticed(), "");
     give(one);
     run();
     expire();
   }
-  EXPECT_EQ(noticed(), "repeated_content A;");
-}
-
-TEST_F(IntakeTest, ADuplicateThatMayBeAReturnIsReported) {
-  const auto states = [](const std::string& id, const std::string& state) {
-    const std::string hash = state_version(id + state).substr(1);
-    RawMessage message = order_message(id, id == "numbered" ? state : hash, state);
-    if (id == "unnamed") message.id = hash, message.version = "=" + hash;
-    return message;
-  };
-  for (const char* id : {"hashed", "numbered", "unnamed"})
-    for (const char* state : {"1", "1", "2", "2"}) give(states(id, state));
-  run();
+  EXPECT_EQ(state_of("A"), "held");
   EXPECT_EQ(noticed(), "");
-  for (const char* id : {"hashed", "numbered", "unnamed"}) give(states(id, "1"));
-  for (const char* state : {"1", "2", "1"}) give(states("one page", state));
-  run();
-  EXPECT_EQ(noticed(),
-            "returned_state orders/hashed;returned_state orders/one page;"
-            "returned_state orders/unnamed;");
-  EXPECT_EQ(state_of("hashed"), "2");
 }
 
 TEST_F(IntakeTest, AnIdThatIsReusedAfterItHasExpiredLosesNoResultSilently) {
@@ -212,18 +192,6 @@ TEST_F(IntakeTest, AnIdThatIsReusedAfterItHasExpiredLosesNoResultSilently) {
   EXPECT_EQ(cluster.text("quality_results", "moved", "/lot"), "A");
   EXPECT_EQ(conflicts(), 1u);
   EXPECT_EQ(noticed(), "reused_id quality_results/other;");
-}
-
-TEST_F(IntakeTest, AFurtherPartOfAShipmentIsReportedForEveryKindOfSource) {
-  cluster.declare("shipments", "{}");
-  definition.source->types["order"] = lab_mapping(R"({"mapping":"s","version":1,"records":[
-      {"collection":"shipments","key":{"$context":"id"},
-       "value":{"status":{"$const":"shipped"},"shipped_at":"/at","lines":[{"lot":"/lot"}]}}]})");
-  for (const char* id : {"part", "touched"}) send(id, R"({"at":"2026-01-01T08:00:00Z","lot":"A"})");
-  send("part", R"({"at":"2026-01-02T08:00:00Z","lot":"B"})", "2");
-  send("touched", R"({"at":"2026-01-02T08:00:00Z","lot":"A"})", "2");
-  run();
-  EXPECT_EQ(noticed(), "replaced_shipment part;");
 }
 
 }  // namespace

@@ -64,17 +64,17 @@ TEST_F(UpdateDoubtsTest, AnotherSenderIsNoticedAndMayChangeOnlyItsOwnRecords) {
   definition.settings = parsed(R"({"envelope":{"partner_id":"ACME"}})");
   put("orders", "erp/K", order_with(five, from("ACME/1")));
   EXPECT_THAT(raised("orders", order_with(nine)), IsEmpty());
-  EXPECT_EQ(doubt_of_identity(update("orders", order_with(nine))), "");
+  EXPECT_EQ(doubt_of_sender(update("orders", order_with(nine))), "");
 
   message_id = "ACME2/7";
   EXPECT_THAT(raised("orders", order_with(nine)), ElementsAre("other_sender ACME2"));
-  EXPECT_THAT(doubt_of_identity(update("orders", order_with(nine))),
+  EXPECT_THAT(doubt_of_sender(update("orders", order_with(nine))),
               AllOf(HasSubstr("'ACME2'"), HasSubstr("'erp/K'")));
   put("orders", "erp/K", order_with(five, from("ACME2/1")));
-  EXPECT_EQ(doubt_of_identity(update("orders", order_with(nine))), "");
+  EXPECT_EQ(doubt_of_sender(update("orders", order_with(nine))), "");
 }
 
-TEST_F(UpdateDoubtsTest, GoodsThatHaveMovedDoNotChangeTheirOrderUnnoticed) {
+TEST_F(UpdateDoubtsTest, ATableRowDoesNotMoveGoodsToAnotherOrder) {
   struct Case {
     const char *collection, *number, *before, *after;
   };
@@ -85,16 +85,13 @@ TEST_F(UpdateDoubtsTest, GoodsThatHaveMovedDoNotChangeTheirOrderUnnoticed) {
                          status);
     };
     definition.kind = "http";
-    put(one.collection, "erp/K", document("A", one.before));
-    EXPECT_THAT(raised(one.collection, document("B", one.after)), IsEmpty());
     put(one.collection, "erp/K", document("A", one.after));
-    EXPECT_THAT(raised(one.collection, document("A", one.after)), IsEmpty());
-    EXPECT_THAT(raised(one.collection, document("B", one.after)),
-                ElementsAre("moved_shipment erp/K"));
     EXPECT_EQ(doubt_of_identity(update(one.collection, document("B", one.after))), "");
     definition.kind = "odbc";
     EXPECT_THAT(doubt_of_identity(update(one.collection, document("B", one.after))),
                 AllOf(HasSubstr(one.number), HasSubstr("'A'"), HasSubstr("'B'")));
+    put(one.collection, "erp/K", document("A", one.before));
+    EXPECT_EQ(doubt_of_identity(update(one.collection, document("B", one.after))), "");
   }
 }
 
@@ -120,11 +117,12 @@ TEST_F(UpdateDoubtsTest, AnAddedLineMustNotReplaceAnExistingOne) {
   EXPECT_EQ(doubt_of_lines(update("orders", order_with(nine + added))), "") << "a repetition";
 }
 
-TEST_F(UpdateDoubtsTest, AChangeThatReplacesAnItemIsNoticed) {
-  expect_order_changes();
-  put("orders", "erp/K", order_with(five));
-  EXPECT_THAT(raised("orders", order_with(nine)), IsEmpty());
-  EXPECT_THAT(raised("orders", order_with(R"("item":"NUT")")), ElementsAre("replaced_item erp/K"));
+TEST_F(UpdateDoubtsTest, AResentEdiDocumentDoesNotUndoAStatus) {
+  const Contract contract{Contract::Messages::states, Contract::Newer::arrival, {}};
+  put("orders", "erp/K", R"({"order":"K","status":"cancelled"})");
+  EXPECT_THAT(doubt_of_status(update("orders", order_with(five)), contract), HasSubstr("undo"));
+  definition.kind = "file";
+  EXPECT_EQ(doubt_of_status(update("orders", order_with(five)), contract), "");
 }
 
 TEST_F(UpdateDoubtsTest, AnOriginalMustNotUndoAChange) {
@@ -185,40 +183,15 @@ std::string counter_reading(const char* good, const char* hour) {
       good, hour);
 }
 
-TEST_F(UpdateDoubtsTest, ACountThatReplacesAClientsEditIsNoticed) {
-  put("production_reports", "erp/K", counter_reading("100", "08"));
-  EXPECT_THAT(raised("production_reports", counter_reading("120", "09")), IsEmpty());
-  put("production_reports", "erp/K", counter_reading("90", "08"), record::AuthorKind::person);
-  EXPECT_THAT(raised("production_reports", counter_reading("120", "09")),
-              ElementsAre("overwritten_count erp/K"));
-}
-
-TEST_F(UpdateDoubtsTest, OnlyANewerAndFarLowerCountIsARestart) {
+TEST_F(UpdateDoubtsTest, ASkippedCountIsNoticedIfItIsLaterAndLower) {
   put("production_reports", "erp/K", counter_reading("100", "08"));
   const auto notice = [this](const char* good, const char* hour) {
-    return notice_of_skipped_count(update("production_reports", counter_reading(good, hour)))
-        .value_or(Notice{});
+    const RecordUpdate count = update("production_reports", counter_reading(good, hour));
+    return notice_of_skipped_count(count.mapped, count.stored).value_or(Notice{});
   };
-  EXPECT_EQ(notice("3", "09").kind, "counter_restarted");
-  EXPECT_THAT(notice("3", "09").detail, HasSubstr("100 good pieces"));
+  EXPECT_EQ(notice("3", "09").kind, "counter_fell");
+  EXPECT_THAT(notice("98", "09").detail, HasSubstr("from 100 to 98"));
   EXPECT_EQ(notice("3", "07").kind, "") << "a late message";
-  EXPECT_EQ(notice("98", "09").kind, "") << "a correction";
-}
-
-TEST_F(UpdateDoubtsTest, AShipNoticeThatOmitsAnExpectedReceiptIsNoticed) {
-  const auto receipt = [this](const std::string& key, const char* status) {
-    put("receipts", key, fmt::format(R"({{"receipt":"N","status":"{}","lines":[]}})", status));
-  };
-  const auto detail = [this] {
-    return notice_of_left_receipts(cluster.state, "erp/", "N", {{"receipts", "erp/N/A"}}).detail;
-  };
-  receipt("erp/N/A", "expected");
-  receipt("other/N/C", "expected");
-  EXPECT_EQ(detail(), "");
-  receipt("erp/N/B", "expected");
-  EXPECT_THAT(detail(), HasSubstr("'erp/N/B'"));
-  receipt("erp/N/B", "cancelled");
-  EXPECT_EQ(detail(), "");
 }
 
 TEST_F(UpdateDoubtsTest, AnUnchangedDocumentKeepsAClientsEditEvenWithoutTheHistory) {

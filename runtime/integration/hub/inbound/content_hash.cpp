@@ -1,0 +1,48 @@
+#include "runtime/integration/hub/inbound/content_hash.hpp"
+
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
+#include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/derived.hpp"
+
+namespace mainstay::integration {
+
+namespace {
+
+// Unlike content_hash(), this covers derivable fields, because a sender may state them too.
+std::string statement_hash(const MappedRecord& mapped) {
+  return hex_of(xxh3_128(without_origin(mapped.value)));
+}
+
+std::string stored_hashes(const json::Value& stored) {
+  const json::Value* origin = stored.find(origin_member);
+  return origin == nullptr ? "" : text_of(*origin, "hash");
+}
+
+}  // namespace
+
+std::string content_hash(std::string_view collection, const json::Value& record) {
+  return hex_of(xxh3_128(without_origin(without_derived(collection, record))));
+}
+
+void set_content_hash(const MappedRecord& mapped, json::Value& record) {
+  json::Value* origin = record.is(json::Type::object) ? record.find(origin_member) : nullptr;
+  if (origin == nullptr) return;
+  const std::string content = content_hash(mapped.collection, record);
+  const std::string statement = statement_hash(mapped);
+  origin->set("hash",
+              json::Value::string(content == statement ? content : content + ":" + statement));
+}
+
+std::optional<bool> is_edited(std::string_view collection, const json::Value& stored) {
+  const std::string hashes = stored_hashes(stored);
+  if (hashes.empty()) return std::nullopt;
+  return !hashes.starts_with(content_hash(collection, stored));
+}
+
+bool repeats_statement(const MappedRecord& mapped, const json::Value& stored) {
+  return mapped.operation != MappedRecord::Operation::remove &&
+         stored_hashes(stored).ends_with(statement_hash(mapped));
+}
+
+}  // namespace mainstay::integration
