@@ -30,6 +30,7 @@
 #include "actors/router/router_api.hpp"
 #include "actors/runner/runner_api.hpp"
 #include "actors/service_host/supervision.hpp"
+#include "runtime/actor/attached_worker.hpp"
 #include "runtime/actor/checked_program.hpp"
 #include "runtime/actor/shard.hpp"
 #include "runtime/actor/worker.hpp"
@@ -88,9 +89,11 @@ class Runner final : actor::Records, sys::Clock {
         settings_{service::must(actor::parse_settings(self.settings()))},
         worker_{kind_, settings_, host_.definition().directory,
                 std::bind_front(&service::Self::log, &self)},
+        program_{worker_, sys::Path{host_.definition().directory} / actor::attachment_name(kind_),
+                 std::bind_front(&Runner::hold, this)},
         shard_{{kind_, host_.definition().shard, host_.definition().shards, settings_.follow},
                *this,
-               worker_,
+               program_,
                *this} {}
 
   caf::behavior make_behavior() {
@@ -146,7 +149,7 @@ class Runner final : actor::Records, sys::Clock {
   void on_run_batch() {
     is_batch_requested_ = false;
     if (auto submission = shard_.next()) submit(*std::move(submission));
-    if (!worker_.is_ready()) tend();
+    if (!program_.is_ready()) tend();
     proceed();
   }
 
@@ -239,16 +242,31 @@ class Runner final : actor::Records, sys::Clock {
     return settings != nullptr && *settings == self_.settings() ? current->launch : actor::Launch{};
   }
 
+  // Is called while a turn waits for `mainstay actor run`, for example at a breakpoint. Returns
+  // whether to keep waiting.
+  bool hold(Millis waited) {
+    if (waited > settings_.turn_within)
+      host_.show_progress(waited, "a turn is held in the process of `mainstay actor run`");
+    return host_.hold(true);
+  }
+
   // Keeps the worker process running, reports metrics, and registers with the router once the
   // worker is ready.
   void tend() {
     report();
-    if (const auto tended = worker_.tend(launch()); !tended)
+    host_.hold(false);
+    const bool is_attached = program_.tend();
+    if (std::exchange(was_attached_, is_attached) != is_attached)
+      self_.log(LogLevel::info, is_attached ? "`mainstay actor run` takes over the turns"
+                                            : "`mainstay actor run` has ended");
+    if (const auto tended = is_attached ? Result<void>{} : worker_.tend(launch()); !tended)
       throw std::runtime_error{tended.error().message};
-    self_.set_timer("tend", worker_.is_starting() ? tend_start_every : tend_every);
-    host_.show_worker({worker_.pid(), worker_.restarts(), worker_.last_end()});
+    const bool is_starting = is_attached ? !program_.is_ready() : worker_.is_starting();
+    self_.set_timer("tend", is_starting ? tend_start_every : tend_every);
+    const int pid = is_attached ? program_.pid() : worker_.pid();
+    host_.show_worker({pid, worker_.restarts(), worker_.last_end()});
     const auto current = self_.system().registry().get<caf::actor>(router::registry_name);
-    if (!worker_.is_ready() || !current || current == router_) return;
+    if (!program_.is_ready() || !current || current == router_) return;
     router_ = current.address();
     send_to(router_, router::RunnerStarted{self_.service(), caf::actor_cast<caf::actor>(&self_)});
   }
@@ -287,6 +305,8 @@ class Runner final : actor::Records, sys::Clock {
   const std::string kind_;
   const actor::Settings settings_;
   actor::Worker worker_;
+  // Passes the turns to `worker_`, or to the process of `mainstay actor run`.
+  actor::AttachedWorker program_;
   actor::Shard shard_;
 
   caf::actor_addr router_;
@@ -301,7 +321,7 @@ class Runner final : actor::Records, sys::Clock {
   record::Revision scanned_revision_ = 0;
   // Sends InputChanged after a write to one of the shard's input collections.
   std::shared_ptr<cluster::Watches::Watch> watch_;
-  bool is_batch_requested_ = false, is_busy_ = false;
+  bool is_batch_requested_ = false, is_busy_ = false, was_attached_ = false;
   // True while a read barrier is pending.
   bool is_reaching_ = false;
   std::uint64_t restarts_reported_ = 0;

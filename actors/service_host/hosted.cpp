@@ -508,6 +508,11 @@ void Hosted::show_worker(WorkerProcess worker) {
   instance_->show_worker(std::move(worker));
 }
 
+bool Hosted::hold(bool is_held) {
+  instances_->is_held = is_held;
+  return instance_->check_open() && !*epoch_.stopping;
+}
+
 void Hosted::show_progress(Millis lag, std::string stuck) {
   health_->on_reported(lag, std::move(stuck));
 }

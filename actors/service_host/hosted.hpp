@@ -115,6 +115,7 @@ class Hosted final : public service::Self, public Supervision {
   cluster::Watches& watches() override { return *parts_.watches; }
   void show_worker(WorkerProcess worker) override;
   void show_progress(Millis lag, std::string stuck) override;
+  bool hold(bool is_held) override;
 
  private:
   // The state of the batch of changes that was last delivered to the service. follow_feed() creates

@@ -60,6 +60,7 @@ class Instances {
   // The number of commits so far. A service that still commits is busy, not hung.
   std::atomic<std::uint64_t> commits{0};
   std::atomic<std::size_t> commits_in_flight{0};
+  std::atomic<bool> is_held{false};  // See Supervision::hold().
 
  private:
   mutable std::mutex mutex_;

@@ -213,8 +213,8 @@ Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
     // started. The commits in declare_collections() ensure that.
     writes = quarantines_.update(*view, defined_names());
     note_progress();
-    show_node(*view, standing, writes);
     starts = stop_and_start(*view, writes);
+    show_node(*view, standing, writes);  // The row must follow the fences of stopped services.
     tend(*view, writes);
     place(*view, standing, writes);
     if (standing.leads) share_pauses(*view, writes);
@@ -320,6 +320,7 @@ void ServiceHost::on_list(const std::string& service, const caf::actor_addr& sup
   const kit::ChildStatus before = std::exchange(running.status, worst_of(list.children));
   kit::ChildStatus& status = running.status;
   status.name = service;
+  if (running.instances->is_held && is_silent(status)) status.state = kit::ChildState::running;
   const MonotonicTime now = parts_.clock->monotonic();
   const std::uint64_t commits = running.instances->commits;
   // Waiting for the cluster is not a hang, because the service would wait on any node.

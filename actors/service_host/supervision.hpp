@@ -29,6 +29,9 @@ class Supervision {
   // item. A non-empty `stuck` marks the service as stuck, until a later call passes an empty
   // string.
   virtual void show_progress(Millis lag, std::string stuck) = 0;
+  // Declares whether a debugger holds the service's thread, whose silence is then no hang. Returns
+  // false if the service must stop waiting, because it or the node is being stopped.
+  virtual bool hold(bool is_held) = 0;
 };
 
 inline Supervision& supervision_of(service::Self& self) {

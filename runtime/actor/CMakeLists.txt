@@ -2,6 +2,7 @@
 mainstay_library(actor_engine
   SOURCES draft.cpp follow.cpp settings.cpp shard.cpp shard_scan.cpp turn.cpp worker.cpp draft_queries.cpp follow_position.cpp
           program_files.cpp checked_program.cpp shard_group.cpp recovery.cpp follow_echo.cpp follow_notices.cpp follow_page.cpp
+          attached_worker.cpp sanitized_program.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_record mainstay_sys
   PRIVATE_DEPENDS mainstay_config mainstay_placement)
 

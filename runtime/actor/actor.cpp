@@ -85,10 +85,14 @@ class Connection {
   }
   void send_value(const json::Value& value) { send(well_formed(json::to_text(value))); }
 
-  Json receive() {
-    const auto size = ::getline(&line_, &capacity_, in_);
-    if (size <= 0) std::exit(EXIT_SUCCESS);
-    return Json::parse({line_, static_cast<std::size_t>(size)});
+  // Returns the next message that begins with `prefix`.
+  Json receive(std::string_view prefix = {}) {
+    for (;;) {
+      const auto size = ::getline(&line_, &capacity_, in_);
+      if (size <= 0) std::exit(EXIT_SUCCESS);
+      const std::string_view line{line_, static_cast<std::size_t>(size)};
+      if (line.starts_with(prefix)) return Json::parse(line);
+    }
   }
 
  private:
@@ -97,6 +101,17 @@ class Connection {
   char* line_ = nullptr;
   std::size_t capacity_ = 0;
 };
+
+// Returns the message that names the kind to serve. The tool `mainstay` first needs the program's
+// kinds. A debugger may have run the program before, so both sides skip what that run has left.
+Json receive_start(Connection& node, const std::vector<Kind>& kinds) {
+  if (std::getenv("MAINSTAY_ACTOR_TOOL") == nullptr) return node.receive();
+  json::Array names;
+  for (const Kind& kind : kinds) names.push_back(Json::string(kind.name()));
+  node.send("");
+  node.send_value(Json{{"kinds", Json::array(std::move(names))}});
+  return node.receive(R"({"tool":)");
+}
 
 // Runs a group of turns and returns one result line for each. The lines are sent together, so the
 // node wakes up only once. A turn in a group cannot read records. If it tries, it ends with
@@ -350,12 +365,14 @@ json::Value Kind::run(const json::Value& request, const Json& settings,
 int serve(const std::vector<Kind>& kinds) {
   Connection node;
   if (!node.is_open()) {
-    std::fputs("A Mainstay node must start this program. Name it in an actor's definition.\n",
-               stderr);
+    std::fputs(
+        "A Mainstay node must start this program. Use `mainstay actor deploy` or `mainstay actor "
+        "run`.\n",
+        stderr);
     return 2;
   }
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
-  const Json start = node.receive();
+  const Json start = receive_start(node, kinds);
   const Json settings = Json::parse(start.text("settings"));
   const auto kind = std::ranges::find(kinds, start.text("kind"), &Kind::name);
   json::Array methods;

@@ -17,11 +17,13 @@
 #include <system_error>
 #include <utility>
 
+#include "runtime/actor/deployed_program.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/file_stamp.hpp"
+#include "runtime/sys/read_watch.hpp"
 
 namespace mainstay::actor {
 
@@ -45,6 +47,10 @@ constexpr Millis worker_ends_within{500};
 Settings settings_in(const json::Value& definition) {
   const json::Value* table = definition.find("settings");
   return table == nullptr ? Settings{} : parse_settings(*table).value_or(Settings{});
+}
+
+bool is_deployed(const json::Value& definition) {
+  return !deployed_version(settings_in(definition).program).empty();
 }
 
 }  // namespace
@@ -131,7 +137,30 @@ Result<void> CheckedProgram::try_out(const json::Value& definition,
                                      bool* runs_alone) {
   if (command.empty()) return fail(Errc::invalid_argument, "the definition is invalid");
   Settings settings = settings_in(definition);
+  const bool is_copy = command != settings.program;
+  sys::ReadWatch reads{observed_directories(directory_, settings.program)};
   settings.program = noting_start_data(options_.kept / "python", std::move(command));
+  TRY_ASSIGN(const auto reported, start_and_stop(settings, stop, runs_alone));
+  // Remember the data files that the program has read, so that a change to them triggers a check.
+  // A copy may read its own data instead, so the installed files stay watched then.
+  if (!is_copy) data_.clear();
+  std::error_code ignored;
+  const std::string frozen =
+      (std::filesystem::weakly_canonical(options_.kept, ignored) / frozen_copy / "").string();
+  for (const std::string& path : reported) {
+    const std::string name = path.substr(path.starts_with(frozen) ? frozen.size() : 0);
+    data_[name] = start_data_stamp(directory_ / name);
+  }
+  if (const auto opened = reads.take_read_files())
+    watch_opened_files(*opened);
+  else
+    log_warn(kind_, "changed data files will not reload the program: {}", opened.error().message);
+  return {};
+}
+
+Result<std::vector<std::string>> CheckedProgram::start_and_stop(const Settings& settings,
+                                                                const std::stop_token& stop,
+                                                                bool* runs_alone) {
   // Only the first attempt logs the program's problems, so that rechecks do not repeat them.
   const auto log = [this](LogLevel level, std::string_view text) {
     if (level != LogLevel::info && retry_after_ == Millis{0}) log_at(level, kind_, "{}", text);
@@ -139,25 +168,37 @@ Result<void> CheckedProgram::try_out(const json::Value& definition,
   const MonotonicTime began = sys::monotonic_now();
   Worker first{kind_, settings, directory_.string(), log};
   TRY(first.try_out([&stop] { return !stop.stop_requested(); }));
-  data_.clear();
-  std::error_code ignored;
-  const std::string frozen =
-      (std::filesystem::weakly_canonical(options_.kept, ignored) / frozen_copy / "").string();
-  // Remember the data files that the program has read, so that a change to them triggers a check.
-  // If the program ran from the frozen copy (a fallback copy that includes data files), the
-  // installed file of the same name is watched instead.
-  for (const std::string& path : first.data_files()) {
-    const std::string name = path.substr(path.starts_with(frozen) ? frozen.size() : 0);
-    data_[name] = start_data_stamp(directory_ / name);
-  }
-  if (runs_alone == nullptr) return {};
+  if (runs_alone == nullptr) return first.data_files();
   // A program that takes a lock may make the second process wait instead of fail. The second start
   // therefore gets a limit of about five times the first start's duration, plus 3 s.
   const MonotonicTime end = began + 5 * (sys::monotonic_now() - began) + Millis{3'000};
   Worker second{kind_, settings, directory_.string(), [](LogLevel, std::string_view) {}};
   *runs_alone =
       !second.try_out([&] { return !stop.stop_requested() && sys::monotonic_now() < end; });
-  return {};
+  return first.data_files();
+}
+
+// The node itself reads definitions and programs at any time. A file that another process happens
+// to read during the start costs one needless reload.
+void CheckedProgram::watch_opened_files(const std::set<sys::Path>& opened) {
+  const std::set<std::string> others = files_of_other_kinds();
+  for (const sys::Path& file : opened) {
+    const std::string name = file.lexically_relative(directory_).string();
+    const bool is_definition = file.parent_path() == directory_ && file.extension() == ".toml";
+    if (!is_definition && !seen_.contains(name) && !others.contains(name))
+      data_[name] = start_data_stamp(file);
+  }
+}
+
+std::set<std::string> CheckedProgram::files_of_other_kinds() const {
+  const auto name_of = [this](const std::string& word) {
+    return (directory_ / word).lexically_normal().lexically_relative(directory_.lexically_normal());
+  };
+  std::set<std::string> names;
+  for (const std::string& word : options_.other_commands()) names.insert(name_of(word).string());
+  const Settings own = settings_in(installed_.table);
+  for (const std::string& word : own.program) names.erase(name_of(word).string());
+  return names;
 }
 
 // Checks a program that cannot run twice by stopping the current worker first. The worker finishes
@@ -257,6 +298,7 @@ Result<void> CheckedProgram::keep(const Version& version) const {
   for (std::filesystem::directory_iterator at{options_.kept, error}, end; !error && at != end;
        at.increment(error))
     if (at->is_directory(error) && at->path() != copy) TRY(sys::remove_durably(at->path()));
+  if (is_deployed(version.definition)) return {};
   std::vector<std::string> names;
   names.reserve(data_.size());
   for (const auto& [name, stamp] : data_) names.push_back(name);
@@ -264,15 +306,21 @@ Result<void> CheckedProgram::keep(const Version& version) const {
 }
 
 std::vector<std::string> CheckedProgram::command_of_copy() const {
+  if (is_deployed(passed_->definition)) return settings_in(passed_->definition).program;
   return prepare_copy(directory_, seen_, options_.kept / passed_->files_hash,
                       settings_in(passed_->definition).program);
 }
 
 void CheckedProgram::accept(const Version& version) {
-  const Launch before = current()->launch;
-  Launch launch{settings_in(version.definition).program, version.hash, before.serial};
-  if (std::exchange(has_new_data_, false) || seen_ != accepted_ || launch.command != before.command)
-    ++launch.serial;
+  Launch launch{settings_in(version.definition).program, version.hash, current()->launch.serial};
+  std::set<std::string> changed = changed_files(accepted_, seen_);
+  // Only a worker knows whether it has imported the script of another kind.
+  for (const sys::Path script : files_of_other_kinds()) {
+    if (script.extension() != ".py" || is_deployed(version.definition)) continue;
+    changed.erase(script.string());
+    launch.other_scripts[script.stem().string()] += sys::file_stamp(directory_ / script);
+  }
+  if (std::exchange(has_new_data_, false) || !changed.empty()) ++launch.serial;
   publish({version.definition, std::move(launch), {version.hash, version.hash}});
   passed_ = version;
   accepted_ = seen_;
@@ -295,7 +343,8 @@ void CheckedProgram::reject(const Version& version, const std::string& problem,
   }
   // command_of_copy() wraps the command in `env -C COPY` if the installed data files differ from
   // those in the copy. The presence of "-C" therefore shows that the data has changed.
-  const bool has_new_data = std::ranges::count(next.launch.command, "-C") != 0;
+  const bool has_new_data =
+      !is_deployed(next.definition) && std::ranges::count(next.launch.command, "-C") != 0;
   // The frozen copy also has the data files with which the previous version started. It is the last
   // resort, because files that a worker creates in it are lost when it is replaced.
   if (std::error_code ignored; passed_ && next.content.cannot_start &&

@@ -43,6 +43,8 @@ class CheckedProgram {
     sys::Path file;  // The absolute path of the definition.
     sys::Path kept;
     std::function<Result<Definition>()> read_definition;
+    // Returns the words of the commands of the other kinds in the same directory.
+    std::function<std::set<std::string>()> other_commands = [] { return std::set<std::string>{}; };
   };
   struct Current {
     json::Value definition;  // JSON null until the first check has ended.
@@ -77,6 +79,14 @@ class CheckedProgram {
   // alongside the first, and `*runs_alone` is set if that process cannot start.
   Result<void> try_out(const json::Value& definition, std::vector<std::string> command,
                        const std::stop_token& stop, bool* runs_alone = nullptr);
+  // Does the starts of try_out(). Returns the data files that the program reports.
+  Result<std::vector<std::string>> start_and_stop(const Settings& settings,
+                                                  const std::stop_token& stop, bool* runs_alone);
+  // Watches the files that were opened while the program started, unless they are known to be
+  // something else than its data.
+  void watch_opened_files(const std::set<sys::Path>& opened);
+  // Returns the files that the other kinds' commands name, and this kind's command does not.
+  std::set<std::string> files_of_other_kinds() const;
   // Stops the current worker, and then calls try_out(). It serves programs that cannot run twice.
   Result<void> try_instead_of_worker(const json::Value& definition, const std::stop_token& stop,
                                      bool* runs_alone);

@@ -17,6 +17,7 @@
 #include <system_error>
 #include <utility>
 
+#include "runtime/actor/deployed_program.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
@@ -140,31 +141,43 @@ void add_program_file(ProgramFiles& files, const std::string& name, const sys::P
     files.emplace(name, ProgramFile{path, std::move(stamp), is_only_watched});
 }
 
+bool is_hidden_or_cache(const sys::Path& path) {
+  return path.filename().string().starts_with('.') || path.filename() == "__pycache__";
+}
+
+// Returns `root` and the directories below it, without deployed programs and Python's virtual
+// environments, which the file pyvenv.cfg marks.
+std::vector<sys::Path> directories_below(const sys::Path& root) {
+  std::vector<sys::Path> found;
+  std::set<sys::Path> visited;
+  for (std::deque<sys::Path> open{root}; !open.empty() && found.size() < program_directories_max;
+       open.pop_front()) {
+    std::error_code error;
+    if (!visited.insert(fs::canonical(open.front(), error)).second) continue;
+    found.push_back(open.front());
+    for (const fs::directory_entry& entry : entries_of(open.front())) {
+      const bool is_deployed = found.size() == 1 && entry.path().extension() == versions_extension;
+      if (entry.is_directory(error) && !is_deployed && !is_hidden_or_cache(entry.path()) &&
+          !fs::exists(entry.path() / "pyvenv.cfg", error))
+        open.push_back(entry.path());
+    }
+  }
+  return found;
+}
+
 // Adds the program's files below `root`. For a tree outside the definition's directory, `prefix` is
 // "/" and only code files are added.
 void add_program_tree(ProgramFiles& files, const sys::Path& root, const std::string& prefix) {
-  // The directories still to visit, each with the prefix (`lead`) of its files' names in `files`.
-  std::deque<std::pair<sys::Path, std::string>> open{{root, prefix}};
-  std::set<sys::Path> visited;
-  for (; !open.empty() && visited.size() < program_directories_max; open.pop_front()) {
-    const auto& [directory, lead] = open.front();
-    std::error_code error;
-    if (!visited.insert(fs::canonical(directory, error)).second) continue;
+  for (const sys::Path& directory : directories_below(root)) {
     // Data files count only if they are protected, which means that another user owns them and this
     // process cannot write to them. A worker thus cannot have written them.
     const bool takes_data = prefix.empty() && sys::is_protected(directory);
     for (const fs::directory_entry& entry : entries_of(directory)) {
-      const std::string name = entry.path().filename().string();
-      if (name.starts_with('.') || name == "__pycache__") continue;
-      if (!entry.is_directory(error)) {
-        if (is_code_file(name) ||
-            (takes_data && is_plain_data(entry, lead.empty()) && sys::is_protected(entry.path())))
-          add_program_file(files, lead + name, entry.path());
-      } else if (!fs::exists(entry.path() / "pyvenv.cfg", error)) {
-        // Only a directory without pyvenv.cfg is searched. That file marks a Python virtual
-        // environment.
-        open.emplace_back(entry.path(), lead + name + "/");
-      }
+      const sys::Path& path = entry.path();
+      if (is_hidden_or_cache(path)) continue;
+      if (is_code_file(path.filename().string()) ||
+          (takes_data && is_plain_data(entry, directory == root) && sys::is_protected(path)))
+        add_program_file(files, prefix + path.lexically_relative(root).string(), path);
     }
   }
 }
@@ -226,6 +239,7 @@ bool needs_own_data(const sys::Path& directory, const sys::Path& copy,
 
 ProgramFiles list_program(const sys::Path& directory, const std::vector<std::string>& command) {
   ProgramFiles files;
+  if (!deployed_version(command).empty()) return files;
   add_program_tree(files, directory, "");
   // True after the word that names the program, which is "-m" or the first existing file. Later
   // words are the program's arguments.
@@ -324,7 +338,7 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
 std::vector<std::string> noting_start_data(const sys::Path& directory,
                                            std::vector<std::string> command) {
   std::error_code ignored;
-  if (runs_python(command) && sys::make_directory(directory) &&
+  if (deployed_version(command).empty() && runs_python(command) && sys::make_directory(directory) &&
       sys::write_file_durably(
           directory / "sitecustomize.py",
           std::string{early_file_notes}.append(missing_file_notes).append(host_customization)))
@@ -333,12 +347,18 @@ std::vector<std::string> noting_start_data(const sys::Path& directory,
   return command;
 }
 
+std::vector<sys::Path> observed_directories(const sys::Path& directory,
+                                            const std::vector<std::string>& command) {
+  const sys::Path version = deployed_version(command);
+  if (!version.empty()) return directories_below(directory / version);
+  return runs_python(command) ? std::vector<sys::Path>{} : directories_below(directory);
+}
+
 std::string start_data_stamp(const sys::Path& path) {
   std::string stamp = sys::file_stamp(path);
   for (const fs::directory_entry& entry : entries_of(path))
-    if (const std::string name = entry.path().filename().string();
-        !name.starts_with('.') && name != "__pycache__")
-      stamp.append(name).append("/");
+    if (!is_hidden_or_cache(entry.path()) && entry.path().extension() != versions_extension)
+      stamp.append(entry.path().filename().string()).append("/");
   return stamp;
 }
 

@@ -6,6 +6,9 @@
 // Workers may write into that directory, and there is no record of who wrote a file. A file
 // therefore counts as part of the program only if the command runs it, if its name marks it as
 // code, or if the node's user cannot have written it.
+//
+// None of this applies to a program from `mainstay actor deploy` (deployed_program.hpp). Its
+// definition names its files and their hash, and its previous version stays installed.
 #pragma once
 
 #include <map>
@@ -31,6 +34,7 @@ struct ProgramFile {
 // directory begins with '/'.
 using ProgramFiles = std::map<std::string, ProgramFile>;
 
+// Returns no files for a deployed program.
 ProgramFiles list_program(const sys::Path& directory, const std::vector<std::string>& command);
 // Returns the names of the files that were added, changed or removed.
 std::set<std::string> changed_files(const ProgramFiles& before, const ProgramFiles& after);
@@ -52,6 +56,10 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
 // directory.
 std::vector<std::string> noting_start_data(const sys::Path& directory,
                                            std::vector<std::string> command);
+// Returns the directories in which the node must observe what `command` reads at startup. There are
+// none for a Python program next to its definition, because that reports its reads itself.
+std::vector<sys::Path> observed_directories(const sys::Path& directory,
+                                            const std::vector<std::string>& command);
 // Returns a text that changes whenever the file at `path` changes. For a directory, it also changes
 // with the names of the entries. It is used to watch the files that a program reads at startup.
 std::string start_data_stamp(const sys::Path& path);

@@ -11,10 +11,13 @@
 #include "runtime/actor/worker.hpp"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "runtime/actor/deployed_program.hpp"
+#include "runtime/actor/sanitized_program.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/json_members.hpp"
@@ -27,9 +30,9 @@ namespace mainstay::actor {
 namespace {
 
 constexpr std::uint64_t worker_protocol = 1;
-constexpr std::size_t line_bytes_max = 4 * limits::mib;
 constexpr std::size_t traceback_bytes_max = 8 * limits::kib;
 constexpr std::size_t data_files_max = 1'000;
+constexpr std::size_t imports_max = 100'000;
 constexpr Millis start_within{30'000};
 constexpr Millis start_again_after{5'000};
 constexpr Millis exit_within{500};
@@ -44,8 +47,16 @@ constexpr std::size_t output_lines_per_second_max = 200;
 
 // Errors: those of ChildProcess::receive(), and invalid_argument.
 Result<json::Value> receive_from(sys::ChildProcess& process, MonotonicTime deadline) {
-  TRY_ASSIGN(const std::string line, process.receive(line_bytes_max, deadline));
+  TRY_ASSIGN(const std::string line, process.receive(worker_line_bytes_max, deadline));
   return json::parse(line);
+}
+
+std::uint64_t memory_limit_of(const Settings& settings, const sys::Path& directory,
+                              const std::vector<std::string>& command) {
+  for (const std::string& word : command)
+    if (is_sanitized_program(directory / deployed_version(command) / word))
+      return std::numeric_limits<std::uint64_t>::max();
+  return settings.memory_bytes;
 }
 
 }  // namespace
@@ -87,7 +98,7 @@ Result<void> Worker::tend(const Launch& launch) {
   if (running_) {
     // Poll without waiting. An idle process sends nothing, so any result other than a timeout means
     // that it has exited or violated the protocol.
-    const auto unasked = running_->receive(line_bytes_max, {});
+    const auto unasked = running_->receive(worker_line_bytes_max, {});
     if (unasked || unasked.error().code != Errc::deadline_exceeded)
       log_(LogLevel::warn, end_running(unasked ? Errc::invalid_argument : unasked.error().code));
   }
@@ -115,11 +126,34 @@ Result<void> Worker::try_out(const std::function<bool()>& goes_on) {
   return fail(Errc::unavailable, "the check was interrupted");
 }
 
+bool Worker::is_outdated(const Launch& launch) const {
+  const bool leaves_copy =
+      launch.command == settings_.program && launched_.command != launch.command;
+  if (launch.serial != launched_.serial || leaves_copy) return true;
+  return std::ranges::any_of(launch.other_scripts, [this](const auto& script) {
+    const auto known = launched_.other_scripts.find(script.first);
+    const bool has_changed = known == launched_.other_scripts.end() || *known != script;
+    return has_changed && (!imports_ || imports_->contains(script.first));
+  });
+}
+
+void Worker::note_imports(const json::Value& message) {
+  for (const json::Value& name : items_at(message, "imports"))
+    if (imports_ && name.is(json::Type::string)) imports_->insert(name.text());
+  if (imports_ && imports_->size() > imports_max) imports_.reset();
+}
+
+Result<json::Value> Worker::receive(MonotonicTime deadline) {
+  auto message = receive_from(*running_, deadline);
+  if (message) note_imports(*message);
+  return message;
+}
+
 Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline) {
   if (!starting_) {
     const bool is_retry_due =
         retry_after_ != Millis{0} && sys::monotonic_now() - started_at_ >= retry_after_;
-    const bool is_new = launch.serial != launched_.serial;
+    const bool is_new = is_outdated(launch);
     // A newer launch without a command stops the running process.
     if (launch.command.empty() && launch.serial > launched_.serial) running_.reset();
     if (launch.command.empty() || (running_ && !is_new && !is_retry_due)) return {};
@@ -127,9 +161,9 @@ Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline)
     launched_ = launch;
     last_location_.clear();
     started_at_ = sys::monotonic_now();
-    TRY_ASSIGN(starting_,
-               sys::ChildProcess::start({launch.command, directory_, settings_.memory_bytes,
-                                         std::bind_front(&Worker::log_output, this)}));
+    const std::uint64_t memory_bytes = memory_limit_of(settings_, directory_, launch.command);
+    TRY_ASSIGN(starting_, sys::ChildProcess::start({launch.command, directory_, memory_bytes,
+                                                    std::bind_front(&Worker::log_output, this)}));
     const auto start =
         json::Value::object({{"kind", json::Value::string(kind_)},
                              {"settings", json::Value::string(json::to_text(settings_.values))}});
@@ -154,6 +188,10 @@ Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline)
   for (const json::Value& file : items_at(*hello, "data"))
     if (file.is(json::Type::string) && data_files_.size() < data_files_max)
       data_files_.push_back(file.text());
+  // Only the Python library sends `files`, and its earlier releases do not report their imports.
+  imports_.emplace();
+  if (hello->find("files") != nullptr && hello->find("imports") == nullptr) imports_.reset();
+  note_imports(*hello);
   hash_ = launched_.hash;
   log_(LogLevel::info,
        fmt::format("{} worker process {}",
@@ -207,7 +245,7 @@ Result<json::Value> Worker::run(const json::Value& turn, const Reader& read) {
   early_ends_ = 0;
   const auto ended_by = [this](Errc cause) { return fail(Errc::internal, end_running(cause)); };
   for (;;) {
-    auto message = receive_from(*running_, deadline);
+    auto message = receive(deadline);
     if (!message) return ended_by(message.error().code);
     const std::string end = text_of(*message, "end");
     if (end == "out_of_memory") return ended_by(Errc::storage_full);
@@ -251,7 +289,7 @@ Result<json::Array> Worker::exchange_group(json::Array turns) {
   TRY(running_->send(json::to_text(group), deadline));
   json::Array ends;
   for (const json::Value& turn : items_at(group, "turns")) {
-    TRY_ASSIGN(json::Value last, receive_from(*running_, deadline));
+    TRY_ASSIGN(json::Value last, receive(deadline));
     const std::string end = text_of(last, "end");
     if (end == "out_of_time") break;
     if (end.empty() || end == "out_of_memory")

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -15,16 +16,23 @@
 
 #include "runtime/actor/settings.hpp"
 #include "runtime/actor/turn.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/sys/child_process.hpp"
 
 namespace mainstay::actor {
+
+// The size limit of one message of a worker.
+inline constexpr std::size_t worker_line_bytes_max = 4 * limits::mib;
 
 // Specifies the program that a worker must run.
 struct Launch {
   std::vector<std::string> command;  // While it is empty, no process starts.
   std::string hash = {};
   std::uint64_t serial = 0;  // A process that was started with a lower serial number is replaced.
+  // The file stamps of the other kinds' Python scripts, by module name. A changed script replaces
+  // only a process that has imported it.
+  std::map<std::string, std::string> other_scripts = {};
 };
 
 class Worker final : public Program {
@@ -61,6 +69,12 @@ class Worker final : public Program {
   // Starts a process if one is needed, and waits until `deadline` for its handshake. After the
   // handshake, that process becomes `running_`. A handshake that is still pending is not an error.
   Result<void> advance_start(const Launch& launch, MonotonicTime deadline = {});
+  // Returns whether the latest process runs other code than `launch` asks for.
+  bool is_outdated(const Launch& launch) const;
+  // Returns the next message of the running process. Errors: those of ChildProcess::receive(), and
+  // invalid_argument.
+  Result<json::Value> receive(MonotonicTime deadline);
+  void note_imports(const json::Value& message);
   // Validates the process's handshake message `hello`, and returns the methods that it lists.
   Result<std::set<std::string>> methods_in(const json::Value& hello) const;
   // Sends the turns as one group, and collects their final messages. Fails if the process dies,
@@ -79,6 +93,8 @@ class Worker final : public Program {
   const std::string directory_;
   std::set<std::string> methods_;
   std::vector<std::string> data_files_;
+  // The Python modules that the running process has imported, or nullopt if they are unknown.
+  std::optional<std::set<std::string>> imports_;
   bool accepts_groups_ = false;
   // For each method that this process has run, whether all of its turns have ended without a read.
   std::map<std::string, bool> is_groupable_;

@@ -37,13 +37,28 @@ Result<CheckedProgram::Definition> read_kind(const sys::Path& file) {
   return CheckedProgram::Definition{table, content_hash(table)};
 }
 
+// Returns the words of the commands in the definitions next to `file`.
+std::set<std::string> other_commands(const sys::Path& file) {
+  std::set<std::string> words;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at{file.parent_path(), error}, end; !error && at != end;
+       at.increment(error)) {
+    if (at->path().extension() != ".toml" || at->path() == file) continue;
+    if (const auto other = read_kind(at->path()))
+      for (const json::Value& word : json::find(other->table, "/settings/program")->items())
+        words.insert(word.text());
+  }
+  return words;
+}
+
 // Checks the program of one actor kind on a background thread whenever its files change.
 class WatchedKind {
  public:
   // `kept` is the directory for the copy of the program.
   WatchedKind(const service_host::Definition& installed, const sys::Path& kept)
       : program_{std::make_shared<CheckedProgram>(CheckedProgram::Options{
-            file_of_kind(installed), kept, std::bind_front(read_kind, file_of_kind(installed))})},
+            file_of_kind(installed), kept, std::bind_front(read_kind, file_of_kind(installed)),
+            std::bind_front(other_commands, file_of_kind(installed))})},
         thread_{[this, name = installed.name](const std::stop_token& stop) { watch(name, stop); }} {
     adopt(installed);
   }

@@ -87,6 +87,13 @@ bool replace_descriptors(const Launch& launch) {
   return true;
 }
 
+// Passes the channel to a child that shares this process's other descriptors. The channel may
+// already have the number that the child expects, and then only must stay open across exec.
+bool add_channel(int channel) {
+  return ::dup2(channel, child_channel_descriptor) >= 0 &&
+         ::fcntl(child_channel_descriptor, F_SETFD, 0) == 0;
+}
+
 // Applies the options to the child process before exec. Returns false with errno set if a step
 // fails.
 bool prepare_child(const Launch& launch) {
@@ -97,6 +104,7 @@ bool prepare_child(const Launch& launch) {
   if (options.network_namespace >= 0 && ::setns(options.network_namespace, CLONE_NEWNET) != 0)
     return false;
   if (options.output >= 0 && !replace_descriptors(launch)) return false;
+  if (options.output < 0 && options.channel >= 0 && !add_channel(options.channel)) return false;
   if (options.directory && ::chdir(options.directory->c_str()) != 0) return false;
   if (options.memory_bytes && can_limit_memory) {
     const ::rlimit memory{*options.memory_bytes, *options.memory_bytes};

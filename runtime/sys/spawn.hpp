@@ -25,7 +25,7 @@ struct SpawnOptions {
   // The descriptor for standard output and standard error. The child then has no input, and
   // inherits no open file. With -1, the child shares this process's terminal and files.
   int output = -1;
-  // A further descriptor for the child, or -1. It requires `output`.
+  // A further descriptor for the child, or -1.
   int channel = -1;
   // The descriptor of a network namespace for the child, or -1.
   int network_namespace = -1;

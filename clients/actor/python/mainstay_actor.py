@@ -365,22 +365,34 @@ _start_data = _StartData()
 def serve(*kinds: Kind) -> NoReturn:
     """Runs turns for the node that has started this program, and ends with the connection."""
     try:
-        reader, writer = open(_NODE, "rb"), open(os.dup(_NODE), "wb")
+        reader, writer = open(_NODE, "rb", closefd=False), open(os.dup(_NODE), "wb")
     except OSError:
-        sys.exit("A Mainstay node must start this program. Name it in an actor's definition.")
+        sys.exit("A Mainstay node must start this program. Use `mainstay actor deploy` or `mainstay actor run`.")
     os.set_inheritable(_NODE, False)
     sys.stdout = sys.stderr  # This one is line-buffered.
+    imported: set[str] = set()
 
-    def receive() -> Message:
-        message: Message = loads((reader.readline() or sys.exit(0)).decode())
+    def receive(prefix: bytes = b"") -> Message:
+        while not (line := reader.readline() or sys.exit(0)).startswith(prefix):
+            pass
+        message: Message = loads(line.decode())
         return message
 
     def ask(*messages: Message) -> Message:
+        if len(imported) != len(sys.modules):  # The script of another kind reloads this program only if it is among them.
+            imported.clear()
+            imported.update(list(sys.modules))
+            messages[0]["imports"] = [name.rpartition(".")[2] for name in imported]
         writer.write("\n".join(map(_encode, messages)).encode(errors="replace") + b"\n")
         writer.flush()
         return receive()
 
-    start = receive()
+    # The tool `mainstay` first needs the kinds. A debugger may have run the program before, so both sides skip what that run has left.
+    is_for_tool = "MAINSTAY_ACTOR_TOOL" in os.environ
+    if is_for_tool:
+        writer.write(b"\n" + _encode({"kinds": [one.name for one in kinds]}).encode() + b"\n")
+        writer.flush()
+    start = receive(b'{"tool":' if is_for_tool else b"")
     settings = loads(start["settings"])
     kind = next((one for one in kinds if one.name == start["kind"]), Kind(""))
     # A node of release 0.7.0 watches these files. Later releases watch the whole directory.

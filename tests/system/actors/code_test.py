@@ -123,6 +123,32 @@ class CodeTest(unittest.TestCase):
         (self.actors / "surcharge").touch()
         self.wait_price(141, "USD")
 
+    def test_the_script_of_another_kind_reloads_only_a_worker_that_has_imported_it(self):
+        def install_rates(rate):
+            (self.actors / "rates.py").write_text(f"from mainstay_actor import Kind, serve\nRATE = {rate}\nkind = Kind('rates')\n"
+                                                  "kind.on(lambda turn: RATE, 'rate')\nif __name__ == '__main__':\n    serve(kind)\n")
+            (self.actors / "rates.toml").write_text(f'settings.program = ["{sys.executable}", "rates.py"]')
+            wait_until(lambda: call("rates", "rate") == f"{rate}\n", 60, "the new rate")
+
+        def call(kind, method):
+            return self.tool("actor", "call", kind, "A", method, check=False).stdout
+
+        def pricing_hash():
+            return next(line for line in self.tool("actor", "list").splitlines() if line.startswith("pricing")).split()[4]
+
+        install_rates(1)
+        methods = "kind.on(lambda turn: __import__('os').getpid(), 'pid')\nkind.on(lambda turn: __import__('rates').RATE, 'rate')\n"
+        self.install(PROGRAM.replace("serve(kind)", methods + "serve(kind)"), "USD")
+        self.wait_price(100, "USD")
+        worker = call("pricing", "pid")
+        for rate in (2, 3):  # The second change gives a needless restart the time to happen.
+            before = pricing_hash()
+            install_rates(rate)
+            wait_until(lambda: pricing_hash() != before, 60, "the check of the other kind")
+        self.assertEqual((worker, "3\n"), (call("pricing", "pid"), call("pricing", "rate")))
+        install_rates(4)
+        wait_until(lambda: call("pricing", "rate") == "4\n", 60, "the reload")
+
     def test_discarding_a_timer_names_it(self):
         self.install(PROGRAM.replace('"price", 3600', '"fail", 0'), "USD")
         self.wait_price(100, "USD")

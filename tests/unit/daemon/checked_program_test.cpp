@@ -168,6 +168,35 @@ TEST_F(CheckedProgramTest, DataThatTheProgramReadsAtItsStartReloadsItUnlessItIsB
   EXPECT_EQ(settle().launch.serial, serial + 1);
 }
 
+TEST_F(CheckedProgramTest, TheNodeObservesWhatAnyProgramOnlyReadsAtItsStart) {
+  for (const char* name : {"tables/rates", "unread", "counter"}) write(name, "80");
+  write("main.sh", "grep -q 0 tables/rates counter || exit; echo 0 >>counter; " + greeting);
+  const std::uint64_t serial = settle().launch.serial;
+  for (const char* name : {"unread", "counter"}) write(name, "90");
+  EXPECT_EQ(settle().launch.serial, serial);
+  write("tables/rates", "90");
+  EXPECT_EQ(settle().launch.serial, serial + 1);
+}
+
+TEST_F(CheckedProgramTest, ADeployedProgramIsNoPartOfOtherKindsAndNeedsNoCopy) {
+  write("other.program/1/main.sh", "exit 1");
+  EXPECT_EQ(settle().content, first.content);
+  const auto deploy = [this](const std::string& version, const std::string& script) {
+    write("kind.program/" + version + "/main.sh", script);
+    definition =
+        R"({"settings":{"program":["env","-C","kind.program/)" + version + R"(","sh","main.sh"]}})";
+    write("kind.toml", definition);
+    return settle();
+  };
+  const auto good = deploy("1", greeting);
+  write("helper.py", "");
+  EXPECT_EQ(settle().content, good.content);
+  const auto rejected = deploy("2", "exit 1");
+  EXPECT_NE(rejected.content.problem, "");
+  EXPECT_EQ(rejected.launch.command, good.launch.command);
+  EXPECT_EQ(rejected.launch.serial, good.launch.serial);
+}
+
 TEST_F(CheckedProgramTest, ANewFileInAListedDirectoryIsCheckedAndABrokenOneSurvivesARestart) {
   write("soak/a", "60");
   write("main.sh", R"(grep -q , soak/* && exit
