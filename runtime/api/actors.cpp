@@ -71,8 +71,8 @@ Result<void> check_call_id(const std::string& id) {
 Failure unknown_actor_kind(const std::string& kind) {
   return fail(
       Errc::not_found,
-      fmt::format("there is no actor kind '{0}'. Put its definition into actors/{0}.toml in "
-                  "the nodes' services.directory, and check `mainstay service list`",
+      fmt::format("there is no actor kind '{}'. Install it with `mainstay actor deploy`, or "
+                  "check `mainstay actor list`",
                   kind));
 }
 

@@ -43,11 +43,13 @@ mainstay_library(tool
               deploy/deploy_definitions.cpp deploy/deploy_join.cpp deploy/deploy_rebuild.cpp deploy/deploy_restore.cpp
               deploy/deploy_unsent.cpp deploy/deployed_site.cpp deploy/deployment.cpp deploy/site_client.cpp deploy/toml_edit.cpp
               restore/restore_directory.cpp restore/restore_effects.cpp
+              actor/actor_deploy.cpp actor/actor_run.cpp actor/kind_installation.cpp actor/kind_source.cpp actor/local_cluster.cpp
+              actor/program_probe.cpp actor/turn_relay.cpp
   DEPENDS mainstay_base mainstay_client mainstay_text mainstay_cluster mainstay_config mainstay_http mainstay_sys mainstay_integration
           mainstay_doctor mainstay_upgrade
   PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture
                   mainstay_replica mainstay_store mainstay_tls mainstay_workbook mainstay_answers mainstay_actors_adapters_http
-                  CLI11::CLI11 fmt::fmt PkgConfig::ARCHIVE)
+                  mainstay_actor_engine mainstay_actors_service_host CLI11::CLI11 fmt::fmt PkgConfig::ARCHIVE)
 target_compile_definitions(mainstay_tool_unoptimized PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}"
                            MAINSTAY_DATADIR="${CMAKE_INSTALL_DATADIR}" MAINSTAY_LIBDIR="${CMAKE_INSTALL_LIBDIR}")
 target_compile_definitions(mainstay_tool PRIVATE MAINSTAY_QUICK=$<BOOL:${MAINSTAY_QUICK}>)

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/actor/attached_worker.hpp"
 #include "runtime/base/percent.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/placement/shards.hpp"
@@ -36,6 +37,21 @@ Result<std::string> actor_target(const ActorOptions& options, const std::string&
   return "/v1/actors/" + options.kind + "/-" + rest + "?key=" + percent_encode(options.key);
 }
 
+// Repeats a call whose outcome is unknown for as long as `mainstay actor run` serves the kind on
+// this host, because a breakpoint may hold the call. The last repetition follows the end of that
+// command.
+Result<http::Reply> wait_for_held_call(Run& run, const http::Call& call, const std::string& kind,
+                                       Result<http::Reply> reply) {
+  for (bool was_attached = false; !reply && reply.error().code == Errc::outcome_unknown;) {
+    const bool is_attached = sys::has_listener_named(actor::attachment_name(kind));
+    if (!is_attached && !was_attached) break;
+    if (!std::exchange(was_attached, is_attached))
+      print_notice(run, "waiting for the worker in `mainstay actor run`");
+    reply = run.ask(call);
+  }
+  return reply;
+}
+
 Result<int> call_actor(Run& run, const ActorOptions& options, bool is_async) {
   TRY(cluster::mail::check_method(options.method));
   TRY_ASSIGN(const std::string target, actor_target(options, "/" + options.method));
@@ -59,6 +75,7 @@ Result<int> call_actor(Run& run, const ActorOptions& options, bool is_async) {
     run.world.pause(deployed_poll_interval);
     reply = run.ask(call);
   }
+  if (!run.has_deadline) reply = wait_for_held_call(run, call, options.kind, std::move(reply));
   if (!reply && reply.error().code == Errc::outcome_unknown)
     reply.error().message += ". To learn the result, repeat the command with --operation " + id;
   if (!reply) return Failure{reply.error()};
@@ -215,8 +232,11 @@ Result<int> delete_actors(Run& run, const ActorOptions& options, bool is_one) {
 }  // namespace
 
 void add_actor_commands(CLI::App& app, Run& run) {
-  CLI::App* actor = add_group(app, "actor", "Create, call, inspect and delete durable actors.");
+  CLI::App* actor =
+      add_group(app, "actor", "Create, deploy, call, inspect and delete durable actors.");
   add_actor_new_command(*actor, run);
+  add_actor_deploy_command(*actor, run);
+  add_actor_run_command(*actor, run);
   const auto options = std::make_shared<ActorOptions>();
   const auto addressed = [&](const char* name, const char* help) {
     CLI::App* command = actor->add_subcommand(name, help);

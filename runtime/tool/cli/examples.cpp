@@ -83,6 +83,8 @@ constexpr Example examples[] = {
     {"can-stop", "--endpoint 10.0.0.2:7400 --wait 10m"},
     {"restart", "--rolling --command 'ssh {host} sudo systemctl restart mainstayd'"},
     {"actor new", "counter --language cpp"},
+    {"actor deploy", "counter"},
+    {"actor run", "-- gdb tally/build/tally_actor"},
     {"actor call", "counter A add '{\"amount\": 2}'"},
     {"actor send", "counter A add '{\"amount\": 2}'"},
     {"actor show", "counter A"},

@@ -20,6 +20,8 @@ mainstay_use_pch(script_actor runtime)
 mainstay_stage_programs(script_actor)
 mainstay_system_test(system_actors_agreement_test MODULE tests.system.actors.agreement_test EACH_CASE LABELS system)
 mainstay_system_test(system_actors_code_test MODULE tests.system.actors.code_test EACH_CASE LABELS system)
+mainstay_system_test(system_actors_deploy_test MODULE tests.system.actors.deploy_test EACH_CASE LABELS system)
+mainstay_system_test(system_actors_run_test MODULE tests.system.actors.run_test EACH_CASE LABELS system)
 mainstay_test(actor_groups_test SOURCES group_test.cpp DEPENDS mainstay_actor_engine mainstay_actor
               DEFINITIONS PROBE_ACTOR="$<TARGET_FILE:probe_actor>")
 add_dependencies(actor_groups_test probe_actor)

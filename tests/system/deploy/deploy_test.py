@@ -52,6 +52,27 @@ class DeployTest(unittest.TestCase):
         self.deploy(0, "the cluster is backed up", words=["--backup", share])
         return share
 
+    def test_an_actor_reaches_all_hosts_or_none(self):
+        site, program = self.site, self.site.place / "counter/counter_actor.py"
+        deploy = ("mainstay", "actor", "deploy", "counter", "--directory", "plant")
+        site.run("mainstay", "actor", "new", "counter")
+        self.assertIn("has no services.directory", site.run(*deploy).stderr)
+        site.add(SERVICES)
+        done = site.run(*deploy)
+        self.assertEqual("deployed counter on 3 nodes\n", done.stdout, done.stderr)
+        good = program.read_text()
+        definitions = [site.plant / "services/actors/counter.toml",
+                       *(site.file(node, "etc/mainstay/services/actors/counter.toml") for node in HOSTS)]
+        installed = definitions[0].read_text()
+        # The check before the installation uses another directory, so only the node of the last host rejects this program.
+        site.file(3, "srv/picky").touch()
+        program.write_text("import os\nassert not (os.path.exists('/srv/picky') and '/etc/mainstay/' in os.getcwd()), 'planted'\n" + good)
+        done = site.run(*deploy)
+        self.assertEqual(4, done.returncode, done.stderr)
+        self.assertIn("planted", done.stderr)
+        self.assertEqual([installed] * 4, [file.read_text() for file in definitions])
+        self.assertEqual('{"total":2}\n', site.tool("actor", "call", "counter", "A", "add", '{"amount": 2}').stdout)
+
     def test_definitions_are_checked_installed_and_removed(self):
         site, before = self.site, self.installed(1)
         site.add(SERVICES)
