@@ -110,6 +110,20 @@ class RunTest(ShortLoopTest):
         worker.process.wait(60)
         self.assertEqual(2, self.call())
 
+    def test_another_user_cannot_attach(self):
+        if os.geteuid() != 0:
+            self.skipTest("running as another user needs root")
+        self.start()
+        # The descriptor lets that user start the tool wherever it was built.
+        with open(self.cluster.tool, "rb") as tool:
+            for words in (["run", "--kind", "shop", "--", "true"], ["deploy", "/bin/true"]):
+                done = subprocess.run(["mainstay", "actor", *words], executable=f"/proc/self/fd/{tool.fileno()}", pass_fds=[tool.fileno()],
+                                      user=65534, group=65534, extra_groups=[], cwd="/", capture_output=True, text=True,
+                                      env={"MAINSTAY_ENDPOINTS": self.cluster.endpoint(1)})
+                self.assertEqual(7, done.returncode, done.stderr)
+                self.assertIn("as another user", done.stderr)
+        self.assertFalse(self.actors().exists())
+
     def test_the_kind_must_be_clear(self):
         self.start()
         self.write("main.py", program(kinds=("shop", "till")))
