@@ -1,6 +1,6 @@
 // The interface for writing a service. A service is an actor that the cluster runs on one node or
 // on every node. The cluster restarts it when it fails, and moves it when its node dies. See
-// docs/writing-an-actor.md.
+// docs/services.md.
 //
 //   class Counter {
 //    public:
@@ -30,8 +30,10 @@
 #include <vector>
 
 #include <caf/actor_cast.hpp>
+#include <caf/actor_system.hpp>
 #include <caf/behavior.hpp>
 #include <caf/event_based_actor.hpp>
+#include <caf/make_actor.hpp>
 #include <fmt/format.h>
 
 #include "actors/kit/type_ids.hpp"
@@ -76,6 +78,15 @@ struct Timer {
   std::string name;
   // Internal. It distinguishes this timer from an earlier timer of the same name.
   std::uint64_t serial = 0;
+};
+
+// A message for the durable actor with this kind and key (docs/actors.md). The actor's handler sees
+// the service as its `caller`.
+struct ActorMessage {
+  std::string kind;
+  std::string key;
+  std::string method;
+  json::Value body = {};
 };
 
 // Returns the value, or throws std::runtime_error with the error's text. An uncaught exception ends
@@ -135,15 +146,44 @@ class Self : public caf::event_based_actor {
   void set_timer(std::string name, WallTime time);
   void cancel_timer(const std::string& name);
 
+  // --- Durable actors ---
+  // Returns the command that sends a message. Pass it to commit(), or add it to the command of
+  // finish() with record::append(), so that the message is sent exactly once. The messages for one
+  // actor keep their order. The commit is rejected with not_found until the kind is deployed.
+  // Errors: invalid_argument, too_large, and those of view().
+  virtual Result<record::Command> command_to_send(const ActorMessage& message) = 0;
+  // Calls an actor, and waits up to `within` for its reply. Release any view first. The call takes
+  // effect by itself, so a restart of the service can repeat it. A repeated call with the same
+  // `operation` (the idempotency key) returns the first result instead of running again.
+  //
+  // Errors: conflict or invalid_argument (the actor has refused the call or failed), not_found (the
+  // method is unknown), not_ready, busy, outcome_unknown. If must() throws for one of the last
+  // three, the service receives its unfinished changes again until the call succeeds.
+  virtual Result<json::Value> call(const ActorMessage& message, std::string operation = {},
+                                   Millis within = Millis{5'000}) = 0;
+
   // --- Child actors ---
+  // These work like CAF's spawn(). A child appears in the supervision tree, and ends with the
+  // service. If it throws or quits with an error, the service is restarted. To handle that
+  // yourself, monitor the child and set a down handler, or link it and set an exit handler.
   template <class Actor, caf::spawn_options Options = caf::no_spawn_options, class... Args>
   auto spawn(Args&&... args) {
-    return adopted(caf::event_based_actor::spawn<Actor, Options>(std::forward<Args>(args)...));
+    if constexpr (std::is_base_of_v<caf::abstract_actor, Actor>) {
+      caf::actor_config config{context(), this};
+      return start_child<Actor, Options>(config, caf::detail::spawn_fwd<Args>(args)...);
+    } else {
+      return spawn<caf::composable_behavior_based_actor<Actor>, Options>();
+    }
   }
   template <caf::spawn_options Options = caf::no_spawn_options, class Function, class... Args>
   auto spawn(Function function, Args&&... args) {
-    return adopted(
-        caf::event_based_actor::spawn<Options>(std::move(function), std::forward<Args>(args)...));
+    using Actor = caf::infer_impl_from_fun_t<Function>;
+    static_assert(caf::detail::spawnable<Function, Actor, Args...>(),
+                  "the function cannot be called with these arguments");
+    caf::actor_config config{context(), this};
+    config.init_fun = caf::detail::init_fun_factory<Actor, Function>{}(std::move(function),
+                                                                       std::forward<Args>(args)...);
+    return caf::infer_handle_from_fun_t<Function>{start_child<Actor, Options>(config)};
   }
 
   // Writes one line to the node's log.
@@ -181,6 +221,7 @@ class Self : public caf::event_based_actor {
   caf::invoke_message_result consume(caf::mailbox_element& element) override;
 
  protected:
+  // Called for each child before the child starts.
   virtual void on_spawned(const caf::actor& /*child*/) {}
   // Called before a timer is delivered. Returns the time by which to postpone the timer, or zero to
   // deliver it at once.
@@ -190,11 +231,20 @@ class Self : public caf::event_based_actor {
   // A timer's due time and serial number.
   using Deadline = std::pair<MonotonicTime, std::uint64_t>;
 
-  template <class Handle>
-  // Reports a spawned child to on_spawned(), so that it can be killed with the service.
-  Handle adopted(Handle child) {
+  // Takes the steps of CAF's spawn(), which has no hook between creating an actor and starting it.
+  // Supervision must begin there, because the child may fail in its first instruction.
+  template <class Actor, caf::spawn_options Options, class... Args>
+  auto start_child(caf::actor_config& config, Args&&... args) {
+    if (caf::has_detach_flag(Options) || std::is_base_of_v<caf::blocking_actor, Actor>)
+      config.add_flag(caf::abstract_actor::is_detached_flag);
+    if (caf::has_hide_flag(Options)) config.add_flag(caf::abstract_actor::is_hidden_flag);
+    if (config.host == nullptr) config.host = system().dummy_execution_unit();
+    auto child = caf::make_actor<Actor>(system().next_actor_id(), node(), &system(), config,
+                                        std::forward<Args>(args)...);
     on_spawned(caf::actor_cast<caf::actor>(child));
-    return child;
+    static_cast<Actor*>(caf::actor_cast<caf::abstract_actor*>(child))
+        ->launch(config.host, caf::has_lazy_init_flag(Options), caf::has_hide_flag(Options));
+    return eval_opts(Options, std::move(child));
   }
   void arm_earliest_timer();
   void send_due_timers();

@@ -178,6 +178,11 @@ service_host::HostParts Node::Impl::service_host_parts() {
   hosted.hold_log = [storage = storage](const std::string& name, std::uint64_t from) {
     storage->holds.hold(name, from);
   };
+  hosted.call_actor = [to = router](wire::ActorCall call, MonotonicTime deadline,
+                                    std::function<void(wire::ActorReply)> done) {
+    if (!to.get()) return done({Errc::not_ready, "the node is still starting. Retry shortly"});
+    to.send(router::RouteCall{std::move(call), deadline, true, std::move(done)});
+  };
   if (has_links())
     hosted.sign = [config = parts.config](std::string_view text) {
       return tls::sign_text(config->tls_certificate, config->tls_key, text);

@@ -1,5 +1,5 @@
 // The definition of one service, from the file <services.directory>/<name>.toml. The file must be
-// the same on every node that may run the service. docs/writing-an-actor.md describes it for users.
+// the same on every node that may run the service. docs/services.md describes it for users.
 //
 //   kind = "low-stock"        The type of service. Add library = "/path/libmine.so" for a kind
 //                             that is not built in.

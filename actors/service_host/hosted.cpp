@@ -145,7 +145,8 @@ Hosted::Hosted(caf::actor_config& config, std::shared_ptr<const Definition> defi
           Instance::Parts{parts_.cluster, fence_of(*definition_, epoch_), instances_,
                           // A service from a user's library may hang, so its Instance gets extra
                           // safeguards.
-                          !definition_->library.empty(), author_of_service(*definition_)},
+                          !definition_->library.empty(), author_of_service(*definition_),
+                          definition_->name},
           address())} {
   instances_->begin(instance_);
 }
@@ -153,6 +154,7 @@ Hosted::Hosted(caf::actor_config& config, std::shared_ptr<const Definition> defi
 caf::behavior Hosted::make_behavior() {
   kit::route_errors(*this, definition_->name);
   catch_temporary_errors();
+  supervise_children();
   set_default_handler([this](caf::scheduled_actor*,
                              caf::message_view& unknown) -> caf::result<caf::message> {
     log(LogLevel::error, "dropped a message of unknown type: " + caf::to_string(unknown.content()));
@@ -191,6 +193,7 @@ caf::resumable::resume_result Hosted::resume(caf::execution_unit* unit, std::siz
 // Intercepts the host's own messages, which share the mailbox with the service's messages.
 caf::invoke_message_result Hosted::consume(caf::mailbox_element& element) {
   auto& content = element.content();
+  if (consume_end_of_child(content)) return caf::invoke_message_result::consumed;
   if (content.match_elements<FollowTick>()) {
     on_follow_tick();
     return caf::invoke_message_result::consumed;
@@ -210,10 +213,6 @@ Millis Hosted::on_timer_due(const std::string& timer) {
   const Millis backoff = health_->timer_backoff(parts_.clock->monotonic(), timer);
   if (backoff <= Millis{0}) timer_ = timer;
   return backoff;
-}
-
-void Hosted::on_spawned(const caf::actor& child) {
-  instance_->adopt(child);
 }
 
 // Records an outage or a rejection in the outcome of submit(), as commit() does. If the service

@@ -32,6 +32,7 @@
 #include "runtime/cluster/node_port.hpp"
 #include "runtime/metrics/registry.hpp"
 #include "runtime/placement/epoch.hpp"
+#include "runtime/wire/actor_frames.hpp"
 
 namespace mainstay::service_host {
 
@@ -71,6 +72,11 @@ struct HostedParts {
   std::function<Result<std::string>(std::string_view text)> sign = nullptr;
   cluster::Watches* watches = nullptr;  // Required for durable actors.
   std::shared_ptr<ServiceGauges> gauges = std::make_shared<ServiceGauges>();
+  // Passes a call to a durable actor, and waits for its kind to run until the deadline. It calls
+  // `done` once, on any thread. Must be thread-safe.
+  std::function<void(wire::ActorCall call, MonotonicTime deadline,
+                     std::function<void(wire::ActorReply)> done)>
+      call_actor = nullptr;
 };
 
 std::shared_ptr<Follower> make_follower(const Definition& definition, const HostedParts& parts,
@@ -99,6 +105,9 @@ class Hosted final : public service::Self, public Supervision {
   void reach(std::uint64_t ticket, Millis within) override;
   void follow(std::vector<std::string> collections) override;
   Result<record::Outcome> finish(const service::Changes& changes, record::Command command) override;
+  Result<record::Command> command_to_send(const service::ActorMessage& message) override;
+  Result<json::Value> call(const service::ActorMessage& message, std::string operation,
+                           Millis within) override;
   void log(LogLevel level, std::string_view text) override;
   void count(const std::string& name, const std::string& help, double more) override;
   void show(const std::string& name, const std::string& help, double value) override;
@@ -134,7 +143,11 @@ class Hosted final : public service::Self, public Supervision {
     std::map<std::uint64_t, std::vector<std::string>> submitted = {};
   };
 
+  void supervise_children();
   void on_spawned(const caf::actor& child) override;
+  // Tracks which ends of children reach the service's own handlers, and stops the service after any
+  // other failure of a child. Returns true if the message is not meant for the service.
+  bool consume_end_of_child(caf::type_erased_tuple& content);
   Millis on_timer_due(const std::string& timer) override;
   void on_follow_tick();
   // Schedules the next FollowTick, which makes follow_feed() perform the Follower's next step.
@@ -178,6 +191,7 @@ class Hosted final : public service::Self, public Supervision {
   std::vector<std::string> collections_;  // The collections that the service follows.
   std::optional<Batch> batch_;            // Empty after a successful finish().
   std::optional<std::string> timer_;      // The timer whose handler is running.
+  std::uint64_t messages_sent_ = 0;       // The number of messages for durable actors.
   std::string logged_rejection_;
   MonotonicTime rejection_logged_at_;
 };

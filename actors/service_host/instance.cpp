@@ -4,6 +4,8 @@
 // actor run_callbacks() gives the service's callbacks a thread of their own.
 #include "actors/service_host/instance.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <caf/actor_system.hpp>
@@ -27,8 +29,6 @@ MAINSTAY_OWN_MESSAGE(mainstay::service_host::RunCallback)
 namespace mainstay::service_host {
 
 namespace {
-
-constexpr std::size_t shown_children_max = 20;
 
 // The actor that runs a service's callbacks. It exits when neither the instance nor a pending call
 // refers to it.
@@ -79,13 +79,12 @@ std::vector<cluster::Branch> Instances::branches(const std::string& service) con
 void Instance::close() {
   std::unique_lock lock{mutex_};
   is_closed_ = true;
-  const auto children = std::exchange(children_, {});
   const auto views = std::exchange(views_, {});
   const caf::actor callbacks = std::exchange(callbacks_, nullptr);
   service_ = nullptr;
   worker_.reset();
   lock.unlock();
-  for (const auto& [id, child] : children) caf::anon_send_exit(child, caf::exit_reason::kill);
+  children_->close();
   for (const auto& weak : views)
     if (const auto open = weak.lock()) open->revoke();
 }
@@ -207,19 +206,10 @@ Result<record::Lookup> Instance::look_up(const std::string& collection, const st
 
 // --- children ---
 
-// Registers a child actor so that close() kills it. The reference is weak, so an unreachable child
-// still exits by itself.
-void Instance::adopt(const caf::actor& child) {
-  if (const std::lock_guard lock{mutex_}; is_closed_)
-    caf::anon_send_exit(child, caf::exit_reason::kill);
-  else
-    children_.emplace(child.id(), child.address());
+void Instance::adopt(const caf::actor& child, const std::string& label) {
   ++*parts_.instances->live_children;
-  child->attach_functor([self = shared_from_this(), id = child.id()] {
-    const std::lock_guard lock{self->mutex_};
-    self->children_.erase(id);
-    --*self->parts_.instances->live_children;
-  });
+  child->attach_functor([live = parts_.instances->live_children] { --*live; });
+  children_->adopt(child, label);
 }
 
 void Instance::show_worker(WorkerProcess worker) {
@@ -233,11 +223,7 @@ std::vector<cluster::Branch> Instance::branches(const std::string& service) cons
   if (worker_)
     all.push_back({service + "/worker", service, worker_->pid != 0 ? "running" : "stopped",
                    worker_->restarts, worker_->last_end, static_cast<std::uint64_t>(worker_->pid)});
-  std::size_t left = children_.size();
-  for (auto at = children_.begin(); left > 0 && all.size() < shown_children_max; ++at, --left)
-    all.push_back({fmt::format("{}/actor-{}", service, at->first), service, "running"});
-  // The children beyond the limit are summarized in one entry, such as "name/+5".
-  if (left > 0) all.push_back({fmt::format("{}/+{}", service, left), service, "running"});
+  std::ranges::move(children_->branches(), std::back_inserter(all));
   return all;
 }
 

@@ -10,7 +10,6 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -21,6 +20,7 @@
 #include <caf/actor.hpp>
 #include <caf/actor_addr.hpp>
 
+#include "actors/service_host/children.hpp"
 #include "actors/service_host/revocable_view.hpp"
 #include "actors/service_host/supervision.hpp"
 #include "runtime/cluster/branch.hpp"
@@ -57,6 +57,7 @@ class Instances {
   std::vector<cluster::Branch> branches(const std::string& service) const;
 
   const Counter live_children;  // The number of live child actors of all the host's services.
+  const std::shared_ptr<ChildFailures> child_failures = std::make_shared<ChildFailures>();
   // The number of commits so far. A service that still commits is busy, not hung.
   std::atomic<std::uint64_t> commits{0};
   std::atomic<std::size_t> commits_in_flight{0};
@@ -84,9 +85,13 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
     bool may_hang = false;
     // The encoded identity that is recorded as the author of the service's writes.
     Bytes author = {};
+    std::string name = {};  // The service's name.
   };
   Instance(Parts parts, caf::actor_addr service)
-      : parts_{std::move(parts)}, service_{std::move(service)} {}
+      : parts_{std::move(parts)},
+        children_{
+            std::make_shared<Children>(parts_.name, service, parts_.instances->child_failures)},
+        service_{std::move(service)} {}
 
   // Fails all further calls, revokes the views and kills the children.
   void close();
@@ -96,14 +101,16 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
   // that the service has started may keep the reference.
   cluster::Cluster& lend();
 
+  const Bytes& author() const { return parts_.author; }
   void add_fence_and_author(record::Command& command) const;
   // Submits a command that has been through add_fence_and_author(), and stops the service if the
   // fence rejects it. `done` must not block. `derived_ids` counts the retries with a derived key.
   void submit_fenced(record::Command command, MonotonicTime deadline, Done<record::Outcome> done,
                      int derived_ids = 0);
 
-  // Registers a child actor, which close() kills.
-  void adopt(const caf::actor& child);
+  // Registers a child actor, as Children::adopt() does, and counts it in `live_children`.
+  void adopt(const caf::actor& child, const std::string& label);
+  Children& children() { return *children_; }
   // Stores the state of the service's worker process, which branches() reports.
   void show_worker(WorkerProcess worker);
   // Returns the worker process and the child actors as entries of the supervision tree.
@@ -127,11 +134,11 @@ class Instance final : public cluster::Cluster, public std::enable_shared_from_t
   caf::actor service_actor() const;
 
   const Parts parts_;
+  const std::shared_ptr<Children> children_;
   std::atomic<bool> is_closed_{false}, is_lent_{false};
   mutable std::mutex mutex_;  // Guards the members below.
   caf::actor_addr service_;
   caf::actor callbacks_;
-  std::map<caf::actor_id, caf::actor_addr> children_;
   std::vector<std::weak_ptr<RevocableView>> views_;
   std::optional<WorkerProcess> worker_;
 };

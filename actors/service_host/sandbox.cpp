@@ -10,6 +10,7 @@
 #include "actors/service_host/hosted.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/cluster/dead_letters.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -113,6 +114,9 @@ struct Sandbox::Impl {
     parts.registry = &registry;
     parts.hold_log = [](const std::string&, std::uint64_t) {};
     parts.threads = false;
+    parts.call_actor = [this](const wire::ActorCall& call, MonotonicTime, const auto& done) {
+      done(reply_to(call));
+    };
     service = service_host::services_of([definitions] { return definitions; }, parts)()->usable[0];
     failure->clear();
     supervisor = kit::spawn_supervisor(
@@ -120,6 +124,15 @@ struct Sandbox::Impl {
     supervisor->attach_functor([failure = failure](const caf::error& reason) {
       if (!kit::is_normal(reason)) *failure = kit::text_of(reason);
     });
+  }
+
+  wire::ActorReply reply_to(const wire::ActorCall& call) const {
+    const auto faked = replies.find(call.kind);
+    if (faked == replies.end() || !faked->second) return {Errc::not_leader, ""};
+    const auto reply =
+        faked->second({call.kind, call.key, call.method, must(json::parse(call.body))});
+    if (!reply) return {reply.error().code, reply.error().message};
+    return {std::nullopt, json::to_text(*reply)};
   }
 
   void stop() {
@@ -145,6 +158,7 @@ struct Sandbox::Impl {
   MemoryCluster cluster{clock};
   SeededRandom random{1};
   metrics::Registry registry;
+  std::map<std::string, Reply> replies;  // The faked actors, by kind.
   std::uint64_t epoch = 0;
   service_host::ServicePtr service;
   caf::actor supervisor;
@@ -229,6 +243,25 @@ std::optional<std::string> Sandbox::get(const std::string& collection,
 
 const record::StateReader& Sandbox::view() const {
   return impl_->cluster.state();
+}
+
+void Sandbox::fake_actors(const std::string& kind, Reply reply) {
+  declare(cluster::mail::collection_of(kind), cluster::mail::declaration);
+  impl_->replies[kind] = std::move(reply);
+}
+
+std::vector<ActorMessage> Sandbox::messages_for(const std::string& kind,
+                                                const std::string& key) const {
+  namespace mail = cluster::mail;
+  std::vector<ActorMessage> all;
+  mail::scan(view(), kind, queue_prefix(mail::Lane::message, mail::slot_of(key)),
+             [this, &all, &kind, &key](std::string_view, std::string_view name) {
+               const auto row = mail::find(view(), kind, std::string{name});
+               if (row && mail::address_of(name).key == key)
+                 all.push_back({kind, key, row->method, must(json::parse(row->body))});
+               return true;
+             });
+  return all;
 }
 
 std::vector<Sandbox::DeadLetter> Sandbox::dead_letters() const {

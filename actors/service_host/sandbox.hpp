@@ -13,6 +13,7 @@
 // rejected. The service cannot use Self::store() or spawn detached actors.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -62,6 +63,12 @@ class Sandbox {
   // Returns the record's value as compact JSON, or nullopt if the record does not exist.
   std::optional<std::string> get(const std::string& collection, const std::string& key) const;
   const record::StateReader& view() const;
+
+  // Stands in for a kind of durable actors. `reply` answers each Self::call() to that kind.
+  using Reply = std::function<Result<json::Value>(const ActorMessage& call)>;
+  void fake_actors(const std::string& kind, Reply reply = nullptr);
+  // Returns the committed messages for one actor of a faked kind, in the order of their delivery.
+  std::vector<ActorMessage> messages_for(const std::string& kind, const std::string& key) const;
 
   std::vector<DeadLetter> dead_letters() const;
   // Retries all dead letters, like `mainstay service retry --all`. The service receives the changes

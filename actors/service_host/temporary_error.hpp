@@ -1,5 +1,5 @@
 // The exception with which a service reports a temporary failure. See
-// docs/writing-an-actor.md#temporary-failures.
+// docs/services.md#temporary-failures.
 #pragma once
 
 #include <stdexcept>
