@@ -180,11 +180,10 @@ json::Value AdapterFiles::shown(const std::string& name) const {
 }
 
 Result<void> AdapterFiles::load_library(const std::string& file, integration::Definitions& into) {
-  if (libraries_.contains(file)) return {};
+  if (!loader_.must_load(file, files_)) return {};
   auto kinds = std::make_shared<AdapterKinds>(*into.kinds);
   TRY(add_library(loader_, file, *kinds));
   into.kinds = std::move(kinds);
-  libraries_.insert(file);
   return {};
 }
 
@@ -202,26 +201,31 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
     if (definition.kind == "edi" && guide.is(json::Type::string))
       named_files[guide.text()] =
           files_.read((sys::Path{definition.directory} / guide.text()).string()).value_or("");
-  const auto hash = [&] {
-    return content_hash(source.table, named_files, loader_.version_of(library_of(definition)));
+  // load_contained() turns an exception into an error, and skips an adapter whose loading has
+  // crashed this node before.
+  const auto contained = [&](const std::function<Result<void>()>& load) -> Result<void> {
+    const auto good = sys::load_contained(crashes_, definition.name, load);
+    if (!good) return fail(good.error().code, file + ": " + good.error().message);
+    return {};
   };
+  if (!definition.library.empty())
+    TRY(contained([&] { return load_library(library_of(definition), into); }));
+  const std::string hash =
+      content_hash(source.table, named_files, loader_.version_of(library_of(definition)));
   // An unchanged definition keeps its object, so that the running adapter is not restarted.
   const auto known = find_definition(*now_, definition.name);
-  if (known && known->hash == definition.hash && known->content_hash == hash()) {
+  if (known && known->hash == definition.hash && known->content_hash == hash) {
     into.usable.push_back(known);
     return {};
   }
-  // Test the adapter. load_contained() turns an exception into an error, and skips an adapter whose
-  // loading has crashed this node before. The code of a library could hang, so `checks_` runs it on
-  // another thread with a timeout.
-  const auto good = sys::load_contained(crashes_, definition.name, [&]() -> Result<void> {
+  // Test the adapter. The code of a library could hang, so `checks_` runs it on another thread with
+  // a timeout.
+  TRY(contained([&]() -> Result<void> {
     if (definition.library.empty()) return try_out(definition, *into.kinds);
-    TRY(load_library(library_of(definition), into));
-    return checks_.run(file + definition.hash,
+    return checks_.run(file + definition.hash + hash,
                        [definition, kinds = into.kinds] { return try_out(definition, *kinds); });
-  });
-  if (!good) return fail(good.error().code, file + ": " + good.error().message);
-  definition.content_hash = hash();
+  }));
+  definition.content_hash = hash;
   if (known) log_info("adapter", "{}: reloaded the changed definition", definition.name);
   json::Value visible = shown_source(source, definition.hash);
   const std::lock_guard guard{mutex_};

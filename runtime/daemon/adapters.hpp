@@ -5,7 +5,6 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -56,7 +55,7 @@ class AdapterFiles {
   AdapterFiles(std::string directory, const sys::Clock& clock, const sys::CrashNotes* crashes);
   // Loads all these definition files, and makes the result the current definitions.
   void read(const std::vector<std::string>& definitions);
-  // Adds the adapter kinds of a shared library to `into`, unless the library is already loaded.
+  // Adds the adapter kinds of a shared library to `into`, unless its current build is loaded.
   Result<void> load_library(const std::string& file, integration::Definitions& into);
   // Reads and tests one definition file, and adds the definition to `into`.
   Result<void> take(const std::string& file, integration::Definitions& into);
@@ -68,8 +67,6 @@ class AdapterFiles {
   integration::DefinitionsPtr now_;
   // The result of shown() for each adapter name.
   std::map<std::string, json::Value> shown_;
-  // The paths of the libraries that are already loaded.
-  std::set<std::string> libraries_;
   Libraries loader_;
   // Runs the test of a library's adapter on another thread, with a timeout.
   SettingsChecks checks_;

@@ -93,7 +93,7 @@ std::vector<std::string> DefinitionFiles::begin_reading(const Stamps& found) {
 
 Result<std::string> DefinitionFiles::read(const std::string& file) {
   // Take the stamp before reading the content, so that the next check notices a concurrent write.
-  read_[file] = stamp_of(file);
+  watch(file);
   return sys::read_text_file(file, file_bytes_max);
 }
 

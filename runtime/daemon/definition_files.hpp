@@ -41,19 +41,21 @@ class DefinitionFiles {
 
   // Reads a definition or a file that a definition refers to, and watches that file from then on.
   Result<std::string> read(const std::string& file);
+  // Watches a file that the caller loads by itself. The file may be missing.
+  void watch(const std::string& file) { read_[file] = stamp_of(file); }
 
- private:
-  // A stamp is the metadata by which a change to a file is detected. In the map Stamps, nullopt
-  // means that the file is missing.
+  // A stamp is the metadata by which a change to a file is detected. A missing file has none.
   struct Stamp {
     std::int64_t changed_ns = 0;
     std::uint64_t bytes = 0;
     std::uint64_t inode = 0;
     bool operator==(const Stamp&) const = default;
   };
+  static std::optional<Stamp> stamp_of(const std::string& file);
+
+ private:
   using Stamps = std::map<std::string, std::optional<Stamp>>;
 
-  static std::optional<Stamp> stamp_of(const std::string& file);
   // Returns the stamps of all definition files, and of the other files that were read for the
   // loaded definitions.
   Result<Stamps> stamps() const;

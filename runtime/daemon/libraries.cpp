@@ -12,7 +12,6 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/daemon/definition_files.hpp"
 
 namespace mainstay::daemon {
 
@@ -77,14 +76,39 @@ sys::Path Libraries::copies_of(const sys::Path& file) const {
   return root_ / directory.relative_path() / file.filename();
 }
 
-Result<void> Libraries::load(const sys::Path& path, const Accept& accept) {
+sys::Path Libraries::release_path_of(const sys::Path& path) const {
+  return path.parent_path() / release_ / path.filename();
+}
+
+sys::Path Libraries::installed_file_of(const sys::Path& path) const {
   std::error_code ignored;
-  // The build for this release, which is preferred if it exists.
-  const sys::Path release_path = path.parent_path() / release_ / path.filename();
-  const sys::Path& file = std::filesystem::exists(release_path, ignored) ? release_path : path;
+  return std::filesystem::exists(release_path_of(path), ignored) ? release_path_of(path) : path;
+}
+
+bool Libraries::must_load(const sys::Path& path, DefinitionFiles& files) const {
+  files.watch(path.string());
+  files.watch(release_path_of(path).string());
+  const auto known = loaded_.find(path);
+  const auto stamp = DefinitionFiles::stamp_of(installed_file_of(path).string());
+  return known == loaded_.end() || (stamp && stamp != known->second.stamp);
+}
+
+// The dynamic linker never reloads a path that it knows. Each load therefore spells the path with
+// one more "./", which leaves the library's own directory ($ORIGIN) as it is.
+Result<void*> Libraries::open_original(const sys::Path& file) {
+  sys::Path directory = file.parent_path();
+  for (std::size_t count = 0; count < originals_opened_[file]; ++count) directory /= ".";
+  TRY_ASSIGN(void* const library, open_library((directory / file.filename()).string()));
+  ++originals_opened_[file];
+  return library;
+}
+
+Result<void> Libraries::load(const sys::Path& path, const Accept& accept) {
+  const sys::Path file = installed_file_of(path);
+  const auto stamp = DefinitionFiles::stamp_of(file.string());
   auto loaded = load_and_keep(file, accept);
   if (loaded) {
-    loaded_[path] = *loaded;
+    loaded_[path] = {*loaded, stamp};
     return {};
   }
   if (loaded.error().code != Errc::wrong_version) return Failure{loaded.error()};
@@ -94,18 +118,19 @@ Result<void> Libraries::load(const sys::Path& path, const Accept& accept) {
   const auto kept = load_kept(file, accept);
   if (!kept)
     return fail(Errc::unsupported, fmt::format("{}, and install it as '{}'", loaded.error().message,
-                                               release_path.string()));
+                                               release_path_of(path).string()));
   log_warn("mainstayd",
            "library '{}' was built for another release. The node uses the copy that release {} "
            "last accepted",
            file.string(), release_);
-  loaded_[path] = *kept;
+  loaded_[path] = {*kept, stamp};
   return {};
 }
 
 std::string Libraries::version_of(const sys::Path& path) const {
-  const auto copy = loaded_.find(path);
-  return copy == loaded_.end() || copy->second.empty() ? "" : copy->second + "@" + release_;
+  const auto known = loaded_.find(path);
+  if (known == loaded_.end() || known->second.copy.empty()) return "";
+  return known->second.copy + "@" + release_;
 }
 
 // Loads `file` through a copy, in these steps:
@@ -136,8 +161,8 @@ Result<std::string> Libraries::load_and_keep(const sys::Path& file, const Accept
   // directory does not allow executable code.
   const bool is_movable = content.find("$ORIGIN") == std::string::npos &&
                           content.find("${ORIGIN}") == std::string::npos;
-  auto library = open_library((kept && is_movable ? copy : file).string());
-  if (!library) library = open_library(file.string());
+  auto library = kept && is_movable ? open_library(copy.string()) : open_original(file);
+  if (!library) library = open_original(file);
   if (auto accepted = offer_to(accept, library); !accepted) {
     if (library) rejected_.emplace(copy, accepted.error());
     // Delete the rejected copy, unless it is the last accepted one, which load_kept() may need.

@@ -13,9 +13,11 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "runtime/base/result.hpp"
+#include "runtime/daemon/definition_files.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::daemon {
@@ -35,12 +37,27 @@ class Libraries {
 
   // Errors: io_error, and those of `accept`.
   Result<void> load(const sys::Path& path, const Accept& accept);
+  // Returns whether load() is due, because the library is not loaded or its file has been replaced.
+  // A loaded library stays in use while its file is missing, as it is during a build. `files`
+  // watches the file from then on.
+  bool must_load(const sys::Path& path, DefinitionFiles& files) const;
   // Returns "COPY@RELEASE" for the library that was loaded from this path, where COPY is the file
   // name of its copy. Returns "" if the library has no copy.
   std::string version_of(const sys::Path& path) const;
 
  private:
+  struct Loaded {
+    std::string copy;                             // The file name of the copy, or "".
+    std::optional<DefinitionFiles::Stamp> stamp;  // The installed file before it was read.
+  };
+
+  // Returns where the build for this release belongs.
+  sys::Path release_path_of(const sys::Path& path) const;
+  // Returns the build for this release if it exists, and otherwise `path`.
+  sys::Path installed_file_of(const sys::Path& path) const;
   sys::Path copies_of(const sys::Path& file) const;
+  // Opens the installed file itself instead of a copy.
+  Result<void*> open_original(const sys::Path& file);
   // load_and_keep() loads the installed file, and stores a copy of it if `keeps_` is set.
   // load_kept() loads the last copy that this release accepted. Both return the file name of the
   // copy, or "" if there is none.
@@ -53,8 +70,9 @@ class Libraries {
   // The errors of the libraries that `accept` has rejected. The key is the path of the copy, which
   // includes the hash of its content.
   std::map<sys::Path, Error> rejected_;
-  // The file name of the copy for each path that was passed to load().
-  std::map<sys::Path, std::string> loaded_;
+  std::map<sys::Path, Loaded> loaded_;  // The key is the path that was passed to load().
+  // How often open_original() has opened each file.
+  std::map<sys::Path, std::size_t> originals_opened_;
 };
 
 }  // namespace mainstay::daemon

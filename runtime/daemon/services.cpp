@@ -2,7 +2,7 @@
 //
 //   1. DefinitionFiles (`files_`) reads the file, and watches it for changes.
 //   2. service_definition_of() parses it.
-//   3. Libraries (`loader_`) opens the definition's shared library, if it names one.
+//   3. Libraries (`loader_`) opens the definition's shared library, if it is new or rebuilt.
 //   4. The service's kind (`made_by`) is looked up, and checks the settings.
 //
 // take_each() repeats this for every file. If a file is invalid, it records the error and keeps the
@@ -110,30 +110,31 @@ Result<void> ServiceFiles::take(const std::string& file, service_host::Definitio
   const auto good = [&]() -> Result<void> {
     TRY_ASSIGN(service_host::Definition definition,
                service_definition_of(path, table, files_.is_in_subdirectory(path)));
-    // An unchanged definition keeps its object, so that the running service is not restarted.
+    const std::string library =
+        definition.library.empty() ? "" : (path.parent_path() / definition.library).string();
+    // load_contained() turns an exception into an error, and skips a service whose loading has
+    // crashed this node before.
+    TRY(sys::load_contained(crashes_, definition.name, [&] { return load_library(library); }));
+    const std::string hash = content_hash(table, {}, loader_.version_of(library));
+    // An unchanged definition with an unchanged library keeps its object, so that the running
+    // service is not restarted.
     if (const auto known = find_definition(*now_, definition.name);
-        known && known->hash == definition.hash) {
+        known && known->hash == definition.hash && known->content().hash == hash) {
       into.usable.push_back(known);
       return {};
     }
-    const std::string library =
-        definition.library.empty() ? "" : (path.parent_path() / definition.library).string();
     const auto load = [&]() -> Result<void> {
-      TRY_ASSIGN(const Library loaded, library_at(library));
+      const Library& loaded = libraries_.at(library);
       TRY_ASSIGN(definition.made_by, loaded.kinds.find(definition.kind));
       const auto check = std::bind_front(definition.made_by.check, definition.settings);
       // The library's check of the settings could hang, so `checks_` runs it on another thread with
       // a timeout.
-      TRY(library.empty() ? check() : checks_.run(file + definition.hash, check));
+      TRY(library.empty() ? check() : checks_.run(file + definition.hash + hash, check));
       if (crashes_ != nullptr) crashes_->set_library(definition.name, loaded.code);
       return {};
     };
-    // load_contained() turns an exception into an error, and skips a service whose loading has
-    // crashed this node before.
     TRY(sys::load_contained(crashes_, definition.name, load));
-    definition.content = [hash = content_hash(table, {}, loader_.version_of(library))] {
-      return placement::Content{hash};
-    };
+    definition.content = [hash] { return placement::Content{hash}; };
     into.usable.push_back(std::make_shared<const service_host::Definition>(std::move(definition)));
     return {};
   }();
@@ -141,8 +142,8 @@ Result<void> ServiceFiles::take(const std::string& file, service_host::Definitio
   return {};
 }
 
-Result<ServiceFiles::Library> ServiceFiles::library_at(const std::string& path) {
-  if (const auto known = libraries_.find(path); known != libraries_.end()) return known->second;
+Result<void> ServiceFiles::load_library(const std::string& path) {
+  if (path.empty() ? libraries_.contains(path) : !loader_.must_load(path, files_)) return {};
   Library library;
   if (path.empty()) {
     services::add_built_in_kinds(library.kinds);
@@ -153,7 +154,8 @@ Result<ServiceFiles::Library> ServiceFiles::library_at(const std::string& path) 
     };
     TRY(loader_.load(path, accept));
   }
-  return libraries_.emplace(path, std::move(library)).first->second;
+  libraries_[path] = std::move(library);
+  return {};
 }
 
 }  // namespace mainstay::daemon

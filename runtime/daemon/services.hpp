@@ -45,8 +45,9 @@ class ServiceFiles {
   void read(const std::vector<std::string>& definitions);
   // Reads and checks one definition file, and adds the definition to `into`.
   Result<void> take(const std::string& file, service_host::Definitions& into);
-  // Loads a library once. The path "" gives the built-in kinds.
-  Result<Library> library_at(const std::string& path);
+  // Loads the library into `libraries_`, unless its current build is already there. The path ""
+  // gives the built-in kinds.
+  Result<void> load_library(const std::string& path);
 
   DefinitionFiles files_;
   sys::CrashNotes* const crashes_;

@@ -131,9 +131,7 @@ void service_code_differs(const Evidence& evidence, Found& found) {
     if (differs)
       found.add("service " + service.name,
                 fmt::format("the hashes differ: {}", fmt::join(hashes, ", ")),
-                "deploy the same definition and code on every node. A node loads a replaced "
-                "library only when it restarts",
-                {{"service", service.name}});
+                "deploy the same definition and code on every node", {{"service", service.name}});
   }
 }
 

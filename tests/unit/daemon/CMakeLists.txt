@@ -5,9 +5,12 @@ mainstay_test(daemon_test
   SOURCES adapters_test.cpp check_files_test.cpp load_report_test.cpp request_meter_test.cpp server_meter_test.cpp
           monitor_test.cpp process_meter_test.cpp services_test.cpp
   DEPENDS mainstay_api mainstay_daemon mainstay_daemon_adapters mainstay_integration mainstay_tls
-  DEFINITIONS LINE_PRINTER="$<TARGET_FILE:line_printer>" NO_ADAPTER="$<TARGET_FILE:no_adapter>" MAINSTAY_RELEASE="${PROJECT_VERSION}")
+  DEFINITIONS LINE_PRINTER="$<TARGET_FILE:line_printer>" NO_ADAPTER="$<TARGET_FILE:no_adapter>" MAINSTAY_RELEASE="${PROJECT_VERSION}"
+              EDITION_SERVICE="$<TARGET_FILE:edition_service>")
 add_library(no_adapter MODULE no_adapter.cpp)
-add_dependencies(daemon_test line_printer no_adapter)
+add_library(edition_service MODULE edition_service.cpp)
+target_link_libraries(edition_service PRIVATE mainstay_options mainstay_actors_kit)
+add_dependencies(daemon_test line_printer no_adapter edition_service)
 mainstay_test(checked_program_test
   SOURCES checked_program_test.cpp content_hash_test.cpp
   DEPENDS mainstay_actor_engine mainstay_config mainstay_daemon_adapters)

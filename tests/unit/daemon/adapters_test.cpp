@@ -1,5 +1,6 @@
 #include "runtime/daemon/adapters.hpp"
 
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 
@@ -145,6 +146,21 @@ TEST_F(AdapterFilesTest, WhatADefinitionNamesMayComeLater) {
   EXPECT_THAT(poll(2)->mistakes.at("new"), HasSubstr("late.so"));
   std::filesystem::copy_file(LINE_PRINTER, directory + "/late.so");
   EXPECT_TRUE(poll(11)->mistakes.empty());
+}
+
+TEST_F(AdapterFilesTest, ARebuiltLibraryReplacesOnlyItsOwnAdapters) {
+  const std::string code = sys::read_file(LINE_PRINTER, 1U << 29).value();
+  std::string definition = line_printer();
+  definition.replace(definition.find(LINE_PRINTER), std::strlen(LINE_PRINTER), "own.so");
+  write("shop.toml", definition);
+  write("own.so", code);
+  const Libraries keeps_copies{directory + "/data", "1.0.0", true};
+  files = AdapterFiles::open(directory, clock, nullptr, keeps_copies).value();
+  const auto before = poll();
+  write("own.so", code + "rebuilt");
+  const auto after = poll(3);
+  EXPECT_NE(after->usable.at(0)->content_hash, before->usable.at(0)->content_hash);
+  EXPECT_EQ(after->usable.at(1), before->usable.at(1));
 }
 
 TEST_F(AdapterFilesTest, WithoutTheirDirectoryAdaptersGoOn) {

@@ -74,6 +74,63 @@ TEST_F(ServiceFilesTest, MistakesNameFileAndCause) {
               HasSubstr("services.directory '/nonexistent' cannot be read"));
 }
 
+// The parameter is appended to each build. A library that names $ORIGIN is not loaded from a copy.
+class RebuiltServiceTest : public ServiceFilesTest,
+                           public ::testing::WithParamInterface<const char*> {
+ protected:
+  RebuiltServiceTest() {
+    install("edition-1");
+    write("a.toml", "kind = \"edition\"\nlibrary = \"liba.so\"\n");
+    files =
+        ServiceFiles::open(directory, clock, nullptr, {directory + "/data", "1.0.0", true}).value();
+  }
+  // Replaces the file as a linker does.
+  void install(const std::string& edition) {
+    std::string code = sys::read_file(EDITION_SERVICE, 1U << 29).value();
+    for (std::size_t at = 0; (at = code.find("edition-1", at)) != std::string::npos; ++at)
+      code.replace(at, edition.size(), edition);
+    std::filesystem::remove(directory + "/liba.so");
+    write("liba.so", code + GetParam());
+  }
+  std::shared_ptr<const service_host::Definition> loaded() {
+    for (int i = 0; i < 3; ++i) {
+      clock.passed += Millis{1'000};
+      files->poll();
+    }
+    return files->poll()->usable.at(0);
+  }
+  std::string edition() {
+    return loaded()->made_by.check(json::Value::object({{"reveal", {}}})).error().message;
+  }
+
+  std::unique_ptr<ServiceFiles> files;
+};
+
+TEST_P(RebuiltServiceTest, EachBuildUnderTheSameNameTakesEffect) {
+  EXPECT_EQ(edition(), "edition-1");
+  for (const char* next : {"edition-2", "edition-3", "edition-1"}) {
+    install(next);
+    EXPECT_EQ(edition(), next);
+  }
+}
+
+TEST_P(RebuiltServiceTest, TheServiceKeepsRunningUnlessAnotherBuildCanBeLoaded) {
+  const auto first = loaded();
+  install("edition-1");
+  EXPECT_EQ(loaded(), first);
+  std::filesystem::remove(directory + "/liba.so");
+  EXPECT_EQ(loaded(), first);
+  EXPECT_TRUE(files->poll()->mistakes.empty());
+  write("liba.so", "not a library");
+  EXPECT_EQ(loaded(), first);
+  EXPECT_THAT(files->poll()->mistakes.at("a"), HasSubstr("cannot be loaded"));
+  install("edition-2");
+  EXPECT_EQ(edition(), "edition-2");
+  EXPECT_TRUE(files->poll()->mistakes.empty());
+}
+
+INSTANTIATE_TEST_SUITE_P(CopyOrOriginal, RebuiltServiceTest, ::testing::Values("", "$ORIGIN"));
+
 // `interface_release` must be raised together with the project's version.
 TEST_F(ServiceFilesTest, TheInterfaceIsOfThisRelease) {
   EXPECT_STREQ(service::interface_release, MAINSTAY_RELEASE);
