@@ -39,6 +39,7 @@ void Monitor::observe_node() {
   for (const auto& [node, heard] : *reports)
     if (heard.latest) draining[node] = heard.latest->view.draining;
   events_->add(cluster_watch_.observe(view, draining, now));
+  events_->add(crash_watch_.observe(*reports, now));
   sampler_.observe(now, clock_.monotonic(),
                    {view.fsync_ms, static_cast<double>(view.behind_leader), integration_delay()});
 }

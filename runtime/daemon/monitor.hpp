@@ -7,6 +7,7 @@
 
 #include "runtime/api/backend.hpp"
 #include "runtime/events/cluster_watch.hpp"
+#include "runtime/events/crash_watch.hpp"
 #include "runtime/events/row_watch.hpp"
 #include "runtime/metrics/sampler.hpp"
 #include "runtime/sys/clock.hpp"
@@ -39,6 +40,7 @@ class Monitor {
   const std::shared_ptr<events::EventLog> events_ = std::make_shared<events::EventLog>();
   metrics::Sampler sampler_;
   events::ClusterWatch cluster_watch_;
+  events::CrashWatch crash_watch_;
   events::RowWatch row_watch_;
 
   std::mutex mutex_;  // Guards the next two members.
