@@ -120,7 +120,8 @@ class Lookup final : public OfText {
     }
     // If the rule has a default, returning no value makes the caller use that default.
     if (has_default()) return std::nullopt;
-    return refuse(scope, "the table " + name_ + " has no row '" + text.substr(0, 64) + "'");
+    return refuse(scope, "the value '" + text.substr(0, 64) +
+                             "' is not in the mapping's lookup table " + name_);
   }
 
   const std::string name_;

@@ -76,7 +76,9 @@ TEST_F(EdiFormsTest, OrdersOfACustomer) {
        {R"("unit":"EA","extension":{"price":"24","price_basis":"PD"}})",
         R"("unit":"PR","price":"0.24")"}},
       {"850", "BEG*00*SA*PO-1**261128~PO1*1*2*EA***VN*A~", {"'261128' does not match the pattern"}},
-      {"860", "BCH*05*SA*PO-1***20261128~POC*1*QD*5**EA~", {"purposes has no row '05'"}},
+      {"860",
+       "BCH*05*SA*PO-1***20261128~POC*1*QD*5**EA~",
+       {"'05' is not in the mapping's lookup table purposes"}},
       {"940",
        "W05*N*D-7*PO-1~N1*ST*Shop~LX*1~W01*12*CA*000100011110~N9*LI*20~LX*2~"
        "W01*5*CA**VN*B********L-7~",
@@ -134,11 +136,15 @@ TEST_F(EdiFormsTest, ReportsOfAWarehouse) {
       {"945", "W06*F*S-7*20261203~LX*1~W12*CC*9*9**EA**VN*A*L1~N9*LT*L1~", {R"("lot":"L1")"}},
       {"945", "W06*F*S-7*20261203~LX*1~W12*CC*9*9**EA**VN*A~N9*LT*L2~", {R"("lot":"L2")"}},
       {"945", "W06*F*S-7*20261203~LX*1~W12*CC*9*9**EA**VN*A*L1~N9*LT*L2~", {"required"}},
-      {"945", "W06*X*S-7*20261203~LX*1~W12*CP*9*8*1*EA**VN*A~", {"reports has no row 'X'"}},
+      {"945",
+       "W06*X*S-7*20261203~LX*1~W12*CP*9*8*1*EA**VN*A~",
+       {"'X' is not in the mapping's lookup table reports"}},
       {"944",
        "W17*F*20261205*R-3*PO-1~W07*60*CA**VN*A***L-7~N9*LI*10~",
        {R"("order_line":"10","item":"A","lot":"L-7","unit":"CS","received":"60")"}},
-      {"944", "W17*X*20261205*R-3*PO-1~W07*1*CA**VN*A~", {"reports has no row 'X'"}},
+      {"944",
+       "W17*X*20261205*R-3*PO-1~W07*1*CA**VN*A~",
+       {"'X' is not in the mapping's lookup table reports"}},
       // An item that has only a quantity on hold does not count as stock. The time includes
       // seconds.
       {"846",

@@ -102,9 +102,9 @@ test('engineer: causes are in Chinese, and the response of the external system s
   await lab.call('shop_sends', 'chinese', [order('Z-1', '捆'), order('Z-2', 'pcs', 'reject')]);
   const page = await open('#/integration/letters', { language: 'zh' });
   await see(page, /状态码 422：.*the customer is blocked/);
-  await page.getByRole('link', { name: '对照表 units 中没有“捆”' }).click();
+  await page.getByRole('link', { name: '映射的对照表 units 中没有“捆”' }).click();
   await page.getByText('英文原文').click();
-  await see(page, "the table units has no row '捆'");
+  await see(page, "the value '捆' is not in the mapping's lookup table units");
   await checkAccessibility(page);
   await visit(page, '#/integration/adapters/shop/test');
   await choose(page, '订单.ndjson', `${order('Z-3')}\n{"number":\n`);

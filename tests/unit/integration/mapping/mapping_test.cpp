@@ -95,8 +95,8 @@ TEST(Mapping, ErrorsNameTheRuleAndThePlaceInTheDocument) {
             "decimal number");
   EXPECT_EQ(error(R"({"state":"confirmed","number":"1","lines":[
               {"product":{"code":"A"},"quantity":1,"unit":"box"}]})"),
-            "at '/lines/0/unit': records[0].value.lines.value.unit: the table units has no row "
-            "'box'");
+            "at '/lines/0/unit': records[0].value.lines.value.unit: the value 'box' is not in the "
+            "mapping's lookup table units");
   EXPECT_THAT(error(R"({"state":"confirmed","lines":[]})"), HasSubstr("records[0].key"));
   EXPECT_THAT(error(R"({"state":"confirmed","number":"1","lines":{"a":1}})"),
               HasSubstr("at '/lines': expected an array, but the value is of type object"));
