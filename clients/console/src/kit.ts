@@ -19,6 +19,7 @@ export { Command, Copyable } from './ui/command';
 export { Button, CheckField, FoldedFilters, Form, LinkButton, SelectField, TextField } from './ui/controls';
 export { Dialog } from './ui/dialog';
 export { Download } from './ui/download';
+export { FieldView, PlainValue, type Wording, leavesOf } from './ui/fields';
 export { Icon } from './ui/icon';
 export { JsonDiff, JsonEditor, JsonView } from './ui/json';
 export { Card, Disclosure, Facts, Grid, Page, Row, Stack, Stat, Tabs, useTitle } from './ui/layout';

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { act, api, checkAccessibility, gone, lab, open, see, test, until, visit } from '../harness.mjs';
 
 const member = (page, id) => page.getByRole('table', { name: 'Members' }).getByRole('row', { name: `Node ${id}` });
+const box = (page, id) => page.getByRole('group', { name: `Node ${id}`, exact: true });
 const green = (page) => page.locator('.tone-ok').count();
 
 test('failures: a killed leader is named, and without a quorum the console still loads and explains', async () => {
@@ -10,13 +11,22 @@ test('failures: a killed leader is named, and without a quorum the console still
   const leader = await lab.leader();
   const [survivor, other] = [1, 2, 3].filter((node) => node !== leader);
   const page = await open('#/overview', { node: survivor });
-  await see(member(page, leader), /^Ready$/);
+  await see(box(page, leader), /^Ready$/);
   await lab.kill(leader);
-  await see(member(page, leader), 'Unreachable');
+  await see(box(page, leader), 'Unreachable');
+  const adapter = page.locator('.overview-node').getByRole('link', { name: 'wms', exact: true });
+  await adapter.waitFor();
+  assert.equal(await box(page, leader).locator('.overview-work').count(), 0);
+  await page.locator('.finding', { hasText: `node ${leader}` }).getByText('If one more node fails').waitFor({ state: 'attached' });
+  assert.equal(await page.locator('.finding', { hasText: '2 of 3 voters are up' }).count(), 0);
+  assert.equal(await page.locator('.verdict-unchecked', { hasText: `node ${leader}` }).count(), 0);
   await page.getByRole('link', { name: /Fault tolerance\s*None\s*2 of 3 voters ready/ }).waitFor();
   await page.getByRole('heading', { level: 1, name: /The cluster is serving.*attention/ }).waitFor();
   await visit(page, '#/overview/events');
   await see(page, new RegExp(`Node [${survivor}${other}] became the leader`));
+  await visit(page, '#/nodes');
+  const badge = page.getByRole('navigation').getByRole('link', { name: /^Nodes/ }).locator('.count');
+  await until(async () => Number(await badge.innerText()) === (await page.locator('.finding').count()));
   await visit(page, `#/nodes/${leader}`);
   await see(page, 'This is the last report of the node.');
   assert.equal(await page.locator('main .tone-ok').count(), 0);
@@ -52,7 +62,7 @@ test('failures: a killed leader is named, and without a quorum the console still
 
 test('failures: when the serving node dies, nothing stays green and the other nodes are linked', async () => {
   const page = await open('#/overview?range=day', { node: 3 });
-  await see(member(page, 1), /^Ready$/);
+  await see(box(page, 1), /^Ready$/);
   await lab.kill(3);
   await see(page, 'Node 3 does not respond.');
   await see(page, 'The state of the cluster is unknown.');

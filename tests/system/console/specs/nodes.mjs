@@ -31,6 +31,8 @@ test('nodes: a writer sees links, certificates and the supervision tree, but can
 
   await member(page, 3).getByRole('link').click();
   await see(page, new URL(lab.origins[3]).host);
-  await page.getByRole('table', { name: 'Supervision tree' }).getByRole('row', { name: /^replica Running 0/ }).waitFor();
+  const tree = page.getByRole('list', { name: 'Supervision tree of node 3' });
+  await tree.getByText('Built-in components').click();
+  await tree.locator('.tree-line', { hasText: /^replica$/ }).getByRole('img', { name: 'Running' }).waitFor();
   await see(page, 'Yes, a quorum remains');
 });

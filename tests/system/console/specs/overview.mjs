@@ -57,7 +57,8 @@ test('overview: stale availability figures say so instead of showing an unused b
 
 test('overview: a warning about an adapter marks the integration delay, but a note does not', async () => {
   const doctor = (await api('GET', 'v1/doctor')).json;
-  const adapters = [{ adapter: 'wms', state: 'running', delay_ms: 6, out: { pending: 0, complete: true } }];
+  const out = { pending: 0, parked: 0, complete: true, types: ['order'], collections: [] };
+  const adapters = [{ adapter: 'wms', state: 'running', delay_ms: 6, out }];
   const finding = {
     code: 'doubtful-documents', subject: 'adapter wms', params: { adapter: 'wms', count: 1, documents: ['A'], detail: 'refused' },
     meaning: 'doubt', evidence: 'A', risk: 'loss', fix: 'check it', runbook: 'docs/integration/api.md#notices',

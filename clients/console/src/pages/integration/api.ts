@@ -69,7 +69,6 @@ export interface Placed {
   paused: boolean;
   prefer?: number;
   since?: string;
-  epoch: number;
   candidates: Candidate[];
   mistakes?: { node: number; mistake: string }[];
 }

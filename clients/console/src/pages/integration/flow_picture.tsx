@@ -1,5 +1,6 @@
 // Draws the external systems around Mainstay, with one arrow for each direction that an adapter's definition has.
-import { Time } from '../../kit';
+import type { ReactNode } from 'react';
+import { Time, useTone } from '../../kit';
 import { isCounted, links, waitingIn } from './api';
 import type { Flow, Flows } from './api';
 import { Chip, FlowState, Rate, toneOf } from './flow_state';
@@ -38,9 +39,10 @@ function Arrow({ flow, way }: { flow: Flow; way: 'in' | 'out' }) {
 
 function System({ flow }: { flow: Flow }) {
   const t = useTexts();
+  const tone = useTone(toneOf(flow));
   return (
     <div className="integration-link">
-      <div className={`integration-system tone-${toneOf(flow)}`}>
+      <div className={`integration-system tone-${tone}`}>
         <a className="integration-system-name" href={links.adapter(flow.adapter)}>
           {flow.adapter}
         </a>
@@ -66,15 +68,18 @@ function Side({ side, flows }: { side: 'left' | 'right'; flows: Flow[] }) {
   );
 }
 
-export function FlowPicture({ flows }: { flows: Flows }) {
+/** The children are drawn inside Mainstay's box, which is then wider. */
+export function FlowPicture({ flows, children }: { flows: Flows; children?: ReactNode }) {
   const t = useTexts();
   const half = Math.floor(flows.adapters.length / 2);
+  const styles = ['integration-picture', half === 0 && 'integration-one-side', children && 'integration-filled'];
   return (
-    <div className={half === 0 ? 'integration-picture integration-one-side' : 'integration-picture'}>
+    <div className={styles.filter(Boolean).join(' ')}>
       {half > 0 && <Side side="left" flows={flows.adapters.slice(0, half)} />}
       <div className="integration-hub">
         <strong>Mainstay</strong>
-        {flows.verified_through && (
+        {children}
+        {!children && flows.verified_through && (
           <span>
             {t.reconciledUpTo} <Time at={flows.verified_through} />
           </span>

@@ -89,7 +89,6 @@ export function usePlacementFacts(placed: Placed): [string, ReactNode][] {
     [t.since, <Time key="since" at={placed.since} />],
     [t.target, placed.prefer ? t.node(placed.prefer) : t.anyNode],
     [t.canRunOn, candidates.join(' · ') || t.notDefined],
-    [t.epoch, String(placed.epoch)],
   ];
 }
 

@@ -6,58 +6,11 @@ import {
 import { LoadCharts } from '../overview/charts';
 import { useRecentEvents } from '../overview/events';
 import { FindingList } from '../overview/findings';
+import { NodeTree } from '../services/tree';
+import { useTreeTexts } from '../services/tree_texts';
 import { NodeActions } from './actions';
 import { NodeRole, NodeState, ReportAge, runsOf } from './node_table';
 import { useTexts } from './texts';
-
-type Actor = NodeReport['actors'][number];
-
-interface Branch {
-  name: string;
-  depth: number;
-  /** A supervisor that is not itself a listed actor has no state. */
-  actor?: Actor;
-}
-
-function treeOf(actors: Actor[]): Branch[] {
-  const root = 'node';
-  const groups = [...new Set(actors.map((actor) => actor.supervisor))].filter(
-    (name) => name !== root && !actors.some((actor) => actor.name === name),
-  );
-  const below = (name: string, depth: number, actor?: Actor): Branch[] => [
-    { name, depth, actor },
-    ...(name === root && depth === 0 ? groups.flatMap((group) => below(group, 1)) : []),
-    ...(depth < 4 ? actors.filter((child) => child.supervisor === name).flatMap((child) => below(child.name, depth + 1, child)) : []),
-  ];
-  return below(root, 0);
-}
-
-function Supervision({ actors }: { actors: Actor[] }) {
-  const t = useTexts();
-  const [component, state, restarts, lastEnd] = t.actorColumns;
-  const stateOf = ({ actor }: Branch) =>
-    actor && <Status tone={actor.healthy ? 'ok' : 'critical'}>{lookup(t.actorStates, actor.state) ?? actor.state}</Status>;
-  const nameOf = ({ name, depth, actor }: Branch) => (
-    <span className={depth > 0 ? 'nodes-branch' : undefined} style={{ marginLeft: Math.max(0, depth - 1) * 20 }}>
-      <Mono>{actor?.pid ? `${name} (pid ${actor.pid})` : name}</Mono>
-    </span>
-  );
-  return (
-    <Card title={t.supervision}>
-      <Table
-        label={t.supervision}
-        rows={treeOf(actors)}
-        rowKey={(_, index) => index}
-        columns={[
-          { title: component, cell: nameOf },
-          { title: state, cell: stateOf },
-          { title: restarts, cell: ({ actor }) => actor?.restarts, numeric: true },
-          { title: lastEnd, cell: ({ actor }) => actor && (actor.last_end || <Muted />) },
-        ]}
-      />
-    </Card>
-  );
-}
 
 function Checks({ checks }: { checks: NodeReport['checks'] }) {
   const t = useTexts();
@@ -111,6 +64,7 @@ function Charts({ node }: { node: number }) {
 
 function Body({ node }: { node: ClusterNode }) {
   const t = useTexts();
+  const tree = useTreeTexts();
   const findings = useCluster().doctor.data?.findings.filter((finding) => finding.params.node === node.id) ?? [];
   const { report } = node;
   const old = node.state === 'unknown';
@@ -124,8 +78,8 @@ function Body({ node }: { node: ClusterNode }) {
             <Details node={node} report={report} />
             <Checks checks={report.checks} />
           </Grid>
+          <Card title={tree.title}><NodeTree node={node.id} report={report} /></Card>
           <Charts node={node.id} />
-          <Supervision actors={report.actors} />
         </Aging>
       ) : (
         <Card><Empty title={t.noReport}>{t.noReportAdvice}</Empty></Card>

@@ -3,6 +3,7 @@ import './nodes.css';
 import {
   Card, type ClusterNode, Grid, Load, Muted, Page, Status, Table, formatDate, formatDuration, formatUtc, useCluster, useRoute,
 } from '../../kit';
+import { PageFindings } from '../overview/findings';
 import { NodeActions } from './actions';
 import { NodeDetail } from './detail';
 import { NodeLink, NodeTable } from './node_table';
@@ -63,6 +64,7 @@ function Members() {
   const { nodes } = useCluster();
   return (
     <Page title={t.title} subtitle={nodes.data && t.seenBy(nodes.data.node)}>
+      <PageFindings page="nodes" />
       <Load of={nodes}>
         {(data) => (
           <>

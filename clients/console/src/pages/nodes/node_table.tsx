@@ -1,4 +1,4 @@
-// The members in a table. The Overview page shows the short form.
+// The members in a table, and the pieces with which other pages describe a node.
 import type { ReactNode } from 'react';
 import { Ago, type ClusterNode, type Column, Muted, Status, Table, type Tone, formatBytes, href, lookup, useCluster } from '../../kit';
 import { useTexts } from './texts';
@@ -37,7 +37,7 @@ export function runsOf({ runs, unknown_reason: reason }: ClusterNode): ReactNode
   return [...(runs.adapters ?? []), ...(runs.services ?? [])].join(', ') || <Muted />;
 }
 
-export function NodeTable({ nodes, actions }: { nodes: ClusterNode[]; actions?: (node: ClusterNode) => ReactNode }) {
+export function NodeTable({ nodes, actions }: { nodes: ClusterNode[]; actions: (node: ClusterNode) => ReactNode }) {
   const t = useTexts();
   const diskOf = ({ report, state }: ClusterNode) => {
     if (!report?.disk || state === 'unknown') return <Muted />;
@@ -51,14 +51,10 @@ export function NodeTable({ nodes, actions }: { nodes: ClusterNode[]; actions?: 
     { title: t.columns.state, cell: (node) => <span className="nowrap"><NodeState node={node} /></span> },
     { title: t.columns.lag, cell: ({ lag_entries: lag }) => (lag === null ? <Muted /> : <span className="nowrap">{t.entries(lag)}</span>) },
     { title: t.columns.disk, cell: diskOf, numeric: true },
-    { title: t.columns.runs, cell: runsOf, secondary: actions !== undefined },
+    { title: t.columns.runs, cell: runsOf, secondary: true },
+    { title: t.columns.release, cell: (node) => node.release ?? <Muted />, secondary: true },
+    { title: t.lastReport, cell: (node) => <ReportAge node={node} />, secondary: true },
+    { title: '', cell: actions },
   ];
-  if (actions) {
-    columns.push(
-      { title: t.columns.release, cell: (node) => node.release ?? <Muted />, secondary: true },
-      { title: t.lastReport, cell: (node) => <ReportAge node={node} />, secondary: true },
-      { title: '', cell: actions },
-    );
-  }
   return <Table label={t.members} rows={nodes} rowKey={(node) => node.id} columns={columns} />;
 }

@@ -129,6 +129,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
 const placements = (kind: string, name: string) => ({
   [`${kind}_started`]: `${name} {name} 已在节点 {node} 上启动`,
   [`${kind}_moved`]: `${name} {name} 已从节点 {previous} 迁移到节点 {node}`,
+  [`${kind}_crashed`]: `${name} {name} 在节点 {node} 上崩溃：{reason}`,
   [`${kind}_paused`]: `${name} {name} 已暂停`,
   [`${kind}_resumed`]: `${name} {name} 已继续运行`,
   [`${kind}_quarantined`]: `${name} {name} 已被隔离`,
@@ -151,6 +152,8 @@ export const events: Record<string, string> = {
   drain_ended: '节点 {node} 结束排空',
   ...placements('service', '服务'),
   ...placements('adapter', '适配器'),
+  worker_crashed: '{name} 的工作进程在节点 {node} 上崩溃：{reason}',
+  child_crashed: '子 Actor {name} 在节点 {node} 上崩溃：{reason}',
   backup_completed: '备份服务 {name} 完成了一次{type}',
   backup_failed: '备份服务 {name} 出现故障：{problem}',
   backup_recovered: '备份服务 {name} 已恢复正常',

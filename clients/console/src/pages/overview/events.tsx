@@ -28,7 +28,7 @@ export function useEventText(): (event: ClusterEvent) => string {
   return (event) => (language === 'zh' && chinese.fill(lookup(chinese.events, event.code), event.parameters)) || event.message;
 }
 
-function EventList({ events }: { events: ClusterEvent[] }) {
+export function EventList({ events }: { events: ClusterEvent[] }) {
   const t = useTexts();
   const textOf = useEventText();
   if (events.length === 0) return <Empty title={t.noEvents}>{t.noEventsAdvice}</Empty>;

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import {
   Aging, Ago, Grid, type Loaded, Stat, Time, type Tone, formatDuration, formatTime, href, lookup, useApi, useCluster,
 } from '../../kit';
+import type { Flows } from '../integration/api';
 import { placeOf } from './places';
 import { useTexts } from './texts';
 
@@ -26,10 +27,6 @@ type Sla =
 
 interface Recovery {
   exposure: { state: string; restorable_until?: string | null; lost_ms?: number | null; lost_commits?: number | null };
-}
-
-interface Flows {
-  adapters: { state: string; delay_ms?: number | null; out?: { pending: number; complete?: boolean } | null }[];
 }
 
 function Figure<T>({ label, page, of, read }: { label: string; page?: string; of: Loaded<T>; read: (data: T) => Reading }) {
@@ -91,7 +88,7 @@ function Exposure() {
   return <Figure label={t.exposure} page="backups" of={recovery} read={read} />;
 }
 
-function IntegrationDelay() {
+function IntegrationDelay({ flows }: { flows: Loaded<Flows> }) {
   const t = useTexts();
   const findings = useCluster().doctor.data?.findings;
   const troubled = findings?.some((finding) => finding.severity !== 'note' && placeOf(finding)[0] === 'integration');
@@ -104,16 +101,16 @@ function IntegrationDelay() {
     const tone = troubled || adapters.some(({ state }) => state !== 'running') ? 'warning' : good;
     return { value: delays.length === 0 ? t.unknownValue : formatDuration(Math.max(...delays)), note, tone };
   };
-  return <Figure label={t.delay} page="integration" of={useApi<Flows>('v1/flows', { local: true })} read={read} />;
+  return <Figure label={t.delay} page="integration" of={flows} read={read} />;
 }
 
-export function Figures() {
+export function Figures({ flows }: { flows: Loaded<Flows> }) {
   return (
     <Grid columns={4}>
       <FaultTolerance />
       <Availability />
       <Exposure />
-      <IntegrationDelay />
+      <IntegrationDelay flows={flows} />
     </Grid>
   );
 }

@@ -1,12 +1,12 @@
 // The state of the cluster in one sentence, and each finding with its fix.
 import {
-  Ago, Aging, Badge, Copyable, Disclosure, type Doctor, Failure, type Finding, Icon, LinkButton, Row, Status, type Tone,
-  href, lookup, useCluster, useLanguage, useTone,
+  Ago, Aging, Badge, Card, Copyable, Disclosure, type Doctor, Failure, type Finding, Icon, LinkButton, Row, Status, type Tone,
+  href, lookup, useCluster, useLanguage, useRoute, useTone,
 } from '../../kit';
 import { manualAddress } from '../manual';
 import { Inline } from '../manual/markdown';
 import * as chinese from './chinese';
-import { placeOf } from './places';
+import { type Place, placeOf } from './places';
 import { useTexts } from './texts';
 
 const findingsShown = 4;
@@ -32,6 +32,8 @@ function PlaceButton({ finding, primary }: { finding: Finding; primary: boolean 
   const { places } = useTexts();
   const place = placeOf(finding);
   const [page, part] = place;
+  const route = useRoute();
+  if (href([route.page, ...route.parts]) === href(place)) return null;
   const label = page === 'nodes' && part ? places.node(part) : places[finding.code === 'dead-letters' ? 'letters' : page];
   return <LinkButton small kind={primary ? 'primary' : undefined} href={href(place)}>{label}</LinkButton>;
 }
@@ -49,6 +51,7 @@ function FindingRow({ finding, primary = false }: { finding: Finding; primary?: 
         <div>
           <p className="sentence"><strong>{found ?? english}</strong></p>
           <p className="sentence muted">{risk ?? <Inline text={`${finding.risk}.`} />}</p>
+          {finding.leavesNoSpare && <p className="sentence muted">{t.noSpare}</p>}
         </div>
         <Fix fix={finding.fix} advice={advice} />
         {found && (
@@ -75,6 +78,14 @@ export function FindingList({ findings, lead = false }: { findings: Finding[]; l
       ))}
     </ul>
   );
+}
+
+/** The findings that the menu counts for a page. */
+export function PageFindings({ page }: { page: Place[0] }) {
+  const t = useTexts();
+  const { doctor } = useCluster();
+  const findings = doctor.data?.findings.filter((finding) => finding.severity !== 'note' && placeOf(finding)[0] === page) ?? [];
+  return findings.length === 0 ? null : <Card title={t.findings} of={doctor}><FindingList findings={findings} /></Card>;
 }
 
 function Details({ doctor }: { doctor: Doctor }) {

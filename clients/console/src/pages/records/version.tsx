@@ -1,9 +1,10 @@
 // One version of a record: its value, or its differences from the previous or the current version.
-import { Badge, Card, Empty, Facts, JsonDiff, JsonView, LinkButton, Load, Tabs, Time, useApi, useRoute } from '../../kit';
+import { Badge, Card, Empty, Facts, FieldView, JsonDiff, JsonView, LinkButton, Load, Tabs, Time, useApi, useRoute } from '../../kit';
 import { type History, type RecordName, type Version, isFirstWrite, recordHref, recordPath } from './api';
 import { useAuthorColumn } from './author';
 import { Restore } from './restore';
 import { useTexts } from './texts';
+import { useWording } from './wording';
 
 interface VersionProps {
   name: RecordName;
@@ -11,7 +12,7 @@ interface VersionProps {
   readOnly: string | undefined;
 }
 
-type View = 'value' | 'changes' | 'current';
+type View = 'fields' | 'value' | 'changes' | 'current';
 
 function Changes({ version, previous }: { version: Version; previous: Version | undefined }) {
   const t = useTexts();
@@ -25,9 +26,12 @@ export function VersionCard({ name, newest, readOnly, version, previous }: Versi
   const author = useAuthorColumn();
   const { value } = version;
   const isNewest = version.revision >= newest.revision;
-  const views: View[] = value === undefined ? ['changes'] : isNewest ? ['value', 'changes'] : ['changes', 'value', 'current'];
+  const wording = useWording(name.collection);
+  const contents: View[] = wording ? ['fields', 'value'] : ['value'];
+  const views: View[] = value === undefined ? ['changes'] : isNewest ? [...contents, 'changes'] : ['changes', ...contents, 'current'];
   const view = views.find((candidate) => candidate === query.view) ?? views[0];
-  const tabs = views.map((one) => ({ label: t.views[one], href: recordHref(name, { ...query, view: one }), current: one === view }));
+  const labelOf = (one: View) => (one === 'value' && wording ? 'JSON' : t.views[one]);
+  const tabs = views.map((one) => ({ label: labelOf(one), href: recordHref(name, { ...query, view: one }), current: one === view }));
   return (
     <Card
       title={<>{t.versionNumber(version.version)} {isNewest && value !== undefined && <Badge>{t.current}</Badge>}</>}
@@ -36,6 +40,7 @@ export function VersionCard({ name, newest, readOnly, version, previous }: Versi
     >
       <Facts items={[[author.title, author.cell(version)]]} />
       {tabs.length > 1 && <Tabs label={t.version} items={tabs} />}
+      {view === 'fields' && <FieldView text={value ?? ''} wording={wording} />}
       {view === 'value' && <JsonView text={value ?? ''} label={t.value} />}
       {view === 'changes' && <Changes version={version} previous={previous} />}
       {view === 'current' && <p className="muted">{t.comparedWith(version.version, newest.version)}</p>}

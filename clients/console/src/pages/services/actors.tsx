@@ -1,10 +1,13 @@
 // Durable actors: those of one kind, and the state and mail of one of them.
 import { useState } from 'react';
-import { Ago, Card, Disclosure, Empty, Facts, Form, Grid, JsonView, LinkButton, Load, Mono, Notice, Page, Pager } from '../../kit';
-import { Stack, Table, TextField, href, navigate, query, setQuery, url, useApi, usePaging } from '../../kit';
+import { Ago, Card, Disclosure, Empty, Facts, FieldView, Form, Grid, LinkButton, Load, Mono, Muted, Notice, Page, Pager } from '../../kit';
+import { PlainValue, Stack, Table, TextField } from '../../kit';
+import { href, jsonLabel, leavesOf, navigate, query, setQuery, url, useApi, usePaging } from '../../kit';
 import { links } from '../integration/api';
 import { NodeLink } from '../integration/placement';
 import { useActorTexts } from './actor_texts';
+import { RecentCrashes } from './crashes';
+import { ActorHistory } from './history';
 import { LetterTable, type ServiceLetter } from './letters';
 import { ServiceState, type Service } from './service';
 import { useTexts } from './texts';
@@ -28,7 +31,21 @@ interface Actor {
   truncated: boolean;
 }
 
-const previewLength = 120;
+const previewFields = 4;
+const previewLength = 60;
+
+/** The first values of a state. */
+function Preview({ state }: { state: string }) {
+  const leaves = leavesOf(state);
+  const valueOf = (text: string) =>
+    text.length > previewLength ? <bdi>{jsonLabel(text).slice(0, previewLength)}…</bdi> : <PlainValue text={text} />;
+  return (
+    <span className="services-summary">
+      {leaves.slice(0, previewFields).map(([path, text], index) => <span key={index}><Muted>{path}</Muted> {valueOf(text)}</span>)}
+      {leaves.length > previewFields && <span>…</span>}
+    </span>
+  );
+}
 
 function ActorRows({ kind, prefix }: { kind: string; prefix: string }) {
   const t = useActorTexts();
@@ -36,7 +53,6 @@ function ActorRows({ kind, prefix }: { kind: string; prefix: string }) {
   const path = url`v1/collections/${kind}/records` + query({ prefix, limit: 10, after: paging.after });
   const loaded = useApi<{ records: { key: string; value: string }[]; next: string | null }>(path, { raw: ['value'], local: true });
   const none = <Empty title={t.none}>{t.noneHelp}</Empty>;
-  const preview = (text: string) => (text.length > previewLength ? `${text.slice(0, previewLength)}…` : text);
   return (
     <Load of={loaded} missing={none}>
       {({ records, next }) => (
@@ -48,7 +64,7 @@ function ActorRows({ kind, prefix }: { kind: string; prefix: string }) {
             empty={none}
             columns={[
               { title: t.key, cell: ({ key }) => <a href={href(['services', kind, key])}><Mono>{key}</Mono></a> },
-              { title: t.state, cell: ({ value }) => <Mono>{preview(value)}</Mono> },
+              { title: t.state, cell: ({ value }) => <Preview state={value} /> },
             ]}
           />
           <Pager paging={paging} next={next} />
@@ -81,7 +97,7 @@ function MailTable({ rows, lane }: { rows: Mail[]; lane: 'timers' | 'messages' }
   const t = useActorTexts();
   const words = t[lane];
   const content = ({ method, body }: Mail) =>
-    body === 'null' ? method : <Disclosure summary={method}><JsonView text={body} label={method} /></Disclosure>;
+    body === 'null' ? method : <Disclosure summary={method}><FieldView text={body} /></Disclosure>;
   return (
     <Table
       label={words.title}
@@ -127,9 +143,13 @@ export function ActorPage({ kind, actorKey, services }: { kind: string; actorKey
             {actor.truncated && <Notice tone="warning">{t.truncated}</Notice>}
             <Grid columns={2}>
               <Card title={t.state} note={actor.version ? shared.version(actor.version) : undefined} of={loaded}>
-                {actor.version ? <JsonView text={actor.state} label={`${kind}/${actorKey}`} /> : <Empty title={t.noState} />}
+                {actor.version ? <FieldView text={actor.state} /> : <Empty title={t.noState} />}
               </Card>
               <Card title={shared.placement} of={loaded}><Placement actor={actor} services={services} /></Card>
+            </Grid>
+            <RecentCrashes service={kind} />
+            <ActorHistory name={{ collection: kind, key: actorKey }} />
+            <Grid columns={2}>
               <Card title={t.messages.title} of={loaded}><MailTable lane="messages" rows={actor.messages} /></Card>
               <Card title={t.timers.title} of={loaded}><MailTable lane="timers" rows={actor.timers} /></Card>
             </Grid>

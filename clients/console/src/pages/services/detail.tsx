@@ -20,10 +20,12 @@ import {
 import type { Loaded } from '../../kit';
 import { ConfigurationErrors, NodeLink, usePlacementFacts } from '../integration/placement';
 import { ActorList } from './actors';
+import { RecentCrashes } from './crashes';
 import { ServiceLetters } from './letters';
 import { Lag, ServiceActions, ServiceState, toneOf } from './service';
 import type { Service } from './service';
 import { useTexts } from './texts';
+import { SupervisionTree } from './tree';
 
 function Problems({ service }: { service: Service }) {
   const t = useTexts();
@@ -106,6 +108,8 @@ export function ServicePage({ name, loaded }: { name: string; loaded: Loaded<Ser
                   <NodeTable service={service} />
                 </Card>
               </Grid>
+              <SupervisionTree service={definition} />
+              <RecentCrashes service={definition} />
             </Stack>
           ) : (
             <Empty title={t.missing(name)} action={<LinkButton href={list}>{t.title}</LinkButton>}>

@@ -2,11 +2,14 @@ import { Badge, Card, Empty, Load, Page, Row, Stack, Status, Table, formatNumber
 import { useReads } from '../integration/api';
 import { NodeLink } from '../integration/placement';
 import { usePlanTexts } from '../integration/plan_texts';
+import { PageFindings } from '../overview/findings';
 import { ActorPage } from './actors';
+import { RecentCrashes } from './crashes';
 import { ServicePage } from './detail';
 import { Lag, ServiceActions, ServiceState, loadServices } from './service';
 import type { Service } from './service';
 import { useTexts } from './texts';
+import { SupervisionTree } from './tree';
 import './services.css';
 
 function State({ service }: { service: Service }) {
@@ -78,6 +81,9 @@ export default function ServicesPage() {
   return (
     <Page title={t.title} subtitle={t.subtitle}>
       <Stack>
+        <PageFindings page="services" />
+        <SupervisionTree />
+        <RecentCrashes />
         <Card title={t.actorKinds} of={loaded}>
           <Load of={loaded}>{(services) => <ServiceTable services={services} ofActors />}</Load>
         </Card>

@@ -77,9 +77,9 @@ export const useTexts = defineTexts(
     installed: 'Installed releases',
     unreachable: 'Unreachable',
     notReady: 'Not ready',
-    noStarter: 'Not started by mainstay-starter',
+    noStarter: 'Cannot switch its release',
     noStarterAdvice:
-      'A node can switch its release only if mainstay-starter runs it, as the packages do. ' +
+      'A node can switch its release only if it runs as the service that the packages install. ' +
       'In containers, replace the image one node at a time, and then finalize the upgrade here.',
     steps: {
       waiting: 'Waiting', rehearsing: 'Rehearsing', restarting: 'Restarting', watching: 'Being monitored', done: 'Upgraded',
@@ -220,8 +220,8 @@ export const useTexts = defineTexts(
     installed: '已安装的版本',
     unreachable: '不可达',
     notReady: '未就绪',
-    noStarter: '未通过 mainstay-starter 启动',
-    noStarterAdvice: '只有通过 mainstay-starter 启动的节点才能自行切换版本，软件包默认如此。如果使用容器，请逐个节点替换镜像，然后在这里确认升级。',
+    noStarter: '无法自行切换版本',
+    noStarterAdvice: '只有作为软件包安装的系统服务运行的节点，才能自行切换版本。如果使用容器，请逐个节点替换镜像，然后在这里确认升级。',
     steps: {
       waiting: '等待中', rehearsing: '预演中', restarting: '重启中', watching: '监控中', done: '已升级',
       returning: '回滚中', returned: '运行旧版本', failed: '失败',
