@@ -87,8 +87,7 @@ class Actions:
         node.kill()
         self.say(f"Killed node {node.id} with SIGKILL.")
         leader = self._report_leader()
-        self.say("To start the node again, run `mainstay demo restart`. The systemctl command that the console and `mainstay doctor` "
-                 "suggest is for installed nodes, not for the demo.")
+        self.say("To start the node again, run `mainstay demo restart`.")
         if self._console() not in (None, console):
             self.say(f"The console is still available at {self._console()}")
         return {"killed": node.id, "leader": leader}
@@ -156,7 +155,8 @@ class Actions:
                 if (summary := self.session.summary()) != progress:
                     progress, deadline = summary, time.monotonic() + STALL_SECONDS
                 elif time.monotonic() > deadline:
-                    self.say("Some orders make no progress. Perhaps an adapter is paused, or a dead letter was discarded.")
+                    self.say("Some orders make no progress. Perhaps an adapter is paused, a dead letter was discarded, or the actor "
+                             "credit_check holds an order.")
                     return {**self.compare(), "passed": False}
                 time.sleep(0.2)
             return self.compare()

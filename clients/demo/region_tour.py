@@ -6,9 +6,11 @@ from typing import Any
 
 from .api import Api
 from .cluster import Cluster
+from .credit import KIND
 from .errors import DemoError, wait_until
 from .output import Output
 from .session import Session
+from .shop import install_example
 from .tour import Tour
 
 COLLECTION = "customers"
@@ -55,6 +57,7 @@ class RegionTour(Tour):
         self.output.step("Adding region south, which starts from a backup of north")
         (self.session.directory / "south/cluster").mkdir(parents=True)
         self.south.configure()
+        install_example(KIND, self.south.services)
         for region, peer in ((self.north, self.south), (self.south, self.north)):
             region.define_service("region", "", "[settings]", f"endpoints = {json.dumps(peer.endpoints)}", "tls = false")
         self.north.run_tool("collection", "declare", COLLECTION, '{"conflict": "keep_both"}')

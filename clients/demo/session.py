@@ -6,6 +6,7 @@ import time
 
 from .backups import Backups
 from .cluster import Cluster, plan_nodes
+from .credit import RELEASED, export_only_released_orders, start_credit_check
 from .errors import DemoError, wait_until
 from .hub_view import HubView
 from .plant.options import Options
@@ -79,13 +80,16 @@ class Session:
     def start(self) -> None:
         began = time.time()
         shutil.copytree(plant_definitions(), self.cluster.adapters, ignore=shutil.ignore_patterns("http"), copy_function=shutil.copyfile)
+        export_only_released_orders(self.cluster)
         self.cluster.configure()
         self.backups.configure()
         self.cluster.start(self.cluster.nodes)
         self.spare_first_node()
         self.cluster.run_tool("collection", "declare", "count_decisions")
-        self.plant.start()
+        self.cluster.run_tool("collection", "declare", RELEASED)
         wait_until(self.adapters_run, "the adapters to start")
+        start_credit_check(self.cluster)
+        self.plant.start()
         self.backups.wait_for_backup(began)
 
     def spare_first_node(self) -> None:

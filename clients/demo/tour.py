@@ -92,7 +92,7 @@ class Tour:
         return bool(self.actions.compare()["passed"])
 
     def integration(self, orders: int) -> bool:
-        self.output.step(f"Processing {orders} orders: sale, stock check, planning, production, quality check, picking and shipping")
+        self.output.step(f"Processing {orders} orders: sale, credit check, planning, production, quality check, picking and shipping")
         self.session.sell(orders)
         self._wait_for_deliveries(orders // 4)
         self._kill_and_restart(self.cluster.leader(), "the leader")

@@ -148,6 +148,23 @@ class DemoTest(unittest.TestCase):
             self.assertRegex("\n".join(lines), f"contents of {collection} .* 1 DIFFERENT")
         self.assertIn("10 F-01 99", "\n".join(lines))
 
+    def test_an_order_reaches_the_warehouse_only_after_its_credit_check(self):
+        with contextlib.ExitStack() as cleanup:
+            session = Session(self.tool, self.build / "bin/mainstayd", 0, None, cleanup)
+            session.start()
+
+            def set_limit(amount):
+                return json.loads(session.cluster.run_tool("actor", "call", "credit_check", "C-7", "set_limit", f'{{"amount": {amount}}}'))
+            set_limit(0)
+            with session.plant.lock, session.plant.store.transaction():
+                session.sell(2)
+                held, other = session.plant.erp.sell(customer="C-7"), session.plant.erp.sell(customer="C-8")
+            wait_until(lambda: set_limit(0)["held"] == [held] and session.plant.wms.get("order", other), SECONDS, "both credit checks")
+            self.assertIsNone(session.plant.wms.get("order", held))
+            self.assertEqual([], set_limit(4000)["held"])
+            lines = []
+            self.assertTrue(Actions(session, lines.append).check()["passed"], lines)
+
     def test_signals_leave_nothing_behind(self):
         for number, words, code in ((signal.SIGINT, ["--exit"], 1), (signal.SIGTERM, [], 0), (signal.SIGKILL, [], -signal.SIGKILL)):
             with self.subTest(signal=number.name):
