@@ -44,8 +44,8 @@ std::string metrics_document() {
 #undef ONE
 #undef EACH
   text +=
-      "\nA service can add its own metrics, named `mainstay_service_<kind>_<name>`. See [Service "
-      "reference](writing-an-actor.md).\n";
+      "\nA service can add its own metrics, named `mainstay_service_<kind>_<name>`. See "
+      "[CAF services](services.md).\n";
   return text;
 }
 

@@ -1,4 +1,4 @@
-"""Services outside of the tree: the one of docs/first-service.md, built as a reader builds it, under kills; and those that do wrong.
+"""Services outside of the tree: the one of docs/services.md, built as a reader builds it, under kills; and those that do wrong.
 
 MAINSTAY_SERVICE_KILLS: how often the node that runs it is killed (default 20)."""
 import argparse
@@ -11,6 +11,7 @@ import threading
 import time
 import unittest
 
+from clients.demo.shop import install_example
 from tests.system.docs_commands import docs_commands
 from tests.system.install.package import Package, run
 from tests.system.lab import scratch
@@ -21,8 +22,7 @@ from tests.system.lab.process import wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
 KILLS = int(os.environ.get("MAINSTAY_SERVICE_KILLS", "20"))
-PAGE = pathlib.Path("docs/first-service.md")
-REFERENCE = pathlib.Path("docs/writing-an-actor.md")
+PAGE = pathlib.Path("docs/services.md")
 OUTSIDE = pathlib.Path("tests/system/service/outside")
 
 
@@ -41,22 +41,21 @@ class Workshop:
         self.place = pathlib.Path(place).resolve()
         package = Package(OPTIONS.build)
         text = PAGE.read_text(encoding="utf-8")
-        shown = dict(re.findall(r"^```(cmake|cpp|toml)\n(.*?)^```", text, re.DOTALL | re.MULTILINE))
-        self.definition = shown["toml"]
+        shown = {kind: re.findall(rf"^```{kind}\n(.*?)^```", text, re.DOTALL | re.MULTILINE) for kind in ("cmake", "cpp", "toml")}
+        self.definition = shown["toml"][0]
         self.commands = docs_commands.commands(text)
         source = self.place / "reorder"
         source.mkdir()
-        reference = REFERENCE.read_text(encoding="utf-8")
-        *fragments, unit_test = re.findall(r"^```cpp\n(.*?)^```", reference, re.DOTALL | re.MULTILINE)
-        test_target = re.search(r"^```cmake\n(.*?)^```", reference, re.DOTALL | re.MULTILINE)[1]
-        (source / "CMakeLists.txt").write_text(shown["cmake"] + test_target, encoding="utf-8")
-        (source / "reorder.cpp").write_text(shown["cpp"], encoding="utf-8")
+        service, *fragments, unit_test = shown["cpp"]
+        (source / "CMakeLists.txt").write_text("".join(shown["cmake"]), encoding="utf-8")
+        (source / "reorder.cpp").write_text(service, encoding="utf-8")
         (source / "reorder_test.cpp").write_text(unit_test + in_functions(fragments), encoding="utf-8")
         self.built = package.build(source)
         self.reorder = self.built / "libreorder.so"
-        outside = package.build(OUTSIDE, "troubled", "foreign")
+        outside = package.build(OUTSIDE, "troubled", "foreign", "weighing")
         self.troubled = outside / "libtroubled.so"
         self.foreign = outside / "libforeign.so"
+        self.weighing = outside / "libweighing.so"
 
 
 class ServiceTest(unittest.TestCase):
@@ -172,6 +171,30 @@ class ServiceTest(unittest.TestCase):
         for number in range(200):
             self.assertEqual(Client(cluster.endpoints).put("orders", f"A-{number}", {}).status, 201)
         self.assertEqual(cluster.terminate(1), 0, "it stops though two of them never will")
+
+    def test_a_service_supervises_its_child_uses_actors_and_takes_a_new_build(self):
+        services = pathlib.Path(self.scratch) / self._testMethodName / "services"
+        cluster = self.cluster_with({})
+        for name in ("orders", "shipments", "released_orders", "weights"):
+            cluster.declare(name)
+        install_example("credit_check", services)
+        code = self.workshop.weighing.read_bytes()
+        (services / "libweighing.so").write_bytes(code)
+        (services / "scale.toml").write_text('kind = "weighing"\nlibrary = "libweighing.so"\n', encoding="utf-8")
+
+        def stored():
+            return Client(cluster.endpoints).list_all("weights").get("last", {}).get("value", {})
+
+        def crashes(node):
+            events = json.loads(Client([cluster.endpoints[node]]).request("GET", "/v1/events").body)["events"]
+            return {event["code"]: event["parameters"] for event in events if event["code"].endswith("_crashed")}
+        wait_until(lambda: stored().get("account", {}).get("limit", 0) > 3, 90, "a reading after the bad frame has reached the actor")
+        for node in range(3):
+            wait_until(lambda: set(crashes(node)) == {"child_crashed", "service_crashed"}, 30, "every node has both events")
+        self.assertEqual(("scale/actor-1", "bad frame"), tuple(crashes(0)["child_crashed"][name] for name in ("name", "reason")))
+        self.assertRegex(cluster.run_tool("status", "--tree"), r"actor-1 .*bad frame")
+        (services / "libweighing.so").write_bytes(code.replace(b"edition-1", b"edition-2"))
+        wait_until(lambda: stored()["edition"] == "edition-2", 60, "the new build runs")
 
     def test_a_library_of_another_release_is_refused_with_both_numbers(self):
         directory = pathlib.Path(self.scratch) / "foreign"
