@@ -19,7 +19,6 @@
 //   due     Starts a read barrier when an actor's timer is due.
 #include <algorithm>
 #include <future>
-#include <set>
 #include <stdexcept>
 #include <utility>
 
@@ -29,6 +28,7 @@
 #include "actors/kit/deadline.hpp"
 #include "actors/router/router_api.hpp"
 #include "actors/runner/runner_api.hpp"
+#include "actors/runner/runner_metrics.hpp"
 #include "actors/service_host/supervision.hpp"
 #include "runtime/actor/attached_worker.hpp"
 #include "runtime/actor/checked_program.hpp"
@@ -70,7 +70,6 @@ constexpr Millis busy_revision_every{2};
 constexpr Millis idle_scan_every{1'000};
 // The intervals of tend(). The shorter one applies while the worker process is starting.
 constexpr Millis tend_every{250}, tend_start_every{5};
-constexpr std::size_t custom_counters_max = 100;
 
 // The runner also serves as the shard's access to the records and as its clock, which is why the
 // constructor passes `*this` to the shard twice.
@@ -274,26 +273,10 @@ class Runner final : actor::Records, sys::Clock {
   void report() {
     const actor::Shard::Report news = shard_.take_report();
     for (const std::string& warning : news.warnings) self_.log(LogLevel::warn, warning);
-    host_.show_progress(shard_.lag(), shard_.stuck());
-    const auto count = [this](const std::string& name, const char* help, std::uint64_t more) {
-      self_.count(name + "_total", help, static_cast<double>(more));
-    };
-    count("turns", "Committed turns of actors.", news.turns);
-    count("failures", "Attempts that threw, crashed or exceeded a limit.", news.failures);
-    count("repeats", "Turns that ran again because their command did not commit.", news.repeats);
-    count("skipped_records", "Followed records without a valid key of an actor.", news.skipped);
-    count("worker_restarts", "Worker processes that ended or were killed.",
-          worker_.restarts() - std::exchange(restarts_reported_, worker_.restarts()));
-    for (const auto& [name, more] : news.counts) {
-      if (counters_.size() < custom_counters_max) counters_.insert(name);
-      if (counters_.contains(name)) count("custom_" + name, "A counter of the program.", more);
-    }
-    using Seconds = std::chrono::duration<double>;
-    self_.show("mail_age_seconds", "The age of the oldest message that could run.",
-               Seconds{shard_.lag()}.count());
-    if (news.timer_lateness != Millis{0})
-      self_.show("timer_lateness_seconds", "The longest delay among the timers that fired last.",
-                 Seconds{news.timer_lateness}.count());
+    const actor::Shard::Deferred deferred = shard_.deferred();
+    host_.show_progress(std::max(shard_.lag(), deferred.longest), shard_.stuck());
+    metrics_.add(news);
+    metrics_.show(shard_.lag(), deferred.actors, worker_.restarts());
   }
 
   service::Self& self_;
@@ -324,8 +307,7 @@ class Runner final : actor::Records, sys::Clock {
   bool is_batch_requested_ = false, is_busy_ = false, was_attached_ = false;
   // True while a read barrier is pending.
   bool is_reaching_ = false;
-  std::uint64_t restarts_reported_ = 0;
-  std::set<std::string> counters_;
+  RunnerMetrics metrics_{self_, host_.registry(), kind_};
 };
 
 }  // namespace

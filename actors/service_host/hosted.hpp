@@ -122,6 +122,7 @@ class Hosted final : public service::Self, public Supervision {
 
   const Definition& definition() const override { return *definition_; }
   cluster::Watches& watches() override { return *parts_.watches; }
+  metrics::Registry& registry() override { return *parts_.registry; }
   void show_worker(WorkerProcess worker) override;
   void show_progress(Millis lag, std::string stuck) override;
   bool hold(bool is_held) override;

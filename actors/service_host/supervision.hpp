@@ -8,6 +8,7 @@
 #include "actors/kit/service.hpp"
 #include "actors/service_host/definition.hpp"
 #include "runtime/cluster/watches.hpp"
+#include "runtime/metrics/registry.hpp"
 
 namespace mainstay::service_host {
 
@@ -24,6 +25,7 @@ class Supervision {
 
   virtual const Definition& definition() const = 0;
   virtual cluster::Watches& watches() = 0;
+  virtual metrics::Registry& registry() = 0;
   virtual void show_worker(WorkerProcess worker) = 0;
   // Reports progress on work other than processing changes. `lag` is the age of the oldest waiting
   // item. A non-empty `stuck` marks the service as stuck, until a later call passes an empty

@@ -80,3 +80,6 @@ write_basic_package_version_file(${CMAKE_BINARY_DIR}/mainstay-config-version.cma
 install(FILES ${CMAKE_BINARY_DIR}/mainstay-config.cmake ${CMAKE_BINARY_DIR}/mainstay-config-version.cmake
               config/cmake/MainstayDependencies.cmake
         DESTINATION ${MAINSTAY_PACKAGE_DIR})
+# The build directory is a package too, so that an actor builds against ./quickstart without an installation.
+export(TARGETS ${MAINSTAY_INSTALL_TARGETS} mainstay_options NAMESPACE mainstay:: FILE ${CMAKE_BINARY_DIR}/mainstay-targets.cmake)
+configure_file(config/cmake/MainstayDependencies.cmake ${CMAKE_BINARY_DIR} COPYONLY)

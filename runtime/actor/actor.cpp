@@ -12,15 +12,15 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <cmath>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 #include <new>
 
+#include "runtime/actor/failure_line.hpp"
+#include "runtime/actor/json_parts.hpp"
 #include "runtime/base/exceptions.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
 
 namespace mainstay::actor {
@@ -30,28 +30,10 @@ namespace {
 // The node starts this program with the connection open on this file descriptor.
 constexpr int node_descriptor = 3;
 
-// Ends a turn early. `end` is the value for the result's field "end".
+// Leaves the handler after refuse() or retry_later().
 struct TurnEnded : std::runtime_error {
-  TurnEnded(const char* how, const std::string& reason) : std::runtime_error{reason}, end{how} {}
-  const char* end;
+  using std::runtime_error::runtime_error;
 };
-
-// Returns the converted field, or the default `value` if the field is missing or null. `convert`
-// returns nullopt for a value of the wrong type.
-template <class T, class Convert>
-T field_of(const Json& object, std::string_view field, std::optional<T> value, const char* expected,
-           const Convert& convert) {
-  if (const json::Value* found = object.find(field); found && !found->is(json::Type::null))
-    value = convert(*found);
-  if (value) return *std::move(value);
-  throw TurnEnded{"invalid", "the field '" + std::string{field} + "' must be " + expected};
-}
-
-std::optional<Decimal> decimal_in(const json::Value& value) {
-  if (!value.is(json::Type::number) && !value.is(json::Type::string)) return std::nullopt;
-  const auto parsed = Decimal::parse(value.text());
-  return parsed ? std::optional{*parsed} : std::nullopt;
-}
 
 Json object_of(const Position& position) {
   Json object = Json::object();
@@ -64,6 +46,30 @@ std::map<std::string, Json> records_in(const Json& response) {
   for (const auto& [name, value] : response.find("value")->members())
     records[name] = Json::parse(value.text());
   return records;
+}
+
+// Returns `stored` with the changes that lead from `before` to `after`. These two are the forms of
+// a typed state, which lack the fields that its type does not describe. Such fields may belong to
+// newer code or to another program, so they stay.
+json::Value with_changes(const json::Value& stored, const json::Value& before,
+                         const json::Value& after) {
+  constexpr json::Type object = json::Type::object;
+  if (stored.is(json::Type::null)) return after;
+  if (!stored.is(object) || !before.is(object) || !after.is(object))
+    return json::to_text(before) == json::to_text(after) ? stored : after;
+  // The fields are indexed, because a map of the state may have thousands of them.
+  std::map<std::string_view, const json::Value*> left, known;
+  for (const auto& [name, value] : stored.members()) left.emplace(name, &value);
+  for (const auto& [name, value] : before.members()) known.emplace(name, &value);
+  json::Object fields;
+  for (const auto& [name, value] : after.members()) {
+    const auto old = left.extract(name);
+    const bool has_both = old && known.contains(name);
+    fields.emplace_back(name, has_both ? with_changes(*old.mapped(), *known[name], value) : value);
+  }
+  for (const auto& [name, value] : left)
+    if (!known.contains(name)) fields.emplace_back(name, *value);
+  return json::Value::object(std::move(fields));
 }
 
 // The connection to the node. The program exits when the connection closes.
@@ -127,8 +133,10 @@ std::string run_group(const Kind& kind, const Json& group, const Json& settings)
   std::string lines;
   for (const json::Value& request : items_at(group, "turns")) {
     if (!lines.empty()) lines += '\n';
-    if (std::chrono::steady_clock::now() >= until) return lines + R"({"end":"out_of_time"})";
-    const json::Value last = kind.run(request, settings, decline);
+    const auto began = std::chrono::steady_clock::now();
+    if (began >= until) return lines + R"({"end":"out_of_time"})";
+    json::Value last = kind.run(request, settings, decline);
+    last.set("micros", Json((std::chrono::steady_clock::now() - began) / Micros{1}));
     lines += std::exchange(needs_read, false) ? R"({"end":"needs_read"})"
                                               : well_formed(json::to_text(last));
   }
@@ -137,70 +145,38 @@ std::string run_group(const Kind& kind, const Json& group, const Json& settings)
 
 }  // namespace
 
-Json::Json(WallTime value) : json::Value{string(time_text(value))} {}
-
-Json::Json(double value) {
-  if (!std::isfinite(value)) throw std::domain_error{"JSON cannot hold an infinity or NaN"};
-  std::array<char, 32> digits{};
-  char* end = std::to_chars(digits.data(), digits.data() + digits.size(), value).ptr;
-  *this = number(std::string(digits.data(), end));
+const char* SourceLine::file_name() const {
+  const char* slash = std::strrchr(file, '/');
+  return slash == nullptr ? file : slash + 1;
 }
 
-Json::Json(std::initializer_list<std::pair<std::string, Json>> fields) : json::Value{object()} {
-  for (const auto& [name, value] : fields) set(name, value);
+std::string SourceLine::text() const {
+  return std::string{file_name()} + ":" + std::to_string(number);
 }
 
-Json Json::parse(std::string_view source) {
-  auto value = json::parse(source);
-  if (!value) throw std::runtime_error{value.error().message};
-  return *std::move(value);
-}
+struct Turn::Shared {
+  const std::string& kind;
+  const Ask& ask;
+  Json caller = {}, body = {}, state = {};
+  bool has_stored_state = false;
+  // The text of `state` that need not be sent to the node, because it is the stored one.
+  std::string unchanged = {};
+  json::Array effects = {};  // The effects that have not been sent to the node yet.
+  std::string reply = {};
+  // Records a call to refuse() or retry_later(). It outlives any exception.
+  Json early_end = {};
 
-std::string Json::text(std::string_view field, std::optional<std::string> otherwise) const {
-  return field_of(*this, field, std::move(otherwise), "a string", [](const json::Value& value) {
-    return value.is(json::Type::string) ? std::optional{value.text()} : std::nullopt;
-  });
-}
+  // Returns the protocol message for a handler that has returned.
+  Json done() {
+    Json last{{"end", "done"}};
+    if (std::string after = state.dump(); after != unchanged) last.set("state", std::move(after));
+    if (!reply.empty()) last.set("reply", std::move(reply));
+    if (!effects.empty()) last.set("effects", Json::array(std::move(effects)));
+    return last;
+  }
+};
 
-std::int64_t Json::integer(std::string_view field, std::optional<std::int64_t> otherwise) const {
-  const auto convert = [](const json::Value& value) -> std::optional<std::int64_t> {
-    const auto exact = decimal_in(value);
-    if (!exact) return std::nullopt;
-    const auto whole = exact->rescaled(0);
-    // Reject a number that has a fraction or does not fit in 64 bits.
-    if (!whole || whole->units() != static_cast<std::int64_t>(whole->units())) return std::nullopt;
-    return static_cast<std::int64_t>(whole->units());
-  };
-  return field_of(*this, field, otherwise, "a whole number", convert);
-}
-
-Decimal Json::decimal(std::string_view field, std::optional<Decimal> otherwise) const {
-  return field_of(*this, field, otherwise, "a number", decimal_in);
-}
-
-bool Json::flag(std::string_view field, std::optional<bool> otherwise) const {
-  return field_of(*this, field, otherwise, "true or false", [](const json::Value& value) {
-    return value.is(json::Type::boolean) ? std::optional{value.as_boolean()} : std::nullopt;
-  });
-}
-
-WallTime Json::time(std::string_view field, std::optional<WallTime> otherwise) const {
-  return field_of(*this, field, otherwise, "an RFC 3339 time", [](const json::Value& value) {
-    return value.is(json::Type::string) ? time_of(value.text()) : std::nullopt;
-  });
-}
-
-Json Json::at(std::string_view field) const {
-  const json::Value* found = find(field);
-  return found == nullptr ? json::Value{} : *found;
-}
-
-void Json::set(std::string field, Json value) {
-  if (is_null()) *this = object();
-  json::Value::set(std::move(field), std::move(value));
-}
-
-Turn::Turn(const json::Value& request, const Json& own_settings, const Ask& ask, Json& early_end)
+Turn::Turn(const json::Value& request, const Json& own_settings, Shared& shared)
     : key{text_of(request, "key")},
       id{text_of(request, "id")},
       sender{text_of(request, "sender")},
@@ -208,18 +184,42 @@ Turn::Turn(const json::Value& request, const Json& own_settings, const Ask& ask,
       sent_at{Millis{number_at(request, "sent")}},
       initial{flag_at(request, "initial")},
       settings(own_settings),
-      caller(request.find("caller") ? *request.find("caller") : json::Value{}),
-      body(Json::parse(text_of(request, "body"))),
-      state(Json::parse(text_of(request, "state"))),
-      ask_{ask},
-      early_end_(early_end) {
-  if (state.is_null()) state = Json::object();
+      caller(shared.caller),
+      body(shared.body),
+      state(shared.state),
+      shared_{shared} {
+  if (const json::Value* given = request.find("caller")) shared.caller = *given;
+  shared.body = Json::parse(text_of(request, "body"));
+  state = Json::parse(text_of(request, "state"));
+  shared.has_stored_state = !state.is_null();
+  if (state.is_null()) state = Json::parse("{}");
+  shared.unchanged = state.dump();
+}
+
+bool Turn::has_stored_state() const {
+  return shared_.has_stored_state;
+}
+
+void Turn::change_state(const json::Value& before, const json::Value& after) {
+  state = with_changes(state, before, after);
+  // For a typed state, an empty object differs from a missing record.
+  if (!shared_.has_stored_state) shared_.unchanged = "null";
+}
+
+void Turn::check_own(std::string_view kind, std::string_view method) const {
+  if (kind == shared_.kind) return;
+  throw std::logic_error{"a timer or an answer cannot use the method '" + std::string{method} +
+                         "', which belongs to the kind '" + std::string{kind} + "'"};
+}
+
+void Turn::reply(const Json& value) {
+  shared_.reply = value.dump();
 }
 
 void Turn::end_early(const char* how, const std::string& reason) const {
   // The first early end is recorded, so that it still applies if the handler catches the exception.
-  if (early_end_.is_null()) early_end_ = {{"end", how}, {"reason", reason}};
-  throw TurnEnded{how, reason};
+  if (shared_.early_end.is_null()) shared_.early_end = {{"end", how}, {"reason", reason}};
+  throw TurnEnded{reason};
 }
 
 void Turn::refuse(std::string reason) const {
@@ -230,26 +230,34 @@ void Turn::retry_later(std::string reason) const {
   end_early("later", reason);
 }
 
-Json Turn::read(Json request) {
+Json Turn::read(Json request, SourceLine line) {
   // The pending effects are sent along, so that the read sees the turn's earlier writes.
-  request.set("effects", Json::array(std::exchange(effects_, {})));
-  json::Value response = ask_(request);
+  request.set("effects", Json::array(std::exchange(shared_.effects, {})));
+  request.set("line", line.text());
+  json::Value response = shared_.ask(request);
   if (response.find("value") != nullptr) return response;
-  refuse(text_of(response, "error"));
+  // The node has already decided how the turn ends.
+  end_early("failed", text_of(response, "error"));
 }
 
-Json Turn::get(const std::string& collection, const std::string& record) {
+void Turn::add(Json effect, SourceLine line) {
+  effect.set("line", line.text());
+  shared_.effects.push_back(std::move(effect));
+}
+
+Json Turn::get(const std::string& collection, const std::string& record, SourceLine line) {
   return Json::parse(
-      read({{"read", "get"}, {"collection", collection}, {"key", record}}).text("value"));
+      read({{"read", "get"}, {"collection", collection}, {"key", record}}, line).text("value"));
 }
 
 Turn::Page Turn::list(const std::string& collection, const std::string& prefix,
-                      const std::string& after, std::size_t limit) {
+                      const std::string& after, std::size_t limit, SourceLine line) {
   const Json found = read({{"read", "list"},
                            {"collection", collection},
                            {"prefix", prefix},
                            {"after", after},
-                           {"limit", limit}});
+                           {"limit", limit}},
+                          line);
   Page page{records_in(found)};
   // A node of release 0.7.0 does not send the field "more". A full page then implies that more
   // records may follow.
@@ -258,13 +266,16 @@ Turn::Page Turn::list(const std::string& collection, const std::string& prefix,
 }
 
 std::map<std::string, Json> Turn::find(const std::string& collection, const std::string& index,
-                                       const Json& value) {
+                                       const Json& value, SourceLine line) {
   return records_in(read(
-      {{"read", "find"}, {"collection", collection}, {"index", index}, {"value", value.dump()}}));
+      {{"read", "find"}, {"collection", collection}, {"index", index}, {"value", value.dump()}},
+      line));
 }
 
-std::vector<Turn::Balance> Turn::balances(const std::string& ledger, const Position& at) {
-  const Json found = read({{"read", "balances"}, {"collection", ledger}, {"at", object_of(at)}});
+std::vector<Turn::Balance> Turn::balances(const std::string& ledger, const Position& at,
+                                          SourceLine line) {
+  const Json found =
+      read({{"read", "balances"}, {"collection", ledger}, {"at", object_of(at)}}, line);
   std::vector<Balance> rows;
   for (const json::Value& row : items_at(found, "value")) {
     Balance& added = rows.emplace_back();
@@ -274,56 +285,60 @@ std::vector<Turn::Balance> Turn::balances(const std::string& ledger, const Posit
   return rows;
 }
 
-Decimal Turn::balance(const std::string& ledger, const Position& at) {
-  const Json found = read({{"read", "balance"}, {"collection", ledger}, {"at", object_of(at)}});
+Decimal Turn::balance(const std::string& ledger, const Position& at, SourceLine line) {
+  const Json found =
+      read({{"read", "balance"}, {"collection", ledger}, {"at", object_of(at)}}, line);
   return found.decimal("value");
 }
 
-void Turn::put(const std::string& collection, const std::string& record, const Json& value) {
-  add({{"do", "put"}, {"collection", collection}, {"key", record}, {"value", value.dump()}});
+void Turn::put(const std::string& collection, const std::string& record, const Json& value,
+               SourceLine line) {
+  add({{"do", "put"}, {"collection", collection}, {"key", record}, {"value", value.dump()}}, line);
 }
 
-void Turn::patch(const std::string& collection, const std::string& record, const Json& changes) {
-  add({{"do", "patch"}, {"collection", collection}, {"key", record}, {"value", changes.dump()}});
+void Turn::patch(const std::string& collection, const std::string& record, const Json& changes,
+                 SourceLine line) {
+  add({{"do", "patch"}, {"collection", collection}, {"key", record}, {"value", changes.dump()}},
+      line);
 }
 
-void Turn::remove(const std::string& collection, const std::string& record) {
-  add({{"do", "remove"}, {"collection", collection}, {"key", record}});
+void Turn::remove(const std::string& collection, const std::string& record, SourceLine line) {
+  add({{"do", "remove"}, {"collection", collection}, {"key", record}}, line);
 }
 
 void Turn::post(const std::string& ledger, const Decimal& quantity, const Position& from,
-                const Position& to, const Json& data) {
+                const Position& to, const Json& data, SourceLine line) {
   Json entry{{"quantity", quantity}, {"from", object_of(from)}, {"to", object_of(to)}};
   if (!data.is_null()) entry.set("data", data);
-  add({{"do", "post"}, {"collection", ledger}, {"value", entry.dump()}});
+  add({{"do", "post"}, {"collection", ledger}, {"value", entry.dump()}}, line);
 }
 
 void Turn::send(const std::string& kind, const std::string& receiver, const std::string& method,
-                const Json& message, const std::string& reply_to) {
+                const Json& message, const std::string& reply_to, SourceLine line) {
   Json effect{{"do", reply_to.empty() ? "send" : "request"},
               {"kind", kind},
               {"key", receiver},
               {"method", method},
               {"value", message.dump()}};
   if (!reply_to.empty()) effect.set("reply_to", reply_to);
-  add(std::move(effect));
+  add(std::move(effect), line);
 }
 
-void Turn::set_timer(const std::string& name, WallTime due, const Json& message) {
-  set_timer(name, std::chrono::ceil<Millis>(due - now), message);
+void Turn::set_timer(const std::string& name, WallTime due, const Json& message, SourceLine line) {
+  set_timer(name, std::chrono::ceil<Millis>(due - now), message, line);
 }
 
-void Turn::set_timer(const std::string& name, Millis delay, const Json& message) {
+void Turn::set_timer(const std::string& name, Millis delay, const Json& message, SourceLine line) {
   const Millis due = std::chrono::floor<Millis>(now.time_since_epoch()) + delay;
-  add({{"do", "set_timer"}, {"name", name}, {"due", due.count()}, {"value", message.dump()}});
+  add({{"do", "set_timer"}, {"name", name}, {"due", due.count()}, {"value", message.dump()}}, line);
 }
 
-void Turn::cancel_timer(const std::string& name) {
-  add({{"do", "cancel_timer"}, {"name", name}});
+void Turn::cancel_timer(const std::string& name, SourceLine line) {
+  add({{"do", "cancel_timer"}, {"name", name}}, line);
 }
 
-void Turn::count(const std::string& name, std::uint64_t more) {
-  add({{"do", "count"}, {"name", name}, {"by", more}});
+void Turn::count(const std::string& name, std::uint64_t more, SourceLine line) {
+  add({{"do", "count"}, {"name", name}, {"by", more}}, line);
 }
 
 void Turn::log(std::string_view text) const {
@@ -332,33 +347,33 @@ void Turn::log(std::string_view text) const {
 
 json::Value Kind::run(const json::Value& request, const Json& settings,
                       const Turn::Ask& ask) const {
+  const std::string method = text_of(request, "method");
+  const KeptValues kept;
+  HandlerWatch watch{__builtin_frame_address(0), lines_.at(method)};
+  Turn::Shared shared{name_, ask};
   bool is_out_of_memory = false;
-  Json early_end;
   const auto handle = [&]() -> Json {
     try {
-      Turn turn{request, settings, ask, early_end};
-      const std::string before = turn.state.dump();
-      handlers_.at(text_of(request, "method"))(turn);
-      Json last{{"end", "done"}};
-      if (std::string after = turn.state.dump(); after != before)
-        last.set("state", std::move(after));
-      if (!turn.reply_.empty()) last.set("reply", std::move(turn.reply_));
-      if (!turn.effects_.empty()) last.set("effects", Json::array(std::move(turn.effects_)));
-      return last;
-    } catch (const TurnEnded& ended) {
-      return {{"end", ended.end}, {"reason", ended.what()}};
+      Turn turn{request, settings, shared};
+      shared.body.origin_ = Json::Origin::body;
+      handlers_.at(method)(turn);
+      return shared.done();
+    } catch (const FieldError& error) {
+      if (!error.value().comes_from(shared.body, shared.state)) throw;
+      return {{"end", "invalid"}, {"reason", error.what()}};
     } catch (const std::bad_alloc&) {
       is_out_of_memory = true;
       return {};
     }
   };
-  json::Value last = catching(handle, [](const std::string& what) {
-    return Json{{"end", "failed"}, {"reason", what}};
+  json::Value last = catching(handle, [&](const std::string& what) -> Json {
+    if (!shared.early_end.is_null()) return {};
+    return {{"end", "failed"}, {"reason", what}, {"line", watch.line_of_exception().text()}};
   });
   // catching() would report bad_alloc as an ordinary failure. It is thrown again here, so that
   // serve() reports it and ends the program.
   if (is_out_of_memory) throw std::bad_alloc{};
-  if (!early_end.is_null()) last = std::move(early_end);
+  if (!shared.early_end.is_null()) last = std::move(shared.early_end);
   return last;
 }
 
@@ -381,6 +396,7 @@ int serve(const std::vector<Kind>& kinds) {
   node.send_value(
       Json{{"protocol", 1}, {"groups", true}, {"methods", Json::array(std::move(methods))}});
   if (kind == kinds.end()) return EXIT_FAILURE;
+  report_crashes();
   const Turn::Ask ask = [&node](const json::Value& request) -> json::Value {
     node.send_value(request);
     return node.receive();

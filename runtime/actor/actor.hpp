@@ -1,4 +1,5 @@
-// The C++ library for writing durable actors. See docs/actors.md. Link with mainstay::actor.
+// The C++ library for writing durable actors, whose states and messages are untyped JSON. typed.hpp
+// adds structs to it. See docs/actors.md. Link with mainstay::actor.
 //
 //   int main() {
 //     mainstay::actor::Kind counter{"counter"};
@@ -14,10 +15,8 @@
 // on the thread that calls serve().
 #pragma once
 
-#include <concepts>
 #include <cstdint>
 #include <functional>
-#include <initializer_list>
 #include <map>
 #include <optional>
 #include <stdexcept>
@@ -26,47 +25,23 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/base/decimal.hpp"
-#include "runtime/base/json.hpp"
-#include "runtime/base/time.hpp"
+#include "runtime/actor/json.hpp"
 
 namespace mainstay::actor {
 
-// A JSON value with exact numbers. Json{{"item", "bolt"}, {"quantity", 4}} is an object, and Json{}
-// is null.
-class Json : public json::Value {
- public:
-  Json() = default;
-  Json(json::Value value) : json::Value{std::move(value)} {}
-  Json(std::nullptr_t) {}
-  Json(std::string value) : json::Value{string(std::move(value))} {}
-  Json(const char* value) : json::Value{string(value)} {}
-  Json(const Decimal& value) : json::Value{number(value.to_string())} {}
-  Json(WallTime value);  // Stores the time as an RFC 3339 string.
-  Json(double value);
-  template <std::integral Integer>
-  Json(Integer value)
-      : json::Value{std::same_as<Integer, bool> ? boolean(value != 0) : number(+value)} {}
-  Json(std::initializer_list<std::pair<std::string, Json>> fields);
-  // Throws std::runtime_error unless the text is JSON.
-  static Json parse(std::string_view source);
+// A line of the program's source code, which the message of a failure names. The functions below
+// take it as a default argument, so you never pass it.
+struct SourceLine {
+  constexpr SourceLine(const char* path, int line) : file{path}, number{line} {}
+  static constexpr SourceLine here(const char* path = __builtin_FILE(),
+                                   int line = __builtin_LINE()) {
+    return {path, line};
+  }
+  const char* file_name() const;  // Omits the directory.
+  std::string text() const;       // Returns FILE:LINE.
 
-  // These return a field of an object, or `otherwise` if the field is missing or null. They end the
-  // turn with the error invalid_argument if the field has the wrong type, or if it is missing and
-  // there is no default.
-  using json::Value::text;
-  std::string text(std::string_view field, std::optional<std::string> otherwise = {}) const;
-  std::int64_t integer(std::string_view field, std::optional<std::int64_t> otherwise = {}) const;
-  Decimal decimal(std::string_view field, std::optional<Decimal> otherwise = {}) const;
-  bool flag(std::string_view field, std::optional<bool> otherwise = {}) const;
-  WallTime time(std::string_view field, std::optional<WallTime> otherwise = {}) const;
-  // Returns a copy of the field, or null if the field is missing.
-  Json at(std::string_view field) const;
-  // Sets a field. If this value is null, it first becomes an empty object.
-  void set(std::string field, Json value);
-
-  bool is_null() const { return is(json::Type::null); }
-  std::string dump() const { return json::to_text(*this); }
+  const char* file;
+  int number;
 };
 
 // A position in a ledger, as a map from dimension names to values. A ledger entry needs a value for
@@ -75,7 +50,7 @@ using Position = std::map<std::string, std::string>;
 
 // A Turn is the handling of one message by one actor. The actor's state and all effects of the turn
 // are committed atomically after the handler returns. The object is valid only while the handler
-// runs.
+// runs. A copy of it refers to the same turn.
 class Turn {
  public:
   // Internal. It sends a request to the node and returns the response.
@@ -104,12 +79,12 @@ class Turn {
   const Json& settings;  // The table [settings.values] of the kind's definition file.
   // The caller's identity, with the fields `kind`, `name` and optionally `note`. It is null if the
   // caller is unknown.
-  const Json caller;
-  const Json body;
+  const Json& caller;
+  const Json& body;
   // The actor's state. It starts as an empty object. Setting it to null deletes the actor's record.
-  Json state;
+  Json& state;
 
-  void reply(const Json& value) { reply_ = value.dump(); }
+  void reply(const Json& value);
   // Rejects the message and ends the turn by throwing. All effects are discarded, even if the
   // handler catches the exception. A client that called the actor, or an actor that passed
   // `reply_to` to send(), gets the error conflict. Any other message becomes a dead letter, which
@@ -122,51 +97,68 @@ class Turn {
   // Reads see the turn's earlier writes. If a result changes before the commit, the turn runs
   // again.
   // Returns null if the record is missing.
-  Json get(const std::string& collection, const std::string& record);
+  Json get(const std::string& collection, const std::string& record,
+           SourceLine line = SourceLine::here());
   Page list(const std::string& collection, const std::string& prefix = {},
-            const std::string& after = {}, std::size_t limit = 100);
+            const std::string& after = {}, std::size_t limit = 100,
+            SourceLine line = SourceLine::here());
   // Returns all records that have this value in the index.
   std::map<std::string, Json> find(const std::string& collection, const std::string& index,
-                                   const Json& value);
+                                   const Json& value, SourceLine line = SourceLine::here());
   // Returns the nonzero balances that match `at`, sorted by the ledger's dimensions.
-  std::vector<Balance> balances(const std::string& ledger, const Position& at);
+  std::vector<Balance> balances(const std::string& ledger, const Position& at,
+                                SourceLine line = SourceLine::here());
   // Returns the sum of the balances that match `at`. An omitted dimension matches every value.
-  Decimal balance(const std::string& ledger, const Position& at);
+  Decimal balance(const std::string& ledger, const Position& at,
+                  SourceLine line = SourceLine::here());
 
-  void put(const std::string& collection, const std::string& record, const Json& value);
+  void put(const std::string& collection, const std::string& record, const Json& value,
+           SourceLine line = SourceLine::here());
   // Applies a JSON merge patch to an existing record.
-  void patch(const std::string& collection, const std::string& record, const Json& changes);
-  void remove(const std::string& collection, const std::string& record);
+  void patch(const std::string& collection, const std::string& record, const Json& changes,
+             SourceLine line = SourceLine::here());
+  void remove(const std::string& collection, const std::string& record,
+              SourceLine line = SourceLine::here());
   // Posts a ledger entry that moves `quantity` from one position to another.
   void post(const std::string& ledger, const Decimal& quantity, const Position& from,
-            const Position& to, const Json& data = {});
+            const Position& to, const Json& data = {}, SourceLine line = SourceLine::here());
   // Sends a message to the actor with the key `receiver`. If `reply_to` is given, this actor's
   // method of that name later receives {"reply": ...}. If the receiver rejects the message, the
-  // method receives {"error": {"code": ..., "message": ...}} instead.
+  // method instead receives {"error": {"code": ..., "message": ...}, "request": {"method": ...,
+  // "body": ...}}.
   void send(const std::string& kind, const std::string& receiver, const std::string& method,
-            const Json& message = {}, const std::string& reply_to = {});
+            const Json& message = {}, const std::string& reply_to = {},
+            SourceLine line = SourceLine::here());
   // Schedules a call to one of this actor's methods. `name` has the form METHOD or METHOD/SUFFIX.
   // The timer replaces the actor's timer of the same name.
-  void set_timer(const std::string& name, WallTime due, const Json& message = {});
-  void set_timer(const std::string& name, Millis delay, const Json& message = {});
-  void cancel_timer(const std::string& name);
+  void set_timer(const std::string& name, WallTime due, const Json& message = {},
+                 SourceLine line = SourceLine::here());
+  void set_timer(const std::string& name, Millis delay, const Json& message = {},
+                 SourceLine line = SourceLine::here());
+  void cancel_timer(const std::string& name, SourceLine line = SourceLine::here());
   // Adds to the metric mainstay_service_actor_custom_NAME_total when the turn commits.
-  void count(const std::string& name, std::uint64_t more = 1);
+  void count(const std::string& name, std::uint64_t more = 1, SourceLine line = SourceLine::here());
   // Writes to the node's log immediately, even if the turn does not commit.
   void log(std::string_view text) const;
 
+ protected:
+  // These serve the typed interface.
+  bool has_stored_state() const;
+  // Applies the difference between two JSON forms of a typed state to `state`.
+  void change_state(const json::Value& before, const json::Value& after);
+  // Throws unless the method belongs to this actor's kind.
+  void check_own(std::string_view kind, std::string_view method) const;
+
  private:
   friend class Kind;
-  Turn(const json::Value& request, const Json& own_settings, const Ask& ask, Json& early_end);
-  [[noreturn]] void end_early(const char* how, const std::string& reason) const;
-  Json read(Json request);
-  void add(Json effect) { effects_.push_back(std::move(effect)); }
+  struct Shared;  // What all copies of this object share.
 
-  const Ask& ask_;
-  // Records a call to refuse() or retry_later(). It outlives the turn and any exception.
-  Json& early_end_;
-  json::Array effects_;  // The effects that have not been sent to the node yet.
-  std::string reply_;
+  Turn(const json::Value& request, const Json& own_settings, Shared& shared);
+  [[noreturn]] void end_early(const char* how, const std::string& reason) const;
+  Json read(Json request, SourceLine line);
+  void add(Json effect, SourceLine line);
+
+  Shared& shared_;
 };
 
 // A kind of actor, with one handler for each method name.
@@ -175,7 +167,8 @@ class Kind {
   using Handler = std::function<void(Turn&)>;
 
   explicit Kind(std::string name) : name_{std::move(name)} {}
-  void on(std::string method, Handler handler) {
+  void on(std::string method, Handler handler, SourceLine line = SourceLine::here()) {
+    lines_.insert_or_assign(method, line);
     handlers_[std::move(method)] = std::move(handler);
   }
 
@@ -187,6 +180,7 @@ class Kind {
  private:
   std::string name_;
   std::map<std::string, Handler> handlers_;
+  std::map<std::string, SourceLine> lines_;  // Where each handler was registered.
 };
 
 // Runs turns for the node that has started this program. Returns the exit code for main().

@@ -29,11 +29,18 @@ struct FollowPosition;
 
 class Following {
  public:
+  // What a command has met while it was built.
+  struct Tally {
+    std::uint64_t skipped = 0;         // The changes that have reached no actor.
+    std::vector<std::string> invalid;  // The records among them whose key is present but invalid.
+    // The changes that actors have made because of an earlier change to the same collection.
+    std::uint64_t looped = 0;
+  };
   struct Step {
     std::optional<record::Command> command;
     // All changes before this time have been routed. Timers that are due later must wait.
     std::uint64_t routed_before = never_millis;
-    std::vector<std::string> skipped;  // The records that do not yield a valid actor key.
+    Tally tally;
     // True while existing records are being loaded. They are loaded in key order instead of time
     // order, so no message may run until the load is complete.
     bool is_loading = false;

@@ -13,7 +13,6 @@ namespace mail = cluster::mail;
 namespace {
 
 constexpr int echo_turns_max = 16;
-constexpr record::Version loop_changes_min = 50;
 
 // Returns whether the change removes an actor's message, whose key starts with 'm'. The commit of a
 // turn (one run of a handler) removes the message that it handled, which identifies the commit's
@@ -66,20 +65,12 @@ record::Revision echoed_change(const record::StateReader& view, const std::strin
   return causing_change(view, revision, [&](const std::string& one) { return one == followed; });
 }
 
-// An endless loop either keeps creating records or gives one record many versions. To save work,
-// the causes are therefore traced only for a creation and for every 50th version of a record. A
-// chain of 50 changes counts as a loop.
-bool is_in_loop(const record::StateReader& view, const cluster::Change& change,
-                const record::Commit& commit) {
-  if ((change.previous && change.version % loop_changes_min != 0) ||
-      std::ranges::none_of(commit.changes, is_handled_message))
-    return false;
+bool is_looped(const record::StateReader& view, const cluster::Change& change,
+               const record::Commit& commit) {
+  if (std::ranges::none_of(commit.changes, is_handled_message)) return false;
   const std::string prefix = change.collection + "/";
   const auto fits = [&prefix](const std::string& one) { return one.starts_with(prefix); };
-  record::Revision revision = change.revision;
-  for (record::Version count = 0; count < loop_changes_min && revision != 0; ++count)
-    revision = causing_change(view, revision, fits);
-  return revision != 0;
+  return causing_change(view, change.revision, fits) != 0;
 }
 
 }  // namespace mainstay::actor

@@ -17,9 +17,9 @@ namespace mainstay::actor {
 // purpose.
 record::Revision echoed_change(const record::StateReader& view, const std::string& followed,
                                record::Revision revision);
-// Returns whether `change`, which is part of `commit`, ends a long chain of changes to its
-// collection in which each change caused the next.
-bool is_in_loop(const record::StateReader& view, const cluster::Change& change,
-                const record::Commit& commit);
+// Returns whether an earlier change to the same collection has caused `change`, which is part of
+// `commit`.
+bool is_looped(const record::StateReader& view, const cluster::Change& change,
+               const record::Commit& commit);
 
 }  // namespace mainstay::actor

@@ -42,12 +42,6 @@ std::pair<const char*, std::string> notice_about(FollowNotices::Topic topic, con
               "the kind has no position from the other region, so it gets the existing records, "
               "with `turn.initial`. If it followed them before cluster version 5, it gets them "
               "twice. Compare the states with the records, and then discard this dead letter"};
-    case Topic::loop:
-      return {
-          "loop",
-          fmt::format("the method '{}' keeps writing records such as {}, and each write calls it "
-                      "again. Correct the handler, and then discard this dead letter",
-                      rule.method, name)};
     case Topic::invalid_key:
       return {"keyless",
               fmt::format(
@@ -105,8 +99,9 @@ void drop_corrected(const record::StateReader& view, const std::string& kind,
   notice.body = json::to_text(listed);
 }
 
-}  // namespace
-
+// Adds `keys` to the list in a notice's body. A key that is not in the list yet changes the
+// notice's ID, even if the list has no room for that key. An operator thus cannot discard a notice
+// that has changed since it was displayed.
 void list_in_notice(mail::Row& notice, const std::vector<std::string>& keys, std::uint64_t now) {
   notice.failed_millis = now;
   notice.attempts += keys.size();
@@ -126,6 +121,8 @@ void list_in_notice(mail::Row& notice, const std::vector<std::string>& keys, std
     notice.queue =
         mail::dead_letter_of({notice.name}, std::max(now, mail::millis_of(notice.queue) + 1)).queue;
 }
+
+}  // namespace
 
 void FollowNotices::add(Topic topic, const FollowRule& rule, const std::string& key) {
   std::vector<std::string>& keys = keys_[{topic, id_of(rule)}];

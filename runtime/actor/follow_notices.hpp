@@ -16,12 +16,6 @@
 
 namespace mainstay::actor {
 
-// Adds `keys` to the list in a notice's body. A key that is not in the list yet changes the
-// notice's ID, even if the list has no room for that key. An operator thus cannot discard a notice
-// that has changed since it was displayed.
-void list_in_notice(cluster::mail::Row& notice, const std::vector<std::string>& keys,
-                    std::uint64_t now);
-
 class FollowNotices {
  public:
   // The subjects of notices.
@@ -32,9 +26,7 @@ class FollowNotices {
     heir,
     // The feed position did not survive a change of the primary region.
     lost,
-    // A handler keeps writing records whose changes call it again.
-    loop,
-    // A record yields no valid actor key, and was not delivered.
+    // A record has an invalid actor key, and was not delivered.
     invalid_key,
     // A record has moved to another actor, and its former actor was not told.
     left,

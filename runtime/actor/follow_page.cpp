@@ -52,6 +52,13 @@ bool has_same_target(const FollowRule& one, const FollowRule& other) {
   return one.collection == other.collection && one.method == other.method;
 }
 
+// Returns whether a record that yields no actor key leaves its key field missing, null or empty.
+// That is correct data, as in an order that has no technician yet.
+bool names_no_actor(const FollowRule& rule, const json::Value& value) {
+  const json::Value* field = json::find(value, rule.key);
+  return field == nullptr || field->is(json::Type::null) || field->is(json::Type::string);
+}
+
 }  // namespace
 
 Following::Page::Page(const record::StateReader& view, const Following& following,
@@ -151,7 +158,7 @@ Following::Step Following::Page::finish() && {
   for (const FollowRule& rule : position_.doubtful_heirs) notices_.add(Topic::heir, rule);
   for (const mail::Row& letter : notices_.letters(view_, kind_)) put(letter);
   record::append(command_, save_follow_position(view_, kind_, position_));
-  return {std::move(command_), 0, std::move(skipped_)};
+  return {std::move(command_), 0, std::move(tally_)};
 }
 
 bool Following::Page::is_full() const {
@@ -369,6 +376,7 @@ void Following::Page::add(const FollowRule& rule, const cluster::Change& change,
   if (change.removed && (rule.deleted.empty() || is_purge(change.revision))) return;
   const json::Value& value = change.removed && change.previous ? *change.previous : change.value;
   const std::string sender = change.collection + "/" + change.key;
+  if (!is_initial && is_looped(view_, change, commit_at(change.revision))) ++tally_.looped;
   // Skip an echo (the actor rewriting the same value), which would otherwise loop forever.
   if (!change.removed && change.previous == change.value &&
       echoed_change(view_, sender, change.revision) != 0)
@@ -379,17 +387,18 @@ void Following::Page::add(const FollowRule& rule, const cluster::Change& change,
   const std::string former = change.previous ? actor_key(rule, change.key, *change.previous) : key;
   const bool has_left = former != key && mail::check_key(former);
   if (has_left && !rule.deleted.empty()) send(delivery, former, rule.deleted, *change.previous);
-  if (has_left && !is_initial && rule.deleted.empty()) notices_.add(Topic::left, rule, change.key);
+  const bool has_no_actor = key.empty() && names_no_actor(rule, value);
+  if (has_left && !has_no_actor && !is_initial && rule.deleted.empty())
+    notices_.add(Topic::left, rule, change.key);
   if (!mail::check_key(key)) {
-    skipped_.push_back(sender);
-    if (!change.removed) notices_.add(Topic::invalid_key, rule, change.key);
-    return;
+    ++tally_.skipped;
+    if (has_no_actor || change.removed) return;
+    tally_.invalid.push_back(sender);
+    return notices_.add(Topic::invalid_key, rule, change.key);
   }
   send(delivery, key, change.removed ? rule.deleted : rule.method, value);
-  if (is_initial || change.removed) return;
-  if (undoes_purge(change)) notices_.add(Topic::purged, rule, change.key);
-  if (is_in_loop(view_, change, commit_at(change.revision)))
-    notices_.add(Topic::loop, rule, change.key);
+  if (!is_initial && !change.removed && undoes_purge(change))
+    notices_.add(Topic::purged, rule, change.key);
 }
 
 // Adds a message that calls `method` of the actor `to`, unless the other region has already

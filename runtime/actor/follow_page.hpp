@@ -109,7 +109,7 @@ class Following::Page {
   record::Command command_;
   // The names of the rows that `command_` stores.
   std::set<std::string> names_;
-  std::vector<std::string> skipped_;
+  Tally tally_;
   FollowNotices notices_;
   std::vector<std::pair<FollowRule, RetiredRule>> predecessors_;  // The rules being replaced.
   std::map<std::string, std::uint64_t> newest_messages_;  // Each actor's newest message time.

@@ -4,12 +4,14 @@
 #include "runtime/actor/sandbox.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <map>
 #include <type_traits>
 #include <utility>
 
 #include "runtime/actor/in_memory.hpp"
 #include "runtime/actor/shard.hpp"
+#include "runtime/actor/worker.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/balances.hpp"
 #include "runtime/record/rows.hpp"
@@ -27,19 +29,62 @@ T accepted(Result<T> result) {
   if constexpr (!std::is_void_v<T>) return *std::move(result);
 }
 
+// Runs a kind's program in a worker process, which starts again after a crash.
+class SandboxWorker final : public Program {
+ public:
+  SandboxWorker(const std::string& kind, const Settings& settings)
+      : worker_{kind, settings, ".", [](LogLevel, std::string_view text) {
+                  std::fprintf(stderr, "%.*s\n", static_cast<int>(text.size()), text.data());
+                }} {
+    start();
+  }
+
+  bool is_ready() const override { return true; }
+  const std::set<std::string>& methods() const override { return worker_.methods(); }
+  Result<json::Value> run(const json::Value& turn, const Reader& read) override {
+    if (!worker_.is_ready()) start();
+    return worker_.run(turn, read);
+  }
+
+ private:
+  void start() {
+    accepted(worker_.try_out([] { return true; }));
+  }
+
+  Worker worker_;
+};
+
+Settings sandbox_settings(const std::string& kind, Json table,
+                          const std::vector<std::string>& command) {
+  accepted(mail::check_kind(kind));
+  table.set("program", to_json(command));
+  return accepted(parse_settings(table));
+}
+
+std::string problem_of(const Shard& shard) {
+  const std::string stuck = shard.stuck();
+  return stuck.empty() ? shard.deferred().reason : stuck;
+}
+
 }  // namespace
 
 struct Sandbox::Impl {
   struct Running {
-    Running(Impl& sandbox, const Kind& kind, const Settings& settings)
-        : program{kind, settings.values},
-          shard{{.kind = kind.name(), .follow = settings.follow},
-                sandbox.records,
-                program,
-                sandbox.clock} {}
-    LocalProgram program;
+    Running(Impl& sandbox, const std::string& kind, const Settings& settings,
+            std::unique_ptr<Program> handlers)
+        : program{std::move(handlers)},
+          shard{
+              {.kind = kind, .follow = settings.follow}, sandbox.records, *program, sandbox.clock} {
+    }
+    std::unique_ptr<Program> program;
     Shard shard;
   };
+
+  void start(const std::string& kind, const Settings& settings, std::unique_ptr<Program> program) {
+    kinds.erase(kind);
+    kinds.try_emplace(kind, *this, kind, settings, std::move(program));
+    settle();
+  }
 
   void commit(record::Command command) {
     command.author = author;
@@ -59,6 +104,7 @@ struct Sandbox::Impl {
         for (; shard.has_work(); has_worked = true)
           if (auto made = shard.next())
             shard.finish(made->ticket, records.apply(std::move(made->command), clock.millis));
+        shard.take_report();  // Nobody reads it, and it would keep growing.
         next = std::min(next, shard.next_timer_millis());
         if (const auto retry = shard.next_retry())
           next = std::min(next, sys::millis_of(WallTime{retry->time_since_epoch()}));
@@ -88,8 +134,8 @@ struct Sandbox::Impl {
     for (std::uint64_t next = settle(); !*reply && next < deadline; next = settle())
       clock.millis = next;
     const auto last =
-        reply->value_or(wire::ActorReply{Errc::not_ready, running->second.shard.stuck()});
-    if (last.error) throw Refused{{*last.error, last.text}};
+        reply->value_or(wire::ActorReply{Errc::not_ready, problem_of(running->second.shard)});
+    if (last.error) throw Refused{{*last.error, last.text}, last.has_failed};
     return last.text;
   }
 
@@ -118,13 +164,15 @@ Sandbox::Sandbox() : impl_{std::make_unique<Impl>()} {
 Sandbox::~Sandbox() = default;
 
 void Sandbox::start(const Kind& kind, Json settings) {
-  accepted(mail::check_kind(kind.name()));
-  // The parser requires a program, although the sandbox never starts a process.
-  settings.set("program", Json::array({Json::string("sandbox")}));
-  const Settings parsed = accepted(parse_settings(settings));
-  impl_->kinds.erase(kind.name());
-  impl_->kinds.try_emplace(kind.name(), *impl_, kind, parsed);
-  run();
+  // The parser requires a program, although no process starts.
+  const Settings parsed = sandbox_settings(kind.name(), std::move(settings), {"sandbox"});
+  impl_->start(kind.name(), parsed, std::make_unique<LocalProgram>(kind, parsed.values));
+}
+
+void Sandbox::start_program(const std::string& kind, const std::vector<std::string>& command,
+                            Json settings) {
+  const Settings parsed = sandbox_settings(kind, std::move(settings), command);
+  impl_->start(kind, parsed, std::make_unique<SandboxWorker>(kind, parsed));
 }
 
 Json Sandbox::call(const std::string& kind, const std::string& key, const std::string& method,
@@ -195,7 +243,7 @@ void Sandbox::retry_dead_letters(const std::string& kind) {
 
 std::string Sandbox::problem() const {
   for (const auto& [name, running] : impl_->kinds)
-    if (std::string reason = running.shard.stuck(); !reason.empty()) return reason;
+    if (std::string reason = problem_of(running.shard); !reason.empty()) return reason;
   return {};
 }
 

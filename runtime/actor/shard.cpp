@@ -14,7 +14,6 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
-#include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail_changes.hpp"
 
 namespace mainstay::actor {
@@ -41,7 +40,6 @@ constexpr Millis batch_time_max{10};
 constexpr Millis lone_key_extra_time{40};
 constexpr Millis attempt_pause{20};
 constexpr Millis backoff_min{100}, backoff_max{5'000};
-constexpr std::size_t warnings_max = 100;
 
 // Calls that must not wait for the actor's stored messages use separate mailboxes, whose names end
 // with these characters. The first is for asynchronous calls, and the second is for calls to a
@@ -51,6 +49,15 @@ constexpr char storing_mark = '\n', overtaking_mark = '\r';
 wire::ActorReply reply_of(const mail::Row& receipt) {
   if (receipt.error) return {receipt.error->code, receipt.error->message, receipt.has_failed};
   return {{}, receipt.body};
+}
+
+// Returns whether a schema or a ledger's limit has rejected a command, or a client has cancelled
+// its call. `posts` tells which of the command's actions are ledger entries.
+bool is_verdict(const record::Outcome& outcome, const std::vector<bool>& posts) {
+  if (outcome.refused == Errc::operation_fenced) return true;
+  if (outcome.part != record::Part::action || outcome.position >= posts.size()) return false;
+  return outcome.refused == Errc::invalid_argument ||
+         (outcome.refused == Errc::conflict && posts[outcome.position]);
 }
 
 }  // namespace
@@ -142,6 +149,8 @@ std::optional<Shard::Submission> Shard::next() {
       schedule(box);
   }
   Submission submission{++tickets_, draft.command()};
+  for (const record::Action& action : submission.command.actions)
+    batch.posts.push_back(action.kind == record::ActionKind::post);
   batches_[submission.ticket] = std::move(batch);
   if (!submission.command.actions.empty()) return submission;
   // The batch has nothing to write, for example because it only returned stored receipts.
@@ -293,10 +302,8 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
   TRY(draft.remove(collection_, item.name));
   TRY_ASSIGN(const bool has_ended, attempt(item, message, draft, ahead));
   if (!has_ended) return false;
-  // A message whose turn has exceeded a size limit becomes a dead letter instead of getting a
-  // reply. The sender would mistake the reply for a normal rejection, and no operator would notice.
-  const bool is_answered = !message.reply_to.empty() && !message.has_failed &&
-                           !(message.error && message.error->code == Errc::too_large);
+  // A failure is no answer, because the sender would mistake it for a decision of the receiver.
+  const bool is_answered = !message.reply_to.empty() && !message.has_failed;
   if (is_answered || !message.error) TRY(overtake_letters(item, message, draft));
   if (is_answered)
     TRY(answer(item, message, draft));
@@ -308,103 +315,53 @@ Result<bool> Shard::run_stored(Item& item, Draft& draft, TurnAhead& ahead) {
   return true;
 }
 
+TurnResult Shard::result_of(Item& item, const mail::Row& message, Draft& draft, TurnAhead ahead) {
+  using End = TurnResult::End;
+  if (item.rejection && !item.is_rejection_failure) return {End::refused, *item.rejection};
+  if (item.rejection) return {End::failed, {Errc::conflict, item.rejection->message}};
+  // The time of a turn that has run in a group is counted too.
+  const MonotonicTime began = clock_.monotonic() - ahead.took;
+  TurnResult result = run_turn({options_.kind, program_, sequence_, now_millis()}, message, draft,
+                               std::move(ahead));
+  if (result.end != End::interrupted && program_.methods().contains(message.method))
+    report_.methods[message.method].durations.push_back(
+        std::chrono::floor<Micros>(clock_.monotonic() - began));
+  return result;
+}
+
 // Runs one turn. It stores the reply in `item`, or the error in `message`.
 Result<bool> Shard::attempt(Item& item, mail::Row& message, Draft& draft, TurnAhead& ahead) {
   using End = TurnResult::End;
-  TurnResult result = item.rejection ? TurnResult{End::refused, *item.rejection}
-                                     : run_turn({options_.kind, program_, sequence_, now_millis()},
-                                                message, draft, std::move(ahead));
+  const MonotonicTime since = std::exchange(item.deferred_since, {}).value_or(clock_.monotonic());
+  TurnResult result = result_of(item, message, draft, std::move(ahead));
   if (result.end == End::interrupted) return false;
-  if (result.end == End::postponed)
+  if (result.end == End::deferred) item.deferred_since = since;
+  if (result.end == End::deferred || result.end == End::postponed)
     return fail(Errc::not_ready, describe(message) + " cannot run now: " + result.error.message);
   if (result.end == End::failed) {
     ++report_.failures;
+    ++report_.methods[message.method].failures;
     result.error.message = describe(message) + " failed: " + result.error.message;
     warn(result.error.message);
-    if (++item.failures < attempts_max) return false;
+    if (++item.failures < attempts_max) {
+      item.rejection.reset();
+      return false;
+    }
     message.has_failed = true;
   }
   item.has_run = true;
   item.warning.clear();
   item.reply.text = std::move(result.reply);
+  item.method = message.method;
+  item.is_refused = result.end == End::refused;
   item.counts = std::move(result.counts);
+  item.overdue_timers = result.overdue_timers;
+  item.repeated_timers = result.repeated_timers;
   item.timer_millis = result.timer_millis.value_or(never_millis);
   if (result.end == End::done) return true;
   draft.discard_writes();
   message.error = std::move(result.error);
   return true;
-}
-
-Result<void> Shard::answer(const Item& item, const mail::Row& request, Draft& draft) {
-  // run_stored() has removed the message, but that is undone if the handler has rejected it.
-  TRY(draft.remove(collection_, item.name));
-  sequence_.witness(draft.stamp());
-  mail::Answer made =
-      mail::answer_to(options_.kind, request, item.reply.text, sequence_.next(), now_millis());
-  TRY_ASSIGN(const Bytes declared,
-             draft.get(record::system_collection::collections, made.collection));
-  if (declared.empty()) return {};  // The sender's kind has been deleted.
-  TRY_ASSIGN(const bool is_taken, draft.peek(made.collection, made.row.name));
-  if (is_taken) mail::rename(made);
-  draft.put(made.collection, made.row.name, to_text(made.row));
-  return {};
-}
-
-// Turns a failed message into a dead letter. A timer keeps its name, so that the actor can still
-// cancel or replace it.
-Result<void> Shard::make_dead_letter(Item& item, mail::Row message, Draft& draft) {
-  const std::string error = message.error.value_or(Error{}).message;
-  if (dead_letters_ >= cluster::dead_letters::letters_max) {
-    item.rejection.reset();
-    return fail(Errc::not_ready,
-                fmt::format("the kind has reached the limit of {} dead letters. Run `mainstay "
-                            "service retry` or `mainstay service discard`. The next error is: {}",
-                            cluster::dead_letters::letters_max, error));
-  }
-  ++dead_letters_;
-  item.warning = fmt::format("{} is now a dead letter: {}. Run `mainstay service dead-letters {}`",
-                             describe(message), error, options_.kind);
-  message.attempts += std::max(item.failures, 1U);
-  message.failed_millis = now_millis();
-  if (!item.sort_key.empty()) message.queue = item.sort_key;
-  // Dead letters are listed and retried in the order of these times, so the times must increase.
-  last_letter_millis_ = std::max(last_letter_millis_ + 1, now_millis());
-  const mail::Row letter = mail::dead_letter_of(std::move(message), last_letter_millis_);
-  draft.put(collection_, letter.name, to_text(letter));
-  letters_.add(letter);
-  return {};
-}
-
-// Marks the actor's last earlier dead letter as overtaken, and the last dead letter from the same
-// sender as superseded. The marks commit with the turn, so it is always known whether retrying a
-// dead letter would break the order.
-Result<void> Shard::overtake_letters(const Item& item, const mail::Row& message,
-                                     Draft& draft) const {
-  if (letters_.empty()) return {};
-  for (const mail::Line line : {mail::Line::sender, mail::Line::actor}) {
-    Result<Bytes> stored = Bytes{};
-    mail::Row letter;
-    const auto is_letter = [&](const std::string& name, Result<Bytes> found) {
-      stored = std::move(found);
-      if (stored) letter = mail::row_of(name, stored->view());
-      return stored && letter.is(mail::Lane::dead);
-    };
-    // Find the last earlier dead letter that still exists. This turn may have removed one by
-    // cancelling a failed timer, which get() detects. get() also adds a commit condition, so that
-    // marking the dead letter cannot recreate it after an operator has concurrently retried or
-    // discarded it.
-    letters_.each_before(line, message, item.sort_key, [&](const std::string& name) {
-      return !(is_letter(name, draft.peek_before(collection_, name)) &&
-               is_letter(name, draft.get(collection_, name))) &&
-             stored;
-    });
-    if (!stored) return Failure{stored.error()};
-    bool& mark = line == mail::Line::sender ? letter.is_superseded : letter.is_overtaken;
-    if (!letter.is(mail::Lane::dead) || std::exchange(mark, true)) continue;
-    letter.is_overtaken = true;
-    draft.put(collection_, letter.name, to_text(letter));
-  }
-  return {};
 }
 
 std::string Shard::describe(const mail::Row& message) const {
@@ -425,7 +382,10 @@ bool Shard::finish(std::uint64_t ticket, const Result<record::Outcome>& outcome)
   }
   const auto batch = batches_.extract(ticket);
   ASSERT(!batch.empty());
+  const bool is_failure = !outcome || !is_verdict(*outcome, batch.mapped().posts);
   for (const Box& box : batch.mapped().boxes) {
+    if (Item& first = box->second.items.front(); !first.rejection)
+      first.is_rejection_failure = is_failure;
     if (error)
       repeat(box->second, *error, outcome.has_value(), batch.mapped().turns == 1);
     else
@@ -449,14 +409,7 @@ void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
   for (; box.submitted != 0; --box.submitted) {
     Item& item = box.items.front();
     timer_millis = std::min(timer_millis, item.timer_millis);
-    if (item.has_run) {
-      ++report_.turns;
-      for (const auto& [name, count] : item.counts) report_.counts[name] += count;
-      if (!item.warning.empty()) warn(std::move(item.warning));
-      if (item.name.starts_with('t'))
-        report_.timer_lateness =
-            std::max(report_.timer_lateness, Millis{now_millis()} - Millis{item.millis});
-    }
+    if (item.has_run) count_turn(item);
     // Calls stop waiting for timers if a timer (prefix 't') sets one due at or before its own time.
     if (item.name.starts_with('t') && item.timer_millis <= item.millis)
       for (Item& waiting : box.items) waiting.passes_timers = true;
@@ -579,22 +532,6 @@ void Shard::wake(std::string_view key) {
   const Box box = mailboxes_.find(key);
   for (auto [at, end] = sleeping_.equal_range(box->second.wakes_at); at != end; ++at)
     if (at->second == box) return ready_.push_back(sleeping_.extract(at).mapped());
-}
-
-std::string Shard::stuck() const {
-  for (const Chore& chore : chores_)
-    if (!chore.problem.empty()) return chore.problem;
-  for (const auto& [key, box] : mailboxes_)
-    if (!box.obstacle.empty()) return box.obstacle;
-  return rule_problem_;
-}
-
-void Shard::warn(std::string text) {
-  if (report_.warnings.size() < warnings_max) report_.warnings.push_back(std::move(text));
-}
-
-Shard::Report Shard::take_report() {
-  return std::exchange(report_, {});
 }
 
 }  // namespace mainstay::actor

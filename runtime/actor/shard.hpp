@@ -27,11 +27,13 @@
 // - A group is a set of turns that the program runs in advance, in one round trip.
 // - The Program runs the user's handlers, and Records reads this node's replica.
 //
-// The implementation has three files:
+// The implementation has these files:
 //
-//   shard.cpp         runs turns
-//   shard_group.cpp   sends several turns to the program at once
-//   shard_scan.cpp    finds stored messages and timers, and orders them
+//   shard.cpp           runs turns
+//   shard_group.cpp     sends several turns to the program at once
+//   shard_letters.cpp   stores answers and dead letters
+//   shard_report.cpp    reports counters and problems
+//   shard_scan.cpp      finds stored messages and timers, and orders them
 #pragma once
 
 #include <algorithm>
@@ -41,6 +43,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -69,11 +72,19 @@ class Shard {
     std::uint64_t ticket = 0;
     record::Command command;  // The caller must assign the operation ID.
   };
+  struct MethodReport {
+    // `turns` counts the committed turns, including the `rejections`.
+    std::uint64_t turns = 0, rejections = 0, failures = 0;
+    std::vector<Micros> durations;  // One for each run of the handler.
+  };
   // The counters and warnings since the last call of take_report().
   struct Report {
-    std::uint64_t turns = 0, failures = 0, repeats = 0, skipped = 0;
+    std::uint64_t turns = 0, failures = 0, repeats = 0;
+    std::uint64_t skipped = 0, looped = 0;                  // See Following::Tally.
+    std::uint64_t overdue_timers = 0, repeated_timers = 0;  // See TurnResult.
     Millis timer_lateness{0};
     Counts counts;
+    std::map<std::string, MethodReport> methods;  // It has only methods that the program has.
     std::vector<std::string> warnings;
   };
 
@@ -103,8 +114,15 @@ class Shard {
   std::optional<MonotonicTime> next_retry() const;
   // Returns the age of the oldest stored message or overdue timer that is ready to run.
   Millis lag() const { return std::max(lag_, timer_lag_); }
-  // Returns the reason why some work cannot proceed, or "".
+  // Returns the reason why some work cannot proceed without an operator, or "".
   std::string stuck() const;
+  // The actors whose handlers have called retry_later(). They wait on purpose, and are not stuck.
+  struct Deferred {
+    std::size_t actors = 0;
+    Millis longest{0};
+    std::string reason = {};  // That of the longest wait.
+  };
+  Deferred deferred() const;
   Report take_report();
 
  private:
@@ -122,10 +140,16 @@ class Shard {
     bool runs_alone = false;   // True after a batch that contained the item was rejected.
     bool is_in_doubt = false;  // True if an earlier command with this item may still commit.
     std::optional<Error> rejection = {};  // Why the cluster rejected the item's turn.
+    bool is_rejection_failure = false;    // Neither a schema nor a ledger's limit was the cause.
+    // The time since which the handler has kept calling retry_later().
+    std::optional<MonotonicTime> deferred_since = {};
     std::uint64_t group_ticket = 0;  // 0 until the item has been sent to the program in a group.
     // The results of the item's last turn, which are reported only after the commit.
     wire::ActorReply reply = {};
+    std::string method = {};
+    bool is_refused = false;
     Counts counts = {};
+    std::uint64_t overdue_timers = 0, repeated_timers = 0;
     std::string warning = {};
     // The due time of the earliest timer that the turn has set.
     std::uint64_t timer_millis = never_millis;
@@ -160,6 +184,8 @@ class Shard {
   struct Batch {
     std::vector<Box> boxes;
     std::size_t turns = 0;
+    // For each action of the command, whether it posts a ledger entry.
+    std::vector<bool> posts;
     // True once the batch accepts no further turns.
     bool is_closed = false;
     // The time after which the batch should start no further turn.
@@ -200,6 +226,8 @@ class Shard {
   Result<bool> run_call(Item& item, Draft& draft, TurnAhead& ahead);
   Result<bool> run_stored(Item& item, Draft& draft, TurnAhead& ahead);
   Result<bool> attempt(Item& item, mail::Row& message, Draft& draft, TurnAhead& ahead);
+  // Runs the handler and measures it, unless the cluster has already rejected the item's turn.
+  TurnResult result_of(Item& item, const mail::Row& message, Draft& draft, TurnAhead ahead);
   // Stores the reply to a message whose sender has asked for one, as a message to that sender.
   Result<void> answer(const Item& item, const mail::Row& request, Draft& draft);
   // Stores a failed message as a dead letter. Fails if the kind has too many dead letters.
@@ -247,6 +275,10 @@ class Shard {
   // Ends the backoff of a blocked actor.
   void wake(std::string_view key);
   void warn(std::string text);
+  // Adds a committed turn to the report.
+  void count_turn(Item& item);
+  // Looks for a waiting timer whose method the program lacks.
+  void check_timer_methods(const record::StateReader& view);
 
   std::optional<mail::Row> message_for_group(const Item& item, Draft& draft) const;
   // run_group() runs the first turn of each ready actor in advance. prepare() returns the item's
@@ -301,11 +333,15 @@ class Shard {
   };
   std::vector<Chore> chores_ = std::vector<Chore>(chore_kinds);
   std::uint64_t tickets_ = chore_kinds;
-  std::vector<std::string> skipped_;  // The records that the pending routing command skips.
+  Following::Tally routing_tally_;  // That of the pending routing command.
 
   // The time since which this shard has waited for the first shard to use the same follow rules.
   std::optional<MonotonicTime> rules_differ_since_;
   std::string rule_problem_;
+  // The methods with which the timers were last compared, and a timer that names none of them.
+  std::set<std::string> checked_methods_;
+  std::string orphaned_timer_;
+  std::uint32_t unchecked_slot_ = mail::slots;  // The slot at which that comparison continues.
   // `is_loading_` is true while a follow rule receives the existing records. No message may run
   // then.
   bool is_set_up_ = false, is_behind_feed_ = false, is_loading_ = false;

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "runtime/actor/shard.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 
@@ -67,10 +68,16 @@ Shard::Group Shard::run_group(Draft& draft) {
     group.emplace(group_tickets_ + items.size(), Prepared{std::move(turn), {{}, now}});
   }
   if (items.size() < 2) return {};
+  const MonotonicTime began = clock_.monotonic();
   json::Array ends = program_.run_group(std::move(requests));
+  const auto share = std::chrono::floor<Micros>(clock_.monotonic() - began) / std::ssize(items);
   for (std::size_t at = 0; at < items.size(); ++at) {
     items[at]->group_ticket = ++group_tickets_;
-    if (at < ends.size()) group.at(group_tickets_).ahead.last = std::move(ends[at]);
+    if (at >= ends.size() || ends[at].is(json::Type::null)) continue;
+    TurnAhead& ahead = group.at(group_tickets_).ahead;
+    // A program that was built with release 0.8.0 does not measure its turns.
+    ahead.took = ends[at].find("micros") ? Micros{number_at(ends[at], "micros")} : share;
+    ahead.last = std::move(ends[at]);
   }
   return group;
 }

@@ -163,6 +163,7 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   if (dead_letters_ != 0 || !letters_.empty())
     letters_.update(view, options_.kind,
                     [this](const std::string& name) { return loaded_.contains(name); });
+  check_timer_methods(view);
 
   Chore& route = chores_[routing];
   // The follow rules of a kind's first definition take effect only after its program has started
@@ -180,7 +181,7 @@ void Shard::scan(const record::StateReader& view, std::uint64_t current_millis) 
   } else if (!route.is_in_flight) {
     route.commands.clear();
     if (step->command) route.commands.push_back(*std::move(step->command));
-    skipped_ = std::move(step->skipped);
+    routing_tally_ = std::move(step->tally);
     if (route.commands.empty()) route.problem.clear();
     rule_problem_ = routes ? following_.problem(view) : disagreement;
   }
@@ -566,8 +567,10 @@ void Shard::finish_chore(std::uint64_t ticket, const std::optional<Error>& error
       error->code != Errc::outcome_unknown && error->code != Errc::busy)
     chore.problem = "the cluster rejected a write: " + error->message;
   if (error || ticket != routing) return;
-  report_.skipped += skipped_.size();
-  for (const std::string& name : std::exchange(skipped_, {}))
+  const Following::Tally tally = std::exchange(routing_tally_, {});
+  report_.skipped += tally.skipped;
+  report_.looped += tally.looped;
+  for (const std::string& name : tally.invalid)
     warn("the record " + name + " was not delivered, because it has no valid key of an actor");
 }
 

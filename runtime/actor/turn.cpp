@@ -4,8 +4,7 @@
 //
 // A mail::Row is a stored message, timer, call result (receipt) or dead letter. Its `queue` is the
 // key by which such rows are sorted. The name of a stored timer starts with 't', which is how this
-// file tells timers from other messages. A timer's `sent_millis` is its due time. A warning for an
-// operator (a "notice") is stored as a dead letter with the actor key "*".
+// file tells timers from other messages. A timer's `sent_millis` is its due time.
 #include "runtime/actor/turn.hpp"
 
 #include <algorithm>
@@ -15,7 +14,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "runtime/actor/follow_notices.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
@@ -30,14 +28,7 @@ namespace {
 constexpr std::size_t state_bytes_max = 256 * limits::kib;
 constexpr std::size_t effects_max = 200;
 constexpr std::size_t timer_bytes_max = 128;
-constexpr std::uint64_t timer_repeats_max = 50;
-// A timer counts as backdated if it is overdue by this much when it is set. A smaller difference
-// may be clock skew.
-constexpr std::uint64_t backdated_ms_min = 5'000;
-// A backdated timer is set to a past time and fires at once, as happens when history is imported.
-// Input that arrives more than this long after such a timer is treated as unrelated to the import.
-constexpr std::uint64_t history_gap_ms_max = 600'000;
-constexpr std::size_t error_bytes_max = 1'000;
+constexpr std::size_t error_bytes_max = 1'000, source_line_bytes_max = 200;
 constexpr std::uint64_t due_millis_max = 7'258'118'400'000;  // The year 2200.
 
 // Returns a record's JSON text as a string, which is how the protocol carries documents. A missing
@@ -64,12 +55,12 @@ TurnResult ended(TurnResult::End end, Errc code, std::string_view message) {
   return {end, {code, well_formed(beginning_of(message, error_bytes_max))}};
 }
 
-// Converts an error into a turn's result. not_ready postpones the turn, and any other error rejects
-// the message.
-TurnResult stopped_by(const Error& error) {
-  using End = TurnResult::End;
-  return ended(error.code == Errc::not_ready ? End::postponed : End::refused, error.code,
-               error.message);
+// `line` is the FILE:LINE of the handler's code, or empty if the program has not named it.
+TurnResult failed_at(const std::string& line, std::string_view reason) {
+  TurnResult result = ended(TurnResult::End::failed, Errc::conflict, reason);
+  if (!line.empty())
+    result.error.message += " (at " + well_formed(beginning_of(line, source_line_bytes_max)) + ")";
+  return result;
 }
 
 // Runs a single turn, and applies the program's reads and requested actions ("effects") to the
@@ -100,15 +91,21 @@ class Execution {
     const std::string end = text_of(*last, "end"), reason = text_of(*last, "reason");
     if (end == "refused") return ended(End::refused, Errc::conflict, reason);
     if (end == "invalid") return ended(End::refused, Errc::invalid_argument, reason);
-    if (end == "later") return ended(End::postponed, Errc::not_ready, reason);
-    if (end != "done") return ended(End::failed, Errc::conflict, reason);
+    if (end == "later") return ended(End::deferred, Errc::not_ready, reason);
+    if (end != "done") return failed_at(text_of(*last, "line"), reason);
     if (const auto finished = finish(*last); !finished) return stopped_by(finished.error());
-    if (const auto noted = note_backdated_timer(*last); !noted) return stopped_by(noted.error());
     return std::move(result_);
   }
 
  private:
   using Value = json::Value;
+
+  // Ends the turn because the node cannot do what the handler has asked for. The turn waits if
+  // something is missing that an operator can supply. Anything else is a mistake in the code.
+  TurnResult stopped_by(const Error& error) const {
+    if (error.code != Errc::not_ready) return failed_at(line_, error.message);
+    return ended(TurnResult::End::postponed, error.code, error.message);
+  }
 
   // Answers a read request of the program. The first error ends the turn, even if the handler
   // catches it.
@@ -125,6 +122,7 @@ class Execution {
     // A request carries the handler's effects so far. They are applied first, so that the handler
     // reads its own writes.
     TRY(apply_effects(asked));
+    line_ = text_of(asked, "line");
     TRY_ASSIGN(const std::string collection, collection_in(asked));
     const std::string what = text_of(asked, "read");
     for (const char* name : {"key", "prefix", "after"})
@@ -194,6 +192,7 @@ class Execution {
   // changed state.
   Result<void> finish(const Value& last) {
     TRY(apply_effects(last));
+    line_.clear();
     if (last.find("reply") != nullptr) {
       result_.reply = text_of(last, "reply");
       TRY(mail::check_json(result_.reply, "reply", mail::body_bytes_max));
@@ -209,6 +208,7 @@ class Execution {
   Result<void> apply_effects(const Value& message) {
     for (const Value& effect : items_at(message, "effects")) {
       TRY(draft_.check_size());
+      line_ = text_of(effect, "line");
       if (++effects_ > effects_max)
         return fail(Errc::too_large, "a turn can have at most 200 effects");
       TRY(apply(text_of(effect, "do"), effect));
@@ -304,82 +304,13 @@ class Execution {
     if (row.sent_millis == 0 || row.sent_millis >= due_millis_max)
       return fail(Errc::invalid_argument, "a timer must be due between the years 1970 and 2200");
     row.queue = mail::timer_queue(key_, row.sent_millis);
-    // A timer is backdated if it was already overdue when the current message arrived. That is
-    // normally the message's send time. A retried dead letter (it has a `former_queue`) counts as
-    // arriving now instead, unless it is a timer.
-    row.is_backdated = message_.former_queue.empty() || message_.name.starts_with('t')
-                           ? row.sent_millis + backdated_ms_min < message_.sent_millis
-                           : row.sent_millis < context_.now_millis;
     result_.timer_millis = std::min(result_.timer_millis.value_or(due_millis_max), row.sent_millis);
-    // Count how often in a row a timer's handler sets an overdue timer without advancing the due
-    // time.
-    if (message_.name.starts_with('t') && row.sent_millis <= message_.sent_millis &&
-        row.sent_millis < context_.now_millis)
-      row.repeats = message_.repeats + 1;
+    if (row.sent_millis < context_.now_millis) {
+      ++result_.overdue_timers;
+      if (message_.name.starts_with('t') && row.sent_millis <= message_.sent_millis)
+        ++result_.repeated_timers;
+    }
     draft_.put(collection, mail::timer_name(key_, name), to_text(row));
-    if (row.repeats != 0 && row.repeats % timer_repeats_max == 0) TRY(report_repeats(collection));
-    return {};
-  }
-
-  // Warns about a timer that was set to a past time, as happens when history is imported. For
-  // example, an imported order sets a payment deadline that lies last year, so the timer fires at
-  // once. The next imported record may be the payment that met the deadline. The node cannot know
-  // that when the timer fires.
-  //
-  // The timer's turn therefore leaves a marker, and the actor's next input turns the marker into a
-  // notice for an operator. A call that changes nothing, or input from the actor itself, does not
-  // count.
-  Result<void> note_backdated_timer(const Value& last) {
-    const std::string collection = mail::collection_of(context_.kind);
-    const std::string name = mail::call_name(key_, "backdated-" + hex_of(xxh3_128(key_)));
-    if (message_.is_backdated)
-      draft_.put(collection, name,
-                 to_text(mail::receipt_of(message_, "null", context_.now_millis)));
-    // Only a synchronous call has no `queue`, because it is not stored before its turn.
-    const bool is_query = message_.queue.empty() && effects_ == 0 && last.find("state") == nullptr;
-    const bool is_own =
-        message_.name.starts_with('t') || message_.sender == context_.kind + "/" + key_;
-    if (is_query || is_own) return {};
-    TRY_ASSIGN(const Bytes stored, draft_.peek_before(collection, name));
-    if (stored.empty()) return {};
-    const mail::Row fired = mail::row_of({}, stored.view());
-    // `fired` is the marker of a timer that was set to a past time and fired at once, as happens
-    // when history is imported. Input that was sent long after that is unrelated to the import.
-    if (mail::millis_of(fired.queue) + history_gap_ms_max < message_.sent_millis) return {};
-    TRY(draft_.remove(collection, name));
-    return report_backdated(collection, fired.method);
-  }
-
-  Result<void> report_backdated(const std::string& collection, const std::string& timer) {
-    const std::string name = mail::message_name("*", "backdated");
-    TRY_ASSIGN(const Bytes stored, draft_.get(collection, name));
-    mail::Row report = mail::row_of(name, stored.view());
-    report.error = Error{
-        Errc::conflict,
-        fmt::format(
-            "the timer '{}' of the actor {} was set to a past time, and fired before the actor's "
-            "next message. After an import or a retry, that message may have met the deadline. The "
-            "body lists up to 100 such actors. Check them, and then discard this dead letter",
-            timer, key_)};
-    list_in_notice(report, {key_}, context_.now_millis);
-    draft_.put(collection, name, to_text(report));
-    return {};
-  }
-
-  // Reports a timer that keeps firing without advancing its due time. The timer is not stopped,
-  // because a handler may split up long work in this way.
-  Result<void> report_repeats(const std::string& collection) {
-    mail::Row report{.name = mail::message_name("*", "repeats-" + message_.method),
-                     .body = "null",
-                     .sent_millis = context_.now_millis};
-    TRY_ASSIGN(const bool is_known, draft_.peek(collection, report.name));
-    if (is_known) return {};
-    report.error = Error{
-        Errc::conflict,
-        fmt::format("the timer '{}' of the actor {} keeps firing, because its handler does not "
-                    "advance the due time. Correct the handler, and then discard this dead letter",
-                    mail::address_of(message_.name).id, key_)};
-    draft_.put(collection, report.name, to_text(mail::dead_letter_of(report, context_.now_millis)));
     return {};
   }
 
@@ -449,6 +380,7 @@ class Execution {
   Draft& draft_;
   const std::string key_;
   std::size_t effects_ = 0;
+  std::string line_;  // The handler's line that has asked for the current read or effect.
   std::optional<Error> error_;
   TurnResult result_;
 };
@@ -476,7 +408,7 @@ json::Value turn_request(const std::string& kind, const mail::Row& message, cons
 
 TurnResult run_turn(TurnContext context, const mail::Row& message, Draft& draft, TurnAhead ahead) {
   if (const auto known = check_known(context.kind, context.program, message.method); !known)
-    return stopped_by(known.error());
+    return ended(TurnResult::End::refused, known.error().code, known.error().message);
   if (!ahead.last.is(json::Type::null)) context.now_millis = ahead.now_millis;
   return Execution{context, message, draft}.run(std::move(ahead.last));
 }

@@ -64,8 +64,11 @@ using Counts = std::map<std::string, std::uint64_t>;
 struct TurnResult {
   enum class End : std::uint8_t {
     done,
-    refused,      // The message was rejected, and a retry would have the same result.
-    failed,       // The handler threw, crashed or exceeded a limit.
+    // The handler has refused the message or found its body to be wrong, or a schema or a ledger's
+    // limit has rejected the turn.
+    refused,
+    failed,       // Any other error, which corrected code may not have.
+    deferred,     // The handler has called retry_later().
     postponed,    // Something that the turn needs is not available yet.
     interrupted,  // The program had exited before the turn began.
   };
@@ -75,6 +78,9 @@ struct TurnResult {
   Counts counts = {};
   // The due time of the earliest timer that the turn has set.
   std::optional<std::uint64_t> timer_millis = {};
+  // The timers that the turn has set to a time that has passed, and those among them that a timer's
+  // turn has set without advancing the due time.
+  std::uint64_t overdue_timers = 0, repeated_timers = 0;
 };
 
 struct TurnContext {
@@ -89,6 +95,7 @@ struct TurnContext {
 struct TurnAhead {
   json::Value last;  // The final protocol message. If it is null, the turn has yet to run.
   std::uint64_t now_millis = 0;
+  Micros took{0};
 };
 
 // Returns the protocol message that starts a turn.

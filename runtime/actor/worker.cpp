@@ -222,6 +222,8 @@ Result<std::set<std::string>> Worker::methods_in(const json::Value& hello) const
 
 std::string Worker::end_running(Errc cause) {
   std::string end = running_->stop(cause == Errc::unavailable ? exit_within : Millis{0});
+  if (constexpr std::string_view mark = "crashed at "; running_->last_output().starts_with(mark))
+    end += " (at " + well_formed(running_->last_output().substr(mark.size())) + ")";
   if (cause == Errc::deadline_exceeded)
     end = fmt::format("exceeded settings.turn_within ({} ms)", settings_.turn_within.count());
   if (cause == Errc::storage_full)

@@ -63,6 +63,19 @@ json::Value caller_value(const record::Author& author) {
   return value;
 }
 
+// Returns the body of the answer to a rejected message. It repeats the message, because the sender
+// may wait for several answers. A body that would nest too deeply for the sender is left out.
+std::string error_answer(const Row& request, const Error& error) {
+  const auto quoted = [](const std::string& text) { return to_text(json::Value::string(text)); };
+  const auto with_body = [&](std::string_view body) {
+    return fmt::format(
+        R"({{"error":{{"code":"{}","message":{}}},"request":{{"method":{},"body":{}}}}})",
+        to_string(error.code), quoted(error.message), quoted(request.method), body);
+  };
+  const std::string whole = with_body(request.body);
+  return json::parse(whole) ? whole : with_body("null");
+}
+
 // Reads the JSON field `caller` and encodes it as Row::caller. It is the inverse of caller_value().
 std::string caller_in(const json::Value& row) {
   using record::AuthorKind;
@@ -231,10 +244,7 @@ Answer answer_to(std::string_view kind, const Row& request, std::string_view rep
           .sender = fmt::format("{}/{}", kind, address_of(request.name).key),
           .sent_millis = now_millis,
           .caller = caller_for(kind)};
-  if (request.error)
-    row.body =
-        fmt::format(R"({{"error":{{"code":"{}","message":{}}}}})", to_string(request.error->code),
-                    json::to_text(json::Value::string(request.error->message)));
+  if (request.error) row.body = error_answer(request, *request.error);
   return {collection_of(request.sender.substr(0, slash)), std::move(row)};
 }
 
@@ -264,8 +274,6 @@ std::string to_text(const Row& row) {
   if (row.has_failed) value.set("failed", json::Value::boolean(true));
   if (row.is_overtaken) value.set("overtaken", json::Value::boolean(true));
   if (row.is_superseded) value.set("superseded", json::Value::boolean(true));
-  if (row.is_backdated) value.set("backdated", json::Value::boolean(true));
-  if (row.repeats != 0) value.set("repeats", json::Value::number(row.repeats));
   if (row.attempts != 0) value.set("attempts", json::Value::number(row.attempts));
   if (row.error) {
     record::set_if_any(value, "code", std::string{to_string(row.error->code)});
@@ -292,9 +300,7 @@ Row row_of(std::string name, std::string_view text) {
           .failed_millis = number_at(value, "failed_at"),
           .crashed_code = text_of(value, "crashed_code"),
           .is_overtaken = flag_at(value, "overtaken"),
-          .repeats = number_at(value, "repeats"),
-          .is_superseded = flag_at(value, "superseded"),
-          .is_backdated = flag_at(value, "backdated")};
+          .is_superseded = flag_at(value, "superseded")};
   if (row.body.empty()) row.body = "null";
   if (const std::string code = text_of(value, "code"); !code.empty())
     row.error = Error{errc_of(code).value_or(Errc::conflict), text_of(value, "error")};

@@ -74,10 +74,7 @@ struct Row {
   std::string crashed_code = {};
   // For a dead letter: the actor has since handled a later message or timer.
   bool is_overtaken = false;
-  // How often in a row a timer's handler set an overdue timer with no later due time.
-  std::uint64_t repeats = 0;
   bool is_superseded = false;  // The actor has handled a later message from this letter's sender.
-  bool is_backdated = false;  // The timer was already overdue when the message that set it arrived.
 
   bool is(Lane lane) const { return queue.starts_with(static_cast<char>(lane)); }
 };

@@ -12,7 +12,7 @@ SOURCES = ["actors/adapters/*/*", "actors/adapter_host/guarded_adapter.*", "runt
            "runtime/base/decimal.*", "runtime/remote/sftp.*", "runtime/integration/adapter.*", "runtime/integration/hub/derived.*",
            *(f"runtime/integration/{name}/*" for name in ("mapping", "canonical", "edi", "hub/inbound", "hub/outbound", "hub/letters")),
            *(f"runtime/record/{name}.*" for name in ("documents", "ledger", "postings", "ranges", "schema/schema_check")),
-           *(f"runtime/actor/{name}.*" for name in ("actor", "draft", "draft_queries", "turn", "worker"))]
+           *(f"runtime/actor/{name}.*" for name in ("actor", "draft", "draft_queries", "json", "turn", "worker"))]
 SQL = re.compile(r"\W*(select|insert into|cast\(|set \w+ =)")
 
 

@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
 set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "The type of the build")
 project(my_kind_actor LANGUAGES C CXX)
-find_package(mainstay 0.7 REQUIRED COMPONENTS actor actor_sandbox)
+find_package(mainstay 0.9 REQUIRED COMPONENTS actor actor_sandbox)
 
 add_library(handlers OBJECT handlers.cpp)
 target_link_libraries(handlers PUBLIC mainstay::actor)

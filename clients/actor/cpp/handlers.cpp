@@ -1,17 +1,15 @@
 #include "handlers.hpp"
 
-using mainstay::actor::Kind;
-using mainstay::actor::Turn;
+using namespace mainstay::actor;
 
 Kind make_kind() {
-  Kind kind{"my-kind"};
-  kind.on("add", [](Turn& turn) {
-    const auto total = turn.state.integer("total", 0) + turn.body.integer("amount");
-    if (total < 0) turn.refuse("the total cannot be negative");
-    turn.state.set("total", total);
-    turn.set_timer("forget", std::chrono::hours{1});
-    turn.reply(turn.state);
+  KindOf<Tally> kind{"my-kind"};
+  kind.on(add, [](TurnOf<Tally>& turn, const Addition& body) {
+    turn.state.total += body.amount;
+    if (turn.state.total < 0) turn.refuse("the total cannot be negative");
+    turn.set_timer(forget, 1h);
+    return turn.state;
   });
-  kind.on("forget", [](Turn& turn) { turn.state = nullptr; });
+  kind.on(forget, [](TurnOf<Tally>& turn) { turn.delete_state(); });
   return kind;
 }

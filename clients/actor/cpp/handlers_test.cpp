@@ -9,14 +9,14 @@ int main() {
   mainstay::actor::Sandbox sandbox;
   sandbox.start(make_kind());
 
-  sandbox.call("my-kind", "A", "add", {{"amount", 2}});
-  ASSERT(sandbox.call("my-kind", "A", "add", {{"amount", 3}}).integer("total") == 5);
+  sandbox.call(add, "A", {.amount = 2});
+  ASSERT(sandbox.call(add, "A", {.amount = 3}).total == 5);
 
-  sandbox.send("my-kind", "A", "add", {{"amount", -6}});
+  sandbox.send(add, "A", {.amount = -6});
   ASSERT(sandbox.dead_letters("my-kind").size() == 1);
-  ASSERT(sandbox.get("my-kind", "A").integer("total") == 5);
+  ASSERT(sandbox.get<Tally>("my-kind", "A").value().total == 5);
 
   sandbox.run(std::chrono::hours{1});
-  ASSERT(sandbox.get("my-kind", "A").is_null());
+  ASSERT(!sandbox.get<Tally>("my-kind", "A"));
   std::puts("All tests passed.");
 }

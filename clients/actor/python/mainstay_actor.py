@@ -20,6 +20,7 @@ from datetime import date, datetime, time as time_of_day, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from functools import cached_property
+from types import FrameType
 from typing import Any, NamedTuple, NoReturn
 from urllib.parse import unquote
 
@@ -98,6 +99,30 @@ def _end_in(error: BaseException) -> _Ended | None:
     if isinstance(error, getattr(builtins, "BaseExceptionGroup", ())):
         return next(filter(None, map(_end_in, getattr(error, "exceptions"))), None)
     return error if isinstance(error, _Ended) else None
+
+
+def _line_of(frame: FrameType, number: int) -> str:
+    """Returns the FILE:LINE that the message of a failure names."""
+    return f"{os.path.basename(frame.f_code.co_filename)}:{number}"
+
+
+def _calling_line() -> str:
+    frame = sys._getframe()
+    while frame.f_back and frame.f_globals is globals():
+        frame = frame.f_back
+    return _line_of(frame, frame.f_lineno)
+
+
+def _failing_line(error: BaseException) -> str:
+    """Returns the innermost line of the traceback that belongs neither to Python nor to an installed package."""
+    line, trace = "", error.__traceback__
+    while trace:
+        file = trace.tb_frame.f_code.co_filename
+        is_library = file.startswith((os.path.dirname(os.__file__), "<")) or re.search(r"(site|dist)-packages", file)
+        if not is_library and trace.tb_frame.f_globals is not globals():
+            line = _line_of(trace.tb_frame, trace.tb_lineno)
+        trace = trace.tb_next
+    return line
 
 
 class Turn:
@@ -196,7 +221,8 @@ class Turn:
         self._add(do="post", collection=ledger, value=dumps(entry if data is None else entry | {"data": data}))
 
     def send(self, kind: str, key: str, method: str, body: Any = None, reply_to: str | None = None) -> None:
-        """This actor's method `reply_to` later gets {"reply": ...}, or {"error": {"code": ..., "message": ...}} after a refusal."""
+        """This actor's method `reply_to` later gets {"reply": ...}. After a rejection, it gets
+        {"error": {"code": ..., "message": ...}, "request": {"method": ..., "body": ...}}."""
         verb = {"do": "send"} if reply_to is None else {"do": "request", "reply_to": reply_to}
         self._add(**verb, kind=kind, key=key, method=method, value=dumps(body))
 
@@ -231,14 +257,14 @@ class Turn:
             if not isinstance(value, str):
                 raise TypeError(f"the {name} must be a str, not {value!r}")
         with self._lock:
-            self._effects.append(effect | dict(numbers))
+            self._effects.append(effect | dict(numbers) | {"line": _calling_line()})
 
     def _read(self, **request: Any) -> Message:
         with self._lock:
-            response = self._ask(request | {"effects": self._effects})
+            response = self._ask(request | {"effects": self._effects, "line": _calling_line()})
             self._effects = []
         if "error" in response:
-            self.refuse(response["error"])
+            self._end("failed", response["error"])  # The node has already decided how the turn ends.
         return response
 
 
@@ -289,7 +315,7 @@ def _run_caught(kind: Kind, request: Message, settings: Any, ask: Callable[[Mess
         raise
     except BaseException as error:  # A cancelled task of asyncio is no Exception.
         sys.excepthook(type(error), error, error.__traceback__)
-        return {"end": "failed", "reason": f"{type(error).__name__}: {error}"}
+        return {"end": "failed", "reason": f"{type(error).__name__}: {error}", "line": _failing_line(error)}
 
 
 def _run_group(kind: Kind, group: Message, settings: Any) -> list[Message]:
@@ -302,11 +328,11 @@ def _run_group(kind: Kind, group: Message, settings: Any) -> list[Message]:
         return {"error": "the turn will run again alone"}
 
     for request in group["turns"]:
-        if time.monotonic() >= until:
+        if (began := time.monotonic()) >= until:
             return [*ends, {"end": "out_of_time"}]
         reads.clear()
         last = _run_caught(kind, request, settings, decline)
-        ends.append({"end": "needs_read"} if reads else last)
+        ends.append({"end": "needs_read"} if reads else last | {"micros": round(1e6 * (time.monotonic() - began))})
     return ends
 
 

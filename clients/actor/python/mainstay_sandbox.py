@@ -1,12 +1,12 @@
-"""Runs Python actors in a unit test, without a cluster. It models state, records, indexes, balances, messages and timers.
+"""Runs Python actors in a unit test, without a cluster. It models state, records, indexes, balances, messages, timers and follow rules.
 
-It does not check schemas or size limits, and it follows no collections. To test a followed change, send the record as a message.
+It does not check schemas or size limits. The C++ sandbox does, and can also run a Python program.
 """
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from copy import deepcopy
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
@@ -17,19 +17,30 @@ from mainstay_actor import Kind, Message, dumps, loads
 
 Position = frozenset[tuple[str, str]]
 _CODES = {"refused": "conflict", "invalid": "invalid_argument", "later": "not_ready"}
+_CAUSES_MAX = 16  # An unchanged write is recognized as an echo through this many messages.
 
 
 class Refused(Exception):
     """A client would get an error. Other exceptions of a handler reach the test unchanged."""
 
-    def __init__(self, reason: str = "", code: str = "conflict") -> None:
+    def __init__(self, reason: str = "", code: str = "conflict", failed: bool = False) -> None:
         super().__init__(reason)
         self.code = code
+        self.failed = failed  # True if the turn has failed, and false if the message was rejected.
 
 
 def _require(condition: object, reason: str, code: str = "invalid_argument") -> None:
     if not condition:
         raise Refused(reason, code)
+
+
+@contextmanager
+def _as_failure() -> Iterator[None]:
+    """A read or effect that a node cannot perform is a mistake in the code, unless the turn only has to wait."""
+    try:
+        yield
+    except Refused as error:
+        raise error if error.code == "not_ready" else Refused(str(error), failed=True) from None
 
 
 def _check_key(key: str) -> None:
@@ -48,15 +59,22 @@ def _comparable(value: Any) -> Any:
     return value
 
 
-def _has_value(document: Any, pointer: str, value: Any) -> bool:
+_MISSING = object()
+
+
+def _value_at(document: Any, pointer: str) -> Any:
     for step in pointer.split("/")[1:]:
         if isinstance(document, list):
             document = {str(place): item for place, item in enumerate(document)}
         name = step.replace("~1", "/").replace("~0", "~")
         if not isinstance(document, dict) or name not in document:
-            return False
+            return _MISSING
         document = document[name]
-    return bool(_comparable(document) == _comparable(value))
+    return document
+
+
+def _has_value(document: Any, pointer: str, value: Any) -> bool:
+    return bool(_comparable(_value_at(document, pointer)) == _comparable(value))
 
 
 def _merged(target: Any, patch: Any) -> Any:
@@ -85,12 +103,33 @@ class _Ledger:
 
 
 @dataclass
+class _Rule:
+    kind: str
+    collection: str
+    method: str
+    key: str
+    deleted: str | None
+
+    def actor(self, record: str, text: str | None, is_entry: bool) -> str:
+        """Returns the key of the actor that a record names, or "" if it names none."""
+        if text is None or not self.key:
+            return "" if text is None else record
+        value = _value_at(loads(text), self.key)
+        if value is _MISSING and is_entry:  # A dimension that both ends share is stored once.
+            value = _value_at(loads(text), re.sub("^/(from|to)/", "/", self.key))
+        is_number = isinstance(value, (int, Decimal)) and not isinstance(value, bool)
+        return str(_comparable(value)) if is_number else value if isinstance(value, str) else ""
+
+
+@dataclass
 class _Data:
     records: dict[str, dict[str, str]] = field(default_factory=dict)
     ledgers: dict[str, _Ledger] = field(default_factory=dict)
     balances: dict[tuple[str, Position], Decimal] = field(default_factory=dict)
     messages: list[Message] = field(default_factory=list)
     timers: dict[tuple[str, str, str], Message] = field(default_factory=dict)
+    # The writes that the follow rules have not seen yet, each with the record's text before and after.
+    changes: dict[tuple[str, str], tuple[str | None, str | None]] = field(default_factory=dict)
 
 
 class Sandbox:
@@ -105,6 +144,8 @@ class Sandbox:
         self._now = 1_893_456_000_000
         self._count = 0
         self._failed: dict[tuple[str, str, str], Message] = {}  # The dead letters before the current turn.
+        self._rules: list[_Rule] = []
+        self._causes: dict[str, list[str]] = {}  # By the ID of a message, the senders of the messages that have led to it.
 
     @property
     def waiting(self) -> list[Message]:
@@ -122,25 +163,30 @@ class Sandbox:
         if scale is not None or never_below is not None:
             self._data.ledgers[collection] = _Ledger(dimensions, scale, never_below, [frozenset(one.items()) for one in exempt])
 
+    def follow(self, kind: str, collection: str, method: str, key: str = "", deleted: str | None = None) -> None:
+        """Adds a rule of [[settings.follow]], and delivers the existing documents. The next run() or call() delivers later writes."""
+        for name in filter(None, (method, deleted)):
+            self._check_method(kind, name)
+        self._rules.append(rule := _Rule(kind, collection, method, key, deleted))
+        for record, text in self._records(collection).items():
+            self._data.messages += [one | {"initial": True} for one in self._followed(rule, record, None, text, None)]
+        self.run()
+
     def put(self, collection: str, key: str, value: Any) -> None:
-        self._documents(collection)[key] = dumps(value)
+        self._store(collection, key, dumps(value))
+        self._data.messages += self._route()
+
+    def remove(self, collection: str, key: str) -> None:
+        self._store(collection, key, None)
+        self._data.messages += self._route()
 
     def get(self, collection: str, key: str) -> Any:
         """An actor's state is the record `key` of the collection that is named after its kind."""
         return loads(self._records(collection).get(key, "null"))
 
     def post(self, ledger: str, quantity: Decimal | int | str, source: Mapping[str, str], target: Mapping[str, str]) -> None:
-        declared = self._ledger(ledger)
-        declared.dimensions = declared.dimensions or list(source)
-        ends = declared.position(source, True), declared.position(target, True)
-        try:
-            amount = Decimal(str(quantity))
-        except InvalidOperation:
-            amount = Decimal(0)
-        _require(amount.is_finite() and amount > 0 and source != target, "an entry must move a positive quantity between two positions")
-        _require(Decimal(declared.text(amount)) == amount, f"the quantity {amount} has more than {declared.scale} decimal places")
-        for at, change in zip(ends, (-amount, amount)):
-            self._data.balances[ledger, at] = self._data.balances.get((ledger, at), 0) + change
+        self._post(ledger, {"quantity": quantity, "from": source, "to": target})
+        self._data.messages += self._route()
 
     def balance(self, ledger: str, at: Mapping[str, str]) -> Decimal:
         """Returns the sum over the dimensions that `at` leaves out."""
@@ -149,6 +195,8 @@ class Sandbox:
     def call(self, kind: str, key: str, method: str, body: Any = None, *, caller: Mapping[str, str] | None = None) -> Any:
         """Also delivers all messages that follow from the call. `caller` becomes `turn.caller`."""
         self._check_method(kind, method)
+        if self._rules:
+            self.run()
         try:
             reply = self._turn(self._message(kind, key, method, dumps(body), "", caller))
         finally:
@@ -189,6 +237,22 @@ class Sandbox:
         _require(not (self._records(name) or self._indexes.get(name) or name in self._kinds), f"the collection '{name}' is not a ledger")
         return self._data.ledgers.setdefault(name, _Ledger())
 
+    def _post(self, ledger: str, entry: Message) -> None:
+        declared, quantity, source, target = self._ledger(ledger), entry["quantity"], entry["from"], entry["to"]
+        declared.dimensions = declared.dimensions or list(source)
+        ends = declared.position(source, True), declared.position(target, True)
+        try:
+            amount = Decimal(str(quantity))
+        except InvalidOperation:
+            amount = Decimal(0)
+        _require(amount.is_finite() and amount > 0 and source != target, "an entry must move a positive quantity between two positions")
+        _require(Decimal(declared.text(amount)) == amount, f"the quantity {amount} has more than {declared.scale} decimal places")
+        for at, change in zip(ends, (-amount, amount)):
+            self._data.balances[ledger, at] = self._data.balances.get((ledger, at), 0) + change
+        shared = dict(ends[0] & ends[1])
+        own = {end: dict(at - (ends[0] & ends[1])) for end, at in zip(("from", "to"), ends)}
+        self._data.changes[ledger, self._new_id()] = None, dumps(entry | shared | own | {"quantity": declared.text(amount)})
+
     def _balances(self, ledger: str, at: Mapping[str, str]) -> list[Message]:
         declared = self._ledger(ledger)
         wanted = declared.position(at, False)
@@ -200,10 +264,40 @@ class Sandbox:
         is_known = kind in self._kinds and method in self._kinds[kind].handlers
         _require(is_known, f"the sandbox has no kind '{kind}' with the method '{method}'", code)
 
-    def _message(self, kind: str, key: str, method: str, body: str, sender: str, caller: Mapping[str, str] | None) -> Message:
+    def _new_id(self) -> str:
         self._count += 1
+        return f"sandbox-{self._count}"
+
+    def _store(self, collection: str, key: str, text: str | None) -> None:
+        records = self._documents(collection)
+        before, _ = self._data.changes.get((collection, key), (records.get(key), None))
+        self._data.changes[collection, key] = before, text
+        if text is None:
+            records.pop(key, None)
+        else:
+            records[key] = text
+
+    def _route(self, causes: Sequence[str] = (), caller: Mapping[str, str] | None = None) -> list[Message]:
+        """Turns the new changes into messages. A record that is stored unchanged because of its own change is left out."""
+        changes, self._data.changes = self._data.changes, {}
+        messages = []
+        for (collection, key), (before, after) in changes.items():
+            if f"{collection}/{key}" in causes and loads(before or "null") == loads(after or "null"):
+                continue
+            for rule in self._rules:
+                if rule.collection == collection:
+                    messages += self._followed(rule, key, before, after, caller)
+        return messages
+
+    def _followed(self, rule: _Rule, key: str, before: str | None, after: str | None, caller: Mapping[str, str] | None) -> list[Message]:
+        former, actor = (rule.actor(key, text, rule.collection in self._data.ledgers) for text in (before, after))
+        wanted = (former if former != actor else "", rule.deleted, before), (actor, rule.method, after)
+        sender = f"{rule.collection}/{key}"
+        return [self._message(rule.kind, to, method, body, sender, caller) for to, method, body in wanted if to and method and body]
+
+    def _message(self, kind: str, key: str, method: str, body: str, sender: str, caller: Mapping[str, str] | None) -> Message:
         return {"kind": kind, "key": key, "method": method, "body": body, "sender": sender, "sent": self._now, "initial": False,
-                "id": f"sandbox-{self._count}", "caller": dict(caller) if caller else None}
+                "id": self._new_id(), "caller": dict(caller) if caller else None}
 
     def _take(self, message: Message) -> None:
         self._data.messages = [one for one in self._data.messages if one != message]
@@ -219,13 +313,19 @@ class Sandbox:
             if refused.code == "not_ready":
                 return False
             self._take(message)
-            answer = {"error": {"code": refused.code, "message": str(refused)}}
-            if "reply_to" not in message:
+            if refused.failed or "reply_to" not in message:
                 self.dead_letters.append(message | {"error": str(refused)})
+                return True
+            answer = {"error": {"code": refused.code, "message": str(refused)},
+                      "request": {"method": message["method"], "body": loads(message["body"])}}
         if "reply_to" in message:
             asking_kind, _, asking_key = message["sender"].partition("/")
             self._send(kind, key, {"kind": asking_kind, "key": asking_key, "method": message["reply_to"], "value": dumps(answer)})
+            self._causes[self._data.messages[-1]["id"]] = self._causes_of(message)
         return True
+
+    def _causes_of(self, message: Message) -> list[str]:
+        return [*self._causes.get(message["id"], []), message["sender"]][-_CAUSES_MAX:]
 
     def _turn(self, message: Message) -> str:
         """Returns the reply. After an exception, nothing has changed."""
@@ -236,26 +336,30 @@ class Sandbox:
 
         def ask(asked: Message) -> Message:
             try:
-                self._apply(kind, key, asked["effects"])
-                return self._read(asked)
+                with _as_failure():
+                    self._apply(kind, key, asked["effects"])
+                    return self._read(asked)
             except (Refused, LookupError) as error:
                 errors.append(error)
                 return {"error": str(error)}
         try:
             self._take(message)
+            earlier = len(self._data.messages)
             request = message | {"now": self._now, "state": self._records(kind).get(key, "null")}
             last = self._kinds[kind].run(request, self._settings, ask)
             if last["end"] != "done":
                 raise errors[0] if errors else Refused(last["reason"], _CODES[last["end"]])
-            self._apply(kind, key, last["effects"])
-            if last.get("state") == "null":
-                self._records(kind).pop(key, None)
-            elif "state" in last:
-                self._records(kind)[key] = last["state"]
+            with _as_failure():
+                self._apply(kind, key, last["effects"])
+            if "state" in last:
+                self._store(kind, key, None if last["state"] == "null" else last["state"])
             self._check_minimums(before)
         except BaseException:
             self._data, self.dead_letters[:] = before, letters
             raise
+        # Followers get the turn's writes before its messages.
+        self._data.messages[earlier:earlier] = self._route(self._causes_of(message), {"kind": "actor", "name": kind})
+        self._causes.update({one["id"]: self._causes_of(message) for one in self._data.messages[earlier:]})
         return str(last["reply"])
 
     def _check_minimums(self, before: _Data) -> None:
@@ -293,8 +397,7 @@ class Sandbox:
                 _require((effect["collection"], effect["key"]) != (kind, key), "use turn.state to change the actor's own record")
                 self._write(effect["collection"], effect["key"], effect)
             elif effect["do"] == "post":
-                entry = loads(effect["value"])
-                self.post(effect["collection"], entry["quantity"], entry["from"], entry["to"])
+                self._post(effect["collection"], loads(effect["value"]))
             elif effect["do"] in ("send", "request"):
                 self._send(kind, key, effect)
             elif effect["do"] in ("set_timer", "cancel_timer"):
@@ -303,13 +406,11 @@ class Sandbox:
     def _write(self, collection: str, key: str, effect: Message) -> None:
         _check_key(key)
         records = self._documents(collection)
-        if effect["do"] == "remove":
-            records.pop(key, None)
-        elif effect["do"] == "put":
-            records[key] = effect["value"]
-        else:
-            _require(key in records, f"'{collection}' has no record '{key}' to patch", "not_found")
-            records[key] = dumps(_merged(loads(records[key]), loads(effect["value"])))
+        text = effect.get("value")
+        if effect["do"] == "patch":
+            _require(key in records, f"'{collection}' has no record '{key}' to patch")
+            text = dumps(_merged(loads(records[key]), loads(effect["value"])))
+        self._store(collection, key, text)
 
     def _send(self, kind: str, key: str, effect: Message) -> None:
         _check_key(effect["key"])

@@ -138,15 +138,23 @@ class ActorsTest(unittest.TestCase):
         self.assertEqual((actor["version"], actor["messages"], actor["dead_letters"]), (1, [], []))
         metric = b'mainstay_service_actor_custom_additions_total{service="probe"} 1\n'
         wait_until(lambda: metric in self.http("GET", "/metrics").body, 30, "the one addition is counted")
+        for name, count in (("turns_total", 2), ("rejections_total", 1), ("failures_total", 0), ("duration_seconds_count", 2)):
+            series = f'mainstay_service_actor_method_{name}{{kind="probe",method="add"}} {count}\n'.encode()
+            wait_until(lambda: series in self.http("GET", "/metrics").body, 30, f"the metrics have {series}")
+        self.assertNotIn(b'method="ad"', self.http("GET", "/metrics").body)
         worker = self.call("A", "pid")
         self.cluster.run_tool("service", "pause", "probe")
         wait_until(lambda: not is_running(worker), 30, "the worker has ended")
         self.assertIn("is paused", self.http("POST", "/v1/actors/probe/A/echo").json()["detail"])
 
-    def check_containment(self, program):
+    def check_containment(self, program, source):
+        def at(word):
+            lines = pathlib.Path("tests/system/actors", source).read_text().splitlines()
+            return rf" \(at {source}:{next(number for number, line in enumerate(lines, 1) if word in line)}\)"
         self.start(1, 'turn_within = "1s"', 'memory = "64MiB"', program=program)
         term = self.cluster.view(1)["term"]
-        reasons = {"crash": "SIGSEGV", "throw": "planted", "garbage": "invalid message", "spin": "turn_within", "leak": "settings.memory"}
+        reasons = {"crash": "SIGSEGV" + (at("SIGSEGV") if source.endswith(".cpp") else ""), "throw": "planted" + at("planted"),
+                   "garbage": "invalid message", "spin": "turn_within", "leak": "settings.memory"}
         for count, (how, reason) in enumerate(reasons.items(), 1):
             worker = self.call("A", "pid")
             with self.assertRaisesRegex(mainstay.Conflict, f"'misbehave' .ID {how}. to probe/A failed: .*{reason}"):
@@ -157,11 +165,11 @@ class ActorsTest(unittest.TestCase):
 
     def test_a_broken_cpp_worker_costs_one_call(self):
         program = pathlib.Path(OPTIONS.build, "tests/system/actors/probe_actor").resolve()
-        self.check_containment([str(program)])
+        self.check_containment([str(program)], "probe_actor.cpp")
         self.assertNotRegex(pathlib.Path(f"/proc/{self.call('A', 'pid')}/maps").read_text(), "lib(boost|fmt|spdlog|xxhash)")
 
     def test_a_broken_python_worker_costs_one_call(self):
-        self.check_containment(PYTHON)
+        self.check_containment(PYTHON, "probe_actor.py")
 
     def test_a_failing_message_becomes_a_dead_letter_and_its_key_continues(self):
         self.start(1)

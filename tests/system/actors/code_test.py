@@ -26,7 +26,7 @@ kind.on(lambda turn: [100, turn.settings["unit"]], "price")
 kind.on(lambda turn: turn.state.update(note=turn.body), "note")
 kind.on(lambda turn: turn.state.update(held=True) or turn.set_timer("price", 3600), "hold")
 kind.on(lambda turn: 1 / 0, "fail")
-kind.on(lambda turn: turn.retry_later("no rate"), "wait")
+kind.on(lambda turn: turn.get("rates", "today"), "wait")
 serve(kind)
 """
 
@@ -186,7 +186,7 @@ class CodeTest(unittest.TestCase):
     def test_the_list_shows_a_stuck_second_shard(self):
         key = next(key for key in "ABCDEFGH" if "pricing.1" in self.tool("actor", "show", "pricing", key))
         self.tool("actor", "send", "pricing", key, "wait")
-        wait_until(lambda: "no rate" in self.tool("actor", "list"), 60, "the problem is shown")
+        wait_until(lambda: "'rates' does not exist" in self.tool("actor", "list"), 60, "the problem is shown")
 
     def test_a_traceback_is_one_warning(self):
         self.tool("actor", "call", "pricing", "A", "fail", check=False)

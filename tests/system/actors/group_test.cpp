@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 
 #include "runtime/actor/in_memory.hpp"
+#include "runtime/actor/sandbox.hpp"
 #include "runtime/actor/shard.hpp"
 #include "runtime/actor/worker.hpp"
 #include "runtime/record/rows.hpp"
@@ -79,6 +80,22 @@ TEST_P(WorkerGroups, SlowTurnsDoNotAddUpToATimeout) {
   for (const auto& reply : call_at_once(std::vector<std::string>(20, "dawdle")))
     EXPECT_FALSE(reply.error) << reply.text;
   EXPECT_EQ(worker.restarts(), 0U);
+}
+
+TEST_P(WorkerGroups, ASandboxRunsTheProgramBesideOwnHandlers) {
+  static constexpr Method<Json, int> add{"probe", "add"};
+  static constexpr Method<> ask{"asker", "ask"};
+  static constexpr Method<Answer<int>> hear{"asker", "hear"};
+  KindOf<int> asker{"asker"};
+  asker.on(ask, [](TurnOf<int>& turn) { turn.send(add, "A", {{"amount", 2}}, hear); });
+  asker.on(hear, [](TurnOf<int>& turn, const Answer<int>& answer) { turn.state = answer.reply; });
+  Sandbox sandbox;
+  sandbox.start(asker);
+  sandbox.start_program("probe", settings().program);
+  sandbox.call(ask, "X");
+  EXPECT_THROW(sandbox.call("probe", "A", "misbehave", {{"how", "crash"}}), Sandbox::Refused);
+  sandbox.call(ask, "X");
+  EXPECT_EQ(sandbox.get<int>("asker", "X"), 4);
 }
 
 INSTANTIATE_TEST_SUITE_P(Libraries, WorkerGroups, ::testing::Values("cpp", "python"));

@@ -16,7 +16,7 @@ from decimal import Decimal
 from unittest import mock
 
 sys.path.insert(0, "clients/actor/python")
-from mainstay_actor import Kind, dumps  # noqa: E402
+from mainstay_actor import Kind, _run_caught, dumps  # noqa: E402
 from mainstay_sandbox import Refused, Sandbox  # noqa: E402
 
 
@@ -121,3 +121,59 @@ class LibraryTest(unittest.TestCase):
         sandbox.post("stock", "0.00001", {"at": "A"}, {"at": "B"})
         self.assertRaisesRegex(Refused, "dimensions", sandbox.post, "stock", 1, {"bin": "A"}, {"bin": "B"})
         self.assertRaisesRegex(Refused, "is a ledger", sandbox.put, "stock", "A", 1)
+
+    def test_a_failure_names_the_line_of_the_handler_and_not_that_of_a_library(self):
+        kind = Kind("probe")
+        kind.on(lambda turn: json.loads("{"), "throw")
+        kind.on(lambda turn: turn.cancel_timer("any"), "effect")
+        request = {"key": "A", "id": "1", "sender": "", "now": 0, "sent": 0, "initial": False, "body": "null", "state": "null"}
+        with mock.patch("sys.excepthook"):
+            ends = {method: _run_caught(kind, request | {"method": method}, {}, None) for method in kind.handlers}
+        self.assertEqual([ends["throw"]["line"], ends["effect"]["effects"][0]["line"]],
+                         [f"library_test.py:{handler.__code__.co_firstlineno}" for handler in kind.handlers.values()])
+
+    def test_only_a_rejection_is_an_answer(self):
+        kind = Kind("probe")
+        kind.on(lambda turn: turn.send("probe", "B", turn.body, 7, reply_to="hear"), "ask")
+        kind.on(lambda turn: turn.state.update(turn.body), "hear")
+        kind.on(lambda turn: turn.refuse("no"), "refuse")
+        kind.on(lambda turn: turn.set_timer("misspelt", 1), "bug")
+        sandbox = Sandbox(kind)
+        sandbox.call("probe", "A", "ask", "bug")
+        self.assertEqual((sandbox.get("probe", "A"), len(sandbox.dead_letters)), (None, 1))
+        sandbox.call("probe", "A", "ask", "refuse")
+        self.assertEqual(sandbox.get("probe", "A")["request"], {"method": "refuse", "body": 7})
+
+
+class FollowTest(unittest.TestCase):
+    def setUp(self):
+        self.got, self.kind = [], Kind("probe")
+        for name in ("add", "drop"):
+            self.kind.on(lambda turn, name=name: self.got.append((name, turn.key, turn.sender, turn.initial)), name)
+        self.sandbox = Sandbox(self.kind)
+        self.sandbox.declare("orders")
+
+    def test_records_arrive_move_and_leave(self):
+        self.sandbox.put("orders", "1", {"to": "A"})
+        self.sandbox.follow("probe", "orders", "add", key="/to", deleted="drop")
+        for value in ({"to": Decimal("7.0")}, {"to": None}, {}, {"to": "B"}):
+            self.sandbox.put("orders", "1", value)
+        self.sandbox.remove("orders", "1")
+        self.sandbox.run()
+        self.assertEqual([f"{name} {key}" for name, key, _, _ in self.got], ["add A", "drop A", "add 7", "drop 7", "add B", "drop B"])
+        self.assertEqual([one[2:] for one in self.got[:2]], [("orders/1", True), ("orders/1", False)])
+
+    def test_an_echo_ends_and_writes_precede_messages(self):
+        self.kind.on(lambda turn: turn.send("probe", "A", "drop") or turn.patch("orders", "1", {"seen": True}), "mark")
+        self.sandbox.follow("probe", "orders", "mark")
+        self.sandbox.follow("probe", "orders", "add")
+        self.sandbox.put("orders", "1", {})
+        self.sandbox.run()
+        self.assertEqual([one[0] for one in self.got], ["add", "add", "drop", "drop"])
+
+    def test_an_entry_names_its_actor_by_a_shared_dimension(self):
+        self.sandbox.declare("stock", dimensions=["item", "at"])
+        self.sandbox.follow("probe", "stock", "add", key="/to/item")
+        self.sandbox.post("stock", 1, {"item": "BOLT", "at": "A"}, {"item": "BOLT", "at": "B"})
+        self.sandbox.call("probe", "X", "drop")
+        self.assertEqual([one[:2] for one in self.got], [("add", "BOLT"), ("drop", "X")])

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <chrono>
+#include <csignal>
 #include <cstddef>
 #include <cstdlib>
 #include <new>
@@ -11,8 +12,10 @@
 #include <string>
 #include <vector>
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 namespace mainstay::actor {
@@ -22,8 +25,10 @@ using testing::ElementsAre;
 
 constexpr int worker_descriptor = 3;
 
+constexpr int crashing_line = __LINE__ + 3;
 Kind counter_kind() {
   Kind kind{"counter"};
+  kind.on("crash", [](Turn&) { std::abort(); });
   kind.on("add", [](Turn& turn) {
     turn.state.set("total", turn.state.integer("total", 0) + turn.settings.integer("step"));
     turn.log("added");
@@ -52,7 +57,7 @@ class WorkerProgramTest : public testing::Test {
   }
 
   // Runs the worker and returns its output lines, except for the first, which is stored in
-  // `greeting`.
+  // `greeting`. A negative exit code stands for a signal.
   std::vector<Json> run(const std::vector<Json>& lines, int exit_code = EXIT_SUCCESS,
                         const char* log = "", const char* kind = "counter") {
     std::string input = Json{{"kind", kind}, {"settings", R"({"step":2})"}}.dump() + '\n';
@@ -63,7 +68,10 @@ class WorkerProgramTest : public testing::Test {
       ::dup2(ends_[1], worker_descriptor);
       std::exit(serve({counter_kind()}));
     };
-    EXPECT_EXIT(work(), testing::ExitedWithCode(exit_code), log);
+    const auto has_ended = [exit_code](int status) {
+      return exit_code == (WIFEXITED(status) ? WEXITSTATUS(status) : -WTERMSIG(status));
+    };
+    EXPECT_EXIT(work(), has_ended, log);
     ::shutdown(ends_[1], SHUT_WR);
     std::stringstream output;
     for (char next = 0; ::read(ends_[0], &next, 1) == 1;) output << next;
@@ -89,7 +97,7 @@ TEST_F(WorkerProgramTest, ItNamesItsMethodsAndRunsTurnsUntilTheNodeCloses) {
   const auto lines = run({turn("add"), turn("look"), Json{{"value", "[7]"}}}, 0, "A: added");
   EXPECT_EQ(greeting.integer("protocol"), 1);
   EXPECT_TRUE(greeting.flag("groups"));
-  EXPECT_EQ(greeting.at("methods").dump(), R"(["add","grow","look","postpone"])");
+  EXPECT_EQ(greeting.at("methods").dump(), R"(["add","crash","grow","look","postpone"])");
   ASSERT_THAT(ends_of(lines), ElementsAre("done", "", "done"));
   EXPECT_EQ(lines[0].text("state"), R"({"total":3})");
   EXPECT_EQ(lines[1].text("read") + " " + lines[1].text("collection"), "get notes");
@@ -101,6 +109,7 @@ TEST_F(WorkerProgramTest, AGroupDeclinesReadsAndEndsWhenItsTimeHasPassed) {
   const auto lines = run({group(600'000, {turn("add"), turn("look"), turn("add")}),
                           group(0, {turn("add"), turn("add")})});
   EXPECT_THAT(ends_of(lines), ElementsAre("done", "needs_read", "done", "out_of_time"));
+  EXPECT_GE(lines[0].integer("micros"), 0);
 }
 
 TEST_F(WorkerProgramTest, ATimeFieldMustFollowRfc3339) {
@@ -114,6 +123,11 @@ TEST_F(WorkerProgramTest, ATimeFieldMustFollowRfc3339) {
 TEST_F(WorkerProgramTest, ItRunsNoFurtherTurnWithoutMemory) {
   EXPECT_THAT(ends_of(run({turn("grow"), turn("add")}, EXIT_FAILURE)),
               ElementsAre("out_of_memory"));
+}
+
+TEST_F(WorkerProgramTest, ACrashPrintsItsLine) {
+  run({turn("crash")}, -SIGABRT,
+      fmt::format("crashed at actor_test.cpp:{}\n$", crashing_line).c_str());
 }
 
 TEST_F(WorkerProgramTest, ItHasNoMethodsForAnotherKind) {

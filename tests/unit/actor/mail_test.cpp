@@ -1,5 +1,6 @@
 // Tests the messages of durable actors: replies, caller identities, fences, and the order of
 // waiting and failed messages. The handlers use the worker protocol directly.
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 
 #include "runtime/actor/in_memory.hpp"
@@ -109,7 +110,8 @@ TEST_F(ActorMailTest, TheLargestReplyAndARefusalComeBackAsAnswers) {
   EXPECT_EQ(seen("key").back(), "A/1");
   on("check", R"({"end":"refused","reason":"no credit"})");
   call("ask", "2");
-  EXPECT_EQ(seen("body").back(), R"({"error":{"code":"conflict","message":"no credit"}})");
+  EXPECT_EQ(seen("body").back(), R"({"error":{"code":"conflict","message":"no credit"},)"
+                                 R"("request":{"method":"check","body":1}})");
   EXPECT_EQ(seen("method"), (Texts{"ask", "check", "checked", "ask", "checked"}));
   EXPECT_TRUE(rows(mail::Lane::message).empty());
   EXPECT_TRUE(rows(mail::Lane::dead).empty());
@@ -272,7 +274,7 @@ TEST_F(ActorMailTest, AReportThatAnOlderReleaseHasRetriedDoesNotBlockItsActor) {
 
 TEST_F(ActorMailTest, ANumberIsNoPrefix) {
   on("cards", R"({"end":"done","read":"list","collection":"sale","prefix":4711,"limit":9})");
-  EXPECT_EQ(call("cards", "1").text, "the argument 'prefix' must be a string");
+  EXPECT_THAT(call("cards", "1").text, testing::EndsWith("the argument 'prefix' must be a string"));
 }
 
 TEST_F(ActorMailTest, OnlyTheLettersBeforeAHandledRequestAreOvertaken) {
@@ -288,13 +290,15 @@ TEST_F(ActorMailTest, OnlyTheLettersBeforeAHandledRequestAreOvertaken) {
   }
 }
 
-TEST_F(ActorMailTest, ATimerThatRepeatsOneDueTimeIsReportedOnce) {
+TEST_F(ActorMailTest, ATimerThatRepeatsOneDueTimeIsCountedAndLetsCallsPass) {
   on_effect("cut", R"({"do":"set_timer","name":"cut","due":1,"value":"1"})");
   call("cut", "1");
-  EXPECT_TRUE(rows(mail::Lane::dead).empty());
   settle(120);
-  ASSERT_EQ(rows(mail::Lane::dead).size(), 1U);
-  EXPECT_THAT(rows(mail::Lane::dead)[0].error.value().message, testing::HasSubstr("A/1"));
+  EXPECT_FALSE(call("checked", "2").error);
+  EXPECT_TRUE(rows(mail::Lane::dead).empty());
+  const Shard::Report report = shard.take_report();
+  EXPECT_GT(report.repeated_timers, 50U);
+  EXPECT_EQ(report.overdue_timers, report.repeated_timers + 1);
 }
 
 TEST_F(ActorMailTest, ACallCancelsATimerThatLosesEveryRace) {
@@ -340,7 +344,7 @@ TEST_F(ActorMailTest, AMessagePrecedesALaterTimerAlthoughTheStampsAreAhead) {
   EXPECT_EQ(seen("method"), (Texts{"open", "ack"}));
 }
 
-TEST_F(ActorMailTest, RetriedLettersPrecedeTheirTimerOrAreReported) {
+TEST_F(ActorMailTest, LettersThatAreRetriedTogetherPrecedeTheirTimer) {
   for (const std::string way : {"together", "singly"}) {
     for (const char* method : {"open", "ack"}) {
       on(method, crash);
@@ -353,7 +357,7 @@ TEST_F(ActorMailTest, RetriedLettersPrecedeTheirTimerOrAreReported) {
       commit(mail::retry_together(records.state(), "sale", rows(mail::Lane::dead)));
     for (int count = 0; way == "singly" && count < 2; ++count)
       commit(mail::retry(records.state(), "sale", rows(mail::Lane::dead).at(0)));
-    EXPECT_EQ(rows(mail::Lane::dead).size(), way == "singly" ? 1U : 0U);
+    EXPECT_TRUE(rows(mail::Lane::dead).empty());
   }
   EXPECT_EQ(seen("method"), (Texts{"open", "ack", "open", "checked", "ack"}));
 }
@@ -362,7 +366,96 @@ TEST_F(ActorMailTest, AnExceededLimitIsNoAnswer) {
   on("check", R"({"end":"done","state":")" + std::string(300'000, '1') + R"("})");
   call("ask", "1");
   EXPECT_EQ(rows(mail::Lane::dead).size(), 1U);
-  EXPECT_EQ(seen("method"), (Texts{"ask", "check"}));
+  EXPECT_EQ(seen("method"), (Texts{"ask", "check", "check", "check"}));
+}
+
+// These are the effects of a program of any release.
+TEST_F(ActorMailTest, AWrongEffectIsNoAnswerButADeadLetterThatCorrectedCodeHandles) {
+  for (const auto& [name, declaration] :
+       {std::pair{"stock", R"({"kind":"ledger","ledger":{"dimensions":["at"]}})"},
+        {"small", R"({"limits":{"value_bytes":1}})"}})
+    commit(record::declare_rows(name, declaration));
+  int calls = 0;
+  for (const char* effect :
+       {R"({"do":"set_timer","name":"misspelt","due":1,"value":"1"})",
+        R"({"do":"post","collection":"stock","value":"{\"quantity\":1,\"bin\":\"A\"}"})",
+        R"({"do":"patch","collection":"small","key":"absent","value":"1"})",
+        R"({"do":"put","collection":"small","key":"large","value":"123"})",
+        R"({"do":"send","kind":"sale","key":"","method":"ask","value":"1"})"}) {
+    on_effect("check", effect);
+    call("ask", std::to_string(++calls));
+    settle();
+    ASSERT_EQ(rows(mail::Lane::dead).size(), 1U) << effect;
+    EXPECT_EQ(rows(mail::Lane::dead)[0].attempts, 3U) << effect;
+    on("check");
+    retry_all();
+    EXPECT_EQ(seen("body").back(), R"({"reply":null})");
+  }
+  EXPECT_EQ(std::ranges::count(seen("method"), "checked"), calls);
+}
+
+TEST_F(ActorMailTest, AFullCollectionFailsATurnButASchemaRejectsIt) {
+  commit(record::declare_rows("docks", R"({"limits":{"records":1},"schema":{"type":"number"}})"));
+  on_effect("wrong", R"({"do":"put","collection":"docks","key":"A","value":"true"})");
+  on_effect("first", R"({"do":"put","collection":"docks","key":"A","value":"1"})");
+  on_effect("second", R"({"do":"put","collection":"docks","key":"B","value":"1"})");
+  EXPECT_EQ(call("wrong", "1").error, Errc::invalid_argument);
+  EXPECT_FALSE(replies.at("1").has_failed);
+  EXPECT_FALSE(call("first", "2").error);
+  EXPECT_TRUE(call("second", "3").has_failed);
+}
+
+TEST_F(ActorMailTest, TheReportCountsEachMethodOfTheProgram) {
+  on("bug", crash);
+  on("no", R"({"end":"refused","reason":"no"})");
+  for (const char* method : {"checked", "bug", "no", "unknown"}) call(method, method);
+  std::string counts;
+  for (const auto& [name, one] : shard.take_report().methods)
+    counts += fmt::format("{} {} {} {} {};", name, one.turns, one.rejections, one.failures,
+                          one.durations.size());
+  EXPECT_EQ(counts, "bug 1 0 3 3;checked 1 0 0 1;no 1 1 0 1;");
+}
+
+TEST_F(ActorMailTest, AChainOfFollowedWritesAndAMissingKeyAreOnlyCounted) {
+  for (const char* name : {"notes", follow_positions}) commit(record::declare_rows(name, "{}"));
+  Shard follower{{"sale", 0, 1, {{"notes", "/to", "mark", ""}}}, records, program, clock};
+  on_effect("mark", R"({"do":"put","collection":"notes","key":"B","value":"{}"})");
+  commit(record::single(record::put_action("notes", "A", Json{{"to", "X"}})));
+  for (int round = 0; round < 12; ++round) {
+    follower.scan(records.state(), clock.millis);
+    if (const auto made = follower.next())
+      follower.finish(made->ticket, records.apply(made->command, clock.millis));
+  }
+  const Shard::Report report = follower.take_report();
+  EXPECT_EQ(std::tuple(report.looped, report.skipped, report.warnings.size()), std::tuple(1, 1, 0));
+  EXPECT_TRUE(rows(mail::Lane::dead).empty());
+}
+
+TEST_F(ActorMailTest, RetryLaterIsAWaitAndNotAProblem) {
+  on("pay", later);
+  call("pay", "1", true);
+  settle(40);
+  EXPECT_EQ(shard.stuck(), "");
+  EXPECT_EQ(shard.deferred().actors, 1U);
+  EXPECT_GT(shard.deferred().longest, Millis{1'000});
+  on_effect("pay", R"({"do":"put","collection":"absent","key":"A","value":"1"})");
+  settle(250);
+  EXPECT_THAT(shard.stuck(), testing::HasSubstr("'absent' does not exist"));
+  EXPECT_EQ(shard.deferred().actors, 0U);
+}
+
+TEST_F(ActorMailTest, ATimerWhoseMethodIsRemovedIsReportedBeforeItIsDue) {
+  on("remind");
+  on_effect("plan", R"({"do":"set_timer","name":"remind/1","value":"1","due":)" +
+                        std::to_string(clock.millis + 3'600'000) + "}");
+  on_effect("stop", R"({"do":"cancel_timer","name":"remind/1"})");
+  call("plan", "1");
+  EXPECT_EQ(shard.stuck(), "");
+  program.names.erase("remind");
+  settle();
+  EXPECT_THAT(shard.stuck(), testing::HasSubstr("the timer 'remind/1' of sale/A/1 will become"));
+  call("stop", "2");
+  EXPECT_EQ(shard.stuck(), "");
 }
 
 }  // namespace

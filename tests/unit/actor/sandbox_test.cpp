@@ -78,8 +78,8 @@ TEST_F(ActorSandboxTest, ABadTurnIsNamedAndChangesNothing) {
       {"cannot send to 'other'", [](Turn& turn) { turn.send("other", "a", "do"); }},
       {"no method 'ring'", [](Turn& turn) { turn.set_timer("ring/1", 1s); }},
       {"2200", [](Turn& turn) { turn.set_timer("do", 24h * 365 * 900); }},
-      {"too_large: the reply", [](Turn& turn) { turn.reply(std::string(70'000, 'x')); }},
-      {"too_large: the state", [](Turn& turn) { turn.state = std::string(300'000, 'x'); }},
+      {"failed: the reply", [](Turn& turn) { turn.reply(std::string(70'000, 'x')); }},
+      {"failed: the state", [](Turn& turn) { turn.state = std::string(300'000, 'x'); }},
       {"200 effects",
        [](Turn& turn) {
          for (int at = 0; at < 200; ++at) turn.count("n");
@@ -328,10 +328,10 @@ TEST_F(ActorRulesTest, ARecordLeavesItsActorOnlyIfItsKeyChanges) {
 
 TEST_F(ActorRulesTest, InvalidKeysShareOneDeadLetterWhoseIdChangesWithItsList) {
   sandbox.declare("others", Json::parse(R"({"schema":{"properties":{"to":{}}}})"));
-  sandbox.put("others", "0", {{"To", "A"}});
+  sandbox.put("others", "0", {{"to", true}});
   follow("put");
   int key = 0;
-  for (const char* value : {"{}", R"({"to":null})", R"({"to":""})", R"({"to":"A\r"})"}) {
+  for (const char* value : {R"({"to":{}})", R"({"to":["A"]})", R"({"to":"A\r"})"}) {
     const std::string id = sandbox.dead_letters("probe").at(0).text("id");
     sandbox.put("others", std::to_string(++key), Json::parse(value));
     sandbox.run();
@@ -340,9 +340,16 @@ TEST_F(ActorRulesTest, InvalidKeysShareOneDeadLetterWhoseIdChangesWithItsList) {
   sandbox.put("others", "2", {{"to", "A"}});
   EXPECT_EQ(got(), "put 2;");
   ASSERT_EQ(sandbox.dead_letters("probe").size(), 1U);
-  EXPECT_EQ(sandbox.dead_letters("probe")[0].text("body"), R"(["0","1","2","3","4"])");
-  sandbox.put("others", "2", Json::parse(R"({"to":null})"));
-  EXPECT_THAT(notices(), HasSubstr("former actor was not told"));
+  EXPECT_EQ(sandbox.dead_letters("probe")[0].text("body"), R"(["0","1","2","3"])");
+}
+
+TEST_F(ActorRulesTest, AMissingOrNullKeyMeansNoActor) {
+  follow("put");
+  for (const char* value : {"{}", R"({"to":"A"})", R"({"to":null})", R"({"to":""})"})
+    for (const char* collection : {"things", "others"})
+      sandbox.put(collection, "1", Json::parse(value));
+  EXPECT_EQ(got(), "put 1;put 1;gone 1;");
+  EXPECT_EQ(notices(), "");
 }
 
 TEST_F(ActorRulesTest, MarkingAFollowedRecordComesToRest) {
@@ -465,35 +472,7 @@ TEST_F(ActorRulesTest, OnlyTheDueTimePlacesATimerInAHistory) {
   follow("renew");
   EXPECT_EQ(count("now"), 1);
   EXPECT_EQ(count("past"), 3);
-  sandbox.run(Millis{3'600'000});
-  sandbox.send("probe", "once", "renew");
-  EXPECT_EQ(sandbox.dead_letters("probe").at(0).text("body"), R"(["past"])");
-}
-
-TEST_F(ActorRulesTest, AnyInputAfterABackdatedTimerIsReportedExceptAQuery) {
-  kind.on("ignore", [](Turn&) {});
-  kind.on("lend", [](Turn& turn) {
-    if (turn.body.flag("out")) turn.set_timer("count/" + turn.id, turn.sent_at - 1h);
-  });
-  follow("lend");
-  for (const std::string key : {"call", "change", "message", "query"})
-    sandbox.put("things", key, {{"to", key}, {"out", true}});
-  sandbox.run(1min);
-  sandbox.call("probe", "query", "ignore");
-  sandbox.call("probe", "call", "count");
-  sandbox.put("things", "back", {{"to", "change"}, {"out", false}});
-  sandbox.run(1s);
-  sandbox.send("probe", "message", "ignore");
-  EXPECT_EQ(sandbox.dead_letters("probe").at(0).text("body"), R"(["call","change","message"])");
-}
-
-TEST_F(ActorRulesTest, AMessageThatABackdatedTimerSendsToItsOwnActorIsNotReported) {
-  kind.on("remind", [](Turn& turn) { turn.send("probe", turn.key, "count"); });
-  kind.on("lend", [](Turn& turn) { turn.set_timer("remind", turn.sent_at - 1h); });
-  follow("lend");
-  sandbox.put("things", "1", {{"to", "A"}});
-  sandbox.run(1min);
-  EXPECT_EQ(sandbox.dead_letters("probe").size(), 0U);
+  EXPECT_EQ(notices(), "");
 }
 
 TEST_F(ActorRulesTest, ADeadLetterReachesTheRenamedMethodOfItsRule) {
@@ -510,18 +489,6 @@ TEST_F(ActorRulesTest, ADeadLetterReachesTheRenamedMethodOfItsRule) {
   EXPECT_EQ(got(), "renamed 1;renamed 2;");
 }
 
-TEST_F(ActorRulesTest, ALongChainOfNewRecordsIsReported) {
-  kind.on("next", [](Turn& turn) {
-    if (const std::int64_t left = turn.body.integer("left"); left != 0)
-      turn.put("things", turn.id, {{"to", "A"}, {"left", left - 1}});
-  });
-  follow("next");
-  sandbox.put("things", "short", {{"to", "A"}, {"left", 40}});
-  EXPECT_EQ(notices(), "");
-  sandbox.put("things", "long", {{"to", "A"}, {"left", 60}});
-  EXPECT_THAT(notices(), HasSubstr("'next' keeps writing"));
-}
-
 TEST_F(ActorSandboxTest, ASumCoversMoreBalancesThanAListOfThem) {
   for (int at = 0; at < 1'100; ++at)
     sandbox.post("stock", std::to_string(at),
@@ -535,14 +502,14 @@ TEST_F(ActorSandboxTest, ASumCoversMoreBalancesThanAListOfThem) {
 }
 
 TEST_F(ActorRulesTest, AFullNoticeChangesItsIdAndDropsCorrectedRecords) {
-  for (int key = 0; key < 100; ++key) sandbox.put("things", std::to_string(key), 1);
+  for (int key = 0; key < 100; ++key) sandbox.put("things", std::to_string(key), {{"to", true}});
   follow("put");
   const std::string id = sandbox.dead_letters("probe").at(0).text("id");
-  sandbox.put("things", "more", 1);
+  sandbox.put("things", "more", {{"to", true}});
   sandbox.run();
   EXPECT_NE(sandbox.dead_letters("probe").at(0).text("id"), id);
   sandbox.put("things", "7", {{"to", "A"}});
-  sandbox.put("things", "last", 1);
+  sandbox.put("things", "last", {{"to", true}});
   sandbox.run();
   EXPECT_THAT(sandbox.dead_letters("probe").at(0).text("body"), HasSubstr("last"));
 }

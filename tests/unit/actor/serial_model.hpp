@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include "tests/unit/actor/script.hpp"
@@ -54,6 +55,7 @@ class SerialTurn {
   std::multiset<std::string> changes;
   std::vector<Generator::Call> sent;
   std::optional<Errc> error;
+  bool has_failed = false;  // True if the error is a mistake of the script, and no rejection.
 
  private:
   Json run(const Array& step) {
@@ -66,7 +68,7 @@ class SerialTurn {
       write(verb, step[2].text(), step.back());
     if (verb == "post") post(Decimal::parse(step[2].text())->rescaled(1).value(), step[3], step[4]);
     if (verb == "send") sent.push_back({step[2].text(), step[4]});
-    if (verb == "refuse") error = Errc::conflict;
+    if (verb == "refuse") std::tie(error, has_failed) = std::pair{Errc::conflict, false};
     return {};
   }
 
@@ -107,7 +109,7 @@ class SerialTurn {
     if (verb == "put") after.things[key] = value;
     if (verb == "remove") after.things.erase(key);
     if (verb != "patch") return;
-    if (!after.things.contains(key)) error = Errc::not_found;
+    if (!after.things.contains(key)) std::tie(error, has_failed) = std::pair{Errc::conflict, true};
     after.things[key].set("tag", value.at("tag"));
   }
 

@@ -156,7 +156,9 @@ class Replay {
     demand(!waiting_.extract(name_of(call)).empty(), "each commit is one turn, which runs once");
     SerialTurn turn{store_, call.steps};
     const auto error = commit.end.error ? std::optional{commit.end.error->code} : std::nullopt;
-    demand(error == turn.error || (error && rejected_.contains({name_of(call), *error})),
+    const bool was_rejected =
+        error && !commit.end.has_failed && rejected_.contains({name_of(call), *error});
+    demand((error == turn.error && commit.end.has_failed == turn.has_failed) || was_rejected,
            "a turn ends as in the serial run");
     replies_[id] = {
         .error = error, .text = json::to_text(Json::array(turn.seen)), .revision = revision};

@@ -157,7 +157,7 @@ TEST_F(ActorShardTest, ALoadedTimerWaitsIfTheTimeStepsBack) {
   EXPECT_EQ(drain(shard), 1);
 }
 
-TEST_F(ActorShardTest, AHandlerThatKeepsChangingItsFollowedRecordIsReported) {
+TEST_F(ActorShardTest, AHandlerThatKeepsChangingItsFollowedRecordIsCounted) {
   for (const char* name : {follow_positions, "signals"})
     records.apply(record::declare_rows(name, "{}"), clock.millis).value();
   records.apply(record::single(record::put_action("signals", "A", Json(1))), clock.millis).value();
@@ -172,7 +172,8 @@ TEST_F(ActorShardTest, AHandlerThatKeepsChangingItsFollowedRecordIsReported) {
       shard.finish(made->ticket, records.apply(made->command, clock.millis));
     }
   }
-  EXPECT_EQ(mail::count_dead(records.state(), "counter"), 1U);
+  EXPECT_EQ(mail::count_dead(records.state(), "counter"), 0U);
+  EXPECT_GT(shard.take_report().looped, 100U);
 }
 
 TEST_F(ActorShardTest, TheDeletionOfADiscardedRecordIsReported) {

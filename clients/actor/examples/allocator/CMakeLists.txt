@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 3.25)
 if(NOT TARGET mainstay::actor)  # Mainstay's own tests include this directory.
   project(allocator LANGUAGES C CXX)
-  find_package(mainstay 0.7 REQUIRED COMPONENTS actor actor_sandbox)
+  find_package(mainstay 0.9 REQUIRED COMPONENTS actor actor_sandbox)
 endif()
 
 add_library(allocator OBJECT allocator.cpp)

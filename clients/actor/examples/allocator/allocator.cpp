@@ -1,106 +1,107 @@
 #include "allocator.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
-#include <string>
-#include <vector>
+#include <deque>
+#include <functional>
+
+namespace allocator {
 
 namespace {
 
-using mainstay::Decimal;
-using mainstay::actor::Json;
-using mainstay::actor::Position;
-using mainstay::actor::Turn;
+using namespace mainstay::actor;
 
 // These keep the state and the effects of a turn within their limits.
 constexpr std::size_t waiting_max = 500;
 constexpr int allocations_per_turn_max = 50;
 
-Position at(const Turn& turn, const char* location) {
+struct Item {
+  std::deque<Request> waiting;  // The most urgent request is the first.
+};
+bool inspect(auto& f, Item& x) {
+  return f.object(x).fields(f.field("waiting", x.waiting));
+}
+
+using ItemTurn = TurnOf<Item>;
+
+Position at(const ItemTurn& turn, const char* location) {
   return {{"item", turn.key}, {"location", location}};
 }
 
-std::string record_of(const Turn& turn, const Json& request) {
-  return turn.key + "/" + request.text("order");
+std::optional<Allocation> allocation_of(ItemTurn& turn, const std::string& order) {
+  return turn.get<Allocation>("allocations", turn.key + "/" + order);
 }
 
-mainstay::json::Array& waiting(Turn& turn) {
-  if (turn.state.at("waiting").is_null()) turn.state.set("waiting", Json::array());
-  return turn.state.find("waiting")->items();
+void publish(ItemTurn& turn, const Request& wanted, Status status) {
+  turn.put("allocations", turn.key + "/" + wanted.order, Allocation{wanted, status});
 }
 
-void publish(Turn& turn, Json request, const char* status) {
-  request.set("status", status);
-  turn.put("allocations", record_of(turn, request), request);
+// The ledger counts whole pieces. Posting any other quantity would fail the turn.
+void check_quantity(const ItemTurn& turn, const Decimal& quantity) {
+  if (quantity <= 0 || quantity != rounded(quantity, 0))
+    turn.refuse("the quantity must be a positive whole number");
 }
 
-void allocate(Turn& turn) {
-  auto& queue = waiting(turn);
-  for (int count = 0; !queue.empty(); ++count) {
-    if (count == allocations_per_turn_max) return turn.send("allocator", turn.key, "allocate");
-    const Json first = queue.front();
-    if (turn.balance("shop_stock", at(turn, "STORE")) < first.decimal("quantity"))
-      return turn.set_timer("allocate", std::chrono::minutes{1});
-    turn.post("shop_stock", first.decimal("quantity"), at(turn, "STORE"), at(turn, "ALLOCATED"));
-    publish(turn, first, "allocated");
-    queue.erase(queue.begin());
+void on_allocate(ItemTurn& turn) {
+  auto& queue = turn.state.waiting;
+  for (int count = 0; !queue.empty(); ++count, queue.pop_front()) {
+    if (count == allocations_per_turn_max) return turn.send(allocate, turn.key);
+    const Request& first = queue.front();
+    if (turn.balance("shop_stock", at(turn, "STORE")) < first.quantity)
+      return turn.set_timer(allocate, 1min);
+    turn.post("shop_stock", first.quantity, at(turn, "STORE"), at(turn, "ALLOCATED"));
+    publish(turn, first, Status::allocated);
   }
-  turn.cancel_timer("allocate");
+  turn.cancel_timer(allocate);
 }
 
-void on_request(Turn& turn) {
-  const auto quantity = turn.body.integer("quantity"), priority = turn.body.integer("priority", 0);
-  const Json request{
-      {"order", turn.body.text("order")}, {"quantity", quantity}, {"priority", priority}};
-  auto& queue = waiting(turn);
-  if (quantity <= 0) turn.refuse("the quantity must be positive");
+Allocation on_request(ItemTurn& turn, const Request& wanted) {
+  auto& queue = turn.state.waiting;
+  check_quantity(turn, wanted.quantity);
   if (queue.size() >= waiting_max) turn.refuse("too many requests wait for this item");
-  if (!turn.get("allocations", record_of(turn, request)).is_null())
-    turn.refuse("the order has already requested this item");
-  const auto is_less_urgent = [priority](const Json& other) {
-    return other.integer("priority") < priority;
-  };
-  queue.insert(std::find_if(queue.begin(), queue.end(), is_less_urgent), request);
-  publish(turn, request, "waiting");
-  allocate(turn);
-  turn.reply(turn.get("allocations", record_of(turn, request)));
+  if (allocation_of(turn, wanted.order)) turn.refuse("the order has already requested this item");
+  queue.insert(std::ranges::upper_bound(queue, wanted.priority, std::greater{}, &Request::priority),
+               wanted);
+  publish(turn, wanted, Status::waiting);
+  on_allocate(turn);
+  return allocation_of(turn, wanted.order).value();
 }
 
-void on_cancel(Turn& turn) {
-  const Json request = turn.get("allocations", record_of(turn, turn.body));
-  if (request.is_null()) turn.refuse("the order has not requested this item");
-  if (request.text("status") == "shipped") turn.refuse("the order has been shipped");
-  if (request.text("status") == "allocated")
-    turn.post("shop_stock", request.decimal("quantity"), at(turn, "ALLOCATED"), at(turn, "STORE"));
-  std::erase_if(waiting(turn), [&request](const Json& other) {
-    return other.text("order") == request.text("order");
-  });
-  turn.remove("allocations", record_of(turn, request));
-  allocate(turn);
+void on_cancel(ItemTurn& turn, const Order& body) {
+  const auto found = allocation_of(turn, body.order);
+  if (!found) turn.refuse("the order has not requested this item");
+  if (found->status == Status::shipped) turn.refuse("the order has been shipped");
+  if (found->status == Status::allocated)
+    turn.post("shop_stock", found->request.quantity, at(turn, "ALLOCATED"), at(turn, "STORE"));
+  std::erase_if(turn.state.waiting,
+                [&body](const Request& one) { return one.order == body.order; });
+  turn.remove("allocations", turn.key + "/" + body.order);
+  on_allocate(turn);
 }
 
-void on_ship(Turn& turn) {
-  const Json request = turn.get("allocations", record_of(turn, turn.body));
-  if (request.text("status", "") != "allocated") turn.refuse("the order has no allocated stock");
-  turn.post("shop_stock", request.decimal("quantity"), at(turn, "ALLOCATED"), at(turn, "CUSTOMER"));
-  publish(turn, request, "shipped");
+void on_ship(ItemTurn& turn, const Order& body) {
+  const auto found = allocation_of(turn, body.order);
+  if (!found || found->status != Status::allocated) turn.refuse("the order has no allocated stock");
+  turn.post("shop_stock", found->request.quantity, at(turn, "ALLOCATED"), at(turn, "CUSTOMER"));
+  publish(turn, found->request, Status::shipped);
 }
 
-void on_receive(Turn& turn) {
-  const Decimal quantity = turn.body.decimal("quantity");
-  turn.post("shop_stock", quantity, at(turn, "SUPPLIER"), at(turn, "STORE"));
-  allocate(turn);
+void on_receive(ItemTurn& turn, const Delivery& delivery) {
+  check_quantity(turn, delivery.quantity);
+  turn.post("shop_stock", delivery.quantity, at(turn, "SUPPLIER"), at(turn, "STORE"));
+  on_allocate(turn);
 }
 
 }  // namespace
 
-mainstay::actor::Kind make_allocator() {
-  mainstay::actor::Kind kind{"allocator"};
-  kind.on("request", on_request);
-  kind.on("cancel", on_cancel);
-  kind.on("ship", on_ship);
-  kind.on("receive", on_receive);
-  kind.on("allocate", allocate);
+Kind make_kind() {
+  KindOf<Item> kind{"allocator"};
+  kind.on(request, on_request);
+  kind.on(cancel, on_cancel);
+  kind.on(ship, on_ship);
+  kind.on(receive, on_receive);
+  kind.on(allocate, on_allocate);
   return kind;
 }
+
+}  // namespace allocator

@@ -9,6 +9,7 @@
 
 namespace {
 
+using mainstay::Decimal;
 using mainstay::actor::Json;
 
 struct Shop : mainstay::actor::Sandbox {
@@ -16,20 +17,19 @@ struct Shop : mainstay::actor::Sandbox {
     declare("allocations");
     declare("shop_stock",
             Json::parse(R"({"kind":"ledger","ledger":{"dimensions":["item","location"]}})"));
-    start(make_allocator());
+    start(allocator::make_kind());
   }
   void request(const std::string& order, int quantity, int priority = 0) {
-    send("allocator", "BOLT", "request",
-         {{"order", order}, {"quantity", quantity}, {"priority", priority}});
+    send(allocator::request, "BOLT", {order, Decimal{quantity, 0}, priority});
   }
-  void receive(int quantity) { call("allocator", "BOLT", "receive", {{"quantity", quantity}}); }
-  void cancel(const char* order) { call("allocator", "BOLT", "cancel", {{"order", order}}); }
+  void receive(int quantity) { call(allocator::receive, "BOLT", {Decimal{quantity, 0}}); }
+  void cancel(const char* order) { call(allocator::cancel, "BOLT", {order}); }
   bool serves(const std::string& order) const {
-    return get("allocations", "BOLT/" + order).text("status") == "allocated";
+    const auto found = get<allocator::Allocation>("allocations", "BOLT/" + order);
+    return found.value().status == allocator::Status::allocated;
   }
   bool has_free(int quantity) const {
-    return balance("shop_stock", {{"item", "BOLT"}, {"location", "STORE"}}) ==
-           mainstay::Decimal{quantity, 0};
+    return balance("shop_stock", {{"item", "BOLT"}, {"location", "STORE"}}) == quantity;
   }
 };
 
@@ -77,11 +77,10 @@ void a_shipped_order_leaves_the_stock_of_others_alone() {
   shop.receive(10);
   shop.request("A", 4);
   shop.request("B", 6);
-  for (const char* method : {"ship", "ship", "cancel"})
-    shop.send("allocator", "BOLT", method, {{"order", "A"}});
+  for (const auto& method : {allocator::ship, allocator::ship, allocator::cancel})
+    shop.send(method, "BOLT", {"A"});
   ASSERT(shop.dead_letters("allocator").size() == 2 && shop.has_free(0));
-  ASSERT(shop.balance("shop_stock", {{"item", "BOLT"}, {"location", "ALLOCATED"}}) ==
-         mainstay::Decimal(6, 0));
+  ASSERT(shop.balance("shop_stock", {{"item", "BOLT"}, {"location", "ALLOCATED"}}) == 6);
 }
 
 }  // namespace

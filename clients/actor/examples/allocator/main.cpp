@@ -1,5 +1,5 @@
 #include "allocator.hpp"
 
 int main() {
-  return mainstay::actor::serve({make_allocator()});
+  return mainstay::actor::serve({allocator::make_kind()});
 }

@@ -1,0 +1,70 @@
+#include "runtime/actor/json.hpp"
+
+#include <gmock/gmock.h>
+
+#include "runtime/actor/sandbox.hpp"
+
+namespace mainstay::actor {
+namespace {
+
+TEST(ActorJson, ReferencesIntoATemporaryStayValid) {
+  const Json order =
+      Json::parse(R"({"a":{"lines":[{"n":3},{"n":5}],"note":"a text on the heap"}})");
+  const json::Value& first = order.at("a").at("lines").items().front();
+  const std::string& note = order.at("a").at("note").text();
+  const json::Value* found = order.at("a").find("note");
+  const json::Value* deep = json::find(order.at("a"), "/lines/1/n");
+  std::string seen;
+  for (const Json line : order.at("a").at("lines").items()) seen += line.at("n").text();
+  for (const auto& [name, value] : order.at("a").members()) seen += name;
+  EXPECT_EQ(seen + to_text(first) + deep->text(), R"(35linesnote{"n":3}5)");
+  EXPECT_EQ(note, "a text on the heap");
+  EXPECT_EQ(found->text(), note);
+  auto copy = order.at("a").at("lines").items();
+  copy.push_back(Json(1));
+  EXPECT_EQ(copy.size(), order.at("a").at("lines").items().size() + 1);
+}
+
+TEST(ActorJson, OnlyAWrongFieldOfTheBodyRejectsTheMessage) {
+  const auto first = [](const Json& whole) { return Json(whole.at("lines").items().front()); };
+  const std::vector<std::pair<bool, Kind::Handler>> cases{
+      {false, [](Turn& turn) { turn.body.integer("n"); }},
+      {false, [](Turn& turn) { turn.body.at("absent").integer("n"); }},
+      {false, [first](Turn& turn) { first(turn.body).integer("n"); }},
+      {true, [](Turn& turn) { turn.state.integer("n"); }},
+      {true, [first](Turn& turn) { first(turn.state).integer("n"); }},
+      {true, [](Turn& turn) { turn.settings.integer("n"); }},
+      {true, [](Turn& turn) { turn.get("probe", "absent").integer("n"); }}};
+  Sandbox sandbox;
+  sandbox.start(Kind{"probe"});
+  sandbox.put("probe", "A", Json::parse(R"({"lines":[{"old":1}]})"));
+  for (const auto& [is_failure, handler] : cases) {
+    Kind kind{"probe"};
+    kind.on("do", handler);
+    sandbox.start(kind);
+    try {
+      sandbox.call("probe", "A", "do", Json::parse(R"({"lines":[{"new":1},{"old":1}]})"));
+      ADD_FAILURE() << "the call has succeeded";
+    } catch (const Sandbox::Refused& refused) {
+      EXPECT_EQ(refused.has_failed, is_failure) << refused.what();
+      EXPECT_EQ(refused.code, is_failure ? Errc::conflict : Errc::invalid_argument);
+    }
+  }
+}
+
+TEST(ActorJson, ACopyOfATurnLosesNoWrite) {
+  Kind kind{"probe"};
+  kind.on("do", [](Turn& turn) {
+    Turn copy = turn;
+    copy.state.set("n", 1);
+    copy.put("probe", "B", 2);
+    copy.reply(3);
+  });
+  Sandbox sandbox;
+  sandbox.start(kind);
+  EXPECT_EQ(sandbox.call("probe", "A", "do").dump(), "3");
+  EXPECT_EQ(sandbox.get("probe", "A").dump() + sandbox.get("probe", "B").dump(), R"({"n":1}2)");
+}
+
+}  // namespace
+}  // namespace mainstay::actor

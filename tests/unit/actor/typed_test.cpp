@@ -1,0 +1,145 @@
+#include "runtime/actor/typed.hpp"
+
+#include <gmock/gmock.h>
+
+#include "runtime/actor/sandbox.hpp"
+
+namespace mainstay::actor::typed_test {
+namespace {
+
+using testing::AllOf;
+using testing::HasSubstr;
+
+struct Budget {
+  Decimal limit;
+  std::map<std::string, Decimal> held;
+  std::chrono::year_month_day opened{};  // It is invalid until a handler sets it.
+};
+bool inspect(auto& f, Budget& x) {
+  return f.object(x).fields(f.field("limit", x.limit), f.field("held", x.held).fallback({}),
+                            f.field("opened", x.opened));
+}
+
+constexpr Method<Decimal> open_budget{"budget", "open"};
+constexpr Method<Decimal, Decimal> hold{"budget", "hold"};
+constexpr Method<std::string> expire{"budget", "expire"};
+constexpr Method<> run{"budget", "run"};
+constexpr Method<Decimal> place{"order", "place"};
+constexpr Method<Answer<Decimal>> checked{"order", "checked"};
+
+class TypedActorTest : public testing::Test {
+ protected:
+  TypedActorTest() {
+    budget.on(open_budget, [](TurnOf<Budget>& turn, Decimal limit) {
+      turn.state = {limit, {}, std::chrono::floor<std::chrono::days>(turn.now)};
+    });
+    budget.on(hold, [](TurnOf<Budget>& turn, Decimal amount) {
+      if (amount > turn.state.limit) turn.refuse("too much");
+      turn.state.held[turn.sender] = amount;
+      turn.set_timer(expire / turn.sender, turn.now + 1h, turn.sender);
+      return turn.state.limit - amount;
+    });
+    budget.on(expire, [](auto& turn, const std::string& order) { turn.state.held.erase(order); });
+    orders.on(place, [](auto& turn, Decimal amount) { turn.send(hold, "B", amount, checked); });
+    orders.on(checked, [](auto& turn, const Answer<Decimal>& answer) {
+      turn.state = answer.error ? answer.error->message + " " + answer.error->body.dump()
+                                : answer.reply.to_string();
+    });
+    sandbox.start(budget);
+    sandbox.start(orders);
+    sandbox.call(open_budget, "B", 100_dec);
+  }
+
+  // Returns the error, or "" if there is none.
+  template <class Handler>
+  std::string run_with(Handler handler, const std::string& key = "B",
+                       SourceLine line = SourceLine::here()) {
+    budget.on(run, handler, line);
+    sandbox.start(budget);
+    try {
+      sandbox.call(run, key);
+      return "";
+    } catch (const Sandbox::Refused& refused) {
+      return refused.what();
+    }
+  }
+  std::string stored(const std::string& key = "B") { return sandbox.get("budget", key).dump(); }
+  static std::string at(int line) { return "(at typed_test.cpp:" + std::to_string(line) + ")"; }
+
+  Sandbox sandbox;
+  KindOf<Budget> budget{"budget"};
+  KindOf<std::optional<std::string>> orders{"order"};
+};
+
+TEST_F(TypedActorTest, MessagesAnswersAndTimersCarryTheirTypes) {
+  sandbox.send(place, "1", 19.90_dec);
+  sandbox.send(place, "2", 500_dec);
+  EXPECT_EQ(sandbox.get<std::string>("order", "1"), "80.10");
+  EXPECT_EQ(sandbox.get<std::string>("order", "2"), "too much 500");
+  EXPECT_EQ(stored(), R"({"limit":100,"held":{"order/1":19.90},"opened":"2030-01-01"})");
+  sandbox.run(1h);
+  EXPECT_TRUE(sandbox.get<Budget>("budget", "B").value().held.empty());
+  EXPECT_EQ(sandbox.call(hold, "B", 1_dec), 99_dec);
+}
+
+TEST_F(TypedActorTest, AWrongBodyIsRejectedButAWrongStateFailsUntilItIsReadable) {
+  sandbox.put("budget", "B", {{"limit", 100}});
+  sandbox.send(place, "1", 5_dec);
+  sandbox.run(1s);
+  EXPECT_FALSE(sandbox.get<std::string>("order", "1"));
+  EXPECT_THAT(sandbox.dead_letters("budget").at(0).text("error"),
+              AllOf(HasSubstr("'hold'"), HasSubstr("the field 'opened' of the state is missing"),
+                    HasSubstr("(at typed_test.cpp:")));
+  try {
+    sandbox.call("budget", "B", "hold", "much");
+    ADD_FAILURE() << "the call has succeeded";
+  } catch (const Sandbox::Refused& refused) {
+    EXPECT_EQ(to_string(Error{refused.code, refused.what()}),
+              "invalid_argument: the body must be a number");
+  }
+  sandbox.put("budget", "B", {{"limit", 100}, {"opened", "2029-12-31"}});
+  sandbox.retry_dead_letters("budget");
+  sandbox.run();
+  EXPECT_EQ(sandbox.get<std::string>("order", "1"), "95");
+}
+
+TEST_F(TypedActorTest, OnlyChangesAreStoredAndUnknownFieldsStay) {
+  const char* old_form = R"({"newer":[1],"limit":"100","opened":"2029-12-31"})";
+  sandbox.put("budget", "B", Json::parse(old_form));
+  for (const char* key : {"B", "new"}) EXPECT_EQ(run_with([](auto&) {}, key), "");
+  EXPECT_EQ(stored() + stored("new"), old_form + std::string{"null"});
+  run_with([](TurnOf<Budget>& turn) {
+    turn.state.held["x"] = 1_dec;
+    static_cast<Turn&>(turn).state.set("untyped", true);
+  });
+  EXPECT_EQ(stored(),
+            R"({"limit":"100","held":{"x":1},"opened":"2029-12-31","newer":[1],"untyped":true})");
+  run_with([](auto& turn) { turn.delete_state(); });
+  EXPECT_EQ(stored(), "null");
+  EXPECT_THAT(run_with([](auto& turn) { turn.state.limit += 1; }), HasSubstr("must be valid"));
+}
+
+TEST_F(TypedActorTest, RecordsAreReadAndWrittenAsStructs) {
+  sandbox.declare("copies", Json::parse(R"({"indexes":[{"name":"limit","pointer":"/limit"}]})"));
+  sandbox.put("copies", "1", sandbox.get<Budget>("budget", "B").value());
+  const auto copy = [](TurnOf<Budget>& turn) {
+    turn.put("copies", "2", turn.get<Budget>("copies", "1").value());
+    EXPECT_FALSE(turn.get<Budget>("copies", "3"));
+    EXPECT_TRUE(turn.list<Budget>("copies", "", "", 1).more);
+    EXPECT_EQ(turn.find<Budget>("copies", "limit", 100).at("2").limit, 100_dec);
+    turn.get<int>("copies", "1");
+  };
+  EXPECT_THAT(run_with(copy), HasSubstr("failed: the record must be a whole number"));
+}
+
+TEST_F(TypedActorTest, AFailureNamesItsLine) {
+  EXPECT_THAT(run_with([](auto& turn) { turn.state.held.at("x"); }), HasSubstr(at(__LINE__)));
+  EXPECT_THAT(run_with([](auto& turn) { turn.send(run, ""); }), HasSubstr(at(__LINE__)));
+  EXPECT_THAT(run_with([](auto& turn) { turn.get("budget", ""); }), HasSubstr(at(__LINE__)));
+  EXPECT_THAT(run_with([](auto& turn) { turn.set_timer(place, 1s, 1_dec); }),
+              HasSubstr("belongs to the kind 'order'"));
+  EXPECT_THROW(orders.on(run, [](auto&) {}), std::invalid_argument);
+}
+
+}  // namespace
+}  // namespace mainstay::actor::typed_test
