@@ -11,7 +11,6 @@ from tests.system.install.package import Package, run
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.cluster import Cluster
-from tests.system.lab.process import wait_until
 
 sys.path.insert(0, "clients/actor/python")
 import mainstay_actor  # noqa: E402
@@ -34,18 +33,14 @@ class ManualTest(unittest.TestCase):
         self.addCleanup(self.cluster.stop)
         self.cluster.start()
 
-    def wait_defined(self, kind):
-        wait_until(lambda: kind in self.cluster.run_tool("service", "list"), 60, "the node has read the definition")
-
     def follow(self, block, programs):
         environment = {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}", "MAINSTAY_ENDPOINTS": self.cluster.endpoints[0]}
         for command, expected in re.findall(r"^\$ (.*)\n((?:[^$].*\n)*)", block, re.MULTILINE):
-            if command.startswith("mainstay actor call"):
-                self.wait_defined(command.split()[3])
             self.assertIn(expected, run("sh", "-c", command, cwd=self.place, env=environment))
 
     def test_python_project(self):
         self.follow(blocks("docs/actors.md", "console")[0], pathlib.Path(self.cluster.tool).resolve().parent)
+        self.assertIn("OK", run(sys.executable, self.place / "counter/counter_test.py"))
         self.assertIn(blocks("docs/actors.md", "python")[0], (self.place / "counter/counter_actor.py").read_text())
         again = self.cluster.run_tool("actor", "new", "counter", "--directory", self.place / "counter", check=False)
         self.assertEqual(again.returncode, 4, again.stderr)
@@ -59,7 +54,15 @@ class ManualTest(unittest.TestCase):
 
     def test_cpp_project(self):
         self.follow(blocks("docs/actors.md", "console")[1], Package(OPTIONS.build).prefix / "bin")
-        self.assertNotRegex(run("ldd", self.services / "actors/tally_actor"), "boost|fmt|spdlog|xxhash")
+        self.assertNotRegex(run("ldd", self.place / "tally/build/tally_actor"), "boost|fmt|spdlog|xxhash|backtrace")
+        self.assertIn("All tests passed.", run("make", "-C", self.place / "tally", "check"))
+
+    def test_cpp_page(self):
+        (project := self.place / "page").mkdir()
+        (project / "reservation.cpp").write_text("\n".join(blocks("docs/cpp-actors.md", "cpp")))
+        cmake = pathlib.Path("clients/actor/examples/reservation/CMakeLists.txt").read_text()
+        (project / "CMakeLists.txt").write_text(cmake.replace("mainstay::actor", "mainstay::actor_sandbox"))
+        run(Package(OPTIONS.build).build(project) / "reservation")
 
 
 class SnippetTest(unittest.TestCase):
@@ -71,14 +74,17 @@ class SnippetTest(unittest.TestCase):
             exec("\n".join(sources), names)
         return Sandbox(*(one for one in names.values() if isinstance(one, mainstay_actor.Kind)))
 
-    def test_only_an_unconfirmed_reservation_expires(self):
-        sandbox = self.load(*blocks("README.md", "python"))
+    def test_a_reservation_is_released_once(self):
+        example = pathlib.Path("clients/actor/examples/reservation")
+        self.assertEqual(blocks("README.md", "cpp"), [(example / "reservation.cpp").read_text()])
+        sandbox = self.load((example / "reservation.py").read_text())
         sandbox.declare("shop_stock", dimensions=["item", "location"])
         for key in "AB":
             sandbox.call("reservation", key, "hold", {"item": "BOLT", "quantity": 4})
-        sandbox.call("reservation", "A", "confirm")
+        sandbox.call("reservation", "A", "release")
+        self.assertEqual(sandbox.balance("shop_stock", {"location": "RESERVED"}), 4)
         sandbox.run(1800)
-        self.assertEqual([sandbox.balance("shop_stock", {"location": at}) for at in ("RESERVED", "CUSTOMER")], [0, 4])
+        self.assertEqual([sandbox.balance("shop_stock", {"location": at}) for at in ("RESERVED", "STORE")], [0, 0])
         self.assertEqual(sandbox.dead_letters, [])
 
     def test_the_credit_check_and_the_shift_job(self):

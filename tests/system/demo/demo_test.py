@@ -240,6 +240,7 @@ class DemoTest(unittest.TestCase):
             again = [sys.executable, "-B", "-m", __spec__.name, "--build", str(self.build), "-k", "as_typed"]
             self.assertEqual(0, subprocess.run([*OWN_NETWORK, *again], env={**os.environ, INSIDE: "1"}, check=False).returncode)
             return
+        shutil.copytree("clients/actor/examples", self.place / "clients/actor/examples")
         demo = self.start("./quickstart")
         last_line = self.read_until("The demo is running", demo).splitlines()[-1]
         for path in ("README.md", "docs/quick-start.md"):

@@ -1,0 +1,7 @@
+cmake_minimum_required(VERSION 3.25)
+set(CMAKE_BUILD_TYPE Debug CACHE STRING "The type of the build")
+project(reservation LANGUAGES C CXX)
+find_package(mainstay 0.9 REQUIRED COMPONENTS actor)
+
+add_executable(reservation reservation.cpp)
+target_link_libraries(reservation PRIVATE mainstay::actor)
