@@ -42,6 +42,7 @@ void Shard::count_turn(Item& item) {
 // index has their names, so no row is read.
 void Shard::check_timer_methods(const record::StateReader& view) {
   const std::set<std::string>& methods = program_.methods();
+  if (methods.empty()) return;  // No program has started yet.
   const auto is_waiting = [&](const std::string& name) {
     const auto row = mail::find(view, options_.kind, name);
     return row && row->is(mail::Lane::timer);

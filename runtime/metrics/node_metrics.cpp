@@ -45,7 +45,8 @@ std::string metrics_document() {
 #undef EACH
   text +=
       "\nA service can add its own metrics, named `mainstay_service_<kind>_<name>`. See "
-      "[CAF services](services.md).\n";
+      "[CAF services](services.md).\n"
+      "[Durable actors](actors.md#metrics) have metrics for each kind and method.\n";
   return text;
 }
 
