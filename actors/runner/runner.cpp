@@ -245,7 +245,9 @@ class Runner final : actor::Records, sys::Clock {
   // whether to keep waiting.
   bool hold(Millis waited) {
     if (waited > settings_.turn_within)
-      host_.show_progress(waited, "a turn is held in the process of `mainstay actor run`");
+      host_.show_progress(
+          waited,
+          "a turn is held in the process of `mainstay actor run`. Continue or end that process");
     return host_.hold(true);
   }
 

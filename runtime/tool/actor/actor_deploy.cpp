@@ -124,11 +124,10 @@ Result<int> deploy_to_local_nodes(Run& run, SourceRequest request) {
                                 "Run the command as the node's user on its host, or name the "
                                 "cluster's deployment directory with --directory"));
   const LocalNode& first = local.nodes.front();
-  ActorTarget target{run, {}, local.directories(), std::bind_front(try_out_for, first), nullptr};
-  for (const LocalNode& node : local.nodes) {
-    target.nodes.push_back(node.id);
+  ActorTarget target{run, local.ids(), local.directories(), std::bind_front(try_out_for, first),
+                     nullptr};
+  for (const LocalNode& node : local.nodes)
     request.excluded.insert({node.data, node.actors.parent_path()});
-  }
   request.search_path = first.path;
   for (const std::uint64_t node : local.down) {
     if (target.directories.size() > 1)

@@ -132,12 +132,18 @@ class Attachment {
   Result<void> remove_placeholder() const {
     if (placeholder_.definition.empty()) return {};
     TRY_ASSIGN(const auto locks, lock_actors(local_.directories()));
+    std::vector<fs::path> unused;
     for (const fs::path& actors : local_.directories()) {
       const fs::path file = actors / (placeholder_.kind + ".toml");
       if (read_optional_text(file).value_or("") != placeholder_.definition) continue;
       TRY(sys::remove_durably(file));
-      TRY(sys::remove_durably(actors / placeholder_.version.parent_path()));
+      unused.push_back(actors / placeholder_.version.parent_path());
     }
+    if (unused.empty()) return {};
+    // A node that still has the definition would report the missing files as a failure.
+    if (const auto running = find_local_cluster(run_, ""))
+      KindReports{run_, running->ids()}.wait_until_restored(placeholder_.kind);
+    for (const fs::path& files : unused) TRY(sys::remove_durably(files));
     return {};
   }
 
@@ -189,10 +195,8 @@ class Attachment {
     const auto readable = fs::perms::owner_read | fs::perms::others_read;
     source_.files = {{placeholder_name, {placeholder_script, readable}},
                      {"hello.json", {json::to_text(hello) + "\n", readable}}};
-    std::vector<std::uint64_t> nodes;
-    for (const LocalNode& node : local_.nodes) nodes.push_back(node.id);
     TRY_ASSIGN(const auto locks, lock_actors(local_.directories()));
-    TRY_ASSIGN(const KindReports reports, KindReports::open(run_, std::move(nodes)));
+    TRY_ASSIGN(const KindReports reports, KindReports::open(run_, local_.ids()));
     TRY_ASSIGN(placeholder_, prepare_kind(source_, first_directory()));
     Installation installation;
     for (const fs::path& actors : local_.directories()) TRY(installation.add(placeholder_, actors));

@@ -61,7 +61,10 @@ class Installation {
 // Follows the nodes' reports about their kinds of actors.
 class KindReports {
  public:
-  // Notes the current reports, so call it before the installation. `run` must outlive the result.
+  // Takes the state before the installation to be that no node has a kind. `run` must outlive this
+  // object.
+  KindReports(Run& run, std::vector<std::uint64_t> nodes) : run_{&run}, nodes_{std::move(nodes)} {}
+  // Notes the current reports as that state instead, so call it before the installation.
   static Result<KindReports> open(Run& run, std::vector<std::uint64_t> nodes);
 
   // Waits until every node has accepted the kind, and its shards run. Fails with `conflict` if the
@@ -73,7 +76,6 @@ class KindReports {
  private:
   using Services = std::map<std::string, json::Value>;  // The items of GET /v1/services, by name.
 
-  KindReports(Run& run, std::vector<std::uint64_t> nodes) : run_{&run}, nodes_{std::move(nodes)} {}
   Result<Services> fetch() const;
   // Returns what has yet to happen, or "" if the kind runs.
   Result<std::string> awaited_in(const Services& now, const PreparedKind& kind) const;

@@ -159,7 +159,7 @@ Result<std::vector<KindSource>> collect_program(const SourceRequest& request, co
                 file.string() + " does not name its kinds. Use --kind, or deploy its definition");
   paths[file.filename().string()] = file;
   for (const fs::path loaded : probed.files) {
-    const fs::path name = loaded.lexically_relative(directory);
+    const fs::path name = loaded.lexically_normal().lexically_relative(directory);
     if (is_source_file(loaded) && !name.empty() && *name.begin() != "..") paths[name] = loaded;
   }
   TRY_ASSIGN(const SourceFiles files, read_source_files(std::move(paths)));

@@ -122,6 +122,13 @@ Result<LocalNode> local_node_of(std::uint64_t id, const NodeProcess& found) {
 
 }  // namespace
 
+std::vector<std::uint64_t> LocalCluster::ids() const {
+  std::vector<std::uint64_t> all;
+  all.reserve(nodes.size());
+  for (const LocalNode& node : nodes) all.push_back(node.id);
+  return all;
+}
+
 std::set<sys::Path> LocalCluster::directories() const {
   std::set<sys::Path> all;
   for (const LocalNode& node : nodes) all.insert(node.actors);

@@ -23,6 +23,7 @@ struct LocalCluster {
   std::vector<LocalNode> nodes;     // The running nodes. There is at least one.
   std::vector<std::uint64_t> down;  // The other members.
 
+  std::vector<std::uint64_t> ids() const;  // Returns the IDs of the running nodes.
   // Returns the nodes' directories of actors. Several nodes may share one.
   std::set<sys::Path> directories() const;
 };

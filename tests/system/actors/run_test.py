@@ -85,6 +85,8 @@ class RunTest(ShortLoopTest):
         pdb.process.terminate()
         self.assertEqual(128 + signal.SIGTERM, pdb.process.wait(60))
         self.assertEqual([], list(self.actors().iterdir()))
+        self.assertIn("not defined", self.tool("actor", "list"))
+        self.assertNotIn("cannot start", self.cluster.processes[1].log_tail(1000))
 
     def test_the_installed_code_finishes_the_turn_of_a_crashed_worker(self):
         self.start()
