@@ -68,7 +68,7 @@ struct SpeedComparison {
 };
 
 // Compares either the reads or the writes. Only the first windows after the switch count, so the
-// verdict does not change later.
+// verdict does not change later. It is given as soon as the missing windows cannot change it.
 SpeedComparison compare_speed(const std::vector<Window>& node,
                               const std::vector<std::vector<Window>>& others,
                               const std::string& release, Figure figure) {
@@ -77,15 +77,18 @@ SpeedComparison compare_speed(const std::vector<Window>& node,
     if (const auto pair = pair_latencies(window, others, figure))
       (window.release == release ? after : before).push_back(*pair);
   if (before.size() < windows_needed / 2) return {Verdict::incomparable};
-  if (after.size() < windows_needed) return {};
-  after.resize(windows_needed);
+  if (after.size() < windows_needed / 2) return {};
+  after.resize(std::min(after.size(), windows_needed));
   const double usual = median_ratio(before);
-  const auto slow = std::ranges::count_if(after, [usual](const LatencyPair& pair) {
+  const auto is_slow = [usual](const LatencyPair& pair) {
     const double predicted_us = usual * pair.others_us;
     return pair.own_us >= std::max(slow_factor * predicted_us, predicted_us + slow_margin_us);
-  });
-  return {static_cast<std::size_t>(slow) >= slow_windows_min ? Verdict::slower : Verdict::as_good,
-          median_ratio(after) / usual};
+  };
+  const auto slow = static_cast<std::size_t>(std::ranges::count_if(after, is_slow));
+  const double times = median_ratio(after) / usual;
+  if (slow >= slow_windows_min) return {Verdict::slower, times};
+  const std::size_t missing = windows_needed - after.size();
+  return {slow + missing < slow_windows_min ? Verdict::as_good : Verdict::unknown, times};
 }
 
 Judgement compare_speeds(const std::vector<Window>& node,
@@ -93,10 +96,10 @@ Judgement compare_speeds(const std::vector<Window>& node,
                          const std::string& release) {
   const SpeedComparison reads = compare_speed(node, others, release, &Window::read_us);
   const SpeedComparison writes = compare_speed(node, others, release, &Window::write_us);
-  for (const Verdict missing : {Verdict::incomparable, Verdict::unknown})
-    if (reads.verdict == missing || writes.verdict == missing) return {missing};
-  return {writes.verdict == Verdict::slower ? writes.verdict : reads.verdict, reads.times,
-          writes.times};
+  for (const Verdict verdict : {Verdict::slower, Verdict::incomparable, Verdict::unknown})
+    if (reads.verdict == verdict || writes.verdict == verdict)
+      return {verdict, reads.times, writes.times};
+  return {Verdict::as_good, reads.times, writes.times};
 }
 
 // Returns the node's recent memory use relative to the highest use of any other node or of its own

@@ -115,6 +115,8 @@ TEST(Judge, ComparesNoNodeWithOneThatLeads) {
 
 TEST(Judge, HasNoVerdictOnTooLittle) {
   EXPECT_EQ(Plant{1}.upgrade(3.0, windows_needed + 3).verdict, Verdict::unknown);
+  EXPECT_EQ(Plant{1}.upgrade(5.0, windows_needed + 9).verdict, Verdict::unknown);
+  EXPECT_EQ(Plant{1}.upgrade(1.0, windows_needed + 9).verdict, Verdict::as_good);
   EXPECT_EQ(judge({}, {}, "0.5.2").verdict, Verdict::incomparable);
 }
 
