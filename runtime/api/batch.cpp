@@ -52,7 +52,7 @@ Result<Write> item_of(const json::Value& item, const BodyLocation& location,
 Result<std::vector<Write>> writes_of(const Call& call, const std::string& operation,
                                      std::string& wrong_at) {
   TRY(check_query(call.request, {}));
-  TRY_ASSIGN(const json::Value body, body_of(call.request));
+  TRY_ASSIGN(const json::Value body, envelope_of(call.request));
   const BodyLocation location{wrong_at};
   TRY_ASSIGN(Members members, Members::of(body, location));
   TRY_ASSIGN(const json::Array* items, members.array("operations", limits::batch_operations_max));

@@ -4,11 +4,26 @@
 #include <charconv>
 
 #include "runtime/api/request_parts.hpp"
+#include "runtime/base/json_envelope.hpp"
 #include "runtime/base/json_pointer.hpp"
 
 namespace mainstay::api {
 
 using json::Type;
+
+namespace {
+
+Result<json::Value> parsed_body(const http::Request& request,
+                                Result<json::Value> (*parse)(std::string_view)) {
+  TRY(check_media(request));
+  if (request.body.empty())
+    return fail(Errc::invalid_argument, "the request body is empty. Send a JSON object");
+  auto value = parse(request.body.view());
+  if (!value) return fail(value.error().code, "invalid request body: " + value.error().message);
+  return value;
+}
+
+}  // namespace
 
 BodyLocation BodyLocation::at(std::string_view member) const {
   BodyLocation location = *this;
@@ -100,12 +115,11 @@ Result<void> Members::finish() const {
 }
 
 Result<json::Value> body_of(const http::Request& request) {
-  TRY(check_media(request));
-  if (request.body.empty())
-    return fail(Errc::invalid_argument, "the request body is empty. Send a JSON object");
-  auto value = json::parse(request.body.view());
-  if (!value) return fail(value.error().code, "invalid request body: " + value.error().message);
-  return value;
+  return parsed_body(request, json::parse);
+}
+
+Result<json::Value> envelope_of(const http::Request& request) {
+  return parsed_body(request, json::parse_envelope);
 }
 
 Result<void> check_no_members(const http::Request& request, std::string& wrong_at) {

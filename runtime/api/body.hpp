@@ -75,6 +75,9 @@ class Members {
 // Parses the request body as JSON. Besides the errors for an invalid body, it fails with
 // unsupported if the media type is wrong.
 Result<json::Value> body_of(const http::Request& request);
+// Works like body_of(), for a body that carries record values and may therefore nest deeper.
+// record::validate() checks the depth of the values.
+Result<json::Value> envelope_of(const http::Request& request);
 // Checks that the body is absent or an empty object. `wrong_at` receives the JSON pointer of an
 // error.
 Result<void> check_no_members(const http::Request& request, std::string& wrong_at);

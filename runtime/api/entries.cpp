@@ -49,7 +49,7 @@ Result<Write> parse_entry_write(const Call& call, std::string& wrong_at) {
   Write write;
   const std::string& collection = request.captures.at(0);
   TRY(check_writable(collection));
-  TRY_ASSIGN(const json::Value body, body_of(request));
+  TRY_ASSIGN(const json::Value body, envelope_of(request));
   const BodyLocation location{wrong_at};
   TRY_ASSIGN(Members members, Members::of(body, location));
   // The body is a list only if it has no "id", because a single entry may have a dimension named

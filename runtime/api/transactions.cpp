@@ -13,7 +13,7 @@ using http::Response;
 
 Result<Write> parse_transaction(const Call& call, std::string& wrong_at) {
   TRY(check_query(call.request, {}));
-  TRY_ASSIGN(const json::Value body, body_of(call.request));
+  TRY_ASSIGN(const json::Value body, envelope_of(call.request));
   const BodyLocation location{wrong_at};
   TRY_ASSIGN(Members members, Members::of(body, location));
   Write write;

@@ -10,6 +10,7 @@
 #include <iterator>
 #include <unordered_map>
 
+#include "runtime/base/json_envelope.hpp"
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/base/json_reading.hpp"
 #include "runtime/base/mutant.hpp"
@@ -366,6 +367,12 @@ bool Value::operator==(const Value& other) const {
 
 Result<Value> parse(std::string_view text) {
   Reading<Builder> reading{text};
+  if (reading.succeeded()) return reading.handler().take();
+  return reading.failure(reading.handler().repeated());
+}
+
+Result<Value> parse_envelope(std::string_view text) {
+  Reading<Builder, envelope_depth_max> reading{text};
   if (reading.succeeded()) return reading.handler().take();
   return reading.failure(reading.handler().repeated());
 }

@@ -14,8 +14,9 @@
 namespace mainstay::json {
 
 // The constructor parses the whole text and passes the events to a `Handler`, which it constructs
-// from `arguments`. `end_` is the offset at which the parser stopped.
-template <class Handler>
+// from `arguments`. `end_` is the offset at which the parser stopped. If `levels_max` leaves room
+// for an envelope, the error for a deeper text still names the limit for a value.
+template <class Handler, std::size_t levels_max = depth_max>
 class Reading {
  public:
   template <class... Arguments>
@@ -55,7 +56,7 @@ class Reading {
 
   static boost::json::parse_options options() {
     boost::json::parse_options result;
-    result.max_depth = depth_max;
+    result.max_depth = levels_max;
     return result;
   }
 

@@ -1,12 +1,13 @@
 #include "runtime/tool/document.hpp"
 
+#include "runtime/base/json_envelope.hpp"
 #include "runtime/base/time_parts.hpp"
 #include "runtime/doctor/wording.hpp"
 
 namespace mainstay::tool {
 
 Result<json::Value> object_of(const http::Reply& reply) {
-  auto value = json::parse(reply.body);
+  auto value = json::parse_envelope(reply.body);
   if (!value || !value->is(json::Type::object))
     return fail(Errc::internal,
                 "the node's response is not a JSON object. Check that the endpoint is a Mainstay "

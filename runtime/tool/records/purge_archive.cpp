@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "runtime/base/json.hpp"
+#include "runtime/base/json_envelope.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/sys/new_file.hpp"
 
@@ -39,7 +40,7 @@ Result<std::uint64_t> end_of_whole_lines(sys::File& file, const sys::Path& path)
   if (!starts_archive_line(head) || !starts_archive_line(tail)) return no_archive(path);
   if (tail.empty()) return size;
   // A last line that lacks only its line break is completed.
-  if (json::parse(tail)) {
+  if (json::parse_envelope(tail)) {
     TRY(file.write_at(size, "\n"));
     return size + 1;
   }

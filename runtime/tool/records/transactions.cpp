@@ -1,4 +1,5 @@
 // The command `mainstay txn`, which applies several writes in one atomic transaction.
+#include "runtime/base/json_envelope.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
 
@@ -13,7 +14,7 @@ struct TransactionOptions {
 Result<int> transact(Run& run, const TransactionOptions& options) {
   TRY_ASSIGN(std::string body, json_text_of(run, options.value, options.file));
   if (run.plan) {
-    TRY_ASSIGN(const json::Value transaction, json::parse(body));
+    TRY_ASSIGN(const json::Value transaction, json::parse_envelope(body));
     return print_plan(
         run, "run " + count_text(items_at(transaction, "operations").size(), "operation") +
                  " with " + count_text(items_at(transaction, "conditions").size(), "condition") +
