@@ -8,6 +8,7 @@
 #include "runtime/api/times.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/http/problem.hpp"
+#include "runtime/record/entry_wording.hpp"
 
 namespace mainstay::api {
 
@@ -15,7 +16,7 @@ namespace {
 
 // Returns the rejection's detail, or a standard text if the state machine supplied none.
 std::string refusal_text(const record::Outcome& outcome) {
-  if (!outcome.detail.empty()) return outcome.detail;
+  if (!outcome.detail.empty()) return record::worded_as_rule(outcome.detail);
   switch (*outcome.refused) {
     case Errc::precondition_failed:
       return "the record's version does not satisfy If-Match or If-None-Match";

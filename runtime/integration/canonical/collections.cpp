@@ -4,6 +4,7 @@
 
 #include "runtime/integration/canonical/violation.hpp"
 #include "runtime/record/declaration.hpp"
+#include "runtime/record/entry_wording.hpp"
 #include "runtime/record/ledger.hpp"
 
 namespace mainstay::integration {
@@ -48,7 +49,7 @@ std::optional<std::string> canonical_violation(const MappedRecord& record) {
     return record.collection + " is a ledger, so the mapping must use the operation \"post\"";
   const auto entry =
       record::parse_entry(*declaration->ledger, record.key, json::to_text(record.value));
-  if (!entry) return entry.error().message;
+  if (!entry) return record::worded_as_rule(entry.error().message);
   const json::Value* data = record.value.find("data");
   if (data == nullptr) return std::nullopt;
   return violation_of(*declaration, *data, "/data");

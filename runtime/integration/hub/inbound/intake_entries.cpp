@@ -10,6 +10,7 @@
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/record/entry_wording.hpp"
 #include "runtime/record/ledger.hpp"
 
 namespace mainstay::integration {
@@ -70,7 +71,7 @@ bool Intake::plan_entry(const record::StateReader& view, const Incoming& incomin
   record::Action action = record::post_action(mapped.collection, mapped.key, mapped.value);
   auto entry = record::parse_entry(*declaration.ledger, mapped.key, action.value.view());
   if (!entry) {
-    reject(incoming, entry.error(), plan);
+    reject(incoming, {entry.error().code, record::worded_as_rule(entry.error().message)}, plan);
     return false;
   }
   // A stock move that may count goods twice becomes a dead letter of the class `conflict`.
