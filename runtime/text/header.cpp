@@ -161,10 +161,11 @@ Header header_around(const std::vector<Cells>& rows, std::size_t at, const Table
         form.header_line == 0 && count_known(names, form) > count_known(header.names, form);
     if (disambiguates || completes) header.names = names;
   }
-  // A repeated name that the caller does not use is made unique with its column letter, as in
+  // A repeated name that the caller does not ask for is made unique with its column letter, as in
   // "Remark (F)".
   for (const std::size_t i : repeated_columns(header.names))
-    if (is_unused(header.names[i], form))
+    if (is_unused(header.names[i], form) ||
+        (form.renames_repeats && !is_known(header.names[i], form)))
       header.names[i] += " (" + column_letters(static_cast<std::uint32_t>(i)) + ")";
   return header;
 }

@@ -136,7 +136,6 @@ bool is_closing_row(const std::vector<std::string>& fields, std::size_t label) {
 ReportRows::ReportRows(std::size_t columns, bool has_groups)
     : has_groups_{has_groups}, previous_(columns), was_empty_(columns) {
   sums_.columns.resize(columns);
-  suspected_ = sums_;
   starts_.push_back(sums_);
 }
 
@@ -166,10 +165,9 @@ bool ReportRows::names_subtotal(const std::string& field) const {
          (group && !group->empty() && names_group(*group));
 }
 
-// Returns the number of records above that add up to the row's amounts, or 0. Normally, at least
-// one amount must be such a sum, and each other amount must repeat the record above. With
-// `in_any_column`, one matching amount other than zero is enough.
-std::uint64_t ReportRows::records_summed(const Fields& fields, bool in_any_column) const {
+// Returns the number of records above that add up to the row's amounts, or 0. At least one amount
+// must be such a sum, and each other amount must repeat the record above.
+std::uint64_t ReportRows::records_summed(const Fields& fields) const {
   for (const Sums& start : starts_)
     // `mark` selects the decimal point (0) or the decimal comma (1).
     for (const std::size_t mark : {0U, 1U}) {
@@ -183,26 +181,12 @@ std::uint64_t ReportRows::records_summed(const Fields& fields, bool in_any_colum
         const double total = sums_.columns[i][mark];
         const bool is_sum = std::abs(total - start.columns[i][mark] - (*amount)[mark]) <=
                             1e-6 + 1e-12 * std::abs(total);
-        any = any || (is_sum && !(in_any_column && (*amount)[mark] == 0));
-        all = in_any_column || is_sum || fields[i] == previous_[i];
+        any = any || is_sum;
+        all = is_sum || fields[i] == previous_[i];
       }
       if (any && all) return sums_.records - start.records;
     }
   return 0;
-}
-
-// Returns true if the row resembles a total. A closing row can have averages and counts next to its
-// sums, so one matching column can be enough. One column can match the sum of two records by
-// chance, so that case also needs a label.
-bool ReportRows::resembles_sum(const Fields& fields) const {
-  if (previous_.empty()) return false;
-  // The first field counts as a label if it has a word such as "total", or if it has no digit
-  // although the record above has one there.
-  const bool is_labelled = beside_word(plain_label(fields.front()), weak_sum_words) ||
-                           (std::ranges::none_of(fields.front(), is_digit) &&
-                            std::ranges::any_of(previous_.front(), is_digit));
-  if (is_labelled) return records_summed(fields, true) > 1;
-  return has_gap(fields) && (records_summed(fields) > 1 || records_summed(fields, true) > 2);
 }
 
 // Judges a row that has amounts and one label. A row whose label has no word for a total is a
@@ -330,19 +314,6 @@ void ReportRows::add_record(Fields fields) {
   }
 }
 
-// Adds a row that may be either a record or a total. A later total is recognized if it equals the
-// running sums minus one of `starts_`. It can treat this row in three ways:
-//
-//   - It includes the row. An existing start then matches.
-//   - It omits all such doubtful rows. The start `suspected_`, their sum, then matches.
-//   - It covers only the records after the row. The start `sums_` then matches.
-void ReportRows::add_suspected_sum(const Fields& fields) {
-  sums_.add(fields);
-  suspected_.add(fields);
-  add_start(suspected_);
-  add_start(sums_);
-}
-
 RowVerdict ReportRows::judge(const TableRow& row) {
   if (row.is_note) return {true};
   Fields fields = row.fields;
@@ -375,11 +346,7 @@ RowVerdict ReportRows::judge(const TableRow& row) {
     verdict.doubt =
         "looks like a row of totals ('" + fields.front() + "'), but it also has other text";
   if (!verdict.is_skipped && verdict.doubt.empty()) {
-    verdict.is_sum = resembles_sum(fields);
-    if (verdict.is_sum)
-      add_suspected_sum(fields);
-    else
-      add_record(std::move(fields));
+    add_record(std::move(fields));
     return verdict;
   }
   // The row is a total or may be one, so the next total may cover only the records after it.

@@ -19,16 +19,11 @@ namespace mainstay::text {
 //
 //   Subtotal |   | 30   is_skipped
 //   Subtotal |   | 31   doubt, because the label says total but the amount is not the sum
-//   All      |   | 30   is_sum, because the amount is the sum but no word says total
 struct RowVerdict {
   bool is_skipped = false;  // True if the row is certainly not a record.
   // Not empty if the row may be either a record or a total or signature line. The text gives the
   // reason for the user, such as "looks like a row of totals …". The caller decides what to do.
   std::string doubt = {};
-  // True if the row counts as a record, but may be a total. At least one of its amounts is the sum
-  // of several records above. It also has an unusual empty field, or a first field that looks like
-  // a label.
-  bool is_sum = false;
 };
 
 // Classifies the rows of one table. It keeps running sums of the records, so that it can recognize
@@ -57,21 +52,16 @@ class ReportRows {
   RowVerdict judge_totals(const Fields& fields, std::size_t label) const;
   // `is_set_apart` is true if an empty line precedes the row.
   RowVerdict judge_signature(const Fields& fields, bool is_set_apart) const;
-  // Returns how many records above add up to the row's amounts, or 0. With `in_any_column`, one
-  // matching amount is enough.
-  std::uint64_t records_summed(const Fields& fields, bool in_any_column = false) const;
-  // Returns true if a row that was classified as a record may nevertheless be a total
-  // (RowVerdict::is_sum).
-  bool resembles_sum(const Fields& fields) const;
+  // Returns how many records above add up to the row's amounts, or 0.
+  std::uint64_t records_summed(const Fields& fields) const;
   // Returns true if `name`, such as "a" from "Subtotal A", matches a field of the record above.
   bool names_group(std::string_view name) const;
   // Returns true if the field is clearly the label of a total.
   bool names_subtotal(const std::string& field) const;
   // Returns true if the row lacks a field that every earlier record has.
   bool has_gap(const Fields& fields) const;
-  // These three functions update the running sums and `starts_` after a row has been judged.
+  // These two functions update the running sums and `starts_` after a row has been judged.
   void add_record(Fields fields);
-  void add_suspected_sum(const Fields& fields);
   void add_start(const Sums& start);
 
   bool has_groups_;
@@ -86,9 +76,6 @@ class ReportRows {
   //   Subtotal 5    35      0, 30, 35   matches 35 - 30
   //   Total 35      35                  matches 35 - 0
   Sums sums_;  // The sums of all records so far.
-  // The part of `sums_` that comes from rows with RowVerdict::is_sum. It is added to `starts_`, so
-  // that a later total also matches if it leaves those rows out.
-  Sums suspected_;
   // The earlier values of `sums_` at each point where a total's range may start. Such a point is
   // the header or a recent row of totals.
   std::deque<Sums> starts_;

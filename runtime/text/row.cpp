@@ -27,6 +27,13 @@ class RowScanner {
           form_.quote != '\0' && begin < text_.size() && text_[begin] == form_.quote;
       if (quoted) at_ = begin + 1;
       if (!(quoted ? take_quoted() : take_plain(begin))) return std::nullopt;
+      // Most programs that write tabs never quote a field, so a field such as `"Big" bolt` is text.
+      if (!row_.fault.empty() && form_.separator == '\t' && is_closed_) {
+        row_.fault.clear();
+        row_.fields.pop_back();
+        at_ = begin;
+        if (!take_plain(begin)) return std::nullopt;
+      }
       if (!row_.fault.empty()) return broken();
       if (at_ == text_.size()) return ended_ ? std::optional{finish()} : std::nullopt;
       if (text_[at_++] != form_.separator) break;
@@ -59,6 +66,7 @@ class RowScanner {
 
   bool take_quoted() {
     std::string field;
+    is_closed_ = false;
     while (true) {
       const std::size_t close = text_.find(form_.quote, at_);
       if (close == nowhere || (close + 1 == text_.size() && !ended_)) {
@@ -72,6 +80,7 @@ class RowScanner {
       field += form_.quote;
       ++at_;
     }
+    is_closed_ = true;
     at_ = after_spaces(at_);
     if (at_ < text_.size() && text_[at_] != form_.separator && text_[at_] != '\r' &&
         text_[at_] != '\n')
@@ -102,6 +111,7 @@ class RowScanner {
   const bool ended_;
   const RowForm& form_;
   std::size_t at_ = 0;
+  bool is_closed_ = false;  // True if the last quoted field has its closing quote.
   ScannedRow row_;
 };
 

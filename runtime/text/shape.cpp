@@ -14,8 +14,6 @@ namespace mainstay::text {
 
 namespace {
 
-constexpr std::size_t rows_sampled = 100;
-
 struct SampleRow {
   ScannedRow row;
   std::uint64_t line = 0;   // The row's first line number.
@@ -47,7 +45,7 @@ std::vector<SampleRow> sample_of(std::string_view text, bool ended, std::uint64_
   std::vector<SampleRow> rows;
   std::size_t at = 0;
   std::uint64_t lines = 0;
-  while (at < text.size() && rows.size() < rows_sampled) {
+  while (at < text.size() && rows.size() < table_rows_sampled) {
     auto row = scan_row(text.substr(at), ended, form);
     if (!row) break;
     const std::uint64_t first = line + lines;

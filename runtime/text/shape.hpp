@@ -12,6 +12,9 @@
 
 namespace mainstay::text {
 
+// The number of rows in which shape_of() looks for the header.
+inline constexpr std::size_t table_rows_sampled = 100;
+
 struct Shape {
   char separator = ',';
   // The column names, from TableForm::columns or from the header.

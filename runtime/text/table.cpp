@@ -154,12 +154,15 @@ Result<void> Table::detect_layout() {
     at_ = std::min(at_, text_.size());
     ++line_;
   }
-  TRY_ASSIGN(Shape shape, shape_of(std::string_view{text_}.substr(at_), ended_, line_, form_));
-  if (shape.header_line != 0) {
-    // Invalid bytes in the title or header lines make the whole table unusable.
-    const std::string wrong = source_.wrong_between(line_, line_ + shape.lines - 1);
+  auto detected = shape_of(std::string_view{text_}.substr(at_), ended_, line_, form_);
+  // Invalid bytes in the title or header lines make the whole table unusable. If no header is
+  // found, they are the likely cause, because they garble the column names.
+  if (!detected || detected->header_line != 0) {
+    const std::uint64_t lines = detected ? detected->lines : table_rows_sampled;
+    const std::string wrong = source_.wrong_between(line_, line_ + lines - 1);
     if (!wrong.empty()) return fail(Errc::invalid_argument, wrong);
   }
+  TRY_ASSIGN(Shape shape, std::move(detected));
   if (form_.keep_text)
     header_text_ = without_line_end(
         std::string_view{text_}.substr(at_ + shape.begin, shape.end - shape.begin));

@@ -37,12 +37,14 @@ struct TableForm {
   // If true, notes beside the table do not count as faults. If `expected` is set, faults in columns
   // that are neither expected nor required are ignored too.
   bool ignores_unused = false;
+  // If true, columns with the same name get their column letters, as in "Unit (C)" and "Unit (F)",
+  // unless that name is required or expected.
+  bool renames_repeats = false;
 };
 
 // Describes how a sheet displays a number.
 struct NumberDisplay {
   std::uint8_t places = UINT8_MAX;  // The maximum number of decimal places.
-  bool is_scaled = false;           // True if the number is shown as a percentage or in thousands.
   bool has_label = false;  // True if the format adds text, such as "SN", that the field lacks.
   // The stored digits, if the format turns them into a code such as 012-345.
   std::string unmasked = {};

@@ -16,10 +16,10 @@ configure_file(${CMAKE_SOURCE_DIR}/config/cmake/deploy_files.cpp.in deploy_files
 
 mainstay_library(tool
   SOURCES backup/backup.cpp backup/backup_log.cpp backup/backup_sets.cpp commands.cpp debug/redact.cpp document.cpp
-          lab/bench.cpp print.cpp records/answers.cpp records/export.cpp records/import.cpp records/import_changes.cpp
+          lab/bench.cpp print.cpp records/answers.cpp records/export.cpp records/import.cpp
           records/import_cells.cpp records/import_position.cpp records/import_review.cpp records/import_schema.cpp
           records/import_open.cpp records/import_source.cpp records/import_writer.cpp records/lists.cpp records/purge.cpp
-          flow/flow_factors.cpp
+          flow/flow_factors.cpp records/import_findings.cpp records/import_numbers.cpp
           records/purge_archive.cpp records/watch.cpp region/region_compare.cpp restore/restore_history.cpp restore/restore_records.cpp
           restore/restore_rescue.cpp restore/restore_write_back.cpp restore/restore_period.cpp
   UNOPTIMIZED ${CMAKE_CURRENT_BINARY_DIR}/deploy_files.cpp ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp actor/actor_commands.cpp
@@ -34,7 +34,7 @@ mainstay_library(tool
               doctor/processes.cpp drill/drill.cpp drill/drill_moment.cpp drill/drill_record.cpp drill/drill_region.cpp drill/drill_room.cpp
               drill/drill_site.cpp drill/drill_zone.cpp flow/asked_command.cpp flow/flow.cpp flow/flow_letters.cpp flow/flow_position.cpp
               flow/flow_repair.cpp flow/flow_trace.cpp flow/map.cpp held_signals.cpp lab/demo.cpp lab/torture.cpp lab/upgrade_exercise.cpp
-              local_node.cpp planned_action.cpp programs.cpp records/authors.cpp records/collections.cpp records/import_wording.cpp
+              local_node.cpp planned_action.cpp programs.cpp records/authors.cpp records/collections.cpp
               records/ledgers.cpp records/operations.cpp records/records.cpp records/transactions.cpp region/conflicts.cpp region/region.cpp
               region/region_pair.cpp region/region_status.cpp restore/restore.cpp restore/restore_open.cpp restore/restore_plan.cpp
               restore/restore_scratch.cpp restore/restore_source.cpp restore/restore_take_over.cpp restore/restore_time.cpp scratch.cpp

@@ -99,12 +99,12 @@ struct FormatSection {
            std::ranges::count(std::string_view{mask}.substr(0, end), '\0') > 1;
   }
 
-  // Describes how the format displays a number. A percent sign scales it, and so does a comma
-  // without a following digit, which divides by 1000.
+  // Describes how the format displays a number. A scaled number shows other decimal places than it
+  // has. A percent sign scales it, and so does a comma without a following digit.
   text::NumberDisplay number_display() const {
     if (has("%") || has_false_point() || symbols.find(",.") != symbols.npos ||
         symbols.find(',', symbols.find_last_of("0#?")) != symbols.npos)
-      return {.is_scaled = true};
+      return {};
     // Scientific notation, fractions and text formats have no fixed number of decimal places.
     if (has("e/@")) return {};
     const auto places = std::count_if(std::ranges::find(symbols, '.'), symbols.end(),
@@ -290,9 +290,7 @@ NumberFormat NumberFormat::built_in(std::uint64_t id) {
   const auto in = [id](std::uint64_t first, std::uint64_t last) {
     return id >= first && id <= last;
   };
-  // IDs 9 and 10 are percentages. IDs 1, 3, 37 and 38 are numbers without decimal places. IDs 2, 4,
-  // 39 and 40 have two decimal places.
-  if (in(9, 10)) return {.display = {.is_scaled = true}};
+  // IDs 1, 3, 37 and 38 are numbers without decimal places. IDs 2, 4, 39 and 40 have two.
   if (id == 1 || id == 3 || in(37, 38)) return {.display = {0}};
   if (id == 2 || id == 4 || in(39, 40)) return {.display = {2}};
   if (in(34, 35) || in(52, 53) || in(55, 56)) return {Kind::date_or_time};
@@ -328,8 +326,7 @@ SheetCell number_cell(std::string_view stored, const NumberFormat& format, bool 
   const bool is_plain = is_long || (is_whole_number(stored) && stored.front() != '0');
   std::string text = is_plain ? std::string{stored} : plain_decimal(value);
   if (format.kind == FormatKind::digits && all_digits(text))
-    return {.text = masked_digits(text, format.mask),
-            .display = {.is_scaled = format.display.is_scaled, .unmasked = text}};
+    return {.text = masked_digits(text, format.mask), .display = {.unmasked = text}};
   std::replace(text.begin(), text.end(), '.', form.decimal_mark);
   return {.text = std::move(text), .is_number = true, .display = format.display};
 }

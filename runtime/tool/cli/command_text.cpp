@@ -54,7 +54,7 @@ constexpr ValueName value_names[] = {
     {"NAME", "--key", "export"},
     {"ADDRESS", "--endpoint --listen --peer-endpoint"},
     {"ADDRESSES", "--region-endpoints"},
-    {"COLUMNS", "--as-json"},
+    {"COLUMNS", "--as-json --column-names"},
     {"DIMENSIONS", "--by"},
     {"DIRECTORY", "--data --keep --packages --scratch"},
     {"DURATION", "--deadline --interval --max-age --wait --wait-max --watch"},

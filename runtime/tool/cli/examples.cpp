@@ -64,6 +64,7 @@ constexpr Example examples[] = {
     {"operation", "move-4711"},
     {"import", "parts parts.csv --key sku --as-json quantity"},
     {"import", "parts stock.xlsx --sheet Parts --key sku"},
+    {"import", "prices prices.csv --key item,supplier --merge"},
     {"import", "parts parts.ndjson --dry-run"},
     {"export", "parts parts.ndjson"},
     {"export", "parts parts.csv --key sku --spreadsheet"},

@@ -21,6 +21,7 @@
 
 #include "runtime/answers/sheet.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/json_envelope.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 #include "runtime/sys/file.hpp"
@@ -145,7 +146,7 @@ Result<Held> read_held_lines(const ExportOptions& options) {
   Held held;
   TRY_ASSIGN(std::ifstream file, open_held(options.file));
   for (std::string line; std::getline(file, line) && !file.eof();) {
-    auto record = json::parse(line);
+    auto record = json::parse_envelope(line);
     if (!record) return no_export(options.file);
     held.bytes += line.size() + 1;
     held.last_key = text_of(*record, options.id_member());
@@ -216,6 +217,8 @@ class Export {
     if (has_decimals_) print_decimal_point_notice(run_);
     if (!options_.csv && !options_.columns.empty())
       print_notice(run_, "--columns has no effect, because the format is not CSV");
+    if (!options_.csv && options_.spreadsheet)
+      print_notice(run_, "--spreadsheet has no effect, because the format is not CSV");
     // A file that --resume continues does not say when or from which collection its first part was
     // exported. The tool cannot check whether that part is still current, so it warns the user.
     if (held.records != 0)
@@ -356,12 +359,13 @@ class Export {
 Result<bool> is_csv(const ExportOptions& options) {
   if (!options.format.empty()) return options.format == "csv";
   const std::string ending = lower(fs::path{options.file}.extension().string());
+  const bool names_json = ending == ".ndjson" || ending == ".jsonl" || ending == ".json";
   constexpr std::string_view unsupported_endings[] = {".xlsx", ".xlsm",    ".xlsb", ".xls",
                                                       ".ods",  ".tsv",     ".xml",  ".html",
                                                       ".pdf",  ".parquet", ".zip",  ".gz"};
   if (std::find(std::begin(unsupported_endings), std::end(unsupported_endings), ending) ==
       std::end(unsupported_endings))
-    return ending == ".csv";
+    return ending == ".csv" || (options.spreadsheet && !names_json && !options.authors);
   return fail(Errc::invalid_argument,
               "cannot export to a " + ending +
                   " file, because the command writes only CSV and NDJSON. For Excel, export to a "
@@ -417,9 +421,10 @@ void add_export_command(CLI::App& app, Run& run) {
   command->add_option("file", options->file,
                       "File to write, or `-` for standard output. Default: standard output.");
   command
-      ->add_option(
-          "--format", options->format,
-          "Choose the file format. The default is csv for a `.csv` file and ndjson otherwise.")
+      ->add_option("--format", options->format,
+                   "Choose the file format. The default is csv for a `.csv` file, and with "
+                   "--spreadsheet unless "
+                   "the file has a JSON extension. Otherwise, it is ndjson.")
       ->check(CLI::IsMember({"ndjson", "csv"}));
   command->add_option("--prefix", options->prefix,
                       "Include only keys that start with this prefix.");
@@ -439,7 +444,7 @@ void add_export_command(CLI::App& app, Run& run) {
       "formula. `mainstay import` removes the mark and the apostrophes.");
   command->add_flag("--flatten", options->flatten,
                     "Write nested fields as columns, such as `origin.system`. Repeat the option "
-                    "with --resume. `mainstay import` does not restore the nesting.");
+                    "with --resume. `mainstay import` restores the nesting only for ledgers.");
   command->add_flag("--resume", options->resume,
                     "Continue an interrupted export after the last complete record in the file.");
   command->add_flag("--replace", options->replace, "Overwrite the file if it exists.");

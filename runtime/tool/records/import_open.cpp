@@ -3,20 +3,19 @@
 // sequence of JSON documents. Unless the user names the format, the file's extension and its
 // `beginning` decide. The beginning is the first piece that is read. A pipe cannot be read twice,
 // so that piece is kept and passed on to the reader.
-//
-// ImportSource::note() adds a warning for the user under a topic.
 #include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
-#include <memory>
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/text/damage.hpp"
 #include "runtime/text/header.hpp"
+#include "runtime/text/row.hpp"
 #include "runtime/text/shape.hpp"
+#include "runtime/tool/records/import_schema.hpp"
 #include "runtime/tool/records/import_source.hpp"
 #include "runtime/workbook/workbook.hpp"
 
@@ -27,6 +26,7 @@ namespace {
 // The maximum size of one JSON document in the file. It leaves room for a record value of the
 // maximum size that is pretty-printed.
 constexpr std::size_t document_bytes_max = 4 * limits::record_value_bytes_max;
+constexpr std::size_t import_piece_bytes = 256 * 1024;
 
 Result<std::shared_ptr<std::istream>> open_file(const std::string& path) {
   std::error_code error;
@@ -36,6 +36,16 @@ Result<std::shared_ptr<std::istream>> open_file(const std::string& path) {
   auto stream = std::make_shared<std::ifstream>(path, std::ios::binary);
   if (!*stream) return Failure{sys::system_error("open", path, errno)};
   return std::shared_ptr<std::istream>{std::move(stream)};
+}
+
+text::Source::Read pieces_of(std::shared_ptr<std::istream> stream, std::string name) {
+  return [stream = std::move(stream), name = std::move(name)]() -> Result<std::string> {
+    std::string piece(import_piece_bytes, '\0');
+    stream->read(piece.data(), static_cast<std::streamsize>(piece.size()));
+    piece.resize(static_cast<std::size_t>(stream->gcount()));
+    if (stream->bad()) return fail(Errc::io_error, "cannot read " + name);
+    return piece;
+  };
 }
 
 // Skips leading byte-order marks and white space, in any encoding.
@@ -74,9 +84,7 @@ bool is_workbook(const ImportOptions& options, std::string_view beginning) {
 // read.
 Result<workbook::Bytes> workbook_bytes(const ImportOptions& options, std::string piece,
                                        const text::Source::Read& read) {
-  std::error_code error;
-  if (options.file != "-" && std::filesystem::is_regular_file(options.file, error))
-    return workbook::Bytes::of_file(options.file);
+  if (!is_import_stream(options.file)) return workbook::Bytes::of_file(options.file);
   const auto spool = std::make_shared<workbook::Spool>();
   while (!piece.empty()) {
     TRY(spool->append(piece));
@@ -89,21 +97,41 @@ Result<workbook::Bytes> workbook_bytes(const ImportOptions& options, std::string
                          }};
 }
 
-// Returns the settings for reading a table. The key column and the columns of --as-json and
-// --columns must exist.
-text::TableForm imported_table_form(const ImportOptions& options) {
+// Splits the value of --key into names. It is read like a CSV row, so a name may be in quotes.
+std::vector<std::string> key_names_in(const std::string& key) {
+  const auto row = key.empty() ? std::nullopt : text::scan_row(key, true, {});
+  return row && row->fields.size() > 1 ? row->fields : std::vector{key};
+}
+
+// Returns the settings for reading a table. The key columns come first among the required ones,
+// followed by those of --as-json and --columns.
+text::TableForm form_with_keys(const ImportOptions& options, std::vector<std::string> keys) {
   text::TableForm form = options.table;
-  form.required = {options.key};
+  form.required = std::move(keys);
   form.required.insert(form.required.end(), options.json_columns.begin(),
                        options.json_columns.end());
   form.required.insert(form.required.end(), form.expected.begin(), form.expected.end());
   form.ignores_unused = true;
+  form.renames_repeats = true;
   return form;
 }
 
+// Works like form_with_keys() for the columns that --key names. A column whose own name has commas
+// is preferred to a list, unless that name is a whole header that another separator failed to
+// split.
+text::TableForm imported_table_form(const ImportOptions& options, const auto& preview) {
+  text::TableForm single = form_with_keys(options, {options.key});
+  text::TableForm several = form_with_keys(options, key_names_in(options.key));
+  if (single.required == several.required) return single;
+  const auto table = preview(single);
+  const bool is_single =
+      table && table->column(options.key) && (table->columns().size() > 1 || !preview(several));
+  return is_single ? single : several;
+}
+
 // Checks the beginning of the file for text in another encoding that happens to be valid UTF-8.
-// Returns a warning, or "". If another line there is invalid UTF-8, it fails at once. Otherwise,
-// garbled lines would be written before the import reaches that line.
+// Returns a warning, or "". If another line there is invalid UTF-8, it fails at once. Otherwise, a
+// pipe or --keep-going would write the garbled lines.
 Result<std::string> check_encoding(const ImportOptions& options, std::string_view beginning) {
   if (!options.encoding.empty()) return std::string{};
   const text::ChanceUtf8 found = text::chance_utf8_in(beginning);
@@ -119,6 +147,18 @@ Result<std::string> check_encoding(const ImportOptions& options, std::string_vie
 
 }  // namespace
 
+bool is_import_stream(const std::string& file) {
+  std::error_code error;
+  return file == "-" || !std::filesystem::is_regular_file(file, error);
+}
+
+std::string with_reading_option(std::string message) {
+  if (message.find(": the byte ") != message.npos) message += ". Use --encoding";
+  if (message.find(" quoted field") != message.npos)
+    message += ". If the file does not quote its fields, use --no-quotes";
+  return message;
+}
+
 // Opens the file, or `in` if its name is "-", and creates the reader for its format.
 Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in) {
   if (options.ledger && options.key == "key") options.key = "id";
@@ -126,14 +166,7 @@ Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in)
   if (options.file != "-") {
     TRY_ASSIGN(stream, open_file(options.file));
   }
-  constexpr std::size_t piece_bytes = 256 * 1024;
-  const auto read = [stream, name = options.file]() -> Result<std::string> {
-    std::string piece(piece_bytes, '\0');
-    stream->read(piece.data(), static_cast<std::streamsize>(piece.size()));
-    piece.resize(static_cast<std::size_t>(stream->gcount()));
-    if (stream->bad()) return fail(Errc::io_error, "cannot read " + name);
-    return piece;
-  };
+  const text::Source::Read read = pieces_of(stream, options.file);
   TRY_ASSIGN(std::string beginning, read());
   if (is_workbook(options, beginning))
     return open_workbook(std::move(options), std::move(beginning), read);
@@ -141,16 +174,16 @@ Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in)
     return fail(Errc::invalid_argument,
                 options.file + " is not an Excel workbook, so --sheet cannot be used");
   if (is_page(beginning))
-    return fail(
-        Errc::invalid_argument,
-        options.file +
-            " contains HTML or XML. Open it in a spreadsheet program and save it as CSV or .xlsx");
+    return fail(Errc::invalid_argument, options.file +
+                                            " contains HTML or XML. Open it in a "
+                                            "spreadsheet program and save it as CSV or .xlsx");
   // The piece may end in the middle of a character, so only its complete lines are checked.
   const std::size_t whole =
-      beginning.size() < piece_bytes ? piece_bytes : beginning.rfind('\n') + 1;
-  TRY_ASSIGN(const std::string doubt, check_encoding(options, beginning.substr(0, whole)));
+      beginning.size() < import_piece_bytes ? import_piece_bytes : beginning.rfind('\n') + 1;
+  const std::string first_lines = beginning.substr(0, whole);
+  TRY_ASSIGN(const std::string doubt, check_encoding(options, first_lines));
   const auto noted = [&doubt](Result<ImportSource> opened) {
-    if (opened && !doubt.empty()) opened->note("encoding", doubt);
+    if (opened && !doubt.empty()) opened->notes_.add("encoding", doubt);
     return opened;
   };
   const bool has_table = contains_table(options, beginning);
@@ -158,72 +191,141 @@ Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in)
                         return beginning.empty() ? read() : std::exchange(beginning, {});
                       },
                       {.declared = {}, .set = options.encoding}};
-  if (has_table)
-    return noted(
-        of_table(options, text::Table::open(std::move(source), imported_table_form(options))));
-  if (!options.table.expected.empty())
+  if (has_table) {
+    const Preview preview = [file = options.file, encoding = options.encoding,
+                             first_lines](const text::TableForm& form) -> Result<text::Table> {
+      const text::EncodingHints hints{.declared = {}, .set = encoding};
+      if (is_import_stream(file))
+        return text::Table::open(text::Source::of(first_lines, hints), form);
+      TRY_ASSIGN(const auto again, open_file(file));
+      return text::Table::open(text::Source{pieces_of(again, file), hints}, form);
+    };
+    const text::TableForm form = imported_table_form(options, preview);
+    return noted(of_table(options, form, text::Table::open(std::move(source), form), preview));
+  }
+  if (!options.table.expected.empty() || !options.table.columns.empty())
     return fail(Errc::invalid_argument,
-                options.file + " is not a table, so --columns cannot be used");
+                options.file + " is not a table, so --columns and --column-names cannot be used");
   TRY_ASSIGN(auto documents, text::Documents::open(std::move(source), document_bytes_max));
   ImportSource result{std::move(options), std::move(documents)};
+  result.key_fields_ = key_names_in(result.options_.key);
   if (!result.options_.json_columns.empty() || !result.options_.decimal.empty())
-    result.note("options", "the file is not a table, so --as-json and --decimal have no effect");
+    result.notes_.add("options",
+                      "the file is not a table, so --as-json and --decimal have no effect");
   return noted(std::move(result));
 }
 
-// Opens one sheet of an Excel workbook as a table. `workbook_bytes_` counts the bytes that are read
-// afterwards, for the progress display.
+// Opens one sheet of an Excel workbook as a table.
 Result<ImportSource> ImportSource::open_workbook(ImportOptions options, std::string beginning,
                                                  const text::Source::Read& read) {
   TRY_ASSIGN(workbook::Bytes bytes, workbook_bytes(options, std::move(beginning), read));
-  const auto count = std::make_shared<std::uint64_t>(0);
-  bytes.read_at = [count, read_at = bytes.read_at](std::uint64_t offset, std::size_t size) {
-    *count += size;
-    return read_at(offset, size);
+  const workbook::WorkbookForm sheet{options.sheet, options.unpacked_bytes_max};
+  const Preview preview = [bytes, sheet](const text::TableForm& form) -> Result<text::Table> {
+    TRY_ASSIGN(const workbook::Workbook again, workbook::Workbook::open(bytes, sheet, form));
+    return again.table();
   };
-  const auto book = workbook::Workbook::open(
-      std::move(bytes), {options.sheet, options.unpacked_bytes_max}, imported_table_form(options));
-  *count = 0;
-  TRY_ASSIGN(ImportSource source,
-             of_table(std::move(options), book ? book->table() : Failure{book.error()}));
-  source.workbook_bytes_ = count;
+  const text::TableForm form = imported_table_form(options, preview);
+  const auto book = workbook::Workbook::open(std::move(bytes), sheet, form);
+  TRY_ASSIGN(ImportSource source, of_table(std::move(options), form,
+                                           book ? book->table() : Failure{book.error()}, preview));
   if (!book->other_sheets().empty())
-    source.note("sheets", "only the sheet '" + book->sheet_name() + "' is imported, and not " +
-                              text::quoted_names(book->other_sheets()) +
-                              ". To choose a sheet, use --sheet");
+    source.notes_.add("sheets", "only the sheet '" + book->sheet_name() +
+                                    "' is imported, and not " +
+                                    text::quoted_names(book->other_sheets()) +
+                                    ". To choose a sheet, use --sheet");
   return source;
 }
 
-// Creates the source for the table `opened`. It finds the columns that are not imported, and
-// enables the detection of totals rows (`report_`) unless --keep-totals is set.
-Result<ImportSource> ImportSource::of_table(ImportOptions options, Result<text::Table> opened) {
+// Creates the source for the table `opened`, which was opened with `form`.
+Result<ImportSource> ImportSource::of_table(ImportOptions options, const text::TableForm& form,
+                                            Result<text::Table> opened, Preview preview) {
+  std::vector<std::string> keys = form.required;
+  keys.resize(keys.size() - options.json_columns.size() - form.expected.size());
   if (!opened) {
-    const bool no_key = opened.error().message.starts_with("there is no column '" + options.key);
-    return fail(opened.error().code,
-                options.file + ": " + opened.error().message +
-                    (no_key ? ". Use --key to name the column that contains the keys" : ""));
+    std::string message = with_reading_option(opened.error().message);
+    if (message.starts_with("there is no column '" + keys.front()))
+      message +=
+          ". Use --key to name the column that contains the keys. If the file has no header, also "
+          "name all its columns with --column-names";
+    return fail(opened.error().code, options.file + ": " + message);
   }
+  for (const std::string& name : form.required)
+    if (!opened->column(name))
+      return fail(Errc::invalid_argument, "--column-names has no column '" + name +
+                                              "'. Check --key, --as-json and --columns");
+  for (const std::string& name : form.columns)
+    if (!name.empty() && std::ranges::count(form.columns, name) > 1)
+      return fail(Errc::invalid_argument, "--column-names has the name '" + name + "' twice");
+  const char separator = opened->is_sheet() ? '\0' : opened->separator();
   ImportSource result{std::move(options), std::move(*opened)};
-  // The user may give a column name in another letter case than the file has. as_written() returns
-  // the file's spelling.
-  const auto& table = std::get<text::Table>(result.reader_);
-  const auto as_written = [&](const std::string& name) {
-    return table.columns()[*table.column(name)];
-  };
-  const text::TableForm form = imported_table_form(result.options_);
-  for (const std::string& name : table.columns())
-    if (text::is_unused(name, form)) result.unused_columns_.push_back(name);
-  if (!result.options_.keep_totals) result.report_.emplace(table.columns().size());
-  const std::string key = as_written(result.options_.key);
+  result.describe_columns(form, keys);
+  result.marks_ = {result.options_.decimal, separator, result.survey_of(form, std::move(preview))};
+  if (!result.options_.keep_totals) result.report_.emplace(result.columns_.size());
+  return result;
+}
+
+// Decides once how each column is read. The user may spell a name differently from the file, so the
+// names in `options_` are replaced with those of the fields.
+void ImportSource::describe_columns(const text::TableForm& form,
+                                    const std::vector<std::string>& keys) {
+  const auto& table = std::get<text::Table>(reader_);
+  const std::string& key = table.columns()[*table.column(keys.front())];
   const std::string& first = table.columns().front();
   // `export --spreadsheet` puts an apostrophe before the title of the key column. A file is taken
   // for such an export if the title of its key column or of its first column starts with one.
-  result.has_text_cells_ =
+  has_text_cells_ =
       (key.starts_with('\'') || (first.starts_with('\'') && !first.ends_with('\''))) &&
-      !result.options_.key.starts_with('\'');
-  result.options_.key = result.text_of(key);
-  for (std::string& name : result.options_.json_columns) name = result.text_of(as_written(name));
-  return result;
+      !options_.key.starts_with('\'');
+  std::vector<std::string> titles = table.columns();
+  if (has_text_cells_) std::ranges::transform(titles, titles.begin(), text::of_text_cell);
+  const std::vector<std::string> fields = field_names_of(titles, options_);
+  for (std::size_t at = 0; at < titles.size(); ++at) columns_.push_back({titles[at], fields[at]});
+  for (const std::string& name : keys) {
+    Column& column = columns_[*table.column(name)];
+    column.is_key = true;
+    key_fields_.push_back(column.title);
+    if (keys.size() == 1) options_.key = column.field;
+  }
+  for (std::string& name : options_.json_columns) {
+    Column& column = columns_[*table.column(name)];
+    column.is_json = true;
+    name = column.field;
+  }
+  for (std::size_t at = 0; at < titles.size(); ++at) {
+    Column& column = columns_[at];
+    column.kind = kind_of_column(options_, column.field);
+    column.is_dimension = is_dimension_column(options_, column.field);
+    column.is_indexed = is_indexed_column(options_, column.field);
+    column.is_used = !text::is_unused(table.columns()[at], form);
+    if (!options_.ledger || column.is_dimension || column.field != options_.time_column) continue;
+    column.is_used = false;
+    notes_.add("time",
+               "the column '" + column.title +
+                   "' is not imported, because an entry gets the time at which it is posted. To "
+                   "date an entry, name the column `data.time`");
+  }
+}
+
+// Returns the survey that shows DecimalMarks the numbers of the whole table. It ignores errors,
+// because the import reports them when it reaches their lines.
+DecimalMarks::Survey ImportSource::survey_of(text::TableForm form, Preview preview) const {
+  return [form = std::move(form), preview = std::move(preview),
+          columns = columns_](DecimalMarks& marks) {
+    auto table = preview(form);
+    while (table) {
+      const auto row = table->next().value_or(std::nullopt);
+      if (!row) return;
+      if (!row->fault.empty() || row->fields.size() != columns.size()) continue;
+      for (std::size_t at = 0; at < columns.size(); ++at) {
+        const Column& column = columns[at];
+        const bool has_numbers = column.is_json || column.kind == ColumnKind::quantity ||
+                                 column.kind == ColumnKind::typed;
+        // A sheet's numeric cells do not show which mark its author types.
+        if (!has_numbers || !column.is_used || (table->is_sheet() && row->is_number[at])) continue;
+        marks.learn(column.title, row->fields[at]);
+      }
+    }
+  };
 }
 
 }  // namespace mainstay::tool

@@ -2,6 +2,8 @@
 
 #include <filesystem>
 
+#include <fmt/format.h>
+
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/sys/file.hpp"
@@ -26,16 +28,11 @@ std::string state_directory(const config::Settings& environment) {
 }  // namespace
 
 std::string to_text(const ImportPosition& position, const std::string& collection) {
-  return json::to_text(json::Value::object({{"collection", text(collection)},
-                                            {"bytes", number(position.bytes)},
-                                            {"lines", number(position.lines)},
-                                            {"items", number(position.items)},
-                                            {"last", text(position.last)},
-                                            {"refused", number(position.refused)},
-                                            {"cluster", text(position.cluster)},
-                                            {"began", number(position.began)},
-                                            {"ended", number(position.ended)}})) +
-         "\n";
+  return fmt::format(R"({{"collection":{},"format":{},"lines":{},"items":{},"last":"{}",)"
+                     R"("refused":{},"cluster":"{}","began":{},"ended":{}}})",
+                     json::to_text(text(collection)), position.has_old_hash ? 1 : 2, position.lines,
+                     position.items, position.last, position.refused, position.cluster,
+                     position.began, position.ended);
 }
 
 Result<ImportPosition> parse_position(const std::string& text, const std::string& collection) {
@@ -44,15 +41,14 @@ Result<ImportPosition> parse_position(const std::string& text, const std::string
     return fail(
         Errc::corrupt,
         "cannot read the saved import position. Use --restart to import from the beginning");
-  ImportPosition position;
-  position.bytes = number_at(*document, "bytes");
-  position.lines = number_at(*document, "lines");
-  position.items = number_at(*document, "items");
-  position.last = text_of(*document, "last");
-  position.refused = number_at(*document, "refused");
-  position.cluster = text_of(*document, "cluster");
-  position.began = number_at(*document, "began");
-  position.ended = number_at(*document, "ended");
+  const ImportPosition position{.lines = number_at(*document, "lines"),
+                                .items = number_at(*document, "items"),
+                                .last = text_of(*document, "last"),
+                                .refused = number_at(*document, "refused"),
+                                .cluster = text_of(*document, "cluster"),
+                                .began = number_at(*document, "began"),
+                                .ended = number_at(*document, "ended"),
+                                .has_old_hash = number_at(*document, "format") < 2};
   const std::string other = text_of(*document, "collection");
   if (other == collection) return position;
   if (position.items == 0) return ImportPosition{};
@@ -76,7 +72,7 @@ PositionFile::PositionFile(const std::string& file, const config::Settings& envi
     fallback_ = state + "/mainstay/imports/" + hex_of(xxh3_128(whole)) + ending;
 }
 
-Result<std::optional<ImportPosition>> PositionFile::read(const std::string& collection) const {
+Result<ImportPosition> PositionFile::read(const std::string& collection) const {
   // The fallback file is read first. If it exists, it is the newer one, because a successful write
   // next to the imported file removes it.
   for (const std::string& path : {fallback_, beside_}) {
@@ -84,15 +80,14 @@ Result<std::optional<ImportPosition>> PositionFile::read(const std::string& coll
     auto kept = sys::read_file(path, position_bytes_max);
     if (!kept && kept.error().code == Errc::not_found) continue;
     if (!kept) return Failure{kept.error()};
-    TRY_ASSIGN(const ImportPosition position, parse_position(*kept, collection));
-    return std::optional<ImportPosition>{position};
+    return parse_position(*kept, collection);
   }
-  return std::optional<ImportPosition>{};
+  return ImportPosition{};
 }
 
 Result<void> PositionFile::write(const ImportPosition& position, const std::string& collection) {
   if (beside_.empty()) return {};
-  const std::string text = to_text(position, collection);
+  const std::string text = to_text(position, collection) + "\n";
   auto written = sys::write_file_durably(beside_, text);
   std::error_code error;
   if (written) {

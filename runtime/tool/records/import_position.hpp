@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 
 #include "runtime/base/result.hpp"
@@ -13,14 +12,17 @@ namespace mainstay::tool {
 
 struct ImportPosition {
   // The amount of the file that has been processed. An item is one record or ledger entry.
-  std::uint64_t bytes = 0, lines = 0, items = 0;
+  std::uint64_t lines = 0, items = 0;
   // `last` is a hash over all items so far. It detects a different file with the same name.
-  std::string last;
+  std::string last = {};
   std::uint64_t refused = 0;  // The number of these items that were rejected.
-  std::string cluster;        // The cluster's ID. A position is not valid for any other cluster.
+  std::string cluster = {};   // The cluster's ID. A position is not valid for any other cluster.
   // The cluster's revisions when the import began and when it had written everything. `ended` is 0
   // until then.
   std::uint64_t began = 0, ended = 0;
+  // True if the position has the old format. Its hash also covers the error message of each
+  // rejected line, which depends on the release.
+  bool has_old_hash = false;
 };
 std::string to_text(const ImportPosition& position, const std::string& collection);
 // Fails with `corrupt` if the text is invalid, and with `conflict` if the position belongs to an
@@ -34,8 +36,9 @@ class PositionFile {
   PositionFile(const std::string& file, const config::Settings& environment,
                const std::string& sheet = "");
 
-  // Returns nullopt if no position is saved. Fails if the position cannot be read or parsed.
-  Result<std::optional<ImportPosition>> read(const std::string& collection) const;
+  // Returns the start of the file if no position is saved. Fails if the position cannot be read or
+  // parsed.
+  Result<ImportPosition> read(const std::string& collection) const;
   // Fails with `io_error` if neither location can be written.
   Result<void> write(const ImportPosition& position, const std::string& collection);
 

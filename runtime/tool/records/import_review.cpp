@@ -1,11 +1,6 @@
 // Stored records are fetched in two ways. At first, look_up() sends one request for each key. When
-// those requests have cost as much as listing the collection, read_all() copies all records into a
-// temporary file, which serves the later lookups. With 50,000 records, that happens after 500
-// lookups.
-//
-// Most sets and maps hold a 64-bit hash of a key, written xxh3_128(key)[0], instead of the key.
-// `item.stored` is the record as the API lists it, with its content under "value", or under "entry"
-// for a ledger.
+// those requests have cost as much as listing the collection, all records are copied into the
+// spool, which serves the later lookups. With 50,000 records, that happens after 500 lookups.
 #include "runtime/tool/records/import_review.hpp"
 
 #include <algorithm>
@@ -15,7 +10,6 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/http/target.hpp"
-#include "runtime/record/ledger.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/tool/print.hpp"
 
@@ -25,24 +19,13 @@ namespace {
 
 // One request for a single record costs about as much as listing this many records.
 constexpr std::uint64_t records_per_read = 100;
-// print_reversed() scans a whole ledger for reversals. It may skip a larger ledger, but never one
-// with at most this many entries.
+// search_ledger() may skip a large ledger, but never one with at most this many entries.
 constexpr std::uint64_t entries_searched_min = 200'000;
-constexpr std::size_t reviewed_lines_named_max = 20, reviewed_fields_max = 200;
-constexpr std::size_t reviewed_value_bytes_max = 40;
+// Each notice about a field needs one bit of Known::seen, and the last is for all further fields.
+constexpr std::size_t reviewed_fields_max = 63, reviewed_value_bytes_max = 40;
 
-std::string keyed_line(std::uint64_t line, const std::string& key) {
-  return fmt::format("line {} ({})", line, on_one_line(key));
-}
-
-std::string keyed_lines(const std::map<std::string, std::uint64_t>& lines) {
-  std::string all;
-  std::size_t named = 0;
-  for (const auto& [key, line] : lines) {
-    if (++named > reviewed_lines_named_max) return all + " and more";
-    all.append(named == 1 ? "" : ", ").append(keyed_line(line, key));
-  }
-  return all;
+std::uint64_t review_hash(std::string_view key) {
+  return xxh3_128(key)[0];
 }
 
 // Formats a value for a notice. A long value is shortened to the part around its first difference
@@ -60,200 +43,257 @@ std::string reviewed_value(const json::Value& value, const json::Value* other) {
 
 }  // namespace
 
-ImportReview::ImportReview(Run& run, const ImportOptions& options, const json::Value& collection)
+ImportReview::ImportReview(Run& run, const ImportOptions& options, const json::Value& collection,
+                           std::uint64_t newest)
     : run_{run},
       options_{options},
       records_{number_at(collection, "records")},
-      tombstones_{options.ledger ? 0 : number_at(collection, "tombstones")} {}
+      tombstones_{options.ledger ? 0 : number_at(collection, "tombstones")},
+      newest_{newest} {}
 
-// Lists the stored records that match `query`, and calls `take` for each until it returns false.
-Result<bool> ImportReview::each_stored(const std::string& query,
-                                       const std::function<bool(const json::Value&)>& take) {
+// Copies the stored records to the spool, and notes the deleted ones. With a prefix, it reads only
+// the first record that has this prefix.
+Result<void> ImportReview::read_stored(const std::string& prefix) {
   const std::string list = options_.ledger ? "entries" : "records";
-  auto more = each_item(run_, collection_target(options_.collection) + "/" + list + "?" + query,
-                        list, "", take);
-  if (more || more.error().code != Errc::internal) return more;
-  // A list response wraps each value in further levels, so a deeply nested value can exceed the
-  // depth limit of the JSON parser. That must not stop the import.
-  if (!std::exchange(is_incomplete_, true))
-    print_notice(run_, "some stored values cannot be read, so they are not compared with the file");
-  return false;
-}
-
-// Adds `key` to `deleted_` if the record was deleted. With an empty key, it adds all deletions that
-// the cluster still stores.
-Result<void> ImportReview::read_deleted(const std::string& key) {
-  if (tombstones_ == 0) return {};
-  const std::string query =
-      key.empty() ? "limit=1000" : "limit=1&prefix=" + http::percent_encode(key);
-  const auto read = each_stored(query + "&deleted=true", [&](const json::Value& stored) {
-    deleted_.insert(xxh3_128(text_of(stored, "key"))[0]);
-    return key.empty();
-  });
+  const std::string target =
+      collection_target(options_.collection) + "/" + list +
+      (prefix.empty() ? "?limit=1000" : "?limit=1&prefix=" + http::percent_encode(prefix));
+  const auto take = [&](const json::Value& stored) {
+    Known& known = known_[review_hash(text_of(stored, options_.ledger ? "id" : "key"))];
+    // If the file has had this key, the record may already hold what this run has written.
+    if (known.line != 0) return prefix.empty();
+    const json::Value* value = stored.find(options_.ledger ? "entry" : "value");
+    (value == nullptr ? known.is_deleted : known.is_stored) = true;
+    known.value = spool_.add({std::to_string(number_at(stored, "revision")),
+                              value == nullptr ? "" : json::to_text(*value)});
+    return prefix.empty();
+  };
+  TRY(each_item(run_, target, list, "", take));
+  if (tombstones_ == 0 || known_[review_hash(prefix)].is_stored) return {};
+  const auto read = each_item(run_, target + "&deleted=true", list, "", take);
   // The nodes of old releases cannot list deletions.
   if (!read && read.error().code != Errc::invalid_argument) return Failure{read.error()};
   return {};
 }
 
-// Copies all stored records into a temporary file. If that file cannot be written, look_up()
-// continues to request single records.
-Result<void> ImportReview::read_all() {
-  has_all_ = true;
-  TRY(each_stored("limit=1000", [this](const json::Value& stored) {
-    const std::string bytes = json::to_text(stored);
-    extents_[xxh3_128(text_of(stored, options_.ledger ? "id" : "key"))[0]] = {spool_.size(),
-                                                                              bytes.size()};
-    has_all_ = spool_.append(bytes).has_value();
-    return has_all_;
-  }));
-  if (!has_all_) spool_ = workbook::Spool{};
-  return read_deleted("");
-}
-
 Result<void> ImportReview::look_up(ImportItem& item) {
   if (!record::check_record_key(item.key)) return {};
-  // When the single requests have cost as much as a full listing, all records are loaded.
-  if (reads_++ == (records_ + tombstones_) / records_per_read) TRY(read_all());
-  if (!has_all_) {
-    TRY(each_stored("limit=1&prefix=" + http::percent_encode(item.key),
-                    [&](const json::Value& stored) {
-                      if (text_of(stored, options_.ledger ? "id" : "key") == item.key)
-                        item.stored = stored;
-                      return false;
-                    }));
-    if (item.stored.is(json::Type::null)) TRY(read_deleted(item.key));
-  } else if (const auto extent = extents_.find(xxh3_128(item.key)[0]); extent != extents_.end()) {
-    TRY_ASSIGN(const std::string bytes, spool_.read(extent->second.first, extent->second.second));
-    TRY_ASSIGN(item.stored, json::parse(bytes));
+  const Known& known = known_[review_hash(item.key)];
+  if (!has_all_ && known.line == 0) {
+    has_all_ = reads_++ == (records_ + tombstones_) / records_per_read;
+    TRY(read_stored(has_all_ ? "" : item.key));
   }
+  if (known.value == UINT64_MAX) return {};
+  TRY_ASSIGN(const auto saved, spool_.read(known.value));
+  item.stored_revision = std::stoull(saved[0]);
+  if (saved[1].empty()) return {};
+  TRY_ASSIGN(item.stored, json::parse(saved[1]));
   return {};
 }
 
-void ImportReview::compare(const ImportItem& item, const std::string& field,
-                           const json::Value* before, const json::Value* after) {
+// Records that the item's line is the last one with its key so far.
+ImportReview::Known& ImportReview::see(const ImportItem& item) {
+  Known& known = known_[review_hash(item.key)];
+  if (known.line != 0) {
+    ++repeated_;
+    findings_.add("repeated",
+                  fmt::format("line {} has a duplicate key, '{}', and only the {}. If the key has "
+                              "several columns, name them all, as in --key item,bin",
+                              item.line, item.key,
+                              options_.ledger ? "first line is posted" : "last line counts"),
+                  item.line);
+  }
+  known.line = static_cast<std::uint32_t>(item.line);
+  if (options_.declaration.ledger) note_entry(item.key, item.value, item.line);
+  return known;
+}
+
+Result<void> ImportReview::add(ImportItem& item) {
+  const Known before = known_[review_hash(item.key)];
+  if (options_.ledger && before.seen != 0 && before.seen != review_hash(item.text))
+    return fail(Errc::conflict, fmt::format("another entry has the same ID, on line {}. Give each "
+                                            "its own ID, or name more columns in --key",
+                                            before.line));
+  Known& known = see(item);
+  if (before.fate < Fate::planned) known.fate = item.is_unchanged ? Fate::unchanged : Fate::planned;
+  if (options_.ledger) item.is_unchanged = std::exchange(known.seen, review_hash(item.text)) != 0;
+  if (options_.ledger || item.is_unchanged) return {};
+  if (known.is_stored) compare(item);
+  if (known.is_deleted && before.fate < Fate::planned)
+    findings_.add("deleted",
+                  at_import_line(item.line, item.key, "the file brings back a deleted record"),
+                  item.line);
+  // A later line with this key is compared with this one. A new record can do without that.
+  if (item.stored || options_.merge)
+    known.value = spool_.add({std::to_string(item.stored_revision), item.text});
+  return {};
+}
+
+void ImportReview::pass(const ImportItem& item, std::uint64_t ended) {
+  // A ledger stores its entries in a normal form, which is known only with the declaration.
+  const bool is_equal =
+      item.stored == item.value ||
+      (item.stored && options_.ledger &&
+       (!options_.declaration.ledger || json::canonical_text(*item.stored) == item.text));
+  // A record that is gone without a trace has an unknown revision, and counts as edited.
+  const bool is_edited =
+      !options_.ledger && (item.stored_revision == 0 || item.stored_revision > ended);
+  see(item).fate = is_equal ? Fate::matches : is_edited ? Fate::edited : Fate::differs;
+}
+
+void ImportReview::settle(const std::string& key, Fate fate) {
+  Known& known = known_[review_hash(key)];
+  known.fate = fate == Fate::differs ? fate : std::max(known.fate, fate);
+}
+
+std::vector<std::uint32_t> ImportReview::lines_with(Fate first, Fate last) const {
+  std::vector<std::uint32_t> lines;
+  for (const auto& [hash, known] : known_)
+    if (known.fate >= first && known.fate <= last) lines.push_back(known.line);
+  std::sort(lines.begin(), lines.end());
+  return lines;
+}
+
+// Records the difference in one field, if there is any. A null pointer means an absent field, and
+// an empty name means the whole value.
+void ImportReview::compare_field(const ImportItem& item, const std::string& name,
+                                 const json::Value* before, const json::Value* after) {
   const bool has_both = before != nullptr && after != nullptr;
   if (has_both && *after == *before) return;
+  const std::string field = name.empty() ? "the value" : "the field '" + on_one_line(name) + "'";
+  const auto add = [&](std::string change) {
+    if (replaced_.size() >= reviewed_fields_max && !replaced_.contains(change))
+      change = "changes or erases other fields";
+    const Replacements first{std::uint64_t{1} << std::min(replaced_.size(), reviewed_fields_max)};
+    auto& [bit, count, newest] = replaced_.try_emplace(change, first).first->second;
+    std::uint64_t& seen = known_[review_hash(item.key)].seen;
+    if ((std::exchange(seen, seen | bit) & bit) == 0) ++count;
+    newest.emplace(
+        item.stored_revision,
+        at_import_line(item.line, item.key,
+                       (before == nullptr ? "nothing" : reviewed_value(*before, after)) + " -> " +
+                           (after == nullptr ? "nothing" : reviewed_value(*after, before))));
+    if (newest.size() > import_lines_named_max) newest.erase(std::prev(newest.end()));
+  };
   const bool becomes_text = has_both && after->is(json::Type::string) &&
                             !before->is(json::Type::string) && !before->is(json::Type::null);
-  // A field that becomes text is reported as `retypes`. It is also reported as `changes`, unless
-  // the text spells the old value, as "12" does for 12.
-  const bool is_same = becomes_text && after->text() == json::to_text(*before);
-  const auto add = [&](Effect effect) {
-    std::pair topic{field, effect};
-    if (replaced_.size() >= reviewed_fields_max && !replaced_.contains(topic))
-      topic.first = "another field";
-    auto& [count, newest] = replaced_[topic];
-    ++count;
-    newest.emplace(number_at(item.stored, "revision"),
-                   fmt::format("{}: {} -> {}", keyed_line(item.line, item.key),
-                               before == nullptr ? "nothing" : reviewed_value(*before, after),
-                               after == nullptr ? "nothing" : reviewed_value(*after, before)));
-    if (newest.size() > (effect == Effect::retypes ? 1 : reviewed_lines_named_max))
-      newest.erase(std::prev(newest.end()));
-  };
-  if (becomes_text) add(Effect::retypes);
-  if (!is_same) add(after == nullptr ? Effect::erases : has_both ? Effect::changes : Effect::adds);
+  if (becomes_text) add("turns " + field + " into text");
+  // A text that spells the old value, as "12" does for 12, is no further change.
+  if (!becomes_text || after->text() != json::to_text(*before))
+    add((after == nullptr ? "erases " : has_both ? "changes " : "adds ") + field);
 }
 
-void ImportReview::written(const ImportItem& item) {
-  differing_.erase(item.key);
-  if (json::find(item.write, "/post/entry/reverses") != nullptr) reversals_.insert(item.key);
-  const json::Value* before = item.stored.find("value");
-  if (before == nullptr && deleted_.contains(xxh3_128(item.key)[0])) revived_[item.key] = item.line;
-  if (before == nullptr) return;
-  if (!before->is(json::Type::object)) return compare(item, "the value", before, &item.value());
-  for (const auto& [name, field] : before->members())
-    compare(item, fmt::format("the field '{}'", on_one_line(name)), &field,
-            item.value().find(name));
-  if (!item.value().is(json::Type::object)) return;
-  for (const auto& [name, field] : item.value().members())
-    if (before->find(name) == nullptr && field != text(""))
-      compare(item, fmt::format("the field '{}'", on_one_line(name)), nullptr, &field);
+void ImportReview::compare(const ImportItem& item) {
+  const json::Value &before = *item.stored, &after = item.value;
+  if (!before.is(json::Type::object)) return compare_field(item, "", &before, &after);
+  for (const auto& [name, field] : before.members())
+    compare_field(item, name, &field, after.find(name));
+  if (!after.is(json::Type::object)) return;
+  for (const auto& [name, field] : after.members())
+    if (before.find(name) == nullptr && field != text(""))
+      compare_field(item, name, nullptr, &field);
 }
 
-bool ImportReview::matches_stored(const ImportItem& item) const {
-  const json::Value* stored = item.stored.find(options_.ledger ? "entry" : "value");
-  if (stored == nullptr) return false;
-  if (!options_.ledger) return *stored == item.value();
-  // A ledger entry is compared in normalized form. Without a known declaration, that is not
-  // possible, and the entry counts as matching.
-  if (!options_.declaration.ledger) return true;
-  const auto entry = record::parse_entry(*options_.declaration.ledger, item.key,
-                                         json::to_text(*json::find(item.write, "/post/entry")));
-  return entry && json::parse(record::to_json(*entry)).value_or(json::Value{}) == *stored;
+// Remembers the entry if it is a reversal or an opening. `line` is 0 if the file does not have it.
+void ImportReview::note_entry(const std::string& id, const json::Value& entry, std::uint64_t line) {
+  const std::string original = text_of(entry, "reverses");
+  const json::Value *data = entry.find("data"), *to = entry.find("to");
+  if (!original.empty()) reversed_.insert(review_hash(original));
+  if (!original.empty() || data == nullptr || to == nullptr ||
+      text_of(*data, "reason") != "opening")
+    return;
+  std::string position;
+  for (const std::string& name : options_.declaration.ledger->dimensions)
+    position += text_of(to->find(name) == nullptr ? entry : *to, name) + '\n';
+  openings_.push_back(
+      {review_hash(position), line, review_hash(id), review_hash(text_of(*data, "time"))});
 }
 
-void ImportReview::passed(const ImportItem& item) {
-  ++passed_;
-  if (!matches_stored(item))
-    differing_[item.key] = item.line;
-  else if (options_.ledger)
-    present(item);
-  else
-    differing_.erase(item.key);
-}
-
-void ImportReview::present(const ImportItem& item) {
-  written(item);
-  present_.emplace(xxh3_128(item.key)[0], item.line);
-}
-
-// Warns about lines whose entries were already in the ledger but have been reversed since. An entry
-// does not refer to its reversal, so this scans the whole ledger.
-Result<void> ImportReview::print_reversed() {
-  if (present_.empty()) return {};
-  if (records_ > entries_searched_min + present_.size() * records_per_read)
+// Reads the entries that the ledger had before this run. An entry does not refer to its reversal,
+// and nothing lists the openings, so this scans the whole ledger.
+Result<bool> ImportReview::search_ledger() {
+  has_searched_ = true;
+  if (records_ > entries_searched_min + known_.size() * records_per_read)
     return fail(Errc::too_large, "the ledger is too large to search");
-  std::map<std::string, std::uint64_t> lines;
-  TRY(each_stored("limit=1000", [&](const json::Value& stored) {
-    const json::Value* original = json::find(stored, "/entry/reverses");
-    if (original == nullptr || reversals_.contains(text_of(stored, "id"))) return true;
-    if (const auto line = present_.find(xxh3_128(original->text())[0]); line != present_.end())
-      lines[original->text()] = line->second;
+  const auto in_file = [this](const std::string& id) {
+    const auto found = known_.find(review_hash(id));
+    return found == known_.end() || found->second.line == 0 ? nullptr : &found->second;
+  };
+  const std::string target = collection_target(options_.collection) + "/entries?limit=1000";
+  return each_item(run_, target, "entries", "", [&](const json::Value& stored) {
+    const json::Value* entry = stored.find("entry");
+    if (entry == nullptr || number_at(stored, "revision") > newest_) return true;
+    const std::string id = text_of(stored, "id"), original = text_of(*entry, "reverses");
+    if (Known* known = in_file(id)) {
+      known->is_stored = true;
+      return true;
+    }
+    note_entry(id, *entry, 0);
+    if (const Known* undone = in_file(original))
+      findings_.add(
+          "reversed",
+          at_import_line(undone->line, original,
+                         "a reversal has undone this entry. To post it again, give it a new ID"),
+          undone->line);
     return true;
-  }));
-  if (!lines.empty())
-    print_notice(run_, fmt::format("a reversal has undone {} that the ledger already had: {}. To "
-                                   "post such a line again, give it a new ID",
-                                   count_text(lines.size(), "line"), keyed_lines(lines)));
-  return {};
+  });
+}
+
+// Finds the new lines whose position already has an opening that is not reversed. The lines of the
+// file that state the same time are one count, for example of several pallets.
+void ImportReview::find_second_openings() {
+  std::erase_if(openings_, [this](const Opening& one) { return reversed_.contains(one.id); });
+  // The stored openings of a position come first, because their line is 0.
+  std::sort(openings_.begin(), openings_.end());
+  std::vector<std::uint64_t> lines;
+  const Opening* first = nullptr;
+  for (const Opening& one : openings_) {
+    if (first == nullptr || first->position != one.position) first = &one;
+    const bool is_other_count = first->line == 0 || first->time != one.time;
+    if (one.line != 0 && is_other_count && !known_[one.id].is_stored) lines.push_back(one.line);
+  }
+  std::sort(lines.begin(), lines.end());
+  for (const std::uint64_t line : lines)
+    findings_.add(
+        "opening",
+        fmt::format("line {} adds a second opening to its stock position, and both count. "
+                    "To replace an opening, reverse its entry",
+                    line),
+        line);
+  openings_.clear();
 }
 
 void ImportReview::print_notices() {
-  for (const auto& [topic, replacements] : replaced_) {
-    const auto& [field, effect] = topic;
-    const std::string records = count_text(replacements.count, "stored record");
-    std::string notice =
-        effect == Effect::retypes
-            ? fmt::format(
-                  "the file turns {} into text in {}. To keep the type of a column, name it in "
-                  "--as-json, and add --restart",
-                  field, records)
-            : fmt::format("the file {} {} in {}, most recently written first:",
-                          effect == Effect::erases ? "erases"
-                          : effect == Effect::adds ? "adds"
-                                                   : "changes",
-                          field, records);
-    for (const auto& one : replacements.newest) notice.append("\n  ").append(one.second);
-    if (replacements.count > replacements.newest.size()) notice += "\n  and more";
+  const bool needs_search =
+      options_.declaration.ledger && !has_searched_ &&
+      (!openings_.empty() || count(Fate::matches) + count(Fate::unchanged) != 0);
+  if (const Result<bool> read = needs_search ? search_ledger() : false; !read)
+    findings_.add("search", "the lines were not checked for earlier openings and reversals: " +
+                                read.error().message);
+  find_second_openings();
+  for (const auto& group : std::exchange(findings_.groups, {})) print_notice(run_, group.summary());
+  for (const auto& [change, found] : std::exchange(replaced_, {})) {
+    std::string notice = fmt::format("the file {} in {}, most recently written first:", change,
+                                     count_text(found.count, "stored record"));
+    for (const auto& example : found.newest) notice += "\n  " + example.second;
+    if (found.count > found.newest.size()) notice += "\n  and more";
+    if (change.starts_with("turns")) notice += "\n  To keep the type, name the column in --as-json";
+    if (change.starts_with("erases") && !options_.merge) notice += "\n  To keep it, use --merge";
     print_notice(run_, notice);
   }
-  if (!revived_.empty())
-    print_notice(run_,
-                 fmt::format("the file brings back {}: {}",
-                             count_text(revived_.size(), "deleted record"), keyed_lines(revived_)));
-  if (!differing_.empty())
-    print_notice(
-        run_,
-        fmt::format("the collection does not match {} of an earlier run: {}. The data or the "
-                    "options have changed since, or the line was refused. {}",
-                    count_text(differing_.size(), "line"), keyed_lines(differing_),
-                    options_.ledger
-                        ? "Reverse each wrong entry and give its line a new ID. Then use --restart"
-                        : "Use --restart to write the file's contents"));
-  if (const auto checked = print_reversed(); !checked)
-    print_notice(run_, "the entries that were there already were not checked for reversals: " +
-                           checked.error().message);
+}
+
+void ImportReview::print_differing() const {
+  ImportFindings found;
+  const std::string advice =
+      options_.ledger ? "reverse the wrong entry, give the line a new ID, and " : "";
+  for (const std::uint64_t line : lines_with(Fate::differs, Fate::edited))
+    found.add("",
+              fmt::format("the collection does not match line {} of an earlier run. To write it "
+                          "again, {}use --restart",
+                          line, advice),
+              line);
+  if (!found.groups.empty()) print_notice(run_, found.groups[0].summary());
 }
 
 }  // namespace mainstay::tool

@@ -1,95 +1,100 @@
 // Compares the lines of an import with the stored records, and reports the differences to the user.
 // A file does not show which of its values are intended edits and which are outdated. The review
-// therefore reports every difference, whatever its cause.
-//
-// The import calls look_up() for a line before it writes the line. It then reports what happened to
-// the line with written(), passed() or present(), and calls print_notices() at the end.
+// therefore reports every difference, whatever its cause. It counts records and not lines, so a
+// repeated key counts once.
 #pragma once
 
-#include <cstdint>
+#include <deque>
 #include <map>
-#include <set>
-#include <string>
 #include <unordered_map>
 #include <unordered_set>
-#include <utility>
 
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/records/import_source.hpp"
-#include "runtime/workbook/spool.hpp"
+#include "runtime/tool/records/import_spool.hpp"
 
 namespace mainstay::tool {
 
 class ImportReview {
  public:
-  // `collection` is the API's description of the collection. `run` and `options` must outlive this
-  // object.
-  ImportReview(Run& run, const ImportOptions& options, const json::Value& collection);
+  // What has become of a key. The first three are for the lines of an earlier run, whose record
+  // matches the file, differs from it, or differs and has changed since that run ended. The others
+  // are for the lines of this run, and only move to the right.
+  enum class Fate : std::uint8_t { none, matches, differs, edited, planned, unchanged, written };
 
-  // Sets `item.stored` to the stored record with the item's key. It requests single records at
-  // first, and loads the whole collection once that is cheaper.
+  // `collection` is the API's description of the collection, and `newest` the cluster's revision
+  // before this run writes. `run` and `options` must outlive this object.
+  ImportReview(Run& run, const ImportOptions& options, const json::Value& collection,
+               std::uint64_t newest);
+
+  // Sets `item.stored`, either from the collection or from an earlier line with the same key.
   Result<void> look_up(ImportItem& item);
-  // Records that this run has written the line.
-  void written(const ImportItem& item);
-  // Records that this run skipped the line, because it was imported before. look_up() must have
-  // been called for the item.
-  void passed(const ImportItem& item);
-  // Records that the ledger already has the line's entry.
-  void present(const ImportItem& item);
+  // Records a valid line of this run. Fails with `conflict` if an earlier line has another ledger
+  // entry with the same ID.
+  Result<void> add(ImportItem& item);
+  // Records a valid line of an earlier run, which ended at the revision `ended`.
+  void pass(const ImportItem& item, std::uint64_t ended);
+  // Records the outcome of a write.
+  void settle(const std::string& key, Fate fate);
 
-  // Returns the skipped lines that differ from the stored records, as a map from key to line
-  // number.
-  const std::map<std::string, std::uint64_t>& differing() const { return differing_; }
-  std::uint64_t matching() const { return passed_ - differing_.size(); }
-  // Prints the findings as notices.
+  // Returns the last line of each key whose fate is in this range, in ascending order.
+  std::vector<std::uint32_t> lines_with(Fate first, Fate last) const;
+  std::uint64_t count(Fate fate) const { return lines_with(fate, fate).size(); }
+  std::uint64_t repeated() const { return repeated_; }  // The lines that repeat a key.
+  // Prints the findings since the last call as notices. Call it before and after the writing.
   void print_notices();
+  // Prints a notice if the records of an earlier run differ from the file.
+  void print_differing() const;
 
  private:
-  // How a line of the file affects one field of a stored record. `retypes` means that a number or
-  // another value becomes text.
-  enum class Effect : std::uint8_t { changes, retypes, erases, adds };
+  // The state of one key. There may be millions, so it is kept small.
+  struct Known {
+    // The offset in `spool_` of the key's value, which a line of the file may have replaced.
+    std::uint64_t value = UINT64_MAX;
+    // For a record, one bit for each notice in `replaced_` that has counted it. For a ledger, the
+    // hash of the file's entry.
+    std::uint64_t seen = 0;
+    std::uint32_t line = 0;  // The last line with this key, or 0 if there is none.
+    Fate fate = Fate::none;
+    bool is_stored = false, is_deleted = false;  // The state before this run.
+  };
+  // One kind of change to one field.
   struct Replacements {
-    std::uint64_t count = 0;
+    std::uint64_t bit = 0, count = 0;
     // Examples for the notice, keyed by the revision of the old value. The newest are kept, because
     // an outdated file undoes the most recent writes.
-    std::multimap<std::uint64_t, std::string, std::greater<>> newest;
+    std::multimap<std::uint64_t, std::string, std::greater<>> newest = {};
+  };
+  // A ledger entry with the reason "opening". All fields are hashes, except for `line`, which is 0
+  // for an entry that the file does not have. `position` is the balance to which the entry adds.
+  struct Opening {
+    std::uint64_t position = 0, line = 0, id = 0, time = 0;
+
+    auto operator<=>(const Opening&) const = default;
   };
 
-  // Lists the stored records that match `query`, and calls `take` for each until it returns false.
-  Result<bool> each_stored(const std::string& query,
-                           const std::function<bool(const json::Value&)>& take);
-  // Adds `key` to `deleted_` if its record was deleted. An empty key adds all deleted records.
-  Result<void> read_deleted(const std::string& key);
-  // Copies all stored records into `spool_`.
-  Result<void> read_all();
-  bool matches_stored(const ImportItem& item) const;
-  // Records the difference in one field, if there is any. A null pointer means an absent field.
-  void compare(const ImportItem& item, const std::string& field, const json::Value* before,
-               const json::Value* after);
-  // Warns about lines whose ledger entries already existed and have been reversed since.
-  Result<void> print_reversed();
+  Result<void> read_stored(const std::string& prefix);
+  Known& see(const ImportItem& item);
+  void compare(const ImportItem& item);
+  void compare_field(const ImportItem& item, const std::string& name, const json::Value* before,
+                     const json::Value* after);
+  void note_entry(const std::string& id, const json::Value& entry, std::uint64_t line);
+  Result<bool> search_ledger();
+  void find_second_openings();
 
   Run& run_;
   const ImportOptions& options_;
-  // The collection's numbers of records and of deleted records when this object was created.
-  const std::uint64_t records_, tombstones_;
-  // The numbers of lookups and of calls to passed().
-  std::uint64_t reads_ = 0, passed_ = 0;
-  // `has_all_` is true if all stored records have been copied to `spool_`, a temporary file.
-  // `is_incomplete_` is true if some of them could not be read.
-  bool has_all_ = false, is_incomplete_ = false;
-  workbook::Spool spool_;
-  // The offset and size of each record in the spool, by the hash of its key.
-  std::unordered_map<std::uint64_t, std::pair<std::uint64_t, std::size_t>> extents_;
-  // The differences, by field name and kind of change.
-  std::map<std::pair<std::string, Effect>, Replacements> replaced_;
-  // Both map a key to its line number. `revived_` holds the deleted records that the file creates
-  // again.
-  std::map<std::string, std::uint64_t> differing_, revived_;
-  std::unordered_set<std::uint64_t> deleted_;  // The hashes of the deleted keys.
-  // The line numbers of entries that the ledger already had, by the hash of the entry ID.
-  std::unordered_map<std::uint64_t, std::uint64_t> present_;
-  std::set<std::string> reversals_;  // The IDs of the reversal entries in the file.
+  // The collection's numbers of records and of deleted records, and the revision, before this run.
+  const std::uint64_t records_, tombstones_, newest_;
+  std::uint64_t reads_ = 0, repeated_ = 0;
+  // `has_all_` is true once all stored records are in the spool.
+  bool has_all_ = false, has_searched_ = false;
+  ImportSpool spool_;                               // Holds lists of a revision and a value.
+  std::unordered_map<std::uint64_t, Known> known_;  // By the hash of the key.
+  ImportFindings findings_;
+  std::map<std::string, Replacements> replaced_;  // By the words of the notice.
+  std::deque<Opening> openings_;
+  std::unordered_set<std::uint64_t> reversed_;  // The hashes of the reversed IDs.
 };
 
 }  // namespace mainstay::tool

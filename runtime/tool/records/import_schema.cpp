@@ -2,12 +2,12 @@
 // that holds the record's key, and `options.json_columns` lists the columns whose cells contain
 // JSON.
 //
-// A record's key is stored apart from its value, so content_of_row() normally removes the key
+// A record's key is stored apart from its value, so record_of_row() normally removes the key
 // field. With the key column "sku", the row {"sku": "A", "qty": 1} gives the value {"qty": 1}. The
 // field can stay for two reasons:
 //
 //   1. The schema requires or describes it. fit_to_schema() decides that.
-//   2. An index uses it. content_of_row() then puts the removed field back, if the schema allows.
+//   2. An index uses it. record_of_row() then puts the removed field back, if the schema allows.
 //
 // Schema::check() returns the first violation of the schema, so its result is true for an INVALID
 // value. json::step_to("qty") returns the JSON pointer "/qty". An empty json::Value, written {}, is
@@ -16,12 +16,16 @@
 
 #include <algorithm>
 
+#include "runtime/base/json_items.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/json_pointer.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/violation.hpp"
 #include "runtime/record/actions.hpp"
+#include "runtime/record/entry_wording.hpp"
 #include "runtime/record/ledger.hpp"
 #include "runtime/record/state_machine.hpp"
+#include "runtime/text/shape.hpp"
 
 namespace mainstay::tool {
 
@@ -89,35 +93,88 @@ bool forbids_text(const json::Value& field) {
                               [](const json::Value& one) { return one.is(json::Type::string); });
 }
 
-// Returns the JSON schema that applies to a column, or null. A local "$ref" is resolved.
+// Splits a path such as "origin.system" at its points. `export --flatten` puts brackets around a
+// name that contains a point.
+std::vector<std::string> steps_of_column(std::string_view path) {
+  std::vector<std::string> steps;
+  while (true) {
+    const std::size_t close = path.starts_with('[') ? path.find(']') : path.npos;
+    const std::size_t end = path.find('.', close == path.npos ? 0 : close);
+    steps.emplace_back(close == path.npos ? path.substr(0, end) : path.substr(1, close - 1));
+    if (end == path.npos) return steps;
+    path.remove_prefix(end + 1);
+  }
+}
+
+// Returns the JSON schema that applies to a column, or null. A local "$ref" is resolved. A ledger's
+// schema describes the field `data`, so it applies only to columns such as "data.time".
 const json::Value* schema_of_column(const ImportOptions& options, const std::string& column) {
+  constexpr std::string_view data = "data.";
+  if (!options.declaration.schema || (options.ledger && !column.starts_with(data))) return nullptr;
   const json::Value& schema = options.declaration.schema->source();
-  const json::Value* field = json::find(schema, "/properties" + json::step_to(column));
-  if (field == nullptr && column != options.key && column != "value" &&
-      json::find(schema, "/patternProperties") == nullptr)
-    field = json::find(schema, "/additionalProperties");
-  if (field != nullptr && text_of(*field, "$ref").starts_with("#/"))
-    field = json::find(schema, text_of(*field, "$ref").substr(1));
+  const json::Value* field = &schema;
+  for (const std::string& name :
+       options.ledger ? steps_of_column(column.substr(data.size())) : std::vector{column}) {
+    const json::Value& holder = *field;
+    field = json::find(holder, "/properties" + json::step_to(name));
+    if (field == nullptr && column != options.key && column != "value" &&
+        holder.find("patternProperties") == nullptr)
+      field = holder.find("additionalProperties");
+    if (field != nullptr && text_of(*field, "$ref").starts_with("#/"))
+      field = json::find(schema, text_of(*field, "$ref").substr(1));
+    if (field == nullptr) break;
+  }
   return field;
 }
 
-// Fails with `invalid_argument` if `value` violates the collection's schema. `under` is the value's
-// JSON pointer for the error message, such as "/data" in a ledger entry.
-Result<void> check_imported(const record::Declaration& declaration, const json::Value& value,
-                            std::string_view under) {
-  if (declaration.schema)
-    if (const auto why = integration::explain_violation(*declaration.schema, value, under))
-      return fail(Errc::invalid_argument, *why);
-  return {};
+// Returns true if a ledger entry can have this field, or a field with this path.
+bool is_entry_column(const ImportOptions& options, const std::string& column) {
+  const std::string field = column.substr(0, column.find('.'));
+  return is_dimension_column(options, column) || column == "quantity" || column == "reverses" ||
+         field == "from" || field == "to" || field == "data";
+}
+
+// Returns the names of the fields that the declaration accepts only in its own spelling.
+std::vector<std::string> exact_field_names(const ImportOptions& options) {
+  std::vector<std::string> names;
+  if (options.declaration.ledger) {
+    names = {"quantity", "from", "to", "reverses", "data"};
+    for (const std::string& dimension : options.declaration.ledger->dimensions)
+      names.insert(names.end(), {dimension, "from." + dimension, "to." + dimension});
+  }
+  if (!options.declaration.schema) return names;
+  const json::Value& schema = options.declaration.schema->source();
+  const std::string prefix = options.ledger ? "data." : "";
+  for (const json::Value& name : json::items_at(schema, "required"))
+    names.push_back(prefix + name.text());
+  const json::Value* properties = json::find(schema, "properties", json::Type::object);
+  const bool is_closed = !json::flag_at(schema, "additionalProperties", true) &&
+                         schema.find("patternProperties") == nullptr;
+  if (properties != nullptr && is_closed)
+    for (const auto& [name, field] : properties->members()) names.push_back(prefix + name);
+  return names;
+}
+
+// Puts `value` at the path `steps` inside `entry`. Returns false if another value is in the way.
+bool put_at_path(json::Value& entry, const std::vector<std::string>& steps,
+                 const json::Value& value) {
+  json::Value* holder = &entry;
+  for (const std::string& step : steps) {
+    if (is_empty_cell(*holder) || holder->is(json::Type::null)) *holder = json::Value::object();
+    if (!holder->is(json::Type::object)) return false;
+    if (holder->find(step) == nullptr) holder->set(step, {});
+    holder = holder->find(step);
+  }
+  if (!holder->is(json::Type::null)) return false;
+  *holder = value;
+  return true;
 }
 
 }  // namespace
 
 ColumnKind kind_of_column(const ImportOptions& options, const std::string& column) {
   if (options.ledger && column == "quantity") return ColumnKind::quantity;
-  if (options.ledger)
-    return column == "from" || column == "to" ? ColumnKind::typed : ColumnKind::text;
-  if (!options.declaration.schema) return ColumnKind::text;
+  if (options.ledger && (column == "from" || column == "to")) return ColumnKind::typed;
   const json::Value* field = schema_of_column(options, column);
   if (field == nullptr) return ColumnKind::text;
   // These are the patterns that the standard collections use for decimal numbers and timestamps.
@@ -148,54 +205,105 @@ bool is_indexed_column(const ImportOptions& options, const std::string& column) 
                             &record::IndexDeclaration::pointer) != 0;
 }
 
-json::Value content_of_row(json::Value row, const ImportOptions& options, bool is_table) {
+bool is_dimension_column(const ImportOptions& options, std::string_view column) {
+  if (!options.declaration.ledger) return false;
+  if (column.starts_with("from.") || column.starts_with("to."))
+    column.remove_prefix(column.find('.') + 1);
+  return std::ranges::count(options.declaration.ledger->dimensions, column) != 0;
+}
+
+std::vector<std::string> field_names_of(std::vector<std::string> titles,
+                                        const ImportOptions& options) {
+  const std::vector<std::string> names = exact_field_names(options);
+  for (const std::string& name : names) {
+    const auto at = text::column_of(titles, name);
+    if (at && std::ranges::count(names, titles[*at]) == 0) titles[*at] = name;
+  }
+  return titles;
+}
+
+json::Value record_of_row(json::Value row, const ImportOptions& options, bool is_table) {
   const record::Schema* schema = options.declaration.schema.get();
-  std::optional<json::Value> indexed_key;
-  if (const json::Value* key = row.find(options.key);
-      key != nullptr && !options.ledger && is_indexed_column(options, options.key))
-    indexed_key = *key;
-  if (!options.ledger && schema != nullptr)
+  const json::Value* key =
+      is_indexed_column(options, options.key) ? row.find(options.key) : nullptr;
+  const auto indexed_key = key == nullptr ? std::nullopt : std::optional{*key};
+  if (schema != nullptr)
     fit_to_schema(row, *schema, options, is_table);
   else
     row.erase(options.key);
-  // `indexed_key` is the key field's value, saved above because an index needs it in the record. If
-  // the field was removed, it is put back. If check() then finds a violation, it is removed for
-  // good.
+  // An index needs the key field in the record, so it is put back unless the schema rejects it.
   if (indexed_key && row.find(options.key) == nullptr) {
     row.set(options.key, *indexed_key);
     if (schema != nullptr && schema->check(row)) row.erase(options.key);
   }
-  // Removes the posting time and the empty cells from a ledger entry. An empty `data` cell is
-  // removed only if the schema rejects it.
-  if (options.ledger && is_table)
-    std::erase_if(row.members(), [&](const auto& field) {
-      const auto& [name, cell] = field;
-      return name == options.time_column ||
-             (is_empty_cell(cell) &&
-              (name != "data" || (schema != nullptr && schema->check(cell))));
-    });
   return row;
 }
 
-void add_missing_data(json::Value& entry, const record::Declaration& declaration) {
-  if (declaration.ledger && declaration.schema && entry.is(json::Type::object) &&
-      // check({}) returns a violation if the schema rejects null.
-      entry.find("data") == nullptr && declaration.schema->check({}))
+json::Value entry_of_row(json::Value row, const ImportOptions& options,
+                         const std::vector<std::string>& key_fields, bool is_table) {
+  const record::Schema* schema = options.declaration.schema.get();
+  std::erase_if(row.members(), [&](const json::Member& field) {
+    const auto& [name, cell] = field;
+    const bool is_key = name == options.key || std::ranges::count(key_fields, name) != 0;
+    if (is_key && !is_entry_column(options, name)) return true;
+    // An empty `data` cell is removed only if the schema rejects it.
+    return is_table && is_empty_cell(cell) &&
+           (name != "data" || (schema != nullptr && schema->check(cell)));
+  });
+  return row;
+}
+
+void complete_entry(json::Value& entry, const record::Declaration& declaration) {
+  json::Object paths;
+  for (json::Member& field : std::exchange(entry.members(), {})) {
+    const bool is_path = field.first.starts_with("from.") || field.first.starts_with("to.") ||
+                         field.first.starts_with("data.");
+    (is_path ? paths : entry.members()).push_back(std::move(field));
+  }
+  // A field that contradicts another keeps its name, so that the ledger rejects it.
+  for (const auto& [path, value] : paths)
+    if (!put_at_path(entry, steps_of_column(path), value)) entry.set(path, value);
+  // check({}) returns a violation if the schema rejects null.
+  if (declaration.schema && entry.find("data") == nullptr && declaration.schema->check({}))
     entry.set("data", json::Value::object());
 }
 
-Result<void> check_import_item(const ImportItem& item, const record::Declaration& declaration) {
+void merge_into_stored(ImportItem& item, bool is_table) {
+  if (!item.stored || !item.value.is(json::Type::object)) return;
+  json::Value patch = std::exchange(item.value, *item.stored);
+  if (is_table)
+    std::erase_if(patch.members(), [](const json::Member& field) {
+      return is_empty_cell(field.second) || field.second.is(json::Type::null);
+    });
+  json::merge(item.value, patch);
+  item.patch = json::to_text(patch);
+}
+
+Result<void> check_import_item(ImportItem& item, const record::Declaration& declaration) {
   TRY(record::check_record_key(item.key));
-  const json::Value* posted = json::find(item.write, "/post/entry");
-  if (posted == nullptr) {
-    TRY(record::check_size(declaration, json::to_text(item.value()).size()));
-    return check_imported(declaration, item.value(), "");
+  item.text = json::to_text(item.value);
+  if (item.text.size() > limits::record_value_bytes_max)
+    return fail(Errc::invalid_argument, "the record's value exceeds the size limit of 1 MiB");
+  // Equality ignores the order of the fields, but also treats 2.4 and 2.40 as equal. The lengths of
+  // the texts tell those apart. An unchanged record is not written, so no rule applies to it.
+  item.is_unchanged = !declaration.ledger && item.stored == item.value &&
+                      json::to_text(*item.stored).size() == item.text.size();
+  if (item.is_unchanged) return {};
+  // A ledger's schema applies to the `data` of an entry.
+  json::Value data;
+  if (declaration.ledger) {
+    auto entry = record::parse_entry(*declaration.ledger, item.key, item.text);
+    if (!entry) return fail(entry.error().code, record::worded_as_rule(entry.error().message));
+    item.text = record::to_json(*entry);
+    data = std::move(entry->data);
   }
-  if (!declaration.ledger) return {};
-  TRY_ASSIGN(const auto entry,
-             record::parse_entry(*declaration.ledger, item.key, json::to_text(*posted)));
-  TRY(record::check_size(declaration, record::to_json(entry).size()));
-  return check_imported(declaration, entry.data, "/data");
+  TRY(json::check(item.text));
+  TRY(record::check_size(declaration, item.text.size()));
+  if (!declaration.schema) return {};
+  const auto why = declaration.ledger
+                       ? integration::explain_violation(*declaration.schema, data, "/data")
+                       : integration::explain_violation(*declaration.schema, item.value);
+  return why ? fail(Errc::invalid_argument, *why) : Result<void>{};
 }
 
 }  // namespace mainstay::tool

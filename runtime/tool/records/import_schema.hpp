@@ -7,14 +7,6 @@
 
 namespace mainstay::tool {
 
-// How the cells of a column are converted.
-enum class ColumnKind : std::uint8_t {
-  text,
-  quantity,  // A decimal number that is stored as text.
-  moment,    // A timestamp, which is stored in UTC.
-  typed,     // The declaration does not allow text, so the cell is parsed as JSON.
-  choice,    // The schema has an `enum` that lists both text and other values.
-};
 ColumnKind kind_of_column(const ImportOptions& options, const std::string& column);
 
 // Returns the `enum` value that the cell spells, or else the cell as text. The column's kind must
@@ -23,20 +15,35 @@ json::Value choice_of_cell(const ImportOptions& options, const std::string& colu
                            const std::string& cell);
 
 bool is_indexed_column(const ImportOptions& options, const std::string& column);
+// Returns true for a dimension of the ledger, such as "item" or "to.location".
+bool is_dimension_column(const ImportOptions& options, std::string_view column);
 
-// Returns the record value or ledger entry for a row. The key field stays in the value only if the
-// schema or an index names that field.
+// Returns the field name for each column title. A title such as "Item" becomes the declared name
+// "item" if the declaration would otherwise reject the row.
+std::vector<std::string> field_names_of(std::vector<std::string> titles,
+                                        const ImportOptions& options);
+
+// Returns the record value for a row. The key field stays in the value only if the schema or an
+// index names that field. The fields of a key with several columns always stay.
 //
 // `is_table` is true if the row comes from a table, such as a CSV file. A table has a cell for
 // every column, so it cannot omit a field. Empty cells that the declaration rejects are therefore
 // left out, or become null if the field is required.
-json::Value content_of_row(json::Value row, const ImportOptions& options, bool is_table);
+json::Value record_of_row(json::Value row, const ImportOptions& options, bool is_table);
+// Works like record_of_row(), for a ledger entry. A key field stays if it is a part of the entry.
+json::Value entry_of_row(json::Value row, const ImportOptions& options,
+                         const std::vector<std::string>& key_fields, bool is_table);
 
-// Gives an entry an empty `data` object if the ledger's schema needs one.
-void add_missing_data(json::Value& entry, const record::Declaration& declaration);
+// Moves fields such as "to.location" and "data.time" into their objects. It also gives the entry an
+// empty `data` object if the ledger's schema needs one. REQUIRES: the entry is an object.
+void complete_entry(json::Value& entry, const record::Declaration& declaration);
 
-// Runs the checks that need no stored records, such as those of the key, the size and the schema.
-// Fails with `invalid_argument` or `too_large`.
-Result<void> check_import_item(const ImportItem& item, const record::Declaration& declaration);
+// Makes the item's value a JSON merge patch for the stored record, and replaces the value with the
+// result. The empty cells of a table change nothing. A new record needs no patch.
+void merge_into_stored(ImportItem& item, bool is_table);
+
+// Runs the checks that need no other records, such as those of the key, the size and the schema. It
+// sets `item.text` and `item.is_unchanged`. Fails with `invalid_argument` or `too_large`.
+Result<void> check_import_item(ImportItem& item, const record::Declaration& declaration);
 
 }  // namespace mainstay::tool

@@ -1,61 +1,44 @@
-// write() handles one batch in these steps:
+// Each line has its own idempotency key, which is the same whenever the same file is imported. The
+// batch that an interrupted run sent last is therefore not applied twice.
 //
-//   1. It skips the items whose stored record already has the same value.
-//   2. It sends the rest in up to three rounds (see Round). send() splits a request that is
-//      rejected as a whole, and deliver() retries temporary failures.
-//   3. judge() counts each outcome, or queues the item in `again_` for the next round, or adds
-//      it to `refused_`.
-//   4. The items in `refused_` are reported in line order.
-//
-// The review is told whether a line was written (written()), was skipped as imported before
-// (passed()), or is an entry that the ledger already has (present()). `item.stored` is the record
-// as it was before the import. `item.revision` is 0 unless the item is an entry of an exported
-// ledger.
+// A node responds to a known key with the stored outcome, and does not run the write again. That
+// outcome is outdated if an earlier import wrote the line, and it may be outdated if it is a
+// rejection. Such lines are sent again with a "salt", which gives them new keys.
 #include "runtime/tool/records/import_writer.hpp"
 
 #include <algorithm>
+#include <ostream>
+
+#include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/limits.hpp"
 
 namespace mainstay::tool {
 
 namespace {
 
+// The maximum size of the writes in one batch. It is half of the request size limit, which leaves
+// room for the JSON around the writes.
+constexpr std::size_t batch_bytes_max = limits::http_body_bytes_max / 2;
 constexpr int attempts_max = 8;
 constexpr Millis attempt_pause{100};
 // When the cluster is overloaded, a batch is retried at this interval for at most this long.
 constexpr Millis overload_pause{1000}, overload_wait_max{600'000};
 
-// Returns true if the error is caused by the line itself. Other errors, such as no quorum, no disk
-// space or no write permission, would affect every line.
-bool is_lines_fault(Errc code) {
-  switch (code) {
-    case Errc::invalid_argument:
-    case Errc::too_large:
-    case Errc::unsupported:
-    case Errc::conflict:
-    case Errc::already_exists:
-    case Errc::precondition_failed:
-    case Errc::operation_reused:
-    case Errc::operation_fenced:
-      return true;
-    default:
-      return false;
-  }
-}
+// The errors that a line itself causes. Others, such as no quorum, no disk space or no write
+// permission, would affect every line.
+constexpr Errc errors_of_lines[] = {Errc::invalid_argument, Errc::too_large,
+                                    Errc::unsupported,      Errc::conflict,
+                                    Errc::already_exists,   Errc::precondition_failed,
+                                    Errc::operation_reused, Errc::operation_fenced};
 
 // Returns false if the write was rejected as busy or has an unknown outcome. The whole batch is
 // then sent again with the same idempotency keys, even if its other writes succeeded.
 bool is_decided(const json::Value& outcome) {
   const std::uint64_t status = number_at(outcome, "status");
   return status != 429 && status != 503 && status != 504;
-}
-
-// Returns the offset just after `part` in `text`, or 0 if it does not occur.
-std::size_t offset_after(std::string_view text, std::string_view part) {
-  const std::size_t at = text.find(part);
-  return at == std::string_view::npos ? 0 : at + part.size();
 }
 
 Error error_of(const json::Value& outcome) {
@@ -71,102 +54,104 @@ bool is_busy(const json::Value& outcome) {
   return error_of(outcome).code == Errc::busy;
 }
 
+// Returns the item's write as a field of an operation of POST /v1/batch.
+std::string action_of_item(const ImportItem& item, const ImportOptions& options) {
+  const std::string collection = json::to_text(text(options.collection));
+  const std::string key = json::to_text(text(item.key));
+  if (options.ledger)
+    return fmt::format(R"("post":{{"collection":{},"id":{},"entry":{}}})", collection, key,
+                       json::to_text(item.value));
+  return fmt::format(R"("{}":{{"collection":{},"key":{},"value":{}}})",
+                     item.patch.empty() ? "put" : "patch", collection, key,
+                     item.patch.empty() ? item.text : item.patch);
+}
+
 }  // namespace
 
-// Returns the item's idempotency key for this round.
-std::string ImportWriter::operation_of(const ImportItem& item, Round round) const {
-  if (round == Round::first) return item.operation;
-  const std::uint64_t since = round == Round::again ? began_.first : began_.again;
-  return "import-" + hex_of(xxh3_128(item.operation + '\n' + std::to_string(since) +
-                                     (retries_ == 0 ? "" : "/" + std::to_string(retries_))));
+Failure stop_import(std::uint64_t line, const std::string& key, const Error& why,
+                    const std::string& others) {
+  return fail(why.code, at_import_line(line, key, why.message) + ". " + others +
+                            ". Fix this line and run the command again, or use --keep-going");
 }
 
-// Returns true if the stored record already has the item's value. Such a write is skipped, because
-// a new version would reach every consumer of the collection's changes again.
-bool ImportWriter::is_unchanged(const ImportItem& item) {
-  const json::Value* stored = item.stored.find("value");
-  if (stored == nullptr) return false;
-  const std::uint64_t key = xxh3_128(item.key)[0];
-  // The write is not skipped if this import has already changed the record, either in this run
-  // (`replaced_`) or in an interrupted run (a revision after `began_.first`). JSON equality ignores
-  // the order of the fields, but also treats 2.4 and 2.40 as equal. The text lengths tell those
-  // apart.
-  if (!replaced_.contains(key) && number_at(item.stored, "revision") <= began_.first &&
-      *stored == item.value() &&
-      json::to_text(*stored).size() == json::to_text(item.value()).size())
-    return true;
-  replaced_.insert(key);
-  return false;
-}
-
-Result<void> ImportWriter::write(const std::vector<ImportItem>& items) {
-  Items all;
-  for (const ImportItem& item : items)
-    if (is_unchanged(item))
-      review_.passed(item);
-    else
-      all.push_back(&item);
-  tally_.unchanged += items.size() - all.size();
-  again_.clear();
-  TRY(send(all, Round::first));
-  TRY(send(std::exchange(again_, {}), Round::again));
-  TRY(send(std::exchange(again_, {}), Round::anew));
-  TRY(retry_exported());
-  if (refused_.empty()) return {};
-  // The pointers point into `items`, so this sorts the rejected items by line.
-  std::ranges::sort(refused_, {}, [](const auto& one) { return one.first; });
-  const std::string others = fate_of_others(items);
-  for (const auto& [item, why] : std::exchange(refused_, {}))
-    TRY(refuse(item->line, item->key, why, others));
+// An export is sorted by ID. In that order, a withdrawal could precede the receipt that covers it,
+// and a reversal could precede its original. Such entries wait, and are sorted by their revisions.
+Result<void> ImportWriter::add(const ImportItem& item, std::string position, bool at_once) {
+  const auto& ledger = options_.declaration.ledger;
+  const bool needs_order = item.revision != 0 && ((ledger && ledger->never_below) ||
+                                                  item.value.find("reverses") != nullptr);
+  // The position from which an interrupted import resumes must not pass an entry that waits.
+  has_ordered_ = has_ordered_ || needs_order;
+  if (has_ordered_) position.clear();
+  std::vector<std::string> texts{std::to_string(item.line),
+                                 std::to_string(item.revision),
+                                 item.key,
+                                 item.operation,
+                                 action_of_item(item, options_),
+                                 std::move(position)};
+  if (at_once && !needs_order) return add_to_batch(std::move(texts));
+  waiting_.emplace_back(needs_order ? item.revision : 0, spool_.add(texts));
   return {};
 }
 
-// Retries rejected entries of an exported ledger for as long as their number decreases. An export
-// does not record the order of the entries within one transaction, so an entry may depend on a
-// later line.
-Result<void> ImportWriter::retry_exported() {
-  for (std::size_t before = SIZE_MAX;
-       !refused_.empty() && refused_.size() < before && refused_.front().first->revision != 0;) {
-    before = refused_.size();
-    Items items;
-    for (const auto& one : std::exchange(refused_, {})) items.push_back(one.first);
-    ++retries_;
-    TRY(send(items, Round::anew));
+Result<void> ImportWriter::finish() {
+  TRY(write_batch());
+  if (has_ordered_) std::sort(waiting_.begin(), waiting_.end());
+  for (; !waiting_.empty(); waiting_.pop_front()) {
+    TRY_ASSIGN(auto texts, spool_.read(waiting_.front().second));
+    TRY(add_to_batch(std::move(texts)));
   }
+  return write_batch();
+}
+
+// `texts` has the fields of a QueuedWrite. The batch is sent first if it is full or already has the
+// key, because a batch guarantees no order. Entries of one original transaction may exceed --batch,
+// so that they stay together.
+Result<void> ImportWriter::add_to_batch(std::vector<std::string> texts) {
+  QueuedWrite write{std::stoull(texts[0]), std::stoull(texts[1]), std::move(texts[2]),
+                    std::move(texts[3]),   std::move(texts[4]),   std::move(texts[5])};
+  const bool continues_transaction =
+      write.revision != 0 && !batch_.empty() && batch_.back().revision == write.revision;
+  const bool is_full =
+      batch_.size() >= (continues_transaction ? limits::batch_operations_max : options_.batch) ||
+      batch_bytes_ + write.action.size() > batch_bytes_max;
+  if (is_full || batch_keys_.contains(write.key)) TRY(write_batch());
+  batch_bytes_ += write.action.size();
+  batch_keys_.insert(write.key);
+  batch_.push_back(std::move(write));
   return {};
 }
 
-std::string ImportWriter::fate_of_others(const std::vector<ImportItem>& items) const {
-  const ImportItem* first = refused_.front().first;
-  if (first->revision != 0) return "Only a part of the export was imported";
-  // `later` counts the lines of the batch after the first rejected one that were imported.
-  const std::size_t later = static_cast<std::size_t>(&items.back() - first) + 1 - refused_.size();
-  if (later == 0) return "All earlier lines were imported";
-  return "All earlier lines were imported, and also " + std::to_string(later) +
-         " of the later lines up to line " + std::to_string(items.back().line) +
-         ", so do not give those new keys";
-}
-
-Result<void> ImportWriter::send(const Items& items, Round round) {
-  if (items.empty()) return {};
-  auto outcomes = deliver(items, round);
-  if (!outcomes && is_lines_fault(outcomes.error().code)) {
-    // One malformed write makes the node reject the whole request. The batch is bisected to find
-    // that write.
-    if (items.size() == 1) {
-      Error why = std::move(outcomes).error();
-      // Removes the position of the write within the request from the node's error message.
-      why.message.erase(0, offset_after(why.message, "/operations/0: "));
-      refused_.emplace_back(items[0], std::move(why));
-      return {};
-    }
-    const auto middle = items.begin() + static_cast<std::ptrdiff_t>(items.size() / 2);
-    TRY(send({items.begin(), middle}, round));
-    return send({middle, items.end()}, round);
+Result<void> ImportWriter::write_batch() {
+  if (batch_.empty()) return {};
+  Writes writes;
+  for (const QueuedWrite& write : batch_) writes.push_back(&write);
+  TRY(send(writes, ""));
+  // The rest is sent again for as long as it shrinks, because an entry may depend on a later one.
+  for (std::size_t before = SIZE_MAX; !pending_.empty() && pending_.size() < before;) {
+    before = pending_.size();
+    writes.clear();
+    for (const auto& [write, why] : std::exchange(pending_, {})) writes.push_back(write);
+    TRY(send(writes, new_operation_id(run_)));
   }
-  if (!outcomes) return Failure{std::move(outcomes).error()};
-  for (std::size_t i = 0; i < items.size(); ++i) TRY(judge(*items[i], (*outcomes)[i], round));
-  return {};
+  if (!pending_.empty() && !options_.keep_going) {
+    const auto& [write, why] = pending_.front();
+    // `later` counts the lines of the batch after the rejected one that were imported.
+    const auto later = &batch_.back() - write + 1 - std::ssize(pending_);
+    std::string others = "All earlier lines were imported";
+    if (later != 0)
+      others += fmt::format(
+          ", and also {} of the later lines up to line {}, so do not give those new keys", later,
+          batch_.back().line);
+    if (write->revision != 0) others = "Only a part of the export was imported";
+    return stop_import(write->line, write->key, why, others);
+  }
+  for (const auto& [write, why] : std::exchange(pending_, {}))
+    rejections_.reject(write->line, write->key, why);
+  batch_keys_.clear();
+  batch_bytes_ = 0;
+  const std::string position = std::exchange(batch_, {}).back().position;
+  return position.empty() ? Result<void>{} : on_batch_(position);
 }
 
 // Sends one POST /v1/batch. Every retry has the same idempotency keys, so no write is applied
@@ -176,16 +161,16 @@ Result<void> ImportWriter::send(const Items& items, Round round) {
 //   - If some writes are undecided (see is_decided()), the request is sent up to
 //     `attempts_max` times, with growing pauses.
 //   - While the cluster reports `busy`, the request is repeated for up to `overload_wait_max`.
-Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
-  json::Array writes;
-  for (const ImportItem* item : items) {
-    writes.push_back(item->write);
-    writes.back().set("operation", text(operation_of(*item, round)));
+Result<json::Array> ImportWriter::deliver(const Writes& writes, const std::string& salt) {
+  std::string body = R"({"operations":[)";
+  for (const QueuedWrite* write : writes) {
+    const std::string operation =
+        salt.empty() ? write->operation : "import-" + hex_of(xxh3_128(write->operation + salt));
+    body += fmt::format(R"({{{},"operation":"{}"}},)", write->action, operation);
   }
-  http::Call call{http::Method::post, "/v1/batch"};
-  call.headers.emplace_back("Content-Type", "application/json");
-  call.body = Bytes{
-      json::to_text(json::Value::object({{"operations", json::Value::array(std::move(writes))}}))};
+  body.back() = ']';
+  http::Call call{http::Method::post, "/v1/batch", {{"Content-Type", "application/json"}}};
+  call.body = Bytes{body + "}"};
   const MonotonicTime patience_ends = run_.world.clock.monotonic() + overload_wait_max;
   const auto wait_for_overload = [&] {
     if (run_.world.clock.monotonic() >= patience_ends) return false;
@@ -206,9 +191,9 @@ Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
     if (!reply) return Failure{std::move(reply).error()};
     TRY_ASSIGN(json::Value result, object_of(*reply));
     json::Array outcomes = items_at(result, "outcomes");
-    if (outcomes.size() != items.size())
+    if (outcomes.size() != writes.size())
       return fail(Errc::internal, "the node returned " + std::to_string(outcomes.size()) +
-                                      " results for a batch of " + std::to_string(items.size()));
+                                      " results for a batch of " + std::to_string(writes.size()));
     if (std::ranges::all_of(outcomes, is_decided)) return outcomes;
     if (attempt < attempts_max)
       run_.world.pause(attempt_pause * attempt++);
@@ -217,79 +202,34 @@ Result<json::Array> ImportWriter::deliver(const Items& items, Round round) {
   }
 }
 
-// Classifies the outcome of one write. For example, let the import begin at revision 100, and let
-// this run resume it at revision 150. A successful outcome then means:
-//
-//   revision 90   An earlier import wrote the line. If the record no longer has that value,
-//                 the line is queued for the next round.
-//   revision 120  The interrupted run wrote the line. It is queued only if the record has
-//                 changed to another value after revision 150.
-//   revision 160  This run wrote the line.
-//
-// Successful ledger entries are never queued, and neither is any item in the round `anew`.
-Result<void> ImportWriter::judge(const ImportItem& item, const json::Value& outcome, Round round) {
-  if (number_at(outcome, "status") >= 400) {
-    Error why = error_of(outcome);
-    // A reversal of an entry that does not exist is also the line's own fault.
-    const bool lacks_original =
-        why.code == Errc::not_found && json::find(item.write, "/post/entry/reverses") != nullptr;
-    if (!is_lines_fault(why.code) && !lacks_original)
-      return fail(why.code, "line " + std::to_string(item.line) + " (" + item.key + "): " +
-                                why.message + ". Run the command again to resume at this line");
-    // The rejection may be the stored outcome of an earlier attempt, whose cause has been fixed
-    // since. It is final only in the last round. If the import was not resumed, the rounds `again`
-    // and `anew` would use the same key, so `again` is the last round.
-    const bool last =
-        round == Round::anew || (round == Round::again && began_.first == began_.again);
-    if (last)
-      refused_.emplace_back(&item, std::move(why));
-    else
-      again_.push_back(&item);
-    return {};
-  }
-  // An outcome's revision shows when the write was applied: up to `began_.first` by an earlier
-  // import, up to `began_.again` by an interrupted run of this import, and otherwise by this run.
-  const std::uint64_t revision = number_at(outcome, "revision");
-  const bool is_of_earlier_import = revision <= began_.first;
-  const bool is_changed = flag_at(outcome, "changed", true);
-  // This may be the stored outcome of an earlier run, which does not show whether the record has
-  // changed since. undid() reads the change feed, and returns true if the record no longer has the
-  // item's value.
-  if (!options_.ledger && round != Round::anew && revision <= began_.again) {
-    TRY_ASSIGN(const bool undone, changes_.undid(revision, item.key, item.value()));
-    // The record no longer has the line's value if `undone` is true. The line is then written again
-    // in two cases. Either the outcome came from an earlier import, or the record changed during
-    // this run, for example through an earlier line with the same key.
-    if (undone && (is_of_earlier_import || changes_.is_newer(item.key, began_.again))) {
-      again_.push_back(&item);
-      return {};
+// Sends the writes, and either counts each outcome or adds its write to `pending_`. An empty `salt`
+// keeps the lines' own idempotency keys.
+Result<void> ImportWriter::send(const Writes& writes, const std::string& salt) {
+  using Fate = ImportReview::Fate;
+  TRY_ASSIGN(const json::Array outcomes, deliver(writes, salt));
+  for (std::size_t i = 0; i < writes.size(); ++i) {
+    const QueuedWrite& write = *writes[i];
+    const std::uint64_t revision = number_at(outcomes[i], "revision");
+    const bool is_changed = flag_at(outcomes[i], "changed", true);
+    if (number_at(outcomes[i], "status") >= 400) {
+      const Error why = error_of(outcomes[i]);
+      // A patch needs its record, and a reversal needs its original.
+      const bool needs_record =
+          options_.merge || write.action.find(R"("reverses":)") != std::string::npos;
+      if (std::ranges::count(errors_of_lines, why.code) == 0 &&
+          !(needs_record && why.code == Errc::not_found))
+        return fail(why.code, at_import_line(write.line, write.key, why.message) +
+                                  ". Run the command again to resume at this line");
+      pending_.emplace_back(&write, why);
+    } else if (!salt.empty() || revision > began_.again) {
+      review_.settle(write.key, is_changed ? Fate::written : Fate::unchanged);
+    } else if (options_.ledger || revision > began_.first) {
+      // An earlier run wrote the line. If its record has changed since, that change is kept.
+      review_.settle(write.key, options_.ledger ? Fate::unchanged : Fate::differs);
+    } else {
+      pending_.emplace_back(&write, Error{Errc::conflict, "an earlier import wrote this line"});
     }
-    review_.passed(item);
-  } else if (options_.ledger && (!is_changed || revision <= began_.again)) {
-    review_.present(item);
-  } else {
-    review_.written(item);
-    // Once `changes_` has read the feed, it must be told about the writes of this run.
-    if (changes_.is_read()) changes_.add(item.key, revision, item.value());
   }
-  ++(!is_of_earlier_import && is_changed ? tally_.written : tally_.unchanged);
-  return {};
-}
-
-Result<void> ImportWriter::refuse(std::uint64_t line, const std::string& key, Error why,
-                                  const std::string& others) {
-  const std::string location = "line " + std::to_string(line);
-  const bool shown = !key.empty() && std::none_of(key.begin(), key.end(), [](char c) {
-    return static_cast<unsigned char>(c) < ' ';
-  });
-  if (!why.message.starts_with(location))
-    why.message = location + (shown ? " (" + key + ")" : "") + ": " + why.message;
-  if (!keep_going_)
-    return fail(why.code, why.message + ". " + others +
-                              ". Fix this line and run the "
-                              "command again, or use --keep-going to skip invalid lines");
-  ++tally_.refused;
-  print_problem(run_, why);
   return {};
 }
 

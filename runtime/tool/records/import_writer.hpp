@@ -1,108 +1,74 @@
-// Writes the items of `mainstay import` in batches. An ImportItem is one record or ledger entry
-// from a line of the file. The writer distinguishes errors that a line causes from errors of the
-// cluster, which would affect every line.
-//
-// An "import" is the loading of one file. If it is interrupted and resumed, it consists of several
-// "runs" of the command. The writer reports the result of each line to an ImportReview, which later
-// tells the user how the file differs from the stored records.
+// Writes the checked items of `mainstay import` in batches. The writer distinguishes errors that a
+// line causes from errors of the cluster, which would affect every line.
 #pragma once
 
-#include <cstdint>
-#include <string>
+#include <deque>
 #include <unordered_set>
-#include <vector>
 
-#include "runtime/tool/commands.hpp"
-#include "runtime/tool/records/import_changes.hpp"
 #include "runtime/tool/records/import_review.hpp"
-#include "runtime/tool/records/import_source.hpp"
 
 namespace mainstay::tool {
 
+// Returns the error for a rejected line that stops the import. `others` says which were imported.
+Failure stop_import(std::uint64_t line, const std::string& key, const Error& why,
+                    const std::string& others = "All earlier lines were imported");
+
 class ImportWriter {
  public:
-  // The numbers of lines that this import wrote, that were already stored, and that were rejected
-  // and skipped.
-  struct Tally {
-    std::uint64_t written = 0, unchanged = 0, refused = 0;
-  };
-  // Two revisions of the cluster. `first` is the newest revision when the import began. `again` is
-  // the newest revision when this run began, which differs only if the import was resumed.
+  // The cluster's revisions when the import began (`first`) and when this run of the command began
+  // (`again`). They differ only if the import was interrupted and resumed.
   struct Begin {
     std::uint64_t first = 0, again = 0;
   };
-  // If `keep_going` is true, rejected lines are reported and skipped instead of stopping the
-  // import.
-  ImportWriter(Run& run, const ImportOptions& options, ImportReview& review, Begin began,
-               bool keep_going)
+  // Is called after each batch, with the text of the position up to which all lines are written.
+  using OnBatch = std::function<Result<void>(const std::string&)>;
+
+  // With --keep-going, the lines that the cluster rejects are added to `rejections`. All references
+  // must outlive the writer.
+  ImportWriter(Run& run, const ImportOptions& options, ImportReview& review,
+               ImportFindings& rejections, Begin began, OnBatch on_batch)
       : run_{run},
         options_{options},
         review_{review},
+        rejections_{rejections},
         began_{began},
-        keep_going_{keep_going},
-        changes_{run, options.collection} {}
+        on_batch_{std::move(on_batch)} {}
 
-  // Writes a batch. On success, every item is written, was already stored, or was rejected and
-  // skipped. No record key may occur twice, because a batch does not guarantee any order. Fails if
-  // a rejected line stops the import, or if the cluster cannot accept writes at the moment.
-  Result<void> write(const std::vector<ImportItem>& items);
-  // Handles a rejected line. With `keep_going`, it reports and counts the line. Otherwise, it
-  // returns `why` as an error, followed by `others`, which describes the state of the other lines.
-  Result<void> refuse(std::uint64_t line, const std::string& key, Error why,
-                      const std::string& others = "All earlier lines were imported");
-  const Tally& tally() const { return tally_; }
+  // Takes a valid item, and the position after its line. Unless `at_once` is set, the item waits
+  // for finish(). Both functions fail if the cluster cannot accept writes, or if it rejects a line
+  // without --keep-going.
+  Result<void> add(const ImportItem& item, std::string position, bool at_once);
+  Result<void> finish();
 
  private:
-  // Each line has its own idempotency key, which is the same whenever the same file is imported. A
-  // node responds to a known key with the stored outcome, and does not run the write again. That
-  // outcome may be outdated. For example, the line was rejected for a cause that has been fixed, or
-  // its record has changed since. Such a line is sent again with a different key, in up to three
-  // rounds.
-  enum class Round : std::uint8_t {
-    first,  // Uses the line's own key, so that the writes of an interrupted run are not repeated.
-    // The second round. It resends the rejected lines, and the lines whose records have changed
-    // since an earlier import wrote them. The idempotency key also depends on the revision at which
-    // this import began (`Begin::first`), so earlier imports have not used it.
-    again,
-    // The last round. It resends a line if the node's response in the round `again` may be an
-    // outcome that an interrupted run of this import stored. The idempotency key is new, because it
-    // depends on the revision at which this run began (`Begin::again`).
-    anew,
+  struct QueuedWrite {
+    std::uint64_t line = 0, revision = 0;  // See ImportItem.
+    std::string key, operation;
+    std::string action;    // The write as a JSON field, such as "put":{…}.
+    std::string position;  // The import can resume here once this write is done. It may be empty.
   };
-  using Items = std::vector<const ImportItem*>;
-  // Returns true if the write can be skipped, because the stored record already has the item's
-  // value. Otherwise, if the record exists, it adds the key to `replaced_`.
-  bool is_unchanged(const ImportItem& item);
-  // Sends the items with the idempotency keys of `round`, and passes each outcome to judge().
-  Result<void> send(const Items& items, Round round);
-  // Sends the rejected entries of an exported ledger again, because they may depend on later lines.
-  Result<void> retry_exported();
-  // Describes which other lines of the batch were imported, for the error about a rejected line.
-  std::string fate_of_others(const std::vector<ImportItem>& items) const;
-  // Sends one request, with retries, and returns the outcome of each item.
-  Result<json::Array> deliver(const Items& items, Round round);
-  // Counts an item's outcome, or queues the item for the next round, or marks it as rejected.
-  Result<void> judge(const ImportItem& item, const json::Value& outcome, Round round);
-  // Returns the item's idempotency key for this round.
-  std::string operation_of(const ImportItem& item, Round round) const;
+  using Writes = std::vector<const QueuedWrite*>;
+
+  Result<void> add_to_batch(std::vector<std::string> texts);
+  Result<void> write_batch();
+  Result<json::Array> deliver(const Writes& writes, const std::string& salt);
+  Result<void> send(const Writes& writes, const std::string& salt);
 
   Run& run_;
   const ImportOptions& options_;
   ImportReview& review_;
+  ImportFindings& rejections_;
   const Begin began_;
-  const bool keep_going_;
-  // Reads the collection's change feed, to find out whether a record has changed since a write.
-  Changes changes_;
-  // The items that must be sent again with a different idempotency key, in the next Round.
-  Items again_;
-  // The hashes of the existing keys that this run overwrites.
-  std::unordered_set<std::uint64_t> replaced_;
-  // The rejected items of the current batch.
-  std::vector<std::pair<const ImportItem*, Error>> refused_;
-  // The number of passes that retry_exported() has made. It is mixed into the idempotency keys, so
-  // that each pass has fresh keys.
-  std::uint64_t retries_ = 0;
-  Tally tally_;
+  const OnBatch on_batch_;
+  ImportSpool spool_;  // Holds the fields of each QueuedWrite that waits.
+  // The writes that wait for finish(), each as its rank in the order and its offset in the spool.
+  std::deque<std::pair<std::uint64_t, std::uint64_t>> waiting_;
+  bool has_ordered_ = false;  // True once an entry waits for its place in the original order.
+  std::vector<QueuedWrite> batch_;
+  std::unordered_set<std::string> batch_keys_;
+  std::size_t batch_bytes_ = 0;
+  // The writes of the batch that were rejected or have an outdated outcome, in their order.
+  std::vector<std::pair<const QueuedWrite*, Error>> pending_;
 };
 
 }  // namespace mainstay::tool

@@ -503,10 +503,10 @@ class Adapters(ConnectedPlant):
 
 
 class Files(Plant):
-    def load(self, collection, content, *options):
+    def load(self, collection, content, *options, check=True):
         file = pathlib.Path(self.cluster.directory, f"{collection}.csv")
         file.write_text(content)
-        return self.cluster.run_tool("import", collection, file, *options)
+        return self.cluster.run_tool("import", collection, file, *options, check=check)
 
     def test_the_numbers_of_a_column_have_one_type(self):
         self.send("PUT", "collections/tests", {"description": "Measurements"})
@@ -521,12 +521,13 @@ class Files(Plant):
 
     def test_import_fits_rows_to_the_schema(self):
         items = "item,gtin,description,unit\nB-1,,,C62\n"
-        self.assertIn("1 records into items, and refuse 2", self.load("items", items + "B-2,,,pieces\nB-3,,,\n", "--key=item", "--dry-run"))
+        plan = self.load("items", items + "B-2,,,pieces\nB-3,,,\n", "--key=item", "--dry-run", check=False)
+        self.assertIn("1 records into items, and refuse 2", plan.stdout)
         self.load("items", items, "--key=item")
         self.assertEqual(self.client.collection("items").get("B-1").value, {"item": "B-1", "description": "", "unit": "C62"})
         self.client.collection("stock_moves").patch_declaration({"schema": {"type": "object"}})  # As earlier releases declared it.
         stock = 'id,quantity,item,lot,unit,reverses,from,to\nO-1,%s,B-1,-,C62,,"{""location"":""SUPPLIER""}","{""location"":""A""}"\n'
-        self.assertIn("and refuse 1", self.load("stock_moves", stock % -5, "--as-json=from,to", "--dry-run"))
+        self.assertIn("and refuse 1", self.load("stock_moves", stock % -5, "--as-json=from,to", "--dry-run", check=False).stdout)
         self.load("stock_moves", stock % 5, "--as-json=from,to")
         self.assertEqual(cells(self.client.stock(), "quantity"), [(5,)])
 

@@ -115,6 +115,12 @@ TEST(Table, ColumnsCanBeNamedWhereTheFileDoesNot) {
   EXPECT_THAT(read_table("A;1,5\nB;2,5\n", form), ElementsAre(HasSubstr("1,5"), HasSubstr("2,5")));
 }
 
+TEST(Table, AFieldBetweenTabsMayStartWithAQuotedWord) {
+  EXPECT_THAT(read_table("sku\tname\nA\t\"Big\" bolt\nB\t\"two\nlines\"\nC\t\"open\n"),
+              ElementsAre(R"({"sku":"A","name":"\"Big\" bolt"})",
+                          R"({"sku":"B","name":"two\nlines"})", HasSubstr("no closing quote")));
+}
+
 TEST(Table, ARowWithAFaultIsNamedAndTheOthersAreRead) {
   EXPECT_THAT(
       read_table("sku,name\nA,x\nB\nC,z,more\nD,\"5\" pipe\",\nE,\"two\nlines\"\nF,Gr\xF6\nG,x" +

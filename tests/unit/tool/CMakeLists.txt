@@ -3,7 +3,7 @@ mainstay_test(tool_test
           flow/flow_test.cpp held_signals_test.cpp records/import_test.cpp kit_test.cpp flow/map_test.cpp cluster/metrics_test.cpp
           output_test.cpp programs_test.cpp restore/restore_take_over_test.cpp restore/restore_time_test.cpp scratch_test.cpp
           cluster/service_test.cpp cluster/sla_test.cpp cli/spelling_test.cpp cluster/status_test.cpp tool_test.cpp trust_test.cpp
-          records/watch_test.cpp cli/help_test.cpp records/import_wording_test.cpp cluster/events_test.cpp cluster/retention_test.cpp
+          records/watch_test.cpp cli/help_test.cpp records/import_position_test.cpp cluster/events_test.cpp cluster/retention_test.cpp
           flow/adapter_check_test.cpp
   DEPENDS mainstay_tool mainstay_api mainstay_backup mainstay_tls Boost::json
   DEFINITIONS MAINSTAY_QUICK=$<BOOL:${MAINSTAY_QUICK}>)
@@ -22,6 +22,7 @@ mainstay_test(restart_test SOURCES drill/drill_zone_test.cpp cluster/restart_tes
              DEPENDS mainstay_tool mainstay_api Boost::json)
 mainstay_test(region_command_test SOURCES region/region_test.cpp DEPENDS mainstay_tool mainstay_api Boost::json)
 mainstay_test(data_commands_test SOURCES records/data_commands_test.cpp records/import_review_test.cpp
+                                         records/import_check_test.cpp records/import_ledger_test.cpp
               DEPENDS mainstay_tool mainstay_api Boost::json)
 mainstay_test(node_commands_test
               SOURCES actor/actor_commands_test.cpp cluster/cluster_time_test.cpp cluster/service_letters_test.cpp

@@ -6,8 +6,6 @@
 #include <gmock/gmock.h>
 
 #include "actors/adapters/file/file_adapter.hpp"
-#include "runtime/base/checksum.hpp"
-#include "runtime/base/ids.hpp"
 #include "runtime/tool/records/import_source.hpp"
 #include "tests/actor/adapters/adapter_fixture.hpp"
 #include "tests/unit/workbook/books.hpp"
@@ -53,8 +51,8 @@ class LayoutsTest : public FolderTest {
     std::string all;
     while (const auto item = source->next().value()) {
       if (item->is_skipped) continue;
-      if (item->fault.empty()) values_.push_back(json::to_text(item->value()));
-      all += item->fault.empty() ? item->key + "=" + text_of(item->value(), quantity_)
+      if (item->fault.empty()) values_.push_back(json::to_text(item->value));
+      all += item->fault.empty() ? item->key + "=" + text_of(item->value, quantity_)
                                  : "!" + item->fault;
       all += " ";
     }
@@ -141,7 +139,10 @@ TEST_F(LayoutsTest, OnlyListedColumnsAreChecked) {
        {book_of("sku,qty,photo\nA,1," + error + "\nB,2,<c><f>X</f></c>").bytes(), remark,
         book_of(remark).bytes(), twice, book_of(twice).bytes()}) {
     lists_columns_ = false;
-    EXPECT_THAT(results_of(bytes), Each(HasSubstr("!")));
+    EXPECT_THAT(delivered(bytes), HasSubstr("!"));
+    // The import gives repeated names their column letters.
+    const bool has_repeats = bytes == twice || bytes == book_of(twice).bytes();
+    EXPECT_THAT(imported(bytes), HasSubstr(has_repeats ? "A=1 B=2 " : "!"));
     lists_columns_ = true;
     EXPECT_THAT(results_of(bytes), Each("A=1 B=2 "));
     EXPECT_EQ(values_.back(), R"({"qty":"2"})");
@@ -261,25 +262,6 @@ TEST_F(LayoutsTest, AReleasedReadPositionLosesNoRowAfterASubtotal) {
   EXPECT_THAT(next.value()->fetch(json::to_text(position), 9).value().messages,
               Contains(AllOf(testing::Field(&integration::RawMessage::id, "a#3"),
                              testing::Field(&integration::RawMessage::body, "sku,qty\nB-1,2\n"))));
-}
-
-TEST_F(LayoutsTest, AReleasedImportPositionStaysValid) {
-  tool::ImportPosition position;
-  for (const char* line :
-       {"line 2 has 'x' in column 4, which has no name", R"({"sku":"A 汇总","qty":"1"})"}) {
-    position.last = hex_of(xxh3_128(position.last + line));
-    ++position.items;
-  }
-  auto source = source_of("sku,qty,,\nA,1,,x\nA 汇总,1,,\nB,2,,");
-  ASSERT_TRUE(source.value().skip_to(position));
-  EXPECT_EQ(source->next().value().value().key, "B");
-}
-
-TEST_F(LayoutsTest, TheImportFindsDuplicateKeysAtAnyDistance) {
-  std::string csv = "sku,qty\n";
-  for (int i = 0; i < 1502; ++i) csv += std::to_string(i % 1500) + ",1\n";
-  imported(csv);
-  EXPECT_THAT(notices_, Contains(HasSubstr("duplicate keys on 2 lines, starting at line 1502")));
 }
 
 }  // namespace

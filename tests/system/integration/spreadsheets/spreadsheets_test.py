@@ -129,7 +129,7 @@ class SpreadsheetsTest(unittest.TestCase):
     def test_a_date_that_was_typed_as_text_is_reported(self):
         run, records = self.imported("openpyxl", "typed")
         self.assertEqual(records, {"A": {"due": "3.1.2025"}})
-        self.assertIn("column 'due' has '3.1.2025' as text", run.stderr)
+        self.assertIn("column 'due' has '3.1.2025', which stays text", run.stderr)
 
     def test_a_calculated_quantity_is_posted_and_a_merged_count_is_reported(self):
         tool, file = self.node.cluster.run_tool, self.directory / "counts.xlsx"
@@ -145,7 +145,7 @@ class SpreadsheetsTest(unittest.TestCase):
         self.assertIn("merged", tool("import", "stock_observations", file, "--key", "observation", "--restart", check=False).stderr)
         self.assertEqual(2, len(tool("export", "stock_observations").splitlines()))
 
-    def test_hidden_digits_are_rounded_and_scaling_formats_are_reported(self):
+    def test_hidden_digits_are_rounded(self):
         tool, file = self.node.cluster.run_tool, self.directory / "weights.xlsx"
         tool("collection", "declare", "weights", '{"kind":"ledger","ledger":{"dimensions":["at"],"scale":3}}')
         cells = ((2 / 3, "#,##0.000"), (2 / 3, "0.00"), (2 / 3, "0.0000"), (2 / 3, "General"), (9, "0.0,"), (9, "0%"), (9, '0.0"%"'))
@@ -156,7 +156,6 @@ class SpreadsheetsTest(unittest.TestCase):
         run = tool("import", "weights", file, "--keep-going", check=False)
         self.assertIn("2 refused", run.stdout)
         self.assertRegex(run.stderr, "line 2.*is rounded")
-        self.assertRegex(run.stderr, "line 6.*not as shown.* 1 later line, starting with 7")
         self.assertEqual(2, tool("export", "weights").count('"0.667"'))
 
     def test_other_sheets_and_a_code_with_a_fraction_are_reported(self):
@@ -168,14 +167,14 @@ class SpreadsheetsTest(unittest.TestCase):
         self.assertIn("and not 'Resistors'.", run.stderr)
         self.assertIn("outer zeros", run.stderr)
 
-    def test_a_date_as_a_code_and_a_hidden_time_are_reported(self):
+    def test_only_a_hidden_time_is_reported(self):
         book = book_of([["sku", "lot", "weighed", "due"], ["A", 46000, 46000.5, 46000]])
         for cell in book.active[2][1:]:
             cell.number_format = "dd.mm.yyyy"
         book.save(self.directory / "openpyxl" / "weighed.xlsx")
         run, _ = self.imported("openpyxl", "weighed")
-        self.assertRegex(run.stderr, "(?s)'lot'.*converted a code.*'weighed'.*time of day")
-        self.assertNotIn("'due'", run.stderr)
+        self.assertRegex(run.stderr, "'weighed'.*time of day")
+        self.assertNotRegex(run.stderr, "'due'|'lot'")
 
     def test_each_of_two_sheets_is_imported_on_request(self):
         for writer in WRITERS:

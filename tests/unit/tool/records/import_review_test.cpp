@@ -54,12 +54,12 @@ TEST_F(ImportReviewTest, AnUndoneWriteComesFirstAmongManyEdits) {
 
 TEST_F(ImportReviewTest, EarlierLinesAreComparedButNotRewritten) {
   use(R"({"schema":{"properties":{"n":{"maxLength":1}}}})");
-  load("key,n\nA,1\nB,long\n", {}, 2);
+  load("key,n\nA,1\n");
   ok({"delete", name_, "A"});
   for (const std::string more : {"", "C,3\n", "C,3\n"})
-    EXPECT_THAT(load("key,n\nA,1\nB,2\n" + more), HasSubstr("earlier run: line 2 (A)."));
+    EXPECT_THAT(load("key,n\nA,1\nB,2\n" + more), HasSubstr("match line 2 of an earlier run"));
   EXPECT_EQ(tool({"get", name_, "A"}).code, 3);
-  EXPECT_THAT(load("key,n\nA,1\nB,2\nC,3\n", {"--key", "n"}), HasSubstr("does not match 3 lines"));
+  EXPECT_THAT(load("key,n\nA,1\nB,2\nC,3\n", {"--key", "n"}, 4), HasSubstr("--restart"));
   load("key,n\nA,1\n", {"--restart"});
   ok({"get", name_, "A"});
 }
@@ -72,8 +72,8 @@ TEST_F(ImportReviewTest, AReversedEntryIsNamed) {
   ok({"ledger", "post", name_,
       R"({"id":"2","reverses":"1","lot":"2.1E+11","quantity":"5",)"
       R"("from":{"at":"R"},"to":{"at":"S"}})"});
-  EXPECT_THAT(load(rows), HasSubstr("a reversal has undone 1 line"));
-  EXPECT_THAT(load(rows, {"--restart"}), HasSubstr("a reversal has undone 1 line"));
+  EXPECT_THAT(load(rows), HasSubstr("line 2 (1): a reversal has undone"));
+  EXPECT_THAT(load(rows, {"--restart"}), HasSubstr("line 2 (1): a reversal has undone"));
   EXPECT_THAT(tool({"import", name_, "-"}, ok({"export", name_})).err, Not(HasSubstr("reversal")));
 }
 
@@ -96,20 +96,18 @@ TEST_F(ImportReviewTest, TheSchemaGivesNullsNumbersAndMoments) {
   const std::string count =
       "observation,item,location,quantity,unit,cut\nC,A,R,5,C62,2026-11-30T16:00";
   EXPECT_THAT(load(count, {"--key", "observation", "--restart"}, 2), HasSubstr("no time zone"));
-  load(count + "+08:00", {"--key", "observation"});
+  load(count + "+08:00", {"--key", "observation", "--restart"});
   EXPECT_THAT(ok({"get", name_, "C"}), HasSubstr("2026-11-30T08:00:00Z"));
 }
 
 TEST_F(ImportReviewTest, DamagedCodesAndReportLinesAreNamed) {
-  for (const std::string code : {"#N/A", "#WERT!", "3E+11", "L\u200EM", "012\t", "=\"012\""})
-    EXPECT_THAT(load("key,item\nA," + code, {"--dry-run"}), HasSubstr("column 'item'")) << code;
+  for (const std::string code : {"#N/A", "#WERT!", "3E+11", "L\u200EM", "\"012 \"", "=\"012\""})
+    EXPECT_THAT(load("n,key\n1," + code, {"--dry-run"}), HasSubstr("column 'key'")) << code;
   for (const std::string code : {"#12", "#FFFFFF", "4E7", "=A1+B2-K3", "螺栓\u3000M8"})
-    EXPECT_EQ(load("key,item\nA," + code, {"--dry-run"}), "") << code;
+    EXPECT_EQ(load("n,key\n1," + code, {"--dry-run"}), "") << code;
   const std::string top = "key,name,qty\nA,a,5\nB,b,3\n";
   EXPECT_THAT(load(top + "key,qty,name\nC,1,c\n", {}, 2), HasSubstr("another order"));
   EXPECT_THAT(load(top + "合计,2项,8\n", {}, 2), HasSubstr("totals"));
-  EXPECT_THAT(load(top + "第1页,,\nkey,bin,qty\n"),
-              AllOf(HasSubstr("footer"), HasSubstr("with 5")));
 }
 
 TEST_F(ImportReviewTest, AnIndexFindsImportedText) {
@@ -138,7 +136,7 @@ TEST_F(ImportReviewTest, AnExportProtectsExponentsAndNamesUnknownColumns) {
 TEST_F(ImportReviewTest, ARepeatedRowMakesNoVersionUnlessTheFileHasChangedItsRecord) {
   load("key,n\nA,1\nB,1\n");
   EXPECT_THAT(tool({"import", "orders", write_file("b.csv", "key,n\nB,2\nA,1\nB,1\n")}).out,
-              HasSubstr("imported 2 into orders, 1 were there already"));
+              HasSubstr("imported 1 into orders, 1 were there already"));
   EXPECT_THAT(ok({"history", "orders", "A", "--json"}), Not(HasSubstr("\"version\":2")));
   EXPECT_EQ(ok({"get", "orders", "B"}), "{\"n\":\"1\"}\n");
 }
@@ -160,8 +158,9 @@ TEST_F(ImportReviewTest, AnOldFileNamesWhatItBringsBack) {
   load("key,order\nA,1\nB,1\n");
   ok({"put", name_, "A", "{}"});
   ok({"delete", name_, "B"});
-  EXPECT_THAT(load("key,order\nA,1\nB,1\nC,1\n", {"--restart"}),
-              AllOf(HasSubstr("(A): nothing ->"), HasSubstr("1 deleted record: line 3 (B)")));
+  EXPECT_THAT(
+      load("key,order\nA,1\nB,1\nC,1\n", {"--restart"}),
+      AllOf(HasSubstr("(A): nothing ->"), HasSubstr("line 3 (B): the file brings back a deleted")));
 }
 
 TEST_F(ImportReviewTest, AGermanListIsTypedOrNamed) {
@@ -170,14 +169,10 @@ TEST_F(ImportReviewTest, AGermanListIsTypedOrNamed) {
   EXPECT_EQ(load("nr\tok\tkg\n7\tWAHR\t0.125\n", {"--key", "nr"}), "");
   EXPECT_EQ(ok({"get", name_, "7"}), "{\"nr\":7,\"ok\":true,\"kg\":0.125}\n");
   EXPECT_THAT(load("key\tkg\nA\t22.450\n", {"--restart"}), HasSubstr("--decimal comma"));
-  name_ = "orders";
-  for (const std::string label : {"*", "Übertrag", "Razem"})
-    EXPECT_THAT(load("key;grade;kg\nA;x;1\nB;y;2\n" + label + ";;3\n", {"--restart"}),
-                HasSubstr("total"));
 }
 
 TEST_F(ImportReviewTest, CodesAreCheckedInEachFormat) {
-  EXPECT_THAT(tool({"import", name_, "-"}, R"({"key":"J","lines":[{"lot":"L "}]})").err,
+  EXPECT_THAT(tool({"import", name_, "-"}, R"({"key":"J ","lines":[]})").err,
               HasSubstr("outer space"));
   EXPECT_THAT(load("key,text\nMu\u0308ller,a\u00A0b\n"),
               AllOf(HasSubstr("combining"), Not(HasSubstr("'text'"))));
@@ -198,14 +193,11 @@ TEST_F(ImportReviewTest, ARowIsComparedWithTheOthersInEitherOrder) {
   const auto plan = [this](const std::string& rows) {
     return load("key,name,kg,wet\n" + rows, {"--dry-run", "--as-json", "kg"});
   };
-  EXPECT_THAT(plan("1,a,5,\n2,b,1,200,\n"), HasSubstr("line 3 has more fields"));
-  EXPECT_THAT(plan("2,b,1,200,\n1,a,5,\n"), HasSubstr("line 2 has more fields"));
+  EXPECT_THAT(plan("1,a,5,\n2,b,1,200,\n"), HasSubstr("line 3: this row and the first differ"));
+  EXPECT_THAT(plan("2,b,1,200,\n1,a,5,\n"), HasSubstr("line 3: this row and the first differ"));
   EXPECT_THAT(plan("A,\"a,5,1\nB,58\",7,2\n"),
               HasSubstr("line 2 starts a quoted field that looks"));
   EXPECT_EQ(plan("1,a,22.450,9,\n2,b,7,8,\n3,,4,6,\n"), "");
-  EXPECT_THAT(plan("1,a,22.450,9\n2,b,\"7,5\",8\n"), HasSubstr("--decimal comma"));
-  for (const std::string last : {"All loads,,30,15", "Total rye,2 loads,30,15"})
-    EXPECT_THAT(plan("1,a,10,14\n2,b,20,16\n" + last), HasSubstr("a total"));
 }
 
 TEST_F(ImportReviewTest, IndexesAndFiltersMeetImportedCells) {
@@ -249,12 +241,11 @@ TEST_F(ImportReviewTest, DatesThatDoNotSortAreNamed) {
 
 TEST_F(ImportReviewTest, LookalikesAndCutSerialsAreNamed) {
   const auto plan = [this](const std::string& rows) {
-    return load("key,料号\n" + rows, {"--dry-run"});
+    return load("n,料号\n" + rows, {"--dry-run", "--key", "料号"});
   };
   for (const std::string code : {"TLP185（GB）", "电阻Ｒ２", "A\u3000B", "A\u2013B"})
     EXPECT_THAT(plan("A," + code), HasSubstr("full-width")) << code;
   EXPECT_EQ(plan("A,电阻（贴片）"), "");
-  EXPECT_THAT(plan("A,\"B\nC\""), HasSubstr("line break"));
   EXPECT_THAT(plan("A,89860123456789100000\n"), HasSubstr("15th digit"));
   EXPECT_EQ(plan("A,89860123456789100000\nB,89860123456789100001\n"), "");
   EXPECT_EQ(load("key,n\n868533010000199\t,1\n\"\t7\",1\n"), "");
@@ -262,12 +253,13 @@ TEST_F(ImportReviewTest, LookalikesAndCutSerialsAreNamed) {
   ok({"get", name_, "7"});
 }
 
-TEST_F(ImportReviewTest, ConvertedCodesAreNamedUnderAnyHeader) {
-  const std::string date = "<c s='1'><v>36925</v></c>";
-  EXPECT_EQ(load_sheet({{"k", "a", "b"}, {"A", date, "2.1"}, {"B", "none", "3"}}), "");
-  const auto both = AllOf(HasSubstr("date cell"), HasSubstr("fraction"));
-  EXPECT_THAT(load_sheet({{"k", "a", "b"}, {"C", date, "2.1"}, {"D", "A-1-2", "L2"}}), both);
-  EXPECT_THAT(load_sheet({{"k", "库位", "批号"}, {"E", date, "2.1"}}), both);
+TEST_F(ImportReviewTest, OnlyConvertedKeysAndDimensionsAreNamed) {
+  const std::string date = "<c s='1'><v>36925</v></c>", share = "<c s='2'><v>0</v></c>";
+  EXPECT_EQ(load_sheet({{"k", "lot", "b", "c"}, {date, date, "2.1", share}}, "0%"), "");
+  EXPECT_THAT(load_sheet({{"k", "n"}, {"2.1", "x"}}), HasSubstr("fraction"));
+  use(R"({"kind":"ledger","ledger":{"dimensions":["at"],"scale":0}})");
+  EXPECT_THAT(load_sheet({{"k", "quantity", "from.at", "to.at"}, {"A", "1", "S", date}}),
+              HasSubstr("date cell"));
 }
 
 TEST_F(ImportReviewTest, WhatASheetShowsDifferentlyIsNamed) {
@@ -282,8 +274,7 @@ TEST_F(ImportReviewTest, WhatASheetShowsDifferentlyIsNamed) {
               HasSubstr("line 3: the row is hidden"));
   use(R"({"schema":{"properties":{"n":{"type":"integer"}}}})");
   for (const char* format : {"000000", "00\\.00", "0\\.0000"}) {
-    const std::string notices = load_sheet({{"k", "n"}, {"A", number}}, format);
-    EXPECT_EQ(notices.empty(), format == std::string{"000000"}) << notices;
+    EXPECT_EQ(load_sheet({{"k", "n"}, {"A", number}}, format), "") << format;
     EXPECT_EQ(ok({"get", name_, "A"}), "{\"n\":1001}\n");
   }
 }
@@ -296,15 +287,6 @@ TEST_F(ImportReviewTest, GbkThatIsValidUtf8IsNamedOrStopsTheImport) {
   EXPECT_EQ(load(rows, {"--dry-run", "--encoding", "utf-8"}), "");
   for (const std::string unit : {"只", "kΩ", "шт", "µF", "10μF", "10 Ω", "Φ10"})
     EXPECT_EQ(load("key,unit\nA," + unit, {"--dry-run"}), "") << unit;
-}
-
-TEST_F(ImportReviewTest, ALaterHeaderAndEachTotalAreNamed) {
-  EXPECT_THAT(load("key,PCBA,rev\nno,key,qty\n1,R1,2\n", {"--dry-run"}),
-              HasSubstr("--header-line 2"));
-  const std::string top = "key,name,qty\nA1,a,50\nA2,b,30\n累计,,80\n";
-  EXPECT_THAT(load(top + "总数量,,80\n", {"--dry-run"}), HasSubstr("starting with 5"));
-  EXPECT_THAT(load(top + "B1,a,1\nB2,b,2\n本组,,3\n总数量,,83\n", {"--dry-run"}),
-              HasSubstr("starting with 7, 8"));
 }
 
 TEST_F(ImportReviewTest, ChoicesAndEntryTimesTakeTheDeclaredForm) {

@@ -163,6 +163,7 @@ TEST_F(ImportTest, ARepetitionTellsWhatChangedSince) {
   ok({"delete", "orders", "B"});
   const Ran again = tool({"import", "orders", file});
   EXPECT_EQ(again.code, 4);
+  EXPECT_EQ(tool({"import", "orders", file, "--dry-run"}).code, 4);
   EXPECT_THAT(again.err, AllOf(HasSubstr("nothing was written"), HasSubstr("1 of its records"),
                                HasSubstr("line 2"), HasSubstr("--restart")));
   EXPECT_THAT(ok({"import", "orders", file, "--restart"}),
@@ -171,18 +172,18 @@ TEST_F(ImportTest, ARepetitionTellsWhatChangedSince) {
 }
 
 TEST_F(ImportTest, ARunThatGoesOnDoesNotUndoWhatOthersDidMeanwhile) {
-  ok({"collection", "declare", "strict", R"({"schema":{"type":"object","required":["n"]}})"});
-  const std::string good = "{\"key\":\"A\",\"n\":1}\n";
-  const std::string file = write_file("a.ndjson", good + "{\"key\":\"B\"}\n");
-  EXPECT_EQ(tool({"import", "strict", file}).code, 2) << "A is written, its place is not noted";
-  ok({"put", "strict", "A", "{\"n\":5}"});
-  write_file("a.ndjson", good + "{\"key\":\"B\",\"n\":2}\n");
-  const Ran resumed = tool({"import", "strict", file});
+  const std::string file = write_file("a.csv", "key,n\nA,1\nB,2\n");
+  node_.backend.on_submit = [this, writes = 0]() mutable {
+    node_.backend.refusal.reset();
+    if (++writes == 2) node_.backend.refusal = Error{Errc::forbidden, "planted"};
+  };
+  EXPECT_NE(tool({"import", "orders", file}).code, 0) << "A is written, its place is not noted";
+  ok({"put", "orders", "A", "{\"n\":5}"});
+  const Ran resumed = tool({"import", "orders", file});
   EXPECT_EQ(resumed.code, 0);
-  EXPECT_THAT(resumed.out, HasSubstr("imported 2"));
-  EXPECT_THAT(resumed.err, HasSubstr("does not match 1 line of an earlier run: line 1 (A)"));
-  EXPECT_EQ(ok({"get", "strict", "A"}), "{\"n\":5}\n");
-  EXPECT_EQ(ok({"get", "strict", "B"}), "{\"n\":2}\n");
+  EXPECT_THAT(resumed.out, HasSubstr("imported 1"));
+  EXPECT_THAT(resumed.err, HasSubstr("does not match line 2 of an earlier run"));
+  EXPECT_EQ(ok({"export", "orders", "--format", "csv"}), "key,n\nA,5\nB,2\n");
 }
 
 // A rejected line is tried again after its cause is fixed, even though its text has not changed.
@@ -212,10 +213,8 @@ TEST_F(ImportTest, APlaceInAnotherClusterIsNone) {
 TEST_F(ImportTest, TheLastLineOfAKeyCounts) {
   const std::string file = write_file("a.csv", "key,n\nA,1\nB,1\nA,2\n");
   for (int i = 0; i < 2; ++i) {
-    EXPECT_THAT(
-        tool({"import", "orders", file, "--restart"}).err,
-        HasSubstr("has duplicate keys on 1 line, starting at line 4. For each duplicate key, "
-                  "only the last line was kept"));
+    EXPECT_THAT(tool({"import", "orders", file, "--restart"}).err,
+                HasSubstr("line 4 has a duplicate key, 'A', and only the last line counts"));
     EXPECT_EQ(ok({"get", "orders", "A"}), "{\"n\":\"2\"}\n");
     ok({"delete", "orders", "A"});
   }
@@ -323,7 +322,7 @@ TEST_F(ImportTest, WhatIsNotCertainIsRefusedWithTheWayOut) {
   EXPECT_THAT(
       refusal("sku,name\nA,x\n"),
       HasSubstr("there is no column 'key'. The header in line 1 has 'sku', 'name'. Use --key"));
-  EXPECT_THAT(refusal("key,name,name\nA,x,y\n"), HasSubstr("has two columns named 'name'"));
+  EXPECT_THAT(refusal("key,name,key\nA,x,y\n"), HasSubstr("has two columns named 'key'"));
   EXPECT_THAT(refusal("key,name\nA,Gr\xF6\xDF"
                       "e\n"),
               HasSubstr("windows-1252 reads \"Größe\""));
@@ -499,7 +498,9 @@ TEST_F(ImportTest, ACountSheetGivesPlainCodesAndQuantities) {
   ok({"collection", "declare", name, "--standard"});
   const std::string sheet = "item;observation;location;quantity;unit\n'4711;C;R;12,5;KGM\n";
   const std::vector<std::string> words{"import", name, "-", "--key", "observation"};
-  EXPECT_THAT(notices_of(tool(words, sheet)), HasSubstr("apostrophe"));
+  EXPECT_THAT(notices_of(tool({"import", "c", "-", "--key", "item"}, sheet)),
+              HasSubstr("apostrophe"));
+  ok(words, sheet);
   EXPECT_THAT(ok({"get", name, "C"}), HasSubstr("'4711"));
   EXPECT_EQ(tool(words, "'" + sheet).code, 0);
   EXPECT_THAT(ok({"list", name, "--index", "item", "--value", "4711"}),
@@ -524,7 +525,7 @@ struct LedgerImportTest : ToolTest {
 
 TEST_F(LedgerImportTest, DoubtfulLinesAreNamed) {
   declare_guarded("a");
-  EXPECT_EQ(load(row("1;L;0") + row("2;L;1")).code, 2);
+  EXPECT_EQ(load(row("1;L;-1") + row("2;L;1")).code, 2);
   EXPECT_EQ(ok({"export", "a"}), "");
   EXPECT_THAT(load(row("1;L;1.200") + row("1;L;1.200"), {"--decimal", "comma"}).err,
               HasSubstr("duplicate"));
@@ -535,9 +536,9 @@ TEST_F(LedgerImportTest, DoubtfulLinesAreNamed) {
 
 TEST_F(LedgerImportTest, DoubtfulCellsArePostedAsWrittenAndNamed) {
   declare_guarded("a");
-  EXPECT_THAT(notices_of(load(row("1\u00A0;\u3000L;1.200"))),
-              AllOf(HasSubstr("may be 1.200 or 1200"), HasSubstr("column 'id'"),
-                    HasSubstr("column 'lot'"), HasSubstr("Reverse")));
+  EXPECT_THAT(
+      notices_of(load(row("1\u00A0;\u3000L;1.200"))),
+      AllOf(HasSubstr("use --decimal comma"), HasSubstr("column 'id'"), HasSubstr("column 'lot'")));
   EXPECT_THAT(ok({"export", "a"}),
               AllOf(HasSubstr("\"1\u00A0\""), HasSubstr("\"\u3000L\""), HasSubstr("\"1.200\"")));
 }
@@ -554,12 +555,12 @@ TEST_F(LedgerImportTest, AnExportIsPostedInItsOriginalOrder) {
 
 TEST(ImportPosition, ComesBack) {
   ImportPosition position;
-  position.bytes = 10;
   position.lines = 3;
   position.items = 2;
   position.last = "ab";
   const auto read = parse_position(to_text(position, "c"), "c").value();
-  EXPECT_EQ(read.bytes, 10U);
+  EXPECT_EQ(read.lines, 3U);
+  EXPECT_FALSE(read.has_old_hash);
   EXPECT_EQ(read.last, "ab");
   EXPECT_EQ(parse_position(to_text(position, "c"), "d").error().code, Errc::conflict);
   EXPECT_EQ(parse_position("junk", "c").error().code, Errc::corrupt);

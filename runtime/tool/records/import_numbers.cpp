@@ -1,0 +1,92 @@
+#include "runtime/tool/records/import_numbers.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "runtime/base/decimal.hpp"
+#include "runtime/base/json.hpp"
+#include "runtime/integration/mapping/exact.hpp"
+#include "runtime/integration/mapping/signs.hpp"
+#include "runtime/text/table.hpp"
+
+namespace mainstay::tool {
+
+namespace {
+
+// Reads the cell with the decimal mark `mark`. The other mark then separates thousands, unless the
+// cell has a space or an apostrophe, which can have no other purpose.
+Result<std::string> number_with_mark(const std::string& cell, char mark) {
+  const std::string signs = integration::plain_signs(cell);
+  const std::size_t group = signs.find_first_of(" '");
+  const char other = mark == '.' ? ',' : '.';
+  return integration::plain_number(cell, {mark, group == signs.npos ? other : signs[group]});
+}
+
+}  // namespace
+
+void DecimalMarks::learn(const std::string& column, const std::string& cell) {
+  if (cell.find_first_of(".,") == cell.npos) return;
+  const bool point = number_with_mark(cell, '.').has_value();
+  const bool comma = number_with_mark(cell, ',').has_value();
+  if (point != comma) (point ? shown_[column].point : shown_[column].comma) = true;
+}
+
+Result<std::string> DecimalMarks::number_of(const std::string& column, const std::string& cell,
+                                            std::uint64_t line, bool is_quantity) {
+  const auto point = number_with_mark(cell, '.'), comma = number_with_mark(cell, ',');
+  // Programs write a measured value as 1.5e+06. A spreadsheet writes 1.5E+06 when it drops digits.
+  if (!point && json::is_number(cell) && declared_ != "comma")
+    return text::is_cut_number(cell) ? point : Result<std::string>{cell};
+  if (!declared_.empty()) {
+    if (const auto& number = declared_ == "comma" ? comma : point) return number;
+    if (is_quantity && Decimal::parse(cell)) return assume_point(column, cell, line);
+    return fail(Errc::invalid_argument, "is not a number with a decimal " + declared_);
+  }
+  if (!point && !comma)
+    return fail(Errc::invalid_argument,
+                is_quantity ? "is not a valid number" : "is not a valid number or JSON value");
+  if (point && comma && *point == *comma) return point;
+  if (!point || !comma) {
+    (point ? shown_[column].point : shown_[column].comma) = true;
+    return point ? point : comma;
+  }
+  if (survey_) std::exchange(survey_, nullptr)(*this);
+  const Shown shown = shown_[column];
+  if (shown.point != shown.comma) return shown.point ? point : comma;
+  // In a column that shows no mark, a point is taken as a decimal point. Sheets and files with
+  // semicolons often have decimal commas, so there this holds only for quantities.
+  const bool allows_point = is_quantity || (separator_ != ';' && separator_ != '\0');
+  if (!shown.point && cell.find(',') == cell.npos && (allows_point || has_only_points()))
+    return assume_point(column, *point, line);
+  return fail(
+      Errc::invalid_argument,
+      fmt::format("may be {} or {}. Use --decimal point or --decimal comma", *point, *comma));
+}
+
+std::string DecimalMarks::assume_point(const std::string& column, const std::string& cell,
+                                       std::uint64_t line) {
+  const std::string notice = fmt::format(
+      "line {}: column '{}' has '{}', which is read with a decimal point{}", line, column, cell,
+      declared_.empty() ? ". If the point separates thousands, use --decimal comma" : "");
+  assumed_.add(column, notice, line);
+  return cell;
+}
+
+bool DecimalMarks::has_only_points() const {
+  bool has_point = separator_ == ',';
+  for (const auto& [column, shown] : shown_) {
+    if (shown.comma) return false;
+    has_point = has_point || shown.point;
+  }
+  return has_point;
+}
+
+std::vector<std::string> DecimalMarks::notices() const {
+  std::vector<std::string> all;
+  if (declared_.empty() && has_only_points()) return all;
+  for (const auto& column : assumed_.groups) all.push_back(column.summary());
+  return all;
+}
+
+}  // namespace mainstay::tool

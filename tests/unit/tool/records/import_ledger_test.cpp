@@ -1,0 +1,100 @@
+// Tests the import of a stock list as the opening stock of a ledger.
+#include "tests/unit/tool/fake_node.hpp"
+
+namespace mainstay::tool {
+namespace {
+
+using testing::AllOf;
+using testing::HasSubstr;
+using testing::Not;
+
+struct StockListTest : ToolTest {
+  StockListTest() { ok({"collection", "declare", "stock_moves", "--standard"}); }
+
+  static std::string row(const std::string& id, const std::string& bin, const std::string& quantity,
+                         const std::string& day = "01") {
+    return id + ";SALT;-;KGM;" + quantity + ";SUPPLIER;" + bin + ";opening;2023-11-" + day +
+           "T08:00+08:00\n";
+  }
+  Ran load(const std::string& rows, std::vector<std::string> words = {}) {
+    words.insert(words.begin(),
+                 {"import", "stock_moves", write_file("a.csv", header_ + rows), "--restart"});
+    return tool(words);
+  }
+  std::string stock_at(const std::string& bin) {
+    const std::string page =
+        ok({"ledger", "balances", "stock_moves", "location=" + bin, "--by", "item", "--json"});
+    return text_of(json::parse(page).value_or(json::Value{}), "quantity");
+  }
+
+  const std::string header_ =
+      "id;Item;lot;unit;Quantity;from.location;to.location;data.reason;data.time\n";
+};
+
+TEST_F(StockListTest, PlainColumnsMakeAnEntry) {
+  const Ran ran = load(row("1", "A", "1.200") + row("2", "B", "350,5"));
+  EXPECT_EQ(ran.err, "");
+  EXPECT_EQ(stock_at("A"), "1200.000000");
+  EXPECT_THAT(ok({"export", "stock_moves"}),
+              HasSubstr(R"("data":{"reason":"opening","time":"2023-11-01T00:00:00Z"})"));
+  for (const std::string format : {"csv", "ndjson"})
+    EXPECT_THAT(ok({"import", "stock_moves", "-"},
+                   ok({"export", "stock_moves", "--flatten", "--format", format})),
+                HasSubstr("2 were there already"));
+}
+
+TEST_F(StockListTest, TheDimensionsCanBeTheKey) {
+  EXPECT_EQ(load(row("1", "A", "1") + row("1", "B", "2"), {"--key", "id,item,to.location"}).err,
+            "");
+  EXPECT_THAT(ok({"export", "stock_moves"}), HasSubstr(R"("id":"1/SALT/B")"));
+  EXPECT_EQ(stock_at("B"), "2.000000");
+}
+
+TEST_F(StockListTest, ZerosAreSkippedAndNegativeQuantitiesStandOut) {
+  const std::string rows = row("1", "A", "5") + row("2", "B", "0") + row("", "", "0,000");
+  const Ran refused = load(rows + row("4", "C", "-1") + row("5", "D", "20,5-"));
+  EXPECT_EQ(refused.code, 2);
+  EXPECT_THAT(refused.err, HasSubstr("must be greater than 0. This applies to 2 lines: 5, 6"));
+  EXPECT_EQ(ok({"export", "stock_moves"}), "");
+  const Ran ran = load(rows, {"--json"});
+  EXPECT_EQ(ran.code, 0);
+  EXPECT_THAT(ran.err, HasSubstr("the quantity is 0. This applies to 2 lines: 3, 4"));
+  EXPECT_THAT(ran.out, AllOf(HasSubstr(R"("written":1,)"), HasSubstr(R"("zeros":2)")));
+}
+
+TEST_F(StockListTest, TwoEntriesWithOneIdStopTheImportBeforeItWrites) {
+  const Ran ran =
+      load(row("1", "A", "5") + row("2", "B", "5") + row("1", "C", "5"), {"--batch", "1"});
+  EXPECT_EQ(ran.code, 4);
+  EXPECT_THAT(ran.err, HasSubstr("line 4 (1): another entry has the same ID, on line 2"));
+  EXPECT_EQ(ok({"export", "stock_moves"}), "");
+  EXPECT_EQ(load(row("1", "A", "5"), {"--merge"}).code, 2);
+}
+
+TEST_F(StockListTest, ASecondOpeningIsAnnounced) {
+  const std::string rehearsal = row("T1", "A", "40") + row("T2", "A", "60") + row("T3", "B", "7");
+  EXPECT_EQ(load(rehearsal).err, "") << "the pallets of one count add up";
+  EXPECT_EQ(load(rehearsal).err, "");
+  const std::string count =
+      row("L1", "A", "98", "02") + row("L2", "C", "1", "02") + row("L3", "B", "7", "02");
+  const std::string planned = load(count, {"--dry-run"}).err;
+  EXPECT_THAT(planned, AllOf(HasSubstr("second opening"), HasSubstr("2 lines: 2, 4")));
+  ok({"ledger", "post", "stock_moves",
+      R"({"id":"back","reverses":"T3","item":"SALT","lot":"-","unit":"KGM","quantity":7,)"
+      R"("from":{"location":"B"},"to":{"location":"SUPPLIER"}})"});
+  EXPECT_THAT(load(count).err,
+              AllOf(HasSubstr("line 2 adds a second opening"), Not(HasSubstr("lines"))));
+  EXPECT_EQ(stock_at("A"), "198.000000");
+  EXPECT_THAT(load(row("X1", "D", "1") + row("X2", "D", "1", "02")).err,
+              HasSubstr("line 3 adds a second opening"));
+}
+
+TEST_F(StockListTest, ARuleOfAnEntryIsWordedAsARule) {
+  const std::string entry = R"({"id":"1","item":4711,"quantity":1})";
+  for (const Ran& ran : {tool({"ledger", "post", "stock_moves", entry}),
+                         tool({"import", "stock_moves", "-"}, entry)})
+    EXPECT_THAT(ran.err, HasSubstr("item: must be a string"));
+}
+
+}  // namespace
+}  // namespace mainstay::tool
