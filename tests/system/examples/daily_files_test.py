@@ -100,6 +100,38 @@ class DailyFiles(ExamplePlant):
             self.assertEqual((total, str(total)), (int(report["good"]), report["origin"]["sequence"]))
             self.assertEqual(total in (300, 310, 340), "extension" in report)
 
+    def test_adding_a_contract_sends_nothing_and_a_second_part_is_then_held(self) -> None:
+        def define(identity: str, shipment: str) -> dict[str, str]:
+            return {"depot": f'kind = "file"\nsource = {{poll = "100ms", types = {{shipment = {shipment}}}}}\n'
+                             f'export = [{{collection = "shipments"}}]\n[settings]\ndirectory = "{self.directory / "depot"}"\n'
+                             f'arrival = "rename"\nidentity = "{identity}"\nin = [{{type = "shipment", pattern = "*", format = "json"}}]\n'
+                             'out = [{type = "shipments", name = "{key}.json", format = "json"}]\n'}
+
+        def ship(quantity: str) -> None:
+            self.read("depot", "part.json", json.dumps({"shipment": "S", "order": "O", "state": "shipped", "time": "2026-01-01T08:00:00Z",
+                                                        "lines": [{"line": 1, "item": "A", "quantity": quantity, "unit": "C62"}]}))
+
+        (self.directory / "depot/in").mkdir(parents=True)
+        self.start(OPTIONS.build, define("content", '"wms_shipment.json"'))
+        self.put("orders", "erp/O", {"order": "O", "status": "confirmed",
+                                     "lines": [{"line": "1", "item": "A", "quantity": "100", "unit": "C62"}]})
+        ship("60")
+        wait_until(self.operations, 30, "the shipment is sent")
+        before = [self.hub.records(name).keys() for name in ("hub-effects", "hub-inbox")], self.hub.records("shipments")
+        epoch = self.hub.records("hub-adapters")["depot"]["epoch"]
+        self.install(define("content_and_time",
+                            '{mapping = "wms_shipment.json", messages = "states", newer = "arrival", fixed = ["/lines/*/shipped"]}'))
+        wait_until(lambda: self.hub.records("hub-adapters")["depot"]["epoch"] != epoch, 30, "the adapter has the new definition")
+        self.hub.client.request("POST", "/v1/adapters/depot/sweep", {})
+        wait_until(lambda: any(one["state"] == "done" for one in self.hub.records("hub-commands").values()), 30, "the resync ends")
+        self.assertEqual(before, ([self.hub.records(name).keys() for name in ("hub-effects", "hub-inbox")], self.hub.records("shipments")))
+        self.assertTrue(self.hub.ask("/v1/orders?open=true")["complete"])
+
+        ship("40")
+        self.assertEqual(["conflict"], [one["class"] for one in self.hub.letters().values()])
+        self.assertEqual(before[1], self.hub.records("shipments"))
+        self.assertFalse(self.hub.ask("/v1/orders?open=true")["complete"])
+
     def material(self, *units: tuple[str, int, int]) -> None:
         rows = "".join("<E1MARMM><MEINH>{}</MEINH><UMREZ>{}</UMREZ><UMREN>{}</UMREN></E1MARMM>".format(*unit) for unit in units)
         self.read("sap", "MATMAS.xml", f"<MATMAS05><IDOC><EDI_DC40><DOCNUM>{next(SERIAL):016}</DOCNUM></EDI_DC40><E1MARAM>"
