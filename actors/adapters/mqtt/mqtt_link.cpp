@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <future>
 #include <mutex>
 #include <set>
 #include <stop_token>
 #include <thread>
 
 #include <mosquitto.h>
+#include <poll.h>
 
 #include "actors/adapters/mqtt/sparkplug_payload.hpp"
 #include "runtime/sys/clock.hpp"
@@ -16,7 +18,7 @@ namespace mainstay::adapters::mqtt {
 
 namespace {
 
-// The longest wait inside the library, so that `stop` and the deadline are checked regularly.
+// The longest wait for the socket, so that `stop` and the deadline are checked regularly.
 constexpr Millis loop_wait_max{20};
 // The interval at which the background thread services an idle connection. It is far below the
 // minimum keepalive of 5 s.
@@ -27,6 +29,51 @@ constexpr std::size_t untaken_max = 10'000;
 struct Destroy {
   void operator()(mosquitto* client) const { mosquitto_destroy(client); }
 };
+
+using Client = std::unique_ptr<mosquitto, Destroy>;
+
+// The result of opening a client's socket and sending CONNECT.
+struct Dialed {
+  Client client;
+  std::string failure;
+
+  // If nobody has taken the client, it leaves in order, so that the broker discards its will.
+  ~Dialed() {
+    if (client && failure.empty()) mosquitto_disconnect(client.get());
+  }
+};
+
+// Tries each address of the broker in turn. The library can do that only in a blocking call, so it
+// runs on a thread of its own, which may outlive the link.
+std::future<std::unique_ptr<Dialed>> dial(Client client, const LinkOptions& options) {
+  std::packaged_task<std::unique_ptr<Dialed>()> task{
+      [client = std::move(client), options]() mutable {
+        auto dialed = std::make_unique<Dialed>();
+        const int code = mosquitto_connect(client.get(), options.host.c_str(), options.port,
+                                           options.keepalive_seconds);
+        if (code != MOSQ_ERR_SUCCESS) dialed->failure = mosquitto_strerror(code);
+        dialed->client = std::move(client);
+        return dialed;
+      }};
+  auto result = task.get_future();
+  std::thread{std::move(task)}.detach();
+  return result;
+}
+
+// Waits at most `wait` for the socket, and then receives and sends. Returns false if the connection
+// has broken. mosquitto_loop() would do the same, but rejects descriptors from 1,024 on.
+bool exchange_packets(mosquitto* client, Millis wait) {
+  pollfd socket{mosquitto_socket(client), POLLIN, 0};
+  if (socket.fd < 0) return false;
+  if (mosquitto_want_write(client)) socket.events |= POLLOUT;
+  // Reading also advances the TLS handshake, which may have been waiting to write.
+  if (::poll(&socket, 1, static_cast<int>(wait.count())) > 0 &&
+      mosquitto_loop_read(client, 1) != MOSQ_ERR_SUCCESS)
+    return false;
+  if (mosquitto_want_write(client) && mosquitto_loop_write(client, 1) != MOSQ_ERR_SUCCESS)
+    return false;
+  return mosquitto_loop_misc(client) == MOSQ_ERR_SUCCESS;
+}
 
 void start_library() {
   static const int started = mosquitto_lib_init();
@@ -41,7 +88,10 @@ const char* or_null(const std::string& text) {
 
 struct MqttLink::Impl {
   LinkOptions options;
-  std::unique_ptr<mosquitto, Destroy> client;
+  Client client;
+  // An attempt to connect that has not ended. A silent address can take longer than one connect(),
+  // so the next call continues to wait for it.
+  std::future<std::unique_ptr<Dialed>> dialing;
   bool up = false;   // A successful CONNACK has arrived, and the connection has not broken since.
   int connack = -1;  // The CONNACK's return code, or -1 before it arrives.
   // The IDs of the subscription requests that the broker has responded to.
@@ -56,28 +106,25 @@ struct MqttLink::Impl {
   // The background thread that keeps an idle connection alive.
   std::jthread keeper;
 
-  Result<void> make();
+  Result<Client> make();
+  void take(Client dialed);
   Result<void> subscribe(MonotonicTime deadline);
   bool run(MonotonicTime deadline, const std::function<bool()>& stop);
   void keep(const std::stop_token& ended);
 };
 
 // Creates and configures a libmosquitto client, without connecting it.
-Result<void> MqttLink::Impl::make() {
+Result<Client> MqttLink::Impl::make() {
   start_library();
-  up = false;
-  connack = -1;
-  subscribed.clear();
-  delivered.clear();
-  client.reset(mosquitto_new(options.client_id.c_str(), options.clean_session, this));
-  if (!client)
+  Client made{mosquitto_new(options.client_id.c_str(), options.clean_session, this)};
+  if (!made)
     return fail(Errc::invalid_argument,
                 "'" + options.client_id + "' is not a valid MQTT client ID");
   if (!options.username.empty())
-    mosquitto_username_pw_set(client.get(), options.username.c_str(), or_null(options.password));
+    mosquitto_username_pw_set(made.get(), options.username.c_str(), or_null(options.password));
   if (!options.ca_file.empty()) {
     const int code =
-        mosquitto_tls_set(client.get(), options.ca_file.c_str(), nullptr,
+        mosquitto_tls_set(made.get(), options.ca_file.c_str(), nullptr,
                           or_null(options.certificate_file), or_null(options.key_file), nullptr);
     if (code != MOSQ_ERR_SUCCESS)
       return fail(Errc::invalid_argument, std::string{"cannot load the TLS files that 'ca_file', "
@@ -85,9 +132,19 @@ Result<void> MqttLink::Impl::make() {
                                               mosquitto_strerror(code));
   }
   if (options.will)
-    mosquitto_will_set(client.get(), options.will->topic.c_str(),
+    mosquitto_will_set(made.get(), options.will->topic.c_str(),
                        static_cast<int>(options.will->payload.size()), options.will->payload.data(),
                        1, true);
+  return made;
+}
+
+// Makes `dialed` the link's client. It gets its callbacks only here, because they refer to the
+// link.
+void MqttLink::Impl::take(Client dialed) {
+  client = std::move(dialed);
+  connack = -1;
+  subscribed.clear();
+  delivered.clear();
   mosquitto_connect_callback_set(client.get(), [](mosquitto*, void* self, int code) {
     static_cast<Impl*>(self)->connack = code;
     static_cast<Impl*>(self)->up = code == 0;
@@ -111,7 +168,6 @@ Result<void> MqttLink::Impl::make() {
         static_cast<Impl*>(self)->arrived.push_back(
             {message->topic, std::string{static_cast<const char*>(message->payload), size}});
       });
-  return {};
 }
 
 bool MqttLink::Impl::run(MonotonicTime deadline, const std::function<bool()>& stop) {
@@ -120,8 +176,7 @@ bool MqttLink::Impl::run(MonotonicTime deadline, const std::function<bool()>& st
     if (!client) return false;
     const auto left = std::chrono::floor<Millis>(deadline - sys::monotonic_now());
     const auto wait = std::clamp(left, Millis{0}, loop_wait_max);
-    const bool good =
-        mosquitto_loop(client.get(), static_cast<int>(wait.count()), 1) == MOSQ_ERR_SUCCESS;
+    const bool good = exchange_packets(client.get(), wait);
     up = up && good;
     if (!good || left <= Millis{0}) return stop();
   }
@@ -137,7 +192,7 @@ void MqttLink::Impl::keep(const std::stop_token& ended) {
     woken.wait_for(lock, ended, keepalive_interval, [] { return false; });
     const std::unique_lock mine{driving, std::try_to_lock};
     if (!mine || !client || !up || arrived.size() >= untaken_max) continue;
-    up = mosquitto_loop(client.get(), 0, 1) == MOSQ_ERR_SUCCESS && up;
+    up = exchange_packets(client.get(), Millis{0}) && up;
   }
 }
 
@@ -168,7 +223,7 @@ MqttLink::~MqttLink() {
   impl_->keeper = std::jthread{};
   if (!connected()) return;
   mosquitto_disconnect(impl_->client.get());
-  mosquitto_loop(impl_->client.get(), 0, 1);
+  exchange_packets(impl_->client.get(), Millis{0});
 }
 
 bool MqttLink::connected() const {
@@ -180,13 +235,19 @@ Result<bool> MqttLink::connect() {
   const std::lock_guard lock{impl_->driving};
   if (connected()) return false;
   const LinkOptions& options = impl_->options;
-  TRY(impl_->make());
+  impl_->up = false;
+  impl_->client.reset();
+  if (!impl_->dialing.valid()) {
+    TRY_ASSIGN(Client made, impl_->make());
+    impl_->dialing = dial(std::move(made), options);
+  }
   const MonotonicTime deadline = sys::monotonic_now() + options.connect_timeout;
   const std::string where = options.host + ":" + std::to_string(options.port);
-  const int code = mosquitto_connect_async(impl_->client.get(), options.host.c_str(), options.port,
-                                           options.keepalive_seconds);
-  if (code != MOSQ_ERR_SUCCESS)
-    return fail(Errc::unavailable, where + ": " + mosquitto_strerror(code));
+  if (impl_->dialing.wait_for(options.connect_timeout) != std::future_status::ready)
+    return fail(Errc::unavailable, where + ": no connection to the broker");
+  const std::unique_ptr<Dialed> dialed = impl_->dialing.get();
+  if (!dialed->failure.empty()) return fail(Errc::unavailable, where + ": " + dialed->failure);
+  impl_->take(std::move(dialed->client));
   impl_->run(deadline, [this] { return impl_->connack >= 0; });
   if (!impl_->up) {
     const int refusal = impl_->connack;

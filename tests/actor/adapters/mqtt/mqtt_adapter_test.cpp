@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <future>
 
+#include <sys/resource.h>
+
 #include "actors/adapters/mqtt/arrivals.hpp"
 #include "actors/adapters/mqtt/sparkplug_payload.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
@@ -49,6 +51,19 @@ TEST(MqttAdapter, AHostOfSparkplugHasACleanSession) {
   FakeBroker broker;
   ASSERT_TRUE(adapter_at(broker, sparkplug)->fetch("", 10));
   EXPECT_TRUE(broker.heard().clean_sessions.at(0));
+}
+
+TEST(MqttAdapter, ItConnectsAlthoughAThousandDescriptorsAreOpen) {
+  rlimit files{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &files), 0);
+  files.rlim_cur = files.rlim_max;
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &files), 0);
+  FakeBroker broker;
+  std::vector<int> descriptors;
+  while (descriptors.size() < 1'100) descriptors.push_back(::dup(STDERR_FILENO));
+  EXPECT_GT(descriptors.back(), 1'024);
+  EXPECT_TRUE(adapter_at(broker, sparkplug)->fetch("", 10));
+  for (const int descriptor : descriptors) ::close(descriptor);
 }
 
 TEST(MqttAdapter, ReportsAloneMayBeKeptByTheBroker) {

@@ -1,10 +1,12 @@
 """The mqtt adapter on a real broker: lost messages, births and deaths, a broker and an adapter that are killed, dispatch exactly once."""
 import argparse
 import json
+import os
 import random
 import threading
 import time
 import unittest
+from unittest import mock
 
 from tests.system.integration.driver import Adapter, AdapterError, DriverGone
 from tests.system.integration.mosquitto.broker import Broker
@@ -376,6 +378,16 @@ class DispatchTest(MosquittoCase):
         self.mes().jobs.update({f"job/{number}": {"order": f"M-{number}"} for number in range(5)})
         items = self.adapter().observe("jobs")
         self.assertEqual([f"job/{number}" for number in range(5)], [item["id"] for item in items])
+
+
+class AddressTest(MosquittoCase):
+    def test_the_second_address_of_the_broker_is_tried(self):
+        hosts = f"{self.broker.directory}/hosts"
+        with open(hosts, "w", encoding="utf-8") as file:
+            file.write("127.0.0.2 pair.test\n127.0.0.1 pair.test\n")
+        with mock.patch.dict(os.environ, LD_PRELOAD="libnss_wrapper.so", NSS_WRAPPER_HOSTS=hosts, NSS_WRAPPER_DISABLE_DEEPBIND="1"):
+            adapter = self.adapter(host="pair.test")
+        self.assertEqual([], adapter.fetch()["messages"])
 
 
 class LoginTest(MosquittoCase):
