@@ -37,6 +37,9 @@ std::string_view advice_on(int code, const std::filesystem::path& where) {
   if (code == MDB_MAP_FULL)
     return " (the database has reached its maximum size: increase storage.log_map_max for the log "
            "or storage.record_map_max for the records)";
+  if (code == ENOMEM)
+    return " (if the address space is limited, as by `ulimit -v`, raise that limit or lower "
+           "storage.record_map_max and storage.log_map_max)";
   if (code == ENOSPC) return sys::full_disk_advice;
   if (code != EIO) return "";
   const auto free = sys::free_bytes(where);

@@ -36,7 +36,10 @@ using record::Counters;
 Result<void> CopiedRecords::open(const std::filesystem::path& directory, std::uint64_t map_bytes) {
   lmdb::EnvOptions wanted;
   wanted.directory = directory;
-  wanted.map_bytes = map_bytes;
+  // A read-only copy cannot grow, so it needs no more address space than its file.
+  std::error_code unreadable;
+  const std::uint64_t file_bytes = std::filesystem::file_size(directory / "data.mdb", unreadable);
+  wanted.map_bytes = unreadable ? map_bytes : std::min(map_bytes, file_bytes);
   wanted.flags = MDB_RDONLY | MDB_NOLOCK;
   wanted.tables_max = RecordTables::count;
   wanted.create = false;

@@ -33,6 +33,13 @@ TEST(LmdbErrors, AnEarlierFailedWriteIsNoDamage) {
   EXPECT_EQ(error_of(MDB_CORRUPTED, "commit", "/proc").code, Errc::corrupt);
 }
 
+TEST(LmdbErrors, AMapThatExceedsTheAddressSpaceNamesItsSetting) {
+  const TemporaryDirectory directory;
+  const auto env = Env::open({.directory = directory.path(), .map_bytes = 1ULL << 60});
+  ASSERT_FALSE(env);
+  EXPECT_THAT(env.error().message, HasSubstr("lower storage.record_map_max"));
+}
+
 TEST(LmdbEnv, FindsItsMapping) {
   const TemporaryDirectory directory;
   const Env env = *Env::open({.directory = directory.path(), .map_bytes = 16 << 20});

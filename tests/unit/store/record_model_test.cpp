@@ -129,6 +129,7 @@ class RecordModelTest : public StoreTest {
                 read_whole(options_.directory / snapshots_name / (made.id + ".snap")));
     CopiedRecords copy;
     ASSERT_TRUE(copy.open(copy_directory, options_.record_map_bytes));
+    EXPECT_LT(copy.env.usage({}).map_bytes, options_.record_map_bytes) << "it maps only its file";
     expect_model(TableReader{*copy.txn, copy.tables, options_.fatal}, applied);
   }
 
