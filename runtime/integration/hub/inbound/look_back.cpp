@@ -16,6 +16,7 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/integration/canonical/final_status.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
@@ -316,11 +317,8 @@ Value LookBack::origin_of_unseen(const std::string& collection, std::string_view
     return {};
   const Value value = json::parse(stored.value.view()).value_or(Value{});
   Value origin = origin_or_that_of_data(value);
-  const std::string status = text_of(value, "status");
   // A finished order is not reported as vanished, because external systems archive such orders.
-  const bool is_finished =
-      status == "cancelled" || status == "closed" || status == "completed" || status == "aborted";
-  if (!run_.systems.contains(text_of(origin, "system")) || is_finished ||
+  if (!run_.systems.contains(text_of(origin, "system")) || has_final_status(value) ||
       run_.seen.contains(seen_hash("", text_of(origin, "id"))))
     return {};
   return origin;

@@ -15,9 +15,11 @@
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/final_status.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -86,6 +88,18 @@ bool is_withdrawn_from(const record::StateReader& view, const AdapterDefinition&
   return collection.ends_with("orders") && !key.starts_with(receiver.name + "/") &&
          std::ranges::any_of(receiver.exports, instructs) &&
          due_of(collection, with_rest_cancelled(view, collection, key, order)) == Due::withdrawal;
+}
+
+// Returns whether the external system may have archived this finished document. A system that gets
+// plain copies of other systems' records, such as a reporting database, must keep them.
+bool may_be_archived(const AdapterDefinition& system, const std::string& collection,
+                     std::string_view key, const Value& document) {
+  const auto copies = [&collection](const ExportDefinition& one) {
+    return !one.takes_instruction && one.collection == collection;
+  };
+  return has_final_status(document) &&
+         (key.starts_with(system.name + "/") || std::ranges::none_of(system.exports, copies) ||
+          text_of(origin_in(document), "system") == system.name);
 }
 
 // Corrects the key of a production order by searching for its number. An MES reports only that
@@ -221,6 +235,7 @@ Result<void> ReconcilePass::take_record(const record::StateReader& view, const M
     if (auto parsed = json::parse(record->value.view())) here = *std::move(parsed);
   // A purged record is expected to remain in the external system.
   if (!live && purge_mark(view, what_.collection, mapped.key)) return {};
+  has_record_of_object_ = has_record_of_object_ || live;
   const bool again = !seen_.insert(xxh3_128(mapped.key)).second;
   if (seen_.size() > limits::reconcile_items_max)
     return fail(Errc::too_large, "the reconciliation compares more than " +
@@ -267,7 +282,8 @@ Result<void> ReconcilePass::find_unseen(const record::StateReader& view) {
                       if (MUTANT(absent_record_not_named)) return true;
                       const auto value = json::parse(record.value.view());
                       if (!value || !takes_part(*value)) return true;
-                      if (is_withdrawn_from(view, definition_, what_.collection, key, *value))
+                      if (is_withdrawn_from(view, definition_, what_.collection, key, *value) ||
+                          may_be_archived(definition_, what_.collection, key, *value))
                         return true;
                       failed = add({DifferenceKind::missing_there, std::string{key}, "", {}});
                       return failed.has_value();
@@ -288,6 +304,13 @@ void ReconcilePass::check_origin(const record::StateReader& view) {
     has_own = has_own || integration::takes_part(value, own);
     return !has_origin;
   });
+  // Without any record of the external objects, the first import is still to come. The name may be
+  // right, but nothing is verified yet.
+  if (!has_origin && !has_own && !has_record_of_object_) {
+    if (definition_.source && std::ranges::count(origin, own.front()) != 0)
+      result_.pending = result_.held = seen_.size();
+    return;
+  }
   result_.lacks_origin = !has_origin;
   result_.skips_own_records =
       !has_origin && has_own &&

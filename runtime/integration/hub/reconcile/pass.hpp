@@ -149,6 +149,7 @@ class ReconcilePass {
   std::optional<record::LedgerDeclaration> ledger_;
   // The hashes of the record keys that the external system has returned.
   std::unordered_set<Hash128, HashOf> seen_;
+  bool has_record_of_object_ = false;  // Whether the hub has a record under any of these keys.
   // The dimensions that the external system reports.
   std::optional<std::set<std::string>> dimensions_;
   Sums sums_;                      // The balances, by group.

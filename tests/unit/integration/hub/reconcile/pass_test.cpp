@@ -10,6 +10,7 @@
 
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/hub/reconcile/reconcile.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/unit/integration/hub/authored_lab.hpp"
 
@@ -125,6 +126,27 @@ TEST_F(ReconcilePassTest, AFilterByAnOriginThatNoRecordHasIsReported) {
   EXPECT_FALSE(reconcile_with(order).value().skips_own_records);
   definition.exports.clear();
   EXPECT_TRUE(reconcile_with(order).value().skips_own_records);
+}
+
+TEST_F(ReconcilePassTest, BeforeTheFirstImportNothingIsReportedOrVerified) {
+  compare("orders", R"({"order":"/order"})");
+  what.where = {{"/origin/system", "erp"}};
+  const PassResult pass_result = reconcile_with(R"({"key":"erp/A","order":"A"})").value();
+  EXPECT_FALSE(pass_result.lacks_origin);
+  EXPECT_EQ(judged(what, pass_result, 0, {}).verified_through, "");
+}
+
+TEST_F(ReconcilePassTest, OnlyAMirrorMustKeepClosedOrders) {
+  compare("orders", R"({"order":"/order"})");
+  put("orders", "erp/A", R"({"order":"A","status":"closed","lines":[]})");
+  put("orders", "erp/B", R"({"order":"B","status":"confirmed","lines":[]})");
+  put("orders", "shop/C", R"({"order":"C","status":"closed","lines":[]})");
+  const std::string open_order = R"({"key":"erp/B","order":"B"})";
+  const PassResult of_mirror = reconcile_with(open_order).value();
+  ASSERT_EQ(of_mirror.differences.size(), 1U);
+  EXPECT_TRUE(of_mirror.differences.contains("shop/C"));
+  definition.exports.clear();
+  EXPECT_TRUE(reconcile_with(open_order).value().differences.empty());
 }
 
 TEST_F(ReconcilePassTest, AnAdapterThatRepeatsItsPageEndsTheRunWithAnError) {
