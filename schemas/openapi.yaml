@@ -2594,6 +2594,50 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/adapters/{adapter}/remap:
+    parameters:
+      - $ref: "#/components/parameters/adapter"
+    post:
+      operationId: remap
+      summary: Apply corrected mappings to existing data
+      description: >-
+        Maps the adapter's past messages and exported records again, and corrects or sends those that differ. It keeps edited records,
+        never creates or deletes a record, and sends nothing for finished documents. It resumes after a failover. The record
+        hub-commands/{adapter}/{command} has the `state`, which ends as `done` or `failed`, the reason for a failure in `detail`, and a
+        `progress` of the schema RemapProgress. The findings are in the records hub-states/%remap/{adapter}/{command}/{part}, which
+        have the schema RemapFindings. Both are kept for 14 days.
+      tags: [flows]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                type: {type: string, minLength: 1, description: Remap only the inbound messages of this type.}
+                collection: {type: string, minLength: 1, description: Remap only the exports of this collection. It excludes `type`.}
+                dry_run:
+                  type: [boolean, "null"]
+                  not: {type: "null"}
+                  description: Store the counts and findings, but change no record and send nothing.
+            examples:
+              orders: {value: {type: order, dry_run: true}}
+      responses:
+        "201":
+          description: The command was accepted and runs on the adapter's node.
+          headers:
+            Mainstay-Operation: {$ref: "#/components/headers/Mainstay-Operation"}
+            Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
+            Mainstay-Replayed: {$ref: "#/components/headers/Mainstay-Replayed"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AskedCommand"}}}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/adapters/{adapter}/position:
     parameters:
       - $ref: "#/components/parameters/adapter"
@@ -5116,6 +5160,55 @@ components:
         at: {type: string, description: When the position was saved.}
         set_by: {type: string, description: The operator who set the position. The field disappears when the adapter moves on.}
         pending: {type: string, description: A requested position that the adapter has not applied yet. An empty string means a reset.}
+    RemapProgress:
+      type: object
+      properties:
+        phase: {enum: [survey, records, leftovers, exports]}
+        surveyed: {type: integer, format: int64, description: The messages that the survey has read.}
+        read: {type: integer, format: int64, description: The messages or records that the current phase has handled.}
+        total: {type: integer, format: int64, description: The messages that the phase `records` has to handle.}
+        mappings: {type: array, items: {type: string}, description: The name and version of each mapping that is applied.}
+        refused: {type: object, additionalProperties: {type: string}, description: The reason for each type that cannot be remapped.}
+        in:
+          type: object
+          additionalProperties: {type: integer, format: int64}
+          description: >-
+            The number of compared `records`, and that of each outcome. Of the changed records in exported collections, `exported`
+            counts those that go on to the exports, and `finished` the others.
+        out:
+          type: object
+          additionalProperties: {type: integer, format: int64}
+          description: The number of compared `records`, and that of each outcome.
+        parts: {type: integer, format: int64, description: "The number of records with findings, which are numbered from 0."}
+    RemapFindings:
+      type: object
+      required: [findings]
+      properties:
+        findings:
+          type: array
+          description: A remap lists the first 10,000 findings of each outcome, and all of the outcome `ledger`.
+          items:
+            type: object
+            required: [direction, outcome, collection, key]
+            properties:
+              direction: {enum: [in, out]}
+              outcome: {enum: [changed, edited, held, rejected, missing, leftover, ledger, finished, closed_short]}
+              collection: {type: string, description: It is empty for the outcome `rejected`.}
+              key: {type: string, description: "The record's key, or the ID of a rejected message."}
+              reason: {type: string}
+              fields:
+                type: array
+                description: The fields that differ. Only the first ten findings of each outcome have them.
+                items:
+                  type: object
+                  properties:
+                    field: {type: string}
+                    before: {oneOf: [{not: {type: "null"}}, {type: "null"}]}
+                    after: {oneOf: [{not: {type: "null"}}, {type: "null"}]}
+              entries:
+                type: array
+                description: The reversal and the corrected entry of a ledger, each with `id` and `entry`.
+                items: {type: object}
     AskedCommand:
       type: object
       additionalProperties: false

@@ -6,6 +6,7 @@
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/inbound/deleted_items.hpp"
+#include "runtime/integration/hub/inbound/listed_items.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
@@ -28,6 +29,7 @@ class GuardedAdapter final : public integration::Adapter,
                              public integration::KeepsTruncated,
                              public integration::KeepsTotals,
                              public integration::FindsDeleted,
+                             public integration::ReadsListedItems,
                              public integration::SkipsUnreadable,
                              public integration::ObservesPast,
                              public integration::TestsLookups,
@@ -121,6 +123,15 @@ class GuardedAdapter final : public integration::Adapter,
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t most) override {
     return contain("backfill", Errc::invalid_argument, &Adapter::backfill, range, position, most);
+  }
+  Result<std::vector<integration::RawMessage>> read_items(
+      const std::string& type, const std::set<std::string>& ids) override {
+    auto* reader = dynamic_cast<integration::ReadsListedItems*>(inner_.get());
+    if (reader == nullptr) return std::vector<integration::RawMessage>{};
+    return catching([reader, &type, &ids] { return reader->read_items(type, ids); },
+                    [](const std::string& what) {
+                      return fail(Errc::internal, thrown_text("read_items", what));
+                    });
   }
   Result<std::set<std::string>> deleted_among(const std::string& type,
                                               std::set<std::string> ids) override {

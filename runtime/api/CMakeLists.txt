@@ -12,7 +12,8 @@ mainstay_library(api
           records.cpp render.cpp request_parts.cpp transactions.cpp writing.cpp
   COLD ${document} actor_deletion.cpp actors.cpp adapters.cpp alerts.cpp answers.cpp audit.cpp audit_list.cpp backups.cpp changes.cpp
        cluster.cpp cluster_time.cpp collections.cpp conflicts.cpp definitions.cpp doctor.cpp events.cpp feed.cpp flow_picture.cpp
-       flow_position.cpp flows.cpp foreign_session.cpp health.cpp history.cpp identity.cpp index_bounds.cpp index_query.cpp
+       flow_position.cpp flow_remap.cpp
+       flows.cpp foreign_session.cpp health.cpp history.cpp identity.cpp index_bounds.cpp index_query.cpp
        item_factors.cpp letter_groups.cpp letters.cpp long_read.cpp metric_history.cpp nodes.cpp notices.cpp operations.cpp
        planned_change.cpp previews.cpp purge.cpp reconciliations.cpp record_restore.cpp recovery.cpp region_pages.cpp region_unsent.cpp
        regions.cpp retention.cpp service_letters.cpp services.cpp sign_in.cpp sla.cpp steering.cpp stranger_limits.cpp times.cpp

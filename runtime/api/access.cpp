@@ -119,6 +119,7 @@ constexpr Access table[] = {
     {Method::post, "/v1/adapters/{adapter}/move", Role::operating},
     {Method::post, "/v1/adapters/{adapter}/backfill", Role::operating},
     {Method::post, "/v1/adapters/{adapter}/sweep", Role::operating},
+    {Method::post, "/v1/adapters/{adapter}/remap", Role::operating},
     {Method::post, "/v1/adapters/{adapter}/reconcile", Role::operating},
     {Method::post, "/v1/adapters/{adapter}/replay", Role::operating},
     {Method::get, "/v1/adapters/{adapter}/position", Role::reader},

@@ -300,11 +300,7 @@ void ask_command(const CallPtr& call) {
       [asked = *asked, now, who = call->principal.name](
           const record::StateReader& view, const std::string& operation) -> Result<Write> {
         TRY(check_placed(view, placement::adapters, asked.adapter));
-        if (integration::open_commands(view, asked.adapter, integration::commands_open_max) >=
-            integration::commands_open_max)
-          return fail(Errc::busy, "adapter '" + asked.adapter + "' already has " +
-                                      std::to_string(integration::commands_open_max) +
-                                      " pending commands. Retry when some of them have finished");
+        TRY(integration::check_open_commands(view, asked.adapter));
         integration::CommandRow row;
         row.adapter = asked.adapter;
         row.id = integration::key_part(operation);
@@ -375,6 +371,7 @@ void add_adapter_routes(Routes& routes) {
   routes.add(Method::post, "/v1/adapters/{adapter}/reconcile", ask_command<reconcile_of, true>);
   routes.add(Method::post, "/v1/adapters/{adapter}/replay", ask_command<replay_of>);
   add_position_routes(routes);
+  add_remap_routes(routes);
   add_notice_routes(routes);
   add_purge_routes(routes);
   add_item_factor_routes(routes);

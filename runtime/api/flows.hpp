@@ -65,6 +65,7 @@ integration::HubSnapshot hub_snapshot(const Context& context, const record::Stat
 // Route groups and a handler that other files register, as part of add_adapter_routes(),
 // add_letter_routes() and add_backup_routes().
 void add_position_routes(Routes& routes);
+void add_remap_routes(Routes& routes);
 void add_notice_routes(Routes& routes);
 void add_flow_picture_routes(Routes& routes);
 void add_item_factor_routes(Routes& routes);

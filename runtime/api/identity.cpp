@@ -40,6 +40,7 @@ const std::vector<GrantRule>& grant_rules() {
       {"/v1/adapters/{adapter}/forget", {hub::adapters}},
       {"/v1/adapters/{adapter}/move", {hub::adapters}},
       {"/v1/adapters/{adapter}/test", {hub::adapters}},
+      {"/v1/adapters/{adapter}/remap", {hub::commands, hub::states}},
       {"POST /v1/adapters", {hub::commands}},
       {"/v1/adapters", {hub::adapters}},
       {"/v1/stock", {"stock_moves"}},

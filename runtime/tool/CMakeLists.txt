@@ -33,6 +33,7 @@ mainstay_library(tool
               doctor/collect_nodes.cpp doctor/conditions_host.cpp doctor/data_directory.cpp doctor/doctor_command.cpp doctor/findings.cpp
               doctor/processes.cpp drill/drill.cpp drill/drill_moment.cpp drill/drill_record.cpp drill/drill_region.cpp drill/drill_room.cpp
               drill/drill_site.cpp drill/drill_zone.cpp flow/asked_command.cpp flow/flow.cpp flow/flow_letters.cpp flow/flow_position.cpp
+              flow/flow_remap.cpp
               flow/flow_repair.cpp flow/flow_trace.cpp flow/map.cpp held_signals.cpp lab/demo.cpp lab/torture.cpp lab/upgrade_exercise.cpp
               local_node.cpp planned_action.cpp programs.cpp records/authors.cpp records/collections.cpp
               records/ledgers.cpp records/operations.cpp records/records.cpp records/transactions.cpp region/conflicts.cpp region/region.cpp

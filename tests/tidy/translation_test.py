@@ -17,7 +17,7 @@ TRANSLATED = ["README.md", "docs/quick-start.md", "docs/high-availability.md", "
               "docs/upgrade.md", "docs/service-levels.md", "docs/integration/erp.md", "docs/integration/mes.md", "docs/integration/wms.md",
               "docs/answers.md", "docs/sites.md", "docs/sign-in.md", "docs/alerts.md", "docs/actors.md", "docs/authors.md",
               "docs/integration/csv-to-database.md", "docs/actor-code.md", "docs/integration/reporting.md", "docs/integration/opcua.md",
-              "docs/upgrade-notes.md", "docs/extending.md", "docs/cpp-actors.md"]
+              "docs/integration/remap.md", "docs/upgrade-notes.md", "docs/extending.md", "docs/cpp-actors.md"]
 CONTAINERS = {"bullet_list": "list", "ordered_list": "numbered list", "blockquote": "quote", "table": "table"}
 LEAVES = {"p": "paragraph", "th": "column heading", "td": "cell"}
 

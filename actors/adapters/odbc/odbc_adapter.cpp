@@ -11,6 +11,7 @@
 #include "actors/adapters/sql/documents.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/inbound/deleted_items.hpp"
+#include "runtime/integration/hub/inbound/listed_items.hpp"
 #include "runtime/integration/hub/inbound/unreadable.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/status/setup.hpp"
@@ -36,6 +37,7 @@ std::string no_write_for(const Effect& effect) {
 class OdbcAdapter final : public integration::Adapter,
                           public integration::KeepsTruncated,
                           public integration::FindsDeleted,
+                          public integration::ReadsListedItems,
                           public integration::FindsKeys,
                           public integration::ChecksSetup,
                           public integration::SkipsUnreadable {
@@ -78,6 +80,10 @@ class OdbcAdapter final : public integration::Adapter,
   Result<Page> backfill(const integration::Range& range, const std::string& position,
                         std::size_t messages_max) override {
     return poller_.backfill(range, position, messages_max);
+  }
+  Result<std::vector<integration::RawMessage>> read_items(
+      const std::string& type, const std::set<std::string>& ids) override {
+    return poller_.read_items(type, ids);
   }
   Result<std::set<std::string>> deleted_among(const std::string& type,
                                               std::set<std::string> ids) override {

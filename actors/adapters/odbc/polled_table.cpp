@@ -288,22 +288,37 @@ Result<RowPage> PolledTable::page(const Filter& filter, RowOrder order,
   return page;
 }
 
-Result<std::set<std::string>> PolledTable::without_rows(std::set<std::string> ids) const {
+// An ID from before a change of the setting 'key' cannot be looked up, and is left out.
+std::vector<std::vector<std::vector<std::string>>> PolledTable::key_batches(
+    const std::set<std::string>& ids) const {
   std::vector<std::vector<std::vector<std::string>>> batches;
-  for (auto id = ids.begin(); id != ids.end();) {
-    std::vector<std::string> key = key_in(id->substr(poll_->type.size() + 1));
-    // The setting 'key' has changed since this row was read. The row cannot be looked up, so it is
-    // not reported as missing.
-    if (key.size() != keys_.size()) {
-      id = ids.erase(id);
-      continue;
-    }
+  for (const std::string& id : ids) {
+    std::vector<std::string> key = key_in(id.substr(poll_->type.size() + 1));
+    if (key.size() != keys_.size()) continue;
     if (batches.empty() || batches.back().size() >= page_key_values_max / keys_.size())
       batches.emplace_back();
     batches.back().push_back(std::move(key));
-    ++id;
   }
-  for (const auto& keys : batches) {
+  return batches;
+}
+
+Result<std::vector<PolledRow>> PolledTable::rows_among(const std::set<std::string>& ids) const {
+  std::vector<PolledRow> rows;
+  for (const auto& keys : key_batches(ids)) {
+    RowPage found;
+    do {
+      TRY_ASSIGN(found,
+                 page(filter().among(keys_, keys), RowOrder::by_key, found.after, keys.size()));
+      std::ranges::move(found.rows, std::back_inserter(rows));
+    } while (!found.after.empty());
+  }
+  return rows;
+}
+
+Result<std::set<std::string>> PolledTable::without_rows(std::set<std::string> ids) const {
+  // A row that cannot be looked up is not reported as missing.
+  std::erase_if(ids, [this](const std::string& id) { return !filter_by_id(id); });
+  for (const auto& keys : key_batches(ids)) {
     TRY_ASSIGN(const std::vector<Row> rows,
                relation_.first_rows(keys_, filter().among(keys_, keys), {}, page_lines_max));
     for (const Row& row : rows) {

@@ -66,6 +66,8 @@ class PolledTable {
   // RowPage::after of the previous page, or empty for the first page.
   Result<RowPage> page(const Filter& filter, RowOrder order, const std::vector<std::string>& after,
                        std::size_t rows_max) const;
+  // Reads the rows with these message IDs.
+  Result<std::vector<PolledRow>> rows_among(const std::set<std::string>& ids) const;
   // Returns the subset of `ids` for which the table has no row, regardless of status.
   Result<std::set<std::string>> without_rows(std::set<std::string> ids) const;
 
@@ -102,6 +104,9 @@ class PolledTable {
   // Returns the column's index in `selected_`, and appends the column first if it is missing.
   std::size_t index_of(const Column& column);
   Filter with_key(Filter filter, const std::vector<std::string>& key) const;
+  // Returns the keys in these message IDs, in lists that each fit into one query.
+  std::vector<std::vector<std::vector<std::string>>> key_batches(
+      const std::set<std::string>& ids) const;
   Result<void> open_lines();
   Result<std::vector<std::string>> key_of(const Row& row) const;
   // Builds the message of a row. `lines` holds one array of line items per line table.

@@ -385,6 +385,23 @@ Result<void> Poller::acknowledge(const std::string& position) {
   return Failure{*mark_failure_};
 }
 
+Result<std::vector<integration::RawMessage>> Poller::read_items(const std::string& type,
+                                                                const std::set<std::string>& ids) {
+  std::vector<integration::RawMessage> messages;
+  const Poll* poll = table_of(polls_, type);
+  if (poll == nullptr) return messages;
+  TRY_ASSIGN(const PolledTable table, PolledTable::open(connection_, *poll));
+  TRY_ASSIGN(std::vector<PolledRow> rows, table.rows_among(ids));
+  for (PolledRow& row : rows) {
+    // The hub may store this state, so a return to the one that was delivered is news again.
+    const auto delivered = delivered_.find(xxh3_128(row.message.id));
+    if (delivered != delivered_.end() && delivered->second != xxh3_128(row.message.version))
+      delivered_.erase(delivered);
+    messages.push_back(std::move(row.message));
+  }
+  return messages;
+}
+
 Result<integration::Page> Poller::backfill(const integration::Range& range,
                                            const std::string& position, std::size_t messages_max) {
   if (range.type.empty() && polls_.size() > 1)

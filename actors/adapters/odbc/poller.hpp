@@ -28,6 +28,8 @@ class Poller {
   Result<void> acknowledge(const std::string& position);
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max);
+  Result<std::vector<integration::RawMessage>> read_items(const std::string& type,
+                                                          const std::set<std::string>& ids);
   // Sets the messages whose dead letters hold only part of the body. Their rows are the only
   // complete copy, so they are not marked as done.
   void keep_truncated(const integration::TruncatedMessages& messages) { truncated_ = messages; }

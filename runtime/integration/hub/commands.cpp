@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/remap/remap_run.hpp"
 #include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
@@ -46,7 +47,10 @@ std::vector<Action> refused_commands(const record::StateReader& view,
     const bool compares = command == "reconcile" || command == "repair";
     if (reads && !definition.source) return "a [source] table";
     if (compares && definition.reconciles.empty()) return "a [[reconcile]] table";
-    if (command == "replay" && !definition.source && definition.exports.empty())
+    if (command == remap_exports_command && definition.exports.empty())
+      return "an [[export]] table";
+    if ((command == "replay" || command == remap_command) && !definition.source &&
+        definition.exports.empty())
       return "a [source] or an [[export]] table";
     return nullptr;
   };
@@ -96,7 +100,14 @@ std::vector<Action> old_commands(const record::StateReader& view, const std::str
     action.key = std::move(finished[i].second);
     actions.push_back(std::move(action));
   }
-  return actions;
+  return actions.empty() ? expired_remap_findings(view, adapter) : actions;
+}
+
+Result<void> check_open_commands(const record::StateReader& view, const std::string& adapter) {
+  if (open_commands(view, adapter, commands_open_max) < commands_open_max) return {};
+  return fail(Errc::busy, "adapter '" + adapter + "' already has " +
+                              std::to_string(commands_open_max) +
+                              " pending commands. Retry when some of them have finished");
 }
 
 std::size_t open_commands(const record::StateReader& view, const std::string& adapter,

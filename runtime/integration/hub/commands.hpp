@@ -1,7 +1,7 @@
 // Finds and cleans up the commands that operators give to an adapter. They are stored in
 // `hub-commands`. The commands include backfill (read a range of old messages again), sweep (read
-// all of them again), reconcile (compare with the external system), repair (fix discrepancies) and
-// replay (retry dead letters).
+// all of them again), reconcile (compare with the external system), repair (fix discrepancies),
+// replay (retry dead letters) and remap (apply corrected mappings).
 #pragma once
 
 #include <initializer_list>
@@ -34,6 +34,8 @@ std::vector<record::Action> refused_commands(const record::StateReader& view,
 // `commands_kept`, and the oldest ones in excess of `commands_finished_max`.
 std::vector<record::Action> old_commands(const record::StateReader& view,
                                          const std::string& adapter, WallTime now);
+// Errors: busy, if the adapter has too many unfinished commands to accept another.
+Result<void> check_open_commands(const record::StateReader& view, const std::string& adapter);
 // Returns the number of unfinished commands, but stops counting at `most`.
 std::size_t open_commands(const record::StateReader& view, const std::string& adapter,
                           std::size_t most);

@@ -186,6 +186,8 @@ constexpr Example examples[] = {
     {"flow move", "wms 2"},
     {"flow backfill", "erp --type order --from 2036-05-01 --to 2036-05-04"},
     {"flow sweep", "erp --type order"},
+    {"flow remap", "erp --type order --dry-run"},
+    {"flow remap", "wms --collection orders"},
     {"flow position", "wms"},
     {"flow position", "wms --reset"},
     {"flow position", "wms --set 734:12:0 --dry-run"},

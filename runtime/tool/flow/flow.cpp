@@ -21,6 +21,7 @@
 #include "runtime/tool/flow/flow_letters.hpp"
 #include "runtime/tool/flow/flow_notices.hpp"
 #include "runtime/tool/flow/flow_position.hpp"
+#include "runtime/tool/flow/flow_remap.hpp"
 #include "runtime/tool/flow/flow_repair.hpp"
 #include "runtime/tool/flow/flow_status.hpp"
 #include "runtime/tool/flow/flow_trace.hpp"
@@ -235,8 +236,16 @@ Result<int> move(Run& run, const FlowOptions& options) {
                 "adapter " + options.adapter + " goes to " + where);
 }
 
+// Returns a second line for the commands that people try after they have corrected a mapping.
+std::string remap_hint(const FlowOptions& options) {
+  return "\nthis does not apply a corrected mapping to existing records. For that, run `mainstay "
+         "flow remap " +
+         options.adapter + "`";
+}
+
 std::string progress_hint(const FlowOptions& options) {
-  return "to follow the progress, read the record hub-commands/" + options.adapter + "/…";
+  return "to follow the progress, read the record hub-commands/" + options.adapter + "/…" +
+         remap_hint(options);
 }
 
 Result<int> backfill(Run& run, const FlowOptions& options) {
@@ -262,7 +271,8 @@ Result<int> reconcile(Run& run, const FlowOptions& options) {
   add(body, "key", options.key);
   return ask(run, options, "/reconcile", body,
              options.repair ? "repair discrepancies on" : "run reconciliation on",
-             "run `mainstay flow reconciliations " + options.adapter + "` to see the result");
+             "run `mainstay flow reconciliations " + options.adapter + "` to see the result" +
+                 (options.repair ? remap_hint(options) : ""));
 }
 
 Result<int> explain(Run& run, const FlowOptions& options) {
@@ -474,7 +484,8 @@ void add_control_commands(Commands& commands) {
   CLI::App* filled = commands.changing(
       commands.of_adapter("backfill",
                           "Read a range of past messages from the external system again. The "
-                          "adapter continues to receive new messages during the backfill.",
+                          "adapter continues to receive new messages during the backfill. To "
+                          "apply a corrected mapping, use `flow remap` instead.",
                           backfill));
   commands.text(filled, "--type", &FlowOptions::type, "Read only messages of this type.");
   commands.text(filled, "--from", &FlowOptions::from,
@@ -485,7 +496,8 @@ void add_control_commands(Commands& commands) {
   CLI::App* swept = commands.changing(commands.of_adapter(
       "sweep",
       "Run a full resync from the external system. The adapter reads all past messages again, one "
-      "type at a time, and continues to receive new messages.",
+      "type at a time, and continues to receive new messages. To apply a corrected mapping, use "
+      "`flow remap` instead.",
       sweep));
   commands.text(swept, "--type", &FlowOptions::type, "Read only messages of this type.");
   CLI::App* compared = commands.changing(commands.of_adapter(
@@ -535,6 +547,7 @@ void add_flow_commands(CLI::App& app, Run& run) {
   Commands commands{*flow, run};
   add_inspection_commands(commands);
   add_control_commands(commands);
+  add_remap_command(*flow, run);
   add_position_command(*flow, run);
 }
 

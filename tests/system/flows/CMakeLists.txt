@@ -1,6 +1,6 @@
 # The flows of the integration hub on the sample plant.
 mainstay_system_test(flows_business_test MODULE tests.system.flows.business_test FULL_SIZE MAINSTAY_FLOWS LABELS system)
-foreach(topic refusal reconcile regions gateway engineer delivery)
+foreach(topic refusal reconcile regions gateway engineer delivery remap)
   mainstay_system_test(flows_${topic}_test MODULE tests.system.flows.${topic}_test LABELS system)
 endforeach()
 mainstay_system_test(flows_faults_test MODULE tests.system.flows.faults_test EACH_CASE TIMED_CASES the_node_of_an_adapter_dies

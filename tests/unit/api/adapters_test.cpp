@@ -219,6 +219,20 @@ TEST_F(AdaptersTest, ThePositionIsShownAndTheLastRequestForANewOneWins) {
   EXPECT_EQ(shown.at("pending"), "3");
 }
 
+TEST_F(AdaptersTest, ARemapIsAskedOfARunningAdapter) {
+  const auto remap = [this](const char* body, const char* key) {
+    return ask(Method::post, "/v1/adapters/wms/remap", body, {{"Idempotency-Key", key}});
+  };
+  EXPECT_EQ(remap(R"({"collection":"orders","dry_run":true})", "r1").status, 201);
+  const auto row = integration::command_row(row_of(backend, hub::commands, "wms/r1")).value();
+  EXPECT_EQ(row.command, "remap-exports");
+  EXPECT_EQ(json::to_text(row.arguments), R"({"collection":"orders","dry_run":true})");
+  for (const char* wrong : {R"({"collection":"orders","type":"order"})", R"({"type":""})"})
+    EXPECT_EQ(problem_of(remap(wrong, "r2")), "invalid_argument");
+  ask(Method::post, "/v1/adapters/wms/pause");
+  EXPECT_EQ(problem_of(remap("", "r3")), "conflict");
+}
+
 TEST_F(AdaptersTest, ASweepIsAskedForAndCommandsAreBounded) {
   EXPECT_EQ(ask(Method::post, "/v1/adapters/wms/sweep", "", {{"Idempotency-Key", "s1"}}).status,
             201);

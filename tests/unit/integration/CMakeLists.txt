@@ -37,6 +37,8 @@ mainstay_test(hub_safeguards_test
     hub/outbound/postings_test.cpp hub/outbound/undone_test.cpp hub/reconcile/pass_test.cpp
   DEPENDS mainstay_integration)
 
+mainstay_test(hub_remap_test SOURCES hub/remap/source_remap_test.cpp hub/inbound/open_documents_test.cpp DEPENDS mainstay_integration)
+
 mainstay_test(hub_purge_test SOURCES hub/purge/purge_test.cpp hub/purge/shrink_test.cpp DEPENDS mainstay_integration)
 
 mainstay_test(mapping_test

@@ -5,8 +5,8 @@
 // is.
 //
 // Besides fetching, the worker reads old messages in two ways. A backfill runs on a command, and a
-// full resync (sweep) is a backfill of everything. A review is a background task that starts by
-// itself. There are three reviews:
+// full resync (sweep) is a backfill of everything. A remap takes the place of a backfill. A review
+// is a background task that starts by itself. There are three reviews:
 //
 //   letters    finds the complete messages of truncated dead letters that are to be replayed
 //   beginning  lists the rows that predate the adapter's first start
@@ -28,11 +28,13 @@
 #include "runtime/integration/hub/inbound/letter_search.hpp"
 #include "runtime/integration/hub/inbound/look_back.hpp"
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
+#include "runtime/integration/hub/inbound/open_documents.hpp"
 #include "runtime/integration/hub/inbound/overlaps.hpp"
 #include "runtime/integration/hub/inbound/position.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
+#include "runtime/integration/hub/remap/source_remap.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/time_state.hpp"
@@ -61,6 +63,8 @@ struct Source::Reviews {
   LetterSearch letters{parts};
   std::optional<Beginning> beginning{};  // Set while the cluster version is 5 or higher.
   LookBack look_back{parts};
+  OpenDocuments open_documents{parts};
+  std::optional<SourceRemap> remap{};
 };
 
 Source::Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter& adapter,
@@ -205,7 +209,24 @@ Result<Step> Source::step() {
     if (trimmed != Step::idle) return trimmed;
     next_trim_ = port_.monotonic() + trim_every;
   }
+  if (has_caught_up_ && trouble_.empty()) {
+    TRY_ASSIGN(const Step reread, reviews_->open_documents.step());
+    if (reread != Step::idle) return reread;
+  }
   return read_on();
+}
+
+Result<Step> Source::remap() {
+  std::optional<SourceRemap>& remap = reviews_->remap;
+  if (!remap) remap.emplace(reviews_->parts, *backfill_);
+  TRY_ASSIGN(const Step step, remap->step(catch_ups_));
+  if (step == Step::worked && remap->needs_fetch()) next_fetch_ = {};
+  if (step == Step::idle) pause_ = wait_at_a_time;
+  if (remap->has_ended()) {
+    remap.reset();
+    backfill_.reset();
+  }
+  return step;
 }
 
 void Source::start_due_reviews(const record::StateReader& view) {
@@ -239,7 +260,8 @@ Result<Step> Source::read_on() {
   const bool has_past = review != nullptr ? is_search || has_caught_up_ : backfill_.has_value();
   // Toggle the turn. While `has_past` holds, every second call reads old messages.
   backfill_next_ = has_past && !backfill_next_;
-  if (backfill_next_ && review == nullptr) return backfill();
+  if (backfill_next_ && review == nullptr)
+    return backfill_->command == remap_command ? remap() : backfill();
   const bool has_reviewed = backfill_next_;
   if (has_reviewed) {
     TRY_ASSIGN(const Step step, is_search ? reviews_->letters.proceed() : review->step(catch_ups_));
@@ -401,7 +423,7 @@ Result<Step> Source::poll_requests() {
       if (auto actions = update_verification(*view, definition_, port_.wall()); !actions.empty())
         after_take_over.push_back(std::move(actions));
     asked = backfill_ ? find_command(*view, epoch_, {"replay"})
-                      : find_command(*view, epoch_, {"replay", "backfill", "sweep"});
+                      : find_command(*view, epoch_, {"replay", "backfill", "sweep", remap_command});
   }
   if (has_returned) {
     TRY_ASSIGN(const Step step, restore_lost_changes(port_, epoch_));

@@ -79,6 +79,8 @@ class Source {
   Result<Step> poll_requests();
   // Reads the next page of old messages for a backfill command.
   Result<Page> read_past(const CommandRow& command, const Range& range);
+  // Does one piece of work for the remap in `backfill_`.
+  Result<Step> remap();
   // Imports one page for the command in `backfill_`.
   Result<Step> backfill();
   // Adds the circumstances of their reading to messages. `command` is null for a regular fetch.
@@ -131,7 +133,7 @@ class Source {
   // The times at which poll_requests() and trim() are due.
   MonotonicTime next_poll_{};
   MonotonicTime next_trim_{};
-  // The running backfill or full resync, and whether reading old messages has the next turn.
+  // The running backfill, full resync or remap, and whether reading old messages has the next turn.
   std::optional<CommandRow> backfill_;
   bool backfill_next_ = false;
   bool has_caught_up_ = false;  // Whether the last fetch left nothing to read.

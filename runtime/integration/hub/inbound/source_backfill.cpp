@@ -102,11 +102,11 @@ Result<Step> Source::finish_backfill(std::string state, std::string detail) {
     command.detail = "rows from before the first start were skipped (" + std::to_string(skipped) +
                      "). To import them, run `mainstay flow backfill`";
   if (const auto known = json::number_at(command.progress, "known");
-      known != 0 && command.state == "done" && command.command == "backfill" &&
-      command.detail.empty() && !is_recovery(command) && command.arguments.find("again") == nullptr)
+      known != 0 && command.state == "done" && command.detail.empty() && !is_recovery(command) &&
+      command.arguments.find("again") == nullptr)
     command.detail = fmt::format(
         "messages that the hub had already processed were skipped ({}), so their records do not "
-        "get a corrected mapping",
+        "get a corrected mapping. To apply one, run `mainstay flow remap`",
         known);
   log_info("adapter", "{}: {} {} {}{}", epoch_.adapter, command.command, command.id, command.state,
            command.detail.empty() ? "" : ": " + command.detail);

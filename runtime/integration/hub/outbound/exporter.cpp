@@ -37,6 +37,7 @@
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
+#include "runtime/integration/hub/remap/export_scan.hpp"
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/filtered_changes.hpp"
@@ -213,7 +214,8 @@ Result<Step> Exporter::try_again() {
 
 void Exporter::take(const record::StateReader& view, const Change& change,
                     std::vector<Action>& actions, Followers& followers) {
-  if (exports(change.version.collection) && !is_outdated_release(view, change.version))
+  if (exports(change.version.collection) && !is_outdated_release(view, change.version) &&
+      !corrects_finished_document(view, change.version))
     plan(view, change, actions);
   const RecordVersion& version = change.version;
   // A purge does not change derived fields. Only the record's rows in `hub-references` are removed.
@@ -309,7 +311,8 @@ Result<Step> Exporter::step() {
     if (shrunk != Step::idle) return shrunk;
   }
   if (review_at_ < read_.size() && port_.monotonic() >= next_review_) return review();
-  return follow();
+  TRY_ASSIGN(const Step followed, follow());
+  return followed == Step::idle ? remap_step() : followed;
 }
 
 Result<Step> Exporter::shrink() {

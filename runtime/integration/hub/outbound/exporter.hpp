@@ -29,6 +29,7 @@
 
 namespace mainstay::integration {
 
+class RemapRun;
 struct ExportRemap;
 
 struct ExporterCounts {
@@ -142,6 +143,11 @@ class Exporter {
   Result<Step> compare_partners();
   Result<Step> review();
 
+  // These are in remap/export_scan.cpp. They run the outbound half of an operator's remap.
+  Result<Step> remap_step();
+  void remap_records(const record::StateReader& view, RemapRun& run,
+                     std::vector<record::Action>& actions);
+
   // These are in expired_deletions.cpp. They report deletions that left the change history before
   // they were exported. An orphan is an operation whose source record no longer exists.
   Result<Step> report_expired_deletions();
@@ -202,6 +208,7 @@ class Exporter {
   // The key that review() has reached in that collection.
   std::string review_key_;
   MonotonicTime next_review_{};
+  MonotonicTime next_remap_{};
 };
 
 }  // namespace mainstay::integration

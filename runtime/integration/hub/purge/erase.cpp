@@ -22,6 +22,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/cluster/mail.hpp"
@@ -158,7 +159,7 @@ bool has_in_values(const Value& value, const std::string& wanted, bool with_name
 
 bool has_in_copy(const Value& row, const std::string& wanted) {
   for (const char* name :
-       {"document", "receipt", "detail", "body", "reason", "fields", "explanation"})
+       {"document", "receipt", "detail", "body", "reason", "fields", "explanation", "findings"})
     if (const Value* part = row.find(name); part != nullptr && has_in_values(*part, wanted))
       return true;
   return false;
@@ -177,6 +178,12 @@ std::optional<Value> without_copy(const record::StateReader& view, const std::st
     row.erase("trace");
     // The row still counts as proof that its message was received.
     row.set("edited", Value::boolean(true));
+    return row;
+  }
+  // A remap's samples and reasons show values of records.
+  if (collection == hub::states && !json::items_at(row, "findings").empty()) {
+    for (Value& finding : row.find("findings")->items())
+      for (const char* name : {"fields", "reason"}) finding.erase(name);
     return row;
   }
   if (collection != hub::discrepancies || state != "resolved") return std::nullopt;

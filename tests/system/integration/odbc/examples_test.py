@@ -128,7 +128,7 @@ class StatusPollTest(unittest.TestCase):
         admin = server.connect("postgres")
         run(admin, "create database plant encoding 'SQL_ASCII' template template0")
         admin.close()
-        self.connection = server.connect("plant")
+        self.connection, self.odbc = server.connect("plant"), server.odbc("plant")
         self.addCleanup(self.connection.close)
         run(self.connection, "create table bins (id text primary key, name text, state text)")
         run(self.connection, "insert into bins select id, 'bin', 'open' from unnest(array['A', 'B', 'C']) id")
@@ -183,6 +183,33 @@ class StatusPollTest(unittest.TestCase):
         self.wait(is_loaded)
         self.assertIn("already processed were skipped (3)", self.backfill(**{"from": "A", "to": "C"}))
         self.assertEqual("A", self.names()["A"])
+        self.assertIn("corrected", self.node.cluster.run_tool("flow", "remap", "wms"))
+        self.assertEqual({"bin"}, set(self.names().values()))
+
+    def test_lines_of_an_open_order_arrive_although_its_header_is_unchanged(self):
+        def quantities():
+            return {key: [line["quantity"] for line in order["lines"]] for key, order in self.node.hub.records("orders").items()}
+        run(self.connection, "create table heads as select id, 1 as version from unnest(array['A/1', 'B', 'C']) id")
+        run(self.connection, "update heads set version = 100000 where id = 'C'")
+        run(self.connection, "create table lines as select id as head, n, 10 as qty from heads, generate_series(1, 2) n")
+        line = {"line": "n", "item": {"$const": "FRAME"}, "quantity": {"$decimal": "qty"}, "unit": {"$const": "EA"}}
+        (self.node.adapters / "order.json").write_text(json.dumps({"mapping": "order", "version": 1, "records": [
+            {"collection": "orders", "key": "/id",
+             "value": {"order": "/id", "status": {"$const": "confirmed"}, "lines": {"$each": "/lines", "value": line}}}]}))
+        (self.node.adapters / "erp.toml").write_text(f"""kind = "odbc"
+            source = {{poll = "200ms", types = {{order = "order.json"}}}}
+            [settings]
+            connection = "{self.odbc}"
+            [[settings.poll]]
+            type = "order"
+            table = "heads"
+            key = "id"
+            version_column = "version"
+            lines = [{{table = "lines", join = {{head = "id"}}, key = "n"}}]""")
+        self.wait(lambda: len(quantities()) == 3)
+        run(self.connection, "update lines set qty = 4 where head = 'A/1' and n = 1")
+        run(self.connection, "delete from lines where head = 'B' and n = 2")
+        wait_until(lambda: quantities() == {"A/1": ["4", "10"], "B": ["10"], "C": ["10", "10"]}, 120, quantities, pause=1)
 
 
 if __name__ == "__main__":

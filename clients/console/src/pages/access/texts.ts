@@ -179,6 +179,7 @@ export const chineseActions: Record<string, string> = {
   reconcile: '对账',
   repair: '修复对账差异',
   sweep: '全量重新同步',
+  remap: '重新映射',
   backfill: '补发历史数据',
   replay: '重放消息',
   denied: '被拒绝的请求',
