@@ -5095,6 +5095,8 @@ components:
         role: {type: string, enum: [reader, writer, operator, admin, region]}
         collections: {type: [array, "null"], items: {type: string}, description: "The allowed names and patterns, or null for all."}
         read: {type: array, items: {type: string}, description: Further names and patterns that are only readable.}
+        write: {type: array, items: {type: string}, description: Those of `read` for which a person's other groups give the role writer.}
+        operate: {type: array, items: {type: string}, description: "Likewise, for the role operator."}
         audit: {type: boolean, description: Whether the audit log is readable without the operator role.}
         calls: {type: array, items: {type: string}, description: The methods of actors that are granted.}
         single_sign_on: {type: boolean, description: Whether the token comes from single sign-on.}

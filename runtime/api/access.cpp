@@ -219,6 +219,7 @@ const Access* find_access(Method method, std::string_view pattern) {
 }
 
 Result<void> Principal::enter(const Access& access) {
+  route_role = access.role;
   is_changing = access.method != Method::get && access.role >= Role::writer &&
                 !access.pattern.ends_with("/preview");
   return need(audit && access.pattern == "/v1/audit" ? Role::reader : access.role);
@@ -281,7 +282,9 @@ Result<void> Principal::need_read(std::string_view collection) const {
 }
 
 bool Principal::covers(std::string_view grant) const {
-  return !collections || record::fits_any(*collections, grant);
+  return !collections || record::fits_any(*collections, grant) ||
+         (route_role <= Role::operating && record::fits_any(operate, grant)) ||
+         (route_role <= Role::writer && record::fits_any(write, grant));
 }
 
 bool Principal::covers_reading(std::string_view grant) const {
@@ -336,12 +339,13 @@ Result<TokenRecord> parse_token_record(std::string_view json) {
     for (const json::Value& item : given->items())
       if (item.is(json::Type::string)) token.collections->push_back(item.text());
   }
-  for (const json::Value& item : items_at(value, "read"))
-    if (item.is(json::Type::string)) token.read.push_back(item.text());
-  for (const json::Value& item : items_at(value, "calls"))
-    if (item.is(json::Type::string)) token.calls.push_back(item.text());
-  for (const json::Value& item : items_at(value, "grants"))
-    if (item.is(json::Type::string)) token.grants.push_back(item.text());
+  for (const auto& [field, list] : {std::pair{"read", &token.read},
+                                    {"write", &token.write},
+                                    {"operate", &token.operate},
+                                    {"calls", &token.calls},
+                                    {"grants", &token.grants}})
+    for (const json::Value& item : items_at(value, field))
+      if (item.is(json::Type::string)) list->push_back(item.text());
   token.created_by = text_of(value, "created_by");
   token.creator_subject = text_of(value, "creator_subject");
   token.audit = flag_at(value, "audit");
@@ -371,6 +375,8 @@ std::string token_members(const TokenRecord& token) {
 std::string to_json(const TokenRecord& token) {
   std::string start = "{\"hash\":\"" + token.hash + "\",";
   if (!token.grants.empty()) start += "\"grants\":" + grants_text(token.grants) + ",";
+  if (!token.write.empty()) start += "\"write\":" + grants_text(token.write) + ",";
+  if (!token.operate.empty()) start += "\"operate\":" + grants_text(token.operate) + ",";
   if (token.role != Role::region) return start + token_members(token) + "}";
   // Release 0.5 cannot list its tokens if any has an unknown role. A `region` token is therefore
   // stored as a reader without access to any collection, plus a flag that release 0.5 ignores.
@@ -411,7 +417,9 @@ Result<Principal> authenticate(const TokenLookup& look_up, std::string_view toke
                    .audit = kept.audit,
                    .is_person = !kept.subject.empty(),
                    .calls = std::move(kept.calls),
-                   .person = kept.subject.empty() ? kept.creator_subject : kept.subject};
+                   .person = kept.subject.empty() ? kept.creator_subject : kept.subject,
+                   .write = std::move(kept.write),
+                   .operate = std::move(kept.operate)};
 }
 
 Result<std::string> bearer_of(const http::Request& request) {

@@ -56,6 +56,9 @@ struct Principal {
   std::vector<std::string> calls = {};
   // The single sign-on ID (OIDC subject) of the person who signed in or created the token.
   std::string person = {};
+  // The collections for which a person has only the lower roles writer and operator.
+  std::vector<std::string> write = {}, operate = {};
+  Role route_role = Role::admin;  // The role that the route passed to enter() requires.
 
   // Checks that the role is sufficient for the route, and sets `is_changing`. Errors: forbidden.
   Result<void> enter(const Access& access);
@@ -73,8 +76,8 @@ struct Principal {
   Result<void> need_collection(std::string_view collection) const;
   Result<void> need_read(std::string_view collection) const;
   bool may_see(std::string_view collection) const;
-  // Returns true if `collections` includes every collection that matches the name or pattern
-  // `grant`. covers_reading() also accepts the read-only list `read`. Neither checks the role.
+  // Returns true if the client has the route's role for every collection that matches the name or
+  // pattern `grant`. covers_reading() also accepts the read-only list `read`.
   bool covers(std::string_view grant) const;
   bool covers_reading(std::string_view grant) const;
   // Rejects a token that is restricted to some collections if the route changes where or for how
@@ -107,6 +110,7 @@ struct TokenRecord {
   // The `subject` of the person who created the token, directly or through other tokens.
   std::string creator_subject = {};
   std::vector<std::string> grants = {};  // Set only for a sign-in session. See oidc::Rights.
+  std::vector<std::string> write = {}, operate = {};  // Likewise.
 };
 Result<TokenRecord> parse_token_record(std::string_view json);
 std::string to_json(const TokenRecord& token);

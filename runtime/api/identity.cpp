@@ -130,6 +130,8 @@ void show_identity(const CallPtr& call) {
            {"role", Value::string(std::string{to_string(principal.role)})},
            {"collections", principal.collections ? grants_value(*principal.collections) : Value{}},
            {"read", grants_value(principal.read)},
+           {"write", grants_value(principal.write)},
+           {"operate", grants_value(principal.operate)},
            {"calls", grants_value(principal.calls)},
            {"audit", Value::boolean(principal.audit)},
            {"single_sign_on", Value::boolean(principal.is_person)},

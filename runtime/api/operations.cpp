@@ -61,15 +61,16 @@ record::FenceScope fence_scope_of(const Principal& principal) {
   record::FenceScope scope = principal.calls;
   if (only_calls) return scope;
   if (principal.covers("*")) return {};
-  scope.insert(scope.end(), principal.collections->begin(), principal.collections->end());
+  for (const auto* grants : {&*principal.collections, &principal.write, &principal.operate})
+    scope.insert(scope.end(), grants->begin(), grants->end());
   // The scope also has the internal collections that the token's role can change through other
   // routes, such as by resolving a conflict or retrying an actor's dead letter.
   scope.emplace_back(record::system_collection::conflicts);
   if (principal.role == Role::admin) scope.emplace_back(record::system_collection::tokens);
   if (principal.need(Role::operating)) {
     scope.emplace_back(record::system_collection::regions);
-    for (const std::string& grant : *principal.collections)
-      scope.push_back(cluster::mail::collection_of(grant));
+    for (const auto* grants : {&*principal.collections, &principal.operate})
+      for (const std::string& grant : *grants) scope.push_back(cluster::mail::collection_of(grant));
     if (principal.covers(cluster::dead_letters::collection))
       scope.push_back(cluster::mail::collection_of("*"));
   }

@@ -103,6 +103,8 @@ NewToken session_token(const oidc::Person& person, std::uint64_t now,
   token.role = role_of(person.rights->role).value_or(Role::open);
   token.collections = person.rights->collections;
   token.read = person.rights->read;
+  token.write = person.rights->write;
+  token.operate = person.rights->operate;
   token.audit = person.rights->audit;
   token.created = time_text(now);
   token.expires = time_text(now + static_cast<std::uint64_t>(person.session.count()));

@@ -155,14 +155,16 @@ Result<Rights> rights_of(const Settings& settings, const std::vector<std::string
                                          shown_groups_bytes_max)));
   // Starts with the rights of the group that has the highest role, and then adds every group. A
   // group with that same role adds its collections to `collections`. A group with a lower role adds
-  // them to the read-only list `all.read`. A group without a list of collections covers all
-  // collections, which is written as "*".
+  // them to `all.read`, and to the list of its role. A group without a list of collections covers
+  // all collections, which is written as "*".
   Rights all = *std::ranges::max_element(
       granted, {}, [](const Rights& one) { return std::ranges::find(ascending_roles, one.role); });
   std::vector<std::string> collections;
   for (const Rights& one : granted) {
-    add_grants(one.role == all.role ? collections : all.read,
-               one.collections.value_or(std::vector<std::string>{"*"}));
+    const auto own = one.collections.value_or(std::vector<std::string>{"*"});
+    add_grants(one.role == all.role ? collections : all.read, own);
+    if (one.role != all.role && one.role != "reader")
+      add_grants(one.role == "writer" ? all.write : all.operate, own);
     add_grants(all.read, one.read);
     add_grants(all.grants, one.grants);
     all.audit = all.audit || one.audit;

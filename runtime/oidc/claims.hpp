@@ -28,7 +28,7 @@ std::string name_in(const Settings& settings, const json::Value& claims);
 std::string grant_of(const std::string& group, const Rights& rights);
 
 // Combines the rights of the user's groups. The user gets the highest role, but only for the
-// collections of the groups that have this role. The collections of the other groups are read-only.
+// collections of the groups that have this role. The other groups keep their own roles.
 // For example, a writer of "orders" who is also a reader of "stock" can write only to "orders".
 // Errors: forbidden if no group has a role.
 Result<Rights> rights_of(const Settings& settings, const std::vector<std::string>& groups);

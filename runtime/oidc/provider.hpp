@@ -23,6 +23,8 @@ struct Rights {
   // One digest for each of the provider's groups that gives these rights. A digest covers the
   // group's name and its configured rights.
   std::vector<std::string> grants = {};
+  // Those of `read` for which other groups give the lower roles writer and operator.
+  std::vector<std::string> write = {}, operate = {};
 };
 
 struct Person {

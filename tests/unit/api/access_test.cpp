@@ -38,6 +38,31 @@ class AccessTest : public testing::Test, protected ApiFixture {
   static Fields with(const std::string& token) { return {{"Authorization", "Bearer " + token}}; }
 };
 
+TEST_F(AccessTest, ASessionKeepsTheRoleOfEachOfItsGroups) {
+  const std::string text = std::string{"mst_aaaaaaaa_"} + secret;
+  TokenRecord kept{"person",
+                   hash_of_token(text),
+                   Role::operating,
+                   std::vector<std::string>{"wms-*"},
+                   "2023-01-01T00:00:00.000Z",
+                   {}};
+  kept.read = {"orders", "secrets"};
+  kept.write = {"orders"};
+  record::Action action;
+  action.collection = record::system_collection::tokens;
+  action.key = "aaaaaaaa";
+  action.value = Bytes{to_json(kept)};
+  record::Command command = record::single(std::move(action));
+  command.operation = "session";
+  ASSERT_FALSE(backend.apply(std::move(command)).refused);
+  EXPECT_EQ(ask(Method::put, "/v1/collections/orders/records/1", "{}", with(text)).status, 201);
+  EXPECT_EQ(ask(Method::put, "/v1/collections/secrets/records/1", "{}", with(text)).status, 403);
+  EXPECT_EQ(ask(Method::remove, "/v1/collections/orders", "", with(text)).status, 403);
+  const char* change = R"({"description":"changed"})";
+  EXPECT_EQ(ask(Method::put, "/v1/collections/orders", change, with(text)).status, 403);
+  EXPECT_EQ(ask(Method::put, "/v1/collections/wms-in", change, with(text)).status, 200);
+}
+
 TEST_F(AccessTest, WithoutATokenNothingButHealthIsServed) {
   for (const auto& route : router.routes()) {
     std::string target = route.pattern;

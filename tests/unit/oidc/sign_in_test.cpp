@@ -14,6 +14,7 @@
 #include "runtime/base/json.hpp"
 #include "runtime/http/server.hpp"
 #include "runtime/http/target.hpp"
+#include "runtime/oidc/claims.hpp"
 #include "runtime/oidc/client.hpp"
 #include "runtime/oidc/settings.hpp"
 #include "runtime/tls/certificates.hpp"
@@ -310,10 +311,23 @@ TEST_F(SignIn, TheHighestRoleCoversOnlyTheCollectionsOfItsGroups) {
               ::testing::UnorderedElementsAre("orders", "wms-*"));
   EXPECT_THAT(mixed.read, ::testing::Contains("*"));
   EXPECT_TRUE(mixed.audit);
+  EXPECT_EQ(mixed.write, Texts{});
   EXPECT_EQ(rights_for(R"("guests")").value().collections, Texts{});
   EXPECT_EQ(rights_for(R"(["it","guests"])").value().collections, std::nullopt);
   EXPECT_THAT(reason(rights_for(R"(["IT","/other/it"])"), Errc::forbidden),
               HasSubstr("[IT, /other/it]"));
+}
+
+TEST(GroupRights, AHigherGroupLeavesTheRolesOfTheLowerOnes) {
+  Settings settings;
+  settings.groups["planners"] = {"writer", Texts{"orders"}, {}};
+  settings.groups["shift"] = {"operator", Texts{"hub-*"}, {}};
+  settings.groups["tools"] = {"admin", Texts{"tools"}, {}};
+  const Rights all = rights_of(settings, {"planners", "shift", "tools"}).value();
+  EXPECT_EQ(all.role, "admin");
+  EXPECT_EQ(all.collections, Texts{"tools"});
+  EXPECT_EQ(all.operate, Texts{"hub-*"});
+  EXPECT_EQ(all.write, Texts{"orders"});
 }
 
 TEST_F(SignIn, AnErrorNamesItsSettingButNotToTheBrowser) {

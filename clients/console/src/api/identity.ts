@@ -12,6 +12,9 @@ export interface Identity {
   /** Further collections, which are only readable. A node of an earlier release omits this field and the next two. */
   read?: string[];
   audit?: boolean;
+  /** Those of `read` for which a person has the lower roles writer and operator. */
+  write?: string[];
+  operate?: string[];
   single_sign_on?: boolean;
   expires: string | null;
   auth_enabled: boolean;
@@ -34,6 +37,11 @@ export const hasRole = (identity: Identity, role: Role) => roles.indexOf(identit
 export function mayAccess(grants: string[] | null, collection: string): boolean {
   if (collection.startsWith('_')) return true;
   return grants?.some((grant) => (grant.endsWith('*') ? collection.startsWith(grant.slice(0, -1)) : grant === collection)) ?? true;
+}
+
+/** Returns the collections for which the caller has at least this role. */
+export function grantsFor({ collections, write = [], operate = [] }: Identity, role: Role): string[] | null {
+  return collections && [...collections, ...(role === 'admin' ? [] : operate), ...(role === 'admin' || role === 'operator' ? [] : write)];
 }
 
 export const mayRead = ({ collections, read = [] }: Identity, name: string) => mayAccess(collections, name) || mayAccess(read, name);

@@ -1,7 +1,7 @@
 // Every write goes through this button. It checks the caller's role, and shows the plan and the equivalent command first.
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { type ApiError, newIdempotencyKey, toApiError } from '../api/client';
-import { type Role, useIdentity, mayAccess, hasRole } from '../api/identity';
+import { type Role, useIdentity, grantsFor, mayAccess, hasRole } from '../api/identity';
 import { refreshAll, useLoad } from '../api/polling';
 import { lookup } from '../base/texts';
 import { Command, type Words, commandText } from './command';
@@ -49,7 +49,7 @@ export function useDenial(role: Role, collection?: string, route?: string): stri
   const t = useTexts();
   const identity = useIdentity();
   if (!hasRole(identity, role)) return t.needsRole(role, identity.role);
-  const barred = collection === undefined || mayAccess(identity.collections, collection) ? undefined : collection;
+  const barred = collection === undefined || mayAccess(grantsFor(identity, role), collection) ? undefined : collection;
   const missing = lookup(identity.permissions, route)?.collection ?? barred;
   if (missing === undefined) return undefined;
   if (missing !== '*' && mayAccess(identity.read ?? [], missing)) return role === 'reader' ? undefined : t.readsOnly(missing);
