@@ -635,6 +635,7 @@ paths:
       x-role: reader
       parameters:
         - {name: lot, in: query, schema: {type: string}, required: true, example: L0, description: "The lot number."}
+        - {name: item, in: query, schema: {type: string}, description: "The lot's item. The default is all items that have the number."}
         - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - $ref: "#/components/parameters/format"
         - $ref: "#/components/parameters/level"
@@ -5968,6 +5969,7 @@ components:
       required: [code, text, names]
       properties:
         code: {type: string, description: "Why the answer is partial, such as no_access or purged."}
+        effect: {type: string, enum: [missing, excess], description: "Whether something may be missing, or the answer may only be too large."}
         text: {type: string}
         names: {type: array, items: {type: string}, description: "Up to 20 affected collections, locations or documents."}
 
@@ -6063,6 +6065,41 @@ components:
         totals: {type: array, items: {$ref: "#/components/schemas/RecallTotal"}}
         returns: {type: array, items: {$ref: "#/components/schemas/RecallReturn"}}
         remainders: {type: array, items: {$ref: "#/components/schemas/RecallRemainder"}}
+        requested: {type: array, items: {$ref: "#/components/schemas/RecallLot"}, description: "The lots that the recall starts from."}
+        links: {type: array, items: {$ref: "#/components/schemas/RecallLink"}, description: "The steps from each lot to the next."}
+        sources: {type: array, items: {$ref: "#/components/schemas/RecallLink"}, description: "The relabels that led to a requested lot."}
+        stock: {type: array, items: {$ref: "#/components/schemas/RecallPosition"}, description: "Where the remaining goods are."}
+
+    RecallLot:
+      type: object
+      required: [item, lot]
+      properties:
+        item: {type: string}
+        lot: {type: string}
+
+    RecallLink:
+      type: object
+      required: [item, lot, from_item, from_lot, via, document]
+      properties:
+        item: {type: string}
+        lot: {type: string}
+        from_item: {type: string}
+        from_lot: {type: string}
+        via: {type: string, enum: [production, relabel, number], description: "`number` leads to another code of the same goods."}
+        document: {type: string, description: "The production order."}
+        gaps: {type: array, items: {type: string}, description: "The codes of the gaps that concern it, if there are any."}
+
+    RecallPosition:
+      type: object
+      required: [item, lot, unit, place, quantity]
+      properties:
+        item: {type: string}
+        lot: {type: string}
+        unit: {type: string}
+        place: {type: string, enum: [on_hand, in_transit, in_production]}
+        location: {type: string}
+        production_order: {type: string}
+        quantity: {type: string}
 
     RecallRow:
       type: object
@@ -6079,6 +6116,7 @@ components:
         unit: {type: string}
         collection: {type: string}
         key: {type: string}
+        gaps: {type: array, items: {type: string}, description: "The codes of the gaps that concern it, if there are any."}
 
     RecallCustomer:
       type: object
@@ -6087,6 +6125,7 @@ components:
         customer: {type: string}
         shipments: {type: integer, format: int64}
         totals: {type: array, items: {$ref: "#/components/schemas/RecallTotal"}}
+        gaps: {type: array, items: {type: string}, description: "The codes of the gaps that concern it, if there are any."}
 
     RecallTotal:
       type: object
@@ -6099,6 +6138,9 @@ components:
         lot: {type: string, description: "A customer's totals have no lot and no stock."}
         in_transit: {type: string}
         on_hand: {type: string}
+        in_production: {type: string}
+        written_off: {type: string}
+        gaps: {type: array, items: {type: string}, description: "The codes of the gaps that concern it, if there are any."}
 
     RecallReturn:
       type: object
@@ -6113,6 +6155,7 @@ components:
         quantity: {type: string}
         unit: {type: string}
         key: {type: string}
+        gaps: {type: array, items: {type: string}, description: "The codes of the gaps that concern it, if there are any."}
 
     RecallRemainder:
       type: object

@@ -1,151 +1,200 @@
-// The first stage of a product recall. It follows a lot through production to all lots made from
-// it, and reads the stock moves of each lot that it reaches.
+// The first stage of a recall. It follows a lot through production to all lots made from it, and
+// checks that the quantities of each lot add up. The parts of the class are:
 //
-// A "job" is a production order, and an "issue" is a stock move of material into production. A Flow
-// is a quantity of a lot from one move or document line. A Gap is a reason why the result may be
-// incomplete.
+//   lot_trace.cpp    walks from lot to lot, breadth first, and balances each of them.
+//   lot_records.cpp  reads the moves and documents of one lot into its accounts.
+//   lot_trail.cpp    checks where goods may have escaped the trace.
+//
+// A "job" is a production order, and an "issue" is a stock move of material into production. A
+// lot's "life" is the period in which it may have been in the plant. A record that names an item
+// but no lot can concern the lot only during its life.
 #pragma once
 
-#include <chrono>
 #include <deque>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <tuple>
 #include <unordered_map>
+#include <utility>
+#include <vector>
 
-#include "runtime/answers/lot_accounts.hpp"
+#include "runtime/answers/job_products.hpp"
+#include "runtime/answers/lot_books.hpp"
 #include "runtime/answers/packs.hpp"
 #include "runtime/answers/question.hpp"
-#include "runtime/integration/canonical/item_units.hpp"
 
 namespace mainstay::answers {
 
 inline constexpr Gap overdrawn_gap{"overdrawn_lots",
                                    "More of these lots left a place than had arrived there"};
+inline constexpr Gap untraced_gap{"untraced_lots",
+                                  "These lots went into a product whose lot is not recorded"};
+inline constexpr Gap untyped_place_gap{
+    untyped_locations_gap.code, "These locations have no clear type, so they count as on hand"};
+inline constexpr Gap unknown_origin_gap{
+    "unknown_origins", "No stock move shows how much of these lots was received or made"};
 
 class LotTrace : public Question {
  protected:
   struct Totals {
-    Decimal shipped, returned, in_transit, on_hand;
+    Decimal shipped, returned, in_transit, on_hand, in_production, written_off;
   };
-  // The key of a quantity that could not be accounted for: gap, lot, document, item and unit.
-  using Remainder = std::tuple<const Gap*, std::string, std::string, std::string, std::string>;
-  // The evidence in the ledger for a lot's origin:
-  //
-  // - no_moves: The ledger does not mention the lot.
-  // - never_stored: The lot needs no evidence, because it is only planned or went directly from one
-  //   job to the next.
-  // - missing: The lot has moves, but none shows its arrival.
-  // - opening: The lot began as opening stock.
-  // - proven: A move shows its purchase, production or relabeling.
-  enum class Origin : std::uint8_t { no_moves, never_stored, missing, opening, proven };
+  // The quantities of a lot in one unit. A lot has several only if a conversion factor is missing.
+  struct Account {
+    Totals totals;
+    std::map<std::string, Decimal> locations;  // The goods on hand and in transit.
+    std::map<std::string, Decimal> jobs;       // The goods in production.
+    DeliveryBook deliveries;
+  };
+  enum class Origin : std::uint8_t {
+    unknown,
+    never_stored,  // The lot is only planned, or went directly from one job to the next.
+    opening,       // The lot began as opening stock.
+    proven,        // A move shows its purchase, production or relabeling.
+  };
+  struct Affected {
+    const Lot* lot;
+    std::map<std::string, Account> accounts = {};  // By unit.
+    Origin origin = Origin::unknown;
+    WallTime first_move = WallTime::max();  // The latest possible time of the first move.
+    std::set<std::string> gaps = {};        // The codes of the gaps that concern the lot.
+    const Gap* doubt = nullptr;             // The reason why the lot may be unaffected, or null.
+  };
+  // One step of the path. `via` is "production", "relabel" or "number".
+  struct Link {
+    const Lot *from, *to;
+    const char* via;
+    std::string document;
+    const Gap* doubt = nullptr;
+  };
+  // The key of a quantity that could not be accounted for: gap code, lot, document, item and unit.
+  using Remainder = std::tuple<std::string, std::string, std::string, std::string, std::string>;
   struct Trace {
-    std::deque<std::string> lots;  // The affected lots, in the order in which they were reached.
-    std::unordered_map<std::string, DeliveryBook> books;  // By lot.
-    std::unordered_map<std::string, Origin> origins;      // By lot.
-    // The latest possible time of each lot's first move.
-    std::unordered_map<std::string, WallTime> first_moves;
+    // The affected lots, in the order in which they were reached. The first `requested` of them are
+    // the lots of the question.
+    std::deque<Affected> lots;
+    std::size_t requested = 0;
+    std::unordered_map<std::string, std::vector<Affected*>> by_number;
+    std::vector<Link> links;
     std::set<std::string> items, jobs;
-    std::map<std::tuple<std::string, std::string, std::string>, Totals>
-        totals;                               // By item, lot and unit.
-    std::map<Remainder, Decimal> remainders;  // By gap, lot, document, item and unit.
-    // `is_known` is true if some record mentions the requested lot. `has_moves` is true if an
-    // affected lot has a stock move. `has_untyped_stock` is true if such a lot has a balance at a
-    // location of unknown type.
+    std::map<Remainder, std::pair<const Gap*, Decimal>> remainders;
+    // `is_known` is true if some record mentions the requested lot, and `has_moves` if an affected
+    // lot has a stock move.
     bool is_known = false, has_moves = false, has_untyped_stock = false;
   };
 
-  // Schedules the steps that compute trace().
-  LotTrace(Asker who, const std::string& lot);
+  // Schedules the steps that compute trace(). An empty `item` selects all lots with the number.
+  LotTrace(Asker who, const std::string& item, const std::string& number);
 
   Trace& trace() { return trace_; }
   LotGraph& graph() { return graph_; }
+  const Locations& locations() const { return locations_; }
   integration::ItemUnits& units();
-  // Converts the flow's stated quantity to the item's common unit, and sets `unit`, `amount` and
-  // `rest`.
-  void convert(const std::string& lot, Flow& flow, const record::Record& stored);
+
+  // Converts a quantity of the lot to its item's common unit. Returns the unit, which is the stated
+  // one if a factor is missing, and the quantity. `document` is named in that gap.
+  std::pair<std::string, Decimal> convert(const Lot& lot, const Decimal& quantity,
+                                          const std::string& unit, WallTime at,
+                                          const std::string& document);
   void add_to(Decimal& sum, const Decimal& more);
-  // Records the flow's `rest`, if it has any, as a quantity that is unaccounted for.
-  void add_remainder(const Gap& gap, const std::string& lot, const Flow& flow);
-  // Returns true if `item` is a purchased item that has the same lot number as an affected product
-  // only by coincidence.
-  bool is_namesake(const std::string& lot, const std::string& item);
-  // Adds a gap if `lot` was not reached, but may be another spelling of a reached lot.
-  void check_spelling(const std::string& lot);
-  // Returns the period in which the reached lots of the item may have been in the plant. REQUIRES:
-  // all lots have been followed.
+  void add_lot_gap(const Gap& gap, Affected& affected);
+  // Records a quantity that is unaccounted for, unless it is 0. A Gap without text is not reported.
+  void add_remainder(const Gap& gap, Affected& affected, const std::string& unit,
+                     const Decimal& rest, const std::string& document);
+  // Returns the period in which the affected lots of the item may have been in the plant.
+  // REQUIRES: all lots have been followed.
   Period life_of(const std::string& item) const;
-  // Schedules a step that marks the result as partial if a purged record of the collection would
-  // have been part of it.
+  // Adds a gap if goods of an affected item left during `period` under a number that never arrived.
+  // They were then taken from another lot, which may be an affected one.
+  void check_stray_number(const std::string& item, const std::string& number, const Period& period);
+  // Schedules a step that adds a gap if a purged record of the collection would have counted.
   void then_check_purged(const std::string& collection);
 
  private:
-  // The time by which a booking may differ from the real event. The period in which a lot may have
-  // been in the plant is widened by this time at both ends.
-  static constexpr std::chrono::days booking_delay{7};
+  // The working figures of the lot that is being followed, in one unit.
+  struct Balance {
+    std::map<std::string, JobUse> jobs;
+    Decimal issued;  // The net quantity that went to production, with or without a job.
+    Decimal staged;  // The part of `issued` that was made there.
+    // The goods that went to suppliers (positive) or came from them (negative), in the order of
+    // time.
+    std::multimap<std::pair<WallTime, record::Revision>, Decimal> exchanges;
+    std::map<std::string, Decimal> untyped;  // The stock at locations without a clear type.
+    Decimal arrived, opening, found;
+    Decimal handed_back;  // Goods that left production with neither a job nor a clear reason.
+    Decimal unnumbered;   // Goods that lost their lot number.
 
-  void reach(const std::string& lot);
+    void issue(const std::string& job, const Decimal& amount) {
+      increase(issued, amount);
+      if (!job.empty()) increase(jobs[job].issued, amount);
+    }
+  };
+  // The state of the lot that is being followed.
+  struct Reading {
+    // The lots whose records remain to be read, and the offset in the records of the last of them.
+    std::vector<const Lot*> sources;
+    std::size_t offset = 0;
+    std::map<std::string, Balance> balances;  // By unit.
+    std::map<const Lot*, Decimal> relabeled;  // The net quantity that became each other lot.
+    WallTime first_arrival = WallTime::max(), first_find = WallTime::max();
+  };
+  // What has become of the material that a job got.
+  enum class Outcome : std::uint8_t { used, in_production, untraced };
+  struct Life {
+    Period period;
+    WallTime first_move = WallTime::max();
+    // True if a job got the item without reporting its use, so some may have stayed at the line.
+    bool may_be_at_line = false;
+  };
+
+  // lot_trace.cpp
+  void start(const std::string& item, const std::string& number);
+  void reach(const Lot& lot, const Gap* doubt);
+  void link(Link step);
   bool follow();
-  void check_trail();
-  void check_makers(const std::string& lot);
-  void read_uses(const std::string& lot, const std::string& key, const record::Record& stored,
-                 bool is_report);
-  void read_output(const std::string& lot, const std::string& key, const record::Record& stored);
-  void read_receipt(const std::string& lot, const std::string& key, const record::Record& stored);
-  bool balance_arrivals(const std::string& lot, const Flows& used);
-  void make_comparable(Flows& stated, const Flows& known);
-  Flow flow_of_job(const std::string& key, Raw document, bool is_report);
-  void read_move(const std::string& lot, const std::string& key, const record::Record& stored);
-  void enter_source(const std::string& lot, const LotMove& move, const Flow& flow);
-  void enter_target(const std::string& lot, const LotMove& move, const Flow& flow);
-  void enter_return(const std::string& lot, const LotMove& move, const Flow& flow);
-  Flow& enter_delivery(Flows& flows, const LotMove& move, const Flow& flow);
-  void close_accounts(const std::string& lot);
-  void follow_use(const std::string& lot, const Flow& use, bool is_converted);
-  void count_stock(const std::string& lot, Side type, const Flow& flow, const Decimal& change);
-  void end_life(const std::string& lot, bool has_leftovers);
-  Period life_at_line(const std::string& item) const;
-  bool is_missed(const record::Record& mark, bool is_of_job);
-  void check_plans(const std::string& lot);
-  void check_issues(const std::string& lot, const Flows& unbooked);
-  void balance_production(const std::string& lot);
+  const JobProducts& products_of(const Job& job);
+  void close_lot(Affected& affected);
+  Origin origin_of(const Lot& lot) const;
+  void check_stock(Affected& affected, const std::string& unit, Balance& balance);
+  void check_loans(Affected& affected, const std::string& unit, Balance& balance);
+  void balance_production(Affected& affected, const std::string& unit, Balance& balance);
+  Outcome follow_use(const Affected& affected, const Job& job, const JobUse& use);
 
+  // lot_records.cpp
+  void read_next_record(Affected& affected);
+  void read_move(Affected& affected, const std::string& key, const record::Record& stored);
+  void book_place(const StockMove& move, const StockMove::End& end, Account& account,
+                  Balance& balance, const Flow& flow);
+  void book_giver(const StockMove& move, Account& account, Balance& balance, const Flow& flow);
+  void book_arrival(const Lot& lot, const StockMove& move, Balance& balance, const Decimal& amount);
+  void book_target(const StockMove& move, Account& account, Balance& balance, const Flow& flow);
+  void enter(const StockMove& move, const StockMove::End& end, Flow flow, Flows& forward,
+             Flows& backward);
+  void read_document(Affected& affected, const Lot& named, Lot::Records kind,
+                     const std::string& key, const record::Record& stored);
+
+  // lot_trail.cpp
+  void end_life(const Affected& affected);
+  Period life_at_line(const std::string& item) const;
+  void check_trail();
+  bool is_missed(const record::Record& mark, bool is_of_job);
+
+  Locations locations_;
   LotGraph graph_{[this](std::size_t bytes) { keep(bytes); }};
   Trace trace_;
   Move entry_;
   Packs packs_;
   std::optional<integration::ItemUnits> units_;
-  std::unordered_map<std::string, std::string> common_units_;  // By item.
-  std::unordered_map<std::string, std::string>
-      spellings_;  // The reached lots, keyed by their plain_spelling().
-  std::map<std::tuple<std::string, std::string, std::string>, Decimal>
-      factors_;  // The conversion factors used so far, by lot, item and unit.
-  // The periods in which the reached lots may have been in the plant, by item. The key "" covers
-  // the lots whose item is unknown.
-  std::map<std::string, Period> lives_;
-  // Items that a job received without reporting their use, so that some may have stayed at the
-  // production line indefinitely.
-  std::set<std::string> unreported_;
-  // Maps a lot number that may be another number for an affected lot to that affected lot.
-  std::map<std::string, std::string> renumbered_;
-  // The earliest time at which any reached lot may have been in the plant.
-  WallTime first_arrival_ = WallTime::max();
-  // The index in `trace_.lots` of the lot that is being followed.
-  std::size_t followed_ = 0;
-  // The members below hold the state of the lot that is being followed. `next_record_` is the
-  // offset of the next unread entry in its LotGraph::Lot::records.
-  std::size_t next_record_ = 0;
-  // The period that covers the lot's moves and the reports of its use.
-  Period events_;
-  // The earliest time of the lot's purchase or production.
-  WallTime arrival_ = WallTime::max();
-  ArrivalBook arrivals_;
-  LotAccounts accounts_;
-  ProductionBook production_;
-  Flows unstarted_;  // The planned material of jobs that have not started.
+  std::unordered_map<std::string, std::string> common_units_;      // By item.
+  std::map<std::pair<const Lot*, std::string>, Decimal> factors_;  // The factors used, by unit.
+  std::unordered_map<const Lot*, Affected*> affected_;
+  std::unordered_map<const Job*, JobProducts> products_;
+  std::map<std::string, Life> lives_;  // By item. The key "" covers lots whose item is unknown.
+  std::set<std::string> spellings_;  // The plain_spelling() of the affected lots, as purges use it.
+  std::size_t followed_ = 0;         // The index in `trace_.lots` of the lot being followed.
+  std::optional<Reading> reading_;
 };
 
 }  // namespace mainstay::answers

@@ -1,19 +1,7 @@
-// The part of LotTrace that checks where goods may have escaped the trace: under another lot number
-// or spelling, in a record without a lot, or in a purged record. Each finding adds a "gap", which
-// marks the answer as incomplete.
-//
-// `trace_` holds the result of the trace. Its `lots` are the affected lots, beginning with the
-// requested lot, and its `books` has an entry for each of them. `graph_` (LotGraph) indexes all
-// lots and production orders ("jobs"), whether affected or not.
-//
-// A lot's "life" is the period in which it may have been in the plant. A record that names an item
-// but no lot can concern the lot only during its life. A "namesake" is an unrelated purchased item
-// with the same lot number, and is ignored.
-//
-// end_life() runs once for each traced lot. check_makers() and check_trail() run after all lots
-// have been traced.
+// The part of LotTrace that checks where goods may have escaped the trace: in a record without a
+// lot, under a number that never arrived, or in a purged record. lot_trace.hpp defines the terms.
 #include <algorithm>
-#include <utility>
+#include <chrono>
 
 #include "runtime/answers/lot_trace.hpp"
 #include "runtime/integration/canonical/lots.hpp"
@@ -22,117 +10,71 @@ namespace mainstay::answers {
 
 namespace {
 
-constexpr Gap renumbered_gap{
-    "renumbered_lots", "These lots are left out, but may be other numbers of an affected lot"};
-
-using integration::plain_spelling;
+// The time by which a booking may differ from the real event.
+constexpr std::chrono::days booking_delay{7};
+constexpr Period all_times{WallTime::min(), WallTime::max()};
 
 }  // namespace
 
-// Returns true if the item is a "namesake": an unrelated purchased item that shares its lot number
-// with an affected product. The item was then bought under this lot number, whereas the goods made
-// under that number are of other items.
-//
-// The requested lot has no namesakes. Neither has a lot that went to a supplier, because the
-// supplier may have made or packed the product and delivered it under another item code.
-bool LotTrace::is_namesake(const std::string& lot, const std::string& item) {
-  const LotGraph::Lot& known = graph_.lot(lot);
-  return lot != trace_.lots.front() && known.bought.contains(item) && known.is_made_in_ledger &&
-         !known.went_to_supplier &&
-         std::ranges::none_of(known.makers, [&](const auto& one) { return one.first == item; });
+// Adds the life of the lot that has just been closed to `lives_`. A life has a start only if the
+// lot has a known origin. It has an end only if nothing is left, and no goods of the item have come
+// in without a lot. For example, a lot that arrived on 10 March and was used up on 20 March lives
+// from 3 to 27 March.
+void LotTrace::end_life(const Affected& affected) {
+  const Lot& lot = *affected.lot;
+  Period period = all_times;
+  if (affected.origin == Origin::proven) {
+    period.from = lot.events.from - booking_delay;
+    const Lot* bare = graph_.find(lot.item, "");
+    bool has_rest = bare != nullptr && bare->arrivals.meets(period);
+    for (const auto& [unit, account] : affected.accounts)
+      for (const Decimal& rest :
+           {account.totals.on_hand, account.totals.in_transit, account.totals.in_production})
+        has_rest = has_rest || !rounded_sum(rest).is_zero();
+    if (!has_rest && !affected.gaps.contains(untraced_gap.code))
+      period.to = lot.events.to + booking_delay;
+  }
+  // A lot that is only planned has never been in the plant.
+  if (affected.origin == Origin::never_stored && lot.events.is_empty()) period = {};
+  Life& life = lives_[lot.item];
+  life.period.add(period);
+  if (lot.has_moves) life.first_move = std::min(life.first_move, lot.events.from);
 }
 
-void LotTrace::check_spelling(const std::string& lot) {
-  const auto like = spellings_.find(plain_spelling(lot));
-  if (like == spellings_.end() || trace_.books.contains(lot)) return;
-  // Two spellings, such as "0042" and "42", count as different lots only if each has its own
-  // purchase or production, and may_be_one_lot() rules out a connection.
-  if (!graph_.has_origin(lot) || !graph_.has_origin(like->second) ||
-      graph_.may_be_one_lot(lot, like->second))
-    add_gap(
-        {"similar_lots", "These lots are left out, but may be other spellings of an affected lot"},
-        lot);
+Period LotTrace::life_of(const std::string& item) const {
+  const auto known = lives_.find(item);
+  return known == lives_.end() || lives_.contains("") ? all_times : known->second.period;
 }
 
-// Adds a gap if the lot number also covers an item that no affected production order made. That
-// item stays in the recall, because two systems may have different codes for the same item.
-void LotTrace::check_makers(const std::string& lot) {
-  if (lot == trace_.lots.front()) return;
-  std::set<std::string> affected, others;
-  for (const auto& [item, job] : graph_.lot(lot).makers)
-    (trace_.jobs.contains(job) ? affected : others).insert(item);
-  for (const std::string& item : graph_.lot(lot).bought)
-    if (!is_namesake(lot, item)) others.insert(item);
-  if (affected.empty() && others.size() < 2) return;
-  for (const std::string& item : others)
-    if (!affected.contains(item))
-      add_gap({"shared_lots", "These lot numbers also include products that may be unaffected"},
-              lot, item);
+// Returns the period in which affected lots of the item may have been at the production line.
+Period LotTrace::life_at_line(const std::string& item) const {
+  const Period life = life_of(item);
+  const auto known = lives_.find(item);
+  const bool may_remain = known != lives_.end() && known->second.may_be_at_line;
+  return {life.from, may_remain ? WallTime::max() : life.to};
 }
 
-// Adds gaps for the places where the goods may have escaped the trace: under another lot number,
-// under another spelling, or in a job that recorded no lot.
+void LotTrace::check_stray_number(const std::string& item, const std::string& number,
+                                  const Period& period) {
+  const auto life = lives_.find(item);
+  if (life != lives_.end() && life->second.first_move <= period.to &&
+      life->second.period.meets(period) && !trace_.by_number.contains(number) &&
+      !graph_.has_origin(number))
+    add_gap(unknown_origin_gap, number);
+}
+
 void LotTrace::check_trail() {
-  for (const auto& [number, lot] : renumbered_)
-    if (!trace_.books.contains(number)) add_gap(renumbered_gap, number, lot);
-  const std::string& wanted = trace_.lots.front();
-  for (const std::string& item : graph_.lot(wanted).items)
-    for (const std::string& former : graph_.former_lots(wanted, item, life_of(item)))
-      if (!trace_.books.contains(former)) add_gap(renumbered_gap, former, wanted);
-  for (const auto& known : graph_.lots()) check_spelling(known.first);
+  for (const auto& [name, lot] : graph_.lots()) {
+    const bool has_left = is_positive(lot.taken) || lot.is_consumed;
+    if (has_left && !lot.number.empty() && !lot.has_origin())
+      check_stray_number(lot.item, lot.number, lot.events);
+  }
   for (const std::string& item : trace_.items)
     for (const std::string& job : graph_.users_without_lot(item, life_of(item), life_at_line(item)))
       if (!trace_.jobs.contains(job))
         add_gap({"uses_without_lot",
                  "These production orders or moves used an affected item without a lot"},
                 job, item);
-}
-
-// Computes the "life" of the lot that has just been traced, which is the period in which it may
-// have been in the plant, and adds it to `lives_`. Also resets `events_` and `arrival_` for the
-// next lot. These hold the period of the lot's records and the time of its first purchase or
-// production.
-//
-// The life has a start only if the lot's first event is its arrival. It has an end only if it has a
-// start and nothing of the lot is left, in stock, in transit or as a return without a lot number.
-// Both ends are widened by `booking_delay`. For example, a lot that arrived on 10 March and was
-// used up on 20 March lives from 3 to 27 March.
-void LotTrace::end_life(const std::string& lot, bool has_leftovers) {
-  const Period events = std::exchange(events_, {});
-  const WallTime arrival = std::exchange(arrival_, WallTime::max());
-  const std::set<std::string>& items = graph_.lot(lot).items;
-  for (const std::string& item : items)
-    for (auto at = trace_.totals.lower_bound({item, lot, ""});
-         at != trace_.totals.end() && std::get<0>(at->first) == item &&
-         std::get<1>(at->first) == lot;
-         ++at)
-      if (!rounded_sum(at->second.on_hand).is_zero() ||
-          !rounded_sum(at->second.in_transit).is_zero())
-        has_leftovers = true;
-  Period life{WallTime::min(), WallTime::max()};
-  const bool has_arrived = arrival != WallTime::max() && arrival - booking_delay <= events.from;
-  if (has_arrived) life.from = arrival - booking_delay;
-  std::set<std::string> shipments;
-  for (const auto& site : trace_.books[lot].sites) shipments.insert(site.first);
-  for (const std::string& item : items)
-    has_leftovers = has_leftovers || graph_.has_bare_return(item, shipments, life);
-  if (has_arrived && !has_leftovers) life.to = events.to + booking_delay;
-  first_arrival_ = std::min(first_arrival_, life.from);
-  for (const std::string& item : items) lives_[item].add(life);
-  if (items.empty()) lives_[""].add(life);
-}
-
-Period LotTrace::life_of(const std::string& item) const {
-  const auto known = lives_.find(item);
-  return known == lives_.end() || lives_.contains("") ? Period{WallTime::min(), WallTime::max()}
-                                                      : known->second;
-}
-
-// Returns the period in which affected lots of the item may have been at the production line. It
-// equals life_of(), but has no end if a job received the item without reporting how much it used.
-Period LotTrace::life_at_line(const std::string& item) const {
-  const Period life = life_of(item);
-  return {life.from, unreported_.contains(item) ? WallTime::max() : life.to};
 }
 
 // Returns true if a purged record may have belonged to this recall. `mark` is the summary that the
@@ -144,20 +86,25 @@ Period LotTrace::life_at_line(const std::string& item) const {
 bool LotTrace::is_missed(const record::Record& mark, bool is_of_job) {
   if (!trace_.is_known) return true;
   const Raw row{mark.value.view()}, lots = row["lots"];
-  if (!lots.is_array()) return first_arrival_ <= WallTime{Millis{mark.stamp.millis}};
+  if (!lots.is_array())
+    return std::ranges::any_of(lives_, [&mark](const auto& life) {
+      return life.second.period.from <= WallTime{Millis{mark.stamp.millis}};
+    });
   bool is_named = trace_.jobs.contains(row["job"].text());
-  lots.items(
-      [&](Raw lot) { is_named = is_named || spellings_.contains(plain_spelling(lot.text())); });
+  lots.items([&](Raw lot) {
+    is_named = is_named || spellings_.contains(integration::plain_spelling(lot.text()));
+  });
   Period used = period_of(row["time"].text(), mark);
   if (row["start"].is_string()) used.add(period_of(row["start"].text(), mark));
   // The mark lists the items that had no lot in the purged record. Such an item counts if its
   // affected lots may have been in the plant at the record's time. An item that only a production
   // order listed (`listed_by`) does not count if the job has recorded a lot for it.
-  row["items"].items([&](Raw item) {
-    const Period life = is_of_job ? life_at_line(item.text()) : life_of(item.text());
-    is_named = is_named || (trace_.items.contains(item.text()) && life.meets(used) &&
-                            !(row["listed_by"].is_string() &&
-                              graph_.has_used_lot(row["listed_by"].text(), item.text())));
+  row["items"].items([&](Raw listed) {
+    const std::string item = listed.text();
+    const Period life = is_of_job ? life_at_line(item) : life_of(item);
+    if (is_named || !trace_.items.contains(item) || !life.meets(used)) return;
+    is_named = !row["listed_by"].is_string() ||
+               !LotGraph::has_used_lot(graph_.job(row["listed_by"].text()), item);
   });
   return is_named;
 }

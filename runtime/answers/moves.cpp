@@ -65,6 +65,31 @@ std::string Locations::type_of(const std::string& code) const {
   return {};
 }
 
+Place Locations::place_of(const std::string& code) const {
+  constexpr std::pair<std::string_view, Place> places[] = {{"", Place::untyped},
+                                                           {"transit", Place::transit},
+                                                           {"production", Place::production},
+                                                           {"supplier", Place::supplier},
+                                                           {"customer", Place::customer},
+                                                           {"loss", Place::loss}};
+  const auto [at, is_new] = places_.try_emplace(code, Place::stock);
+  if (!is_new) return at->second;
+  const std::string type = type_of(code);
+  for (const auto& [name, place] : places)
+    if (name == type) at->second = place;
+  return at->second;
+}
+
+bool Locations::is_in_other_warehouse(const std::string& from, const std::string& to) const {
+  auto at = locations_.find(to);
+  for (int depth = 0; depth < depth_max && at != locations_.end(); ++depth) {
+    if (at->second.type == "warehouse" || at->second.type == "site")
+      return !is_within(from, at->first);
+    at = locations_.find(at->second.parent);
+  }
+  return false;
+}
+
 bool Locations::is_within(const std::string& code, const std::string& area) const {
   const std::string* name = &code;
   for (int depth = 0; depth < depth_max && *name != area; ++depth) {

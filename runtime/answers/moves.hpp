@@ -2,6 +2,7 @@
 // This code does no I/O.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -72,6 +73,12 @@ class Reversals {
 
 using integration::is_outside;
 
+// Where the goods at a location are.
+enum class Place : std::uint8_t { untyped, stock, transit, production, supplier, customer, loss };
+inline bool is_on_hand(Place place) {
+  return place == Place::untyped || place == Place::stock;
+}
+
 // The hierarchy and the types of the stock locations.
 class Locations {
  public:
@@ -82,6 +89,10 @@ class Locations {
   // "" if the type is unknown, or if two systems disagree on whether the location is outside the
   // plant's stock.
   std::string type_of(const std::string& code) const;
+  // Returns the place that the location's type stands for. REQUIRES: all locations are added.
+  Place place_of(const std::string& code) const;
+  // Returns true if `to` is in a warehouse or site that does not contain `from`.
+  bool is_in_other_warehouse(const std::string& from, const std::string& to) const;
   // Returns true if the location is `area` or a descendant of it.
   bool is_within(const std::string& code, const std::string& area) const;
   // Returns true if the location is unknown, and `area` is a warehouse or a parent of other
@@ -98,6 +109,7 @@ class Locations {
   };
   std::unordered_map<std::string, Location> locations_;
   std::unordered_set<std::string> parents_;
+  mutable std::unordered_map<std::string, Place> places_;  // The results of place_of().
 };
 
 }  // namespace mainstay::answers

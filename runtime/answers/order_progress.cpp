@@ -11,7 +11,6 @@ namespace mainstay::answers {
 
 namespace {
 
-using integration::amount_in;
 using json::Value;
 
 }  // namespace
@@ -35,17 +34,16 @@ Result<void> Progress::fill(Value& row, const Value& line, std::string_view stat
   TRY_ASSIGN(const auto sums, integration::line_progress(line, status));
   const auto& [quantity, shipped, cancelled, unshipped, open] = sums;
   // The ERP's own delivered quantity is in `extension.shipped`.
-  if (json::find(line, "/extension/shipped") != nullptr) {
-    const Decimal stated = amount_in(*line.find("extension"), "shipped").value_or(shipped);
-    erp_counts = true;
-    if (approximately(stated) < erp_rounding * approximately(std::min(shipped, quantity)))
-      erp_counts_less = true;
-  }
+  const bool is_stated = json::find(line, "/extension/shipped") != nullptr;
+  erp_counts = erp_counts || is_stated;
   // A closed line has no open quantity, even if some of it was never shipped.
   is_closed_short = is_closed_short || open != unshipped;
   row.set("quantity", quantity_value(quantity));
   row.set("shipped", quantity_value(shipped));
-  row.set("cancelled", quantity_value(cancelled));
+  // If a closed order states how much was delivered, its rest is cancelled.
+  const bool is_rest_cancelled = status == "closed" && is_stated;
+  TRY_ASSIGN(const Decimal withdrawn, cancelled.plus(is_rest_cancelled ? unshipped : Decimal{}));
+  row.set("cancelled", quantity_value(withdrawn));
   row.set("open", quantity_value(open));
   is_known = is_known && line.find("quantity") != nullptr;
   has_shipped = has_shipped || !shipped.is_zero();

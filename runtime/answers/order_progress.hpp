@@ -44,9 +44,8 @@ struct Progress {
   std::string first_due;  // The earliest due date of the open lines.
   // True if an open line has no due date.
   bool lacks_due = false;
-  // Whether the ERP states delivered quantities, and whether they are less than was shipped.
-  bool erp_counts = false, erp_counts_less = false;
-  std::string doubt;  // The reason why the progress is unknown.
+  bool erp_counts = false;  // Whether the ERP states delivered quantities.
+  std::string doubt;        // The reason why the progress is unknown.
   integration::Facts shipments;
   std::vector<std::string> differing;  // The keys of documents that differ from their copies.
 

@@ -1,6 +1,6 @@
 // The query that lists sales orders with their delivery progress. The progress is computed from the
-// shipments and order responses (an external system's confirmations of an order). An order's stored
-// derived fields are not used, because they are current only while an adapter exports the orders.
+// shipments, stock moves and order responses (an external system's confirmations of an order). An
+// order's stored derived fields are current only while an adapter exports it, so they are not used.
 //
 // An order from another system, such as a web shop, can be stored twice. One record is the
 // "original", and the other is its "copy" in the ERP. Only the copy is counted.
@@ -8,8 +8,11 @@
 // The then*() functions of the base class schedule steps that run later. A "gap" marks the answer
 // as incomplete, and gives the reason. A Fact is a record with its key and time.
 #include <algorithm>
+#include <iterator>
+#include <tuple>
 #include <unordered_map>
 
+#include "runtime/answers/order_moves.hpp"
 #include "runtime/answers/order_progress.hpp"
 #include "runtime/answers/questions.hpp"
 #include "runtime/answers/raw.hpp"
@@ -18,8 +21,9 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/order_lines.hpp"
+#include "runtime/integration/canonical/order_references.hpp"
 #include "runtime/integration/canonical/origin.hpp"
-#include "runtime/record/author.hpp"
+#include "runtime/record/draft.hpp"
 
 namespace mainstay::answers {
 
@@ -36,6 +40,15 @@ Value shipment_rows(const integration::Facts& shipments) {
       rows.back().set(field, string_value(text_of(one.value, field)));
   }
   return Value::array(std::move(rows));
+}
+
+bool may_have_open_lines(const Value& order) {
+  const std::string status = text_of(order, "status");
+  return status != "draft" && status != "closed" && status != "cancelled" &&
+         std::ranges::any_of(items_at(order, "lines"), [](const Value& line) {
+           return amount_in(line, "shipped").value_or(Decimal{}) <
+                  amount_in(line, "quantity").value_or(Decimal{});
+         });
 }
 
 class Orders final : public Question {
@@ -59,6 +72,7 @@ class Orders final : public Question {
       plan_purged();
     for (const char* collection : {"orders", "order_responses", "shipments"})
       plan_links(collection);
+    plan_moves();
     for (const std::string* subject : {&query_.customer, &query_.item, &query_.key})
       if (!subject->empty()) subjects_.insert(*subject);
     finds_copies_ = index_of("orders", "customer_reference").has_value();
@@ -86,7 +100,6 @@ class Orders final : public Question {
       set("overdue", Value::number(overdue_));
       set("next", has_more_ ? string_value(last_) : Value{});
       if (has_more_) add_gap({"limit", "These collections have more matches"}, "orders");
-      plan_returns();
       then_check_sources({"orders", "shipments", "order_responses"}, subjects_);
       return true;
     });
@@ -103,23 +116,78 @@ class Orders final : public Question {
     });
   }
 
-  // Schedules a search for returns of the orders in `unconfirmed_`. After a full return, the ERP's
-  // order looks as it did before the delivery. Only the stock ledger distinguishes this case from a
-  // delivery that the ERP has not booked yet.
-  void plan_returns() {
-    if (unconfirmed_.empty() || !asker().may_see("stock_moves")) return;
-    then_scan("stock_moves", [this](std::string_view, const record::Record& move) {
-      if (move.value.view().find("return\"") == std::string_view::npos) return;
-      const Raw data = Raw{move.value.view()}["data"];
-      const char* field = data["order"].is_string() ? "order" : "shipment";
-      const auto orders = unconfirmed_.find({field, data[field].text()});
-      if (orders == unconfirmed_.end() || data["reason"].text() != "return") return;
-      for (const std::string& key : orders->second)
-        add_gap({"returned_orders",
-                 "More may be open of these orders, because goods came back and the ERP counts "
-                 "less as delivered"},
-                key);
-    });
+  // Schedules the search for the moves that take goods back from customers. The ledger's indexes
+  // find them, and later the other moves of an order. Without them, the whole ledger is scanned.
+  void plan_moves() {
+    if (!asker().may_see("stock_moves")) return;
+    if (asker().may_see("locations"))
+      then_scan("locations", [this](std::string_view key, const record::Record& stored) {
+        keep(key.size());
+        locations_.add(Raw{stored.value.view()});
+      });
+    const auto note = [this](std::string_view key, const record::Record& stored) {
+      const StockMove move = move_of(key, stored);
+      if (!concerns_delivery(move)) return;
+      for (const std::string* name : {&move.order, &move.order_key, &move.shipment}) {
+        if (name->empty()) continue;
+        keep(name->size() + key.size());
+        moves_.emplace(*name, key);
+      }
+    };
+    const auto reason = index_of("stock_moves", "reason", "/data");
+    const auto reverses = index_of("stock_moves", "reverses", "/data/extension");
+    has_move_indexes_ = reason && reverses && index_of("stock_moves", "order", "/data") &&
+                        index_of("stock_moves", "order_key", "/data/extension");
+    if (!has_move_indexes_) return then_scan("stock_moves", note);
+    for (const char* name : {"return", "correction"})
+      then_scan_index("stock_moves", *reason, name, note);
+    for (const std::uint16_t index : {*reverses, record::reversal_index})
+      then_scan_index("stock_moves", index, "", note);
+  }
+
+  StockMove move_of(std::string_view key, const record::Record& stored) {
+    entry_.read(stored.value.view());
+    return classified(view(), locations_, key, stored, entry_);
+  }
+
+  // Returns the order's moves to and from its customer. A number identifies the order only if
+  // `is_unique`, and a shipment only if all its lines belong to the order. A finished order without
+  // returns or corrections needs no moves.
+  std::vector<StockMove> moves_of(const std::string& key, const Value& order,
+                                  const integration::Facts& shipments, bool is_unique) {
+    const std::string number = text_of(order, "order");
+    std::set<std::string> keys;
+    const auto add_noted = [&](const std::string& name) {
+      for (auto [at, end] = moves_.equal_range(name); at != end; ++at) keys.insert(at->second);
+    };
+    add_noted(number);
+    add_noted(key);
+    for (const integration::Fact& one : shipments) add_noted(text_of(one.value, "shipment"));
+    if (keys.empty() && !(has_move_indexes_ && may_have_open_lines(order))) return {};
+    for (const auto& [field, parent, name] :
+         {std::tuple{"order", "/data", &number}, std::tuple{"order_key", "/data/extension", &key}})
+      if (const auto index = index_of("stock_moves", field, parent))
+        for (std::string& one : keys_in("stock_moves", *index, string_value(*name)))
+          keys.insert(std::move(one));
+    std::map<std::string, bool> is_whole;  // By shipment number.
+    for (const integration::Fact& one : shipments)
+      is_whole[text_of(one.value, "shipment")] = std::ranges::all_of(
+          items_at(one.value, "lines"),
+          [&](const Value& line) { return integration::order_of_line(one.value, line) == number; });
+    std::vector<StockMove> moves;
+    for (const std::string& one : keys) {
+      const auto stored = view().find_record("stock_moves", one);
+      if (!stored) continue;
+      spend(row_cost + stored->value.size());
+      StockMove move = move_of(one, *stored);
+      const auto shipment = is_whole.find(move.shipment);
+      const bool is_shipped = shipment != is_whole.end();
+      const bool is_named = move.order.empty() ? is_shipped && shipment->second
+                                               : move.order == number && (is_unique || is_shipped);
+      if (concerns_delivery(move) && (move.order_key.empty() ? is_named : move.order_key == key))
+        moves.push_back(std::move(move));
+    }
+    return moves;
   }
 
   // If the order is a copy that cannot be found through the index on `customer_reference`,
@@ -152,32 +220,6 @@ class Orders final : public Question {
     return integration::copy_of_order(view(), key, order).value_or(integration::Fact{}).key;
   }
 
-  // Marks the progress as unknown if an order of another system looks like a copy of this order. A
-  // clerk may have entered it in the ERP by hand, and then no outbound operation proves the link.
-  void suspect_copy(const std::string& key, const Value& order, Progress& progress) {
-    const auto index = index_of("orders", "customer_reference");
-    const std::string customer = text_of(order, "customer");
-    if (!index || customer.empty()) return;
-    for (const std::string& at : keys_in("orders", *index, string_value(text_of(order, "order")))) {
-      if (at.starts_with(key.substr(0, key.find('/') + 1))) continue;
-      const Value other = read("orders", at);
-      // The other order looks like a copy if it has the same customer or the same line quantities.
-      // The quantities are compared because the ERP may have its own code for the customer.
-      const auto amount = [](const Value& line) {
-        return Decimal::parse(text_of(line, "quantity")).value_or(Decimal{});
-      };
-      const json::Array& lines = items_at(order, "lines");
-      const bool has_same_quantities =
-          !lines.empty() &&
-          std::ranges::is_permutation(lines, items_at(other, "lines"), {}, amount, amount);
-      if ((text_of(other, "customer") != customer && !has_same_quantities) ||
-          integration::original_of(view(), "orders", at, other))
-        continue;
-      progress.is_known = false;
-      progress.doubt = at + " may be its copy";
-    }
-  }
-
   // Schedules a scan that collects the references to orders that no index covers. Shipments are
   // always scanned, because each of their lines can name a different order.
   void plan_links(const std::string& collection) {
@@ -185,21 +227,28 @@ class Orders final : public Question {
     Links& links = links_[collection];
     links.is_indexed = index_of(collection, "order").has_value();
     if (links.is_indexed && collection != "shipments") return;
-    then_scan(collection, [this, &links](std::string_view key, const record::Record& record) {
-      const std::string_view stored = record.value.view();
-      // An indexed shipment matters here only if one of its lines has a field `order`.
-      if (links.is_indexed && stored.find("order\"", stored.find("lines\"")) == stored.npos) return;
-      const std::string own = Raw{stored}["order"].text();
-      const auto link = [&](const std::string& number) {
-        keep(number.size() + key.size());
-        links.keys.emplace(number, key);
-      };
-      if (!links.is_indexed) link(own);
-      Raw{stored}["lines"].items([&](Raw line) {
-        if (const std::string number = line["order"].text(); !number.empty() && number != own)
-          link(number);
-      });
-    });
+    then_scan(
+        collection, [this, &links, collection](std::string_view key, const record::Record& record) {
+          const std::string_view stored = record.value.view();
+          // An indexed shipment matters here only if it has an order key, or a line has an `order`.
+          const bool has_keys = stored.find("_key\"") != stored.npos;
+          if (links.is_indexed && !has_keys &&
+              stored.find("order\"", stored.find("lines\"")) == stored.npos)
+            return;
+          const std::string own = Raw{stored}["order"].text();
+          const auto link = [&](const std::string& number) {
+            keep(number.size() + key.size());
+            links.keys.emplace(number, key);
+          };
+          if (!links.is_indexed) link(own);
+          if (has_keys)
+            for (const std::string& order : integration::order_keys_of(read(collection, key)))
+              link(order);
+          Raw{stored}["lines"].items([&](Raw line) {
+            if (const std::string number = line["order"].text(); !number.empty() && number != own)
+              link(number);
+          });
+        });
   }
 
   integration::Fact fact_of(std::string_view collection, const std::string& key,
@@ -209,21 +258,21 @@ class Orders final : public Question {
     return {key, std::move(value), time, stored.created_revision};
   }
 
-  // Returns the records of the collection that refer to the order `number`, except the record with
-  // the key `except`.
+  // Returns the other records of the collection that refer to an order by its number or its key.
   integration::Facts linked(const std::string& collection, const std::string& number,
-                            const std::string& except = {}) {
+                            const std::string& order_key) {
     const auto links = links_.find(collection);
     if (links == links_.end() || number.empty()) return {};
     std::set<std::string> keys;
-    for (auto [at, end] = links->second.keys.equal_range(number); at != end; ++at)
-      keys.insert(at->second);
+    for (const std::string* name : {&number, &order_key})
+      for (auto [at, end] = links->second.keys.equal_range(*name); at != end; ++at)
+        keys.insert(at->second);
     if (const auto index = index_of(collection, "order"))
       for (std::string& key : keys_in(collection, *index, string_value(number)))
         keys.insert(std::move(key));
     else if (links->second.is_indexed)
       give_up({Errc::not_ready, "an index of '" + collection + "' was just changed. Retry"});
-    keys.erase(except);
+    if (collection == "orders") keys.erase(order_key);
     integration::Facts facts;
     for (const std::string& key : keys)
       if (Value value = read(collection, key);
@@ -245,8 +294,8 @@ class Orders final : public Question {
 
   // Adds the order's shipments to `progress`, except those that are the ERP's copies of other
   // shipments.
-  void add_shipments(const std::string& number, Progress& progress) {
-    for (integration::Fact& one : linked("shipments", number)) {
+  void add_shipments(const std::string& number, const std::string& key, Progress& progress) {
+    for (integration::Fact& one : linked("shipments", number, key)) {
       if (const auto original = integration::original_of(view(), "shipments", one.key, one.value)) {
         if (!copy_agrees("shipments", *original, one, *units_))
           progress.differing.push_back(original->key);
@@ -262,9 +311,15 @@ class Orders final : public Question {
                     Progress& progress) {
     if (!copy_agrees("orders", original, copy, *units_)) progress.differing.push_back(original.key);
     const std::string number = text_of(original.value, "order");
-    // If another order has the same number, the shipments may belong to that order.
-    if (!linked("orders", number, original.key).empty()) return;
-    add_shipments(number, progress);
+    Progress of_original;
+    add_shipments(number, original.key, of_original);
+    // If another order has the same number, only a key proves that a shipment is the original's.
+    if (!linked("orders", number, original.key).empty())
+      std::erase_if(of_original.shipments,
+                    [](const auto& one) { return integration::order_keys_of(one.value).empty(); });
+    keep_own_facts(original, {}, of_original.shipments);
+    std::ranges::move(of_original.shipments, std::back_inserter(progress.shipments));
+    std::ranges::move(of_original.differing, std::back_inserter(progress.differing));
     std::set<std::string> seen;
     std::erase_if(progress.shipments,
                   [&seen](const auto& one) { return !seen.insert(one.key).second; });
@@ -290,15 +345,18 @@ class Orders final : public Question {
     progress.requested = text_of(stored, "requested");
     progress.today = query_.today;
     progress.item = query_.item;
-    add_shipments(number, progress);
-    auto responses = linked("order_responses", number);
-    if (!progress.shipments.empty() || !responses.empty()) {
-      // Orders of different systems can have the same number. The shipments and responses must then
-      // be assigned to one of them.
-      auto rivals = linked("orders", number, key);
-      std::erase_if(rivals,
-                    [this](const auto& one) { return !counted_as(one.key, one.value).empty(); });
-      const auto own = rivals.empty() ? integration::Fact{} : fact_of("orders", key, stored);
+    add_shipments(number, key, progress);
+    auto responses = linked("order_responses", number, key);
+    // Orders of different systems can have the same number. The shipments, responses and moves must
+    // then be assigned to one of them.
+    auto rivals = linked("orders", number, key);
+    std::erase_if(rivals,
+                  [this](const auto& one) { return !counted_as(one.key, one.value).empty(); });
+    const bool has_keys = std::ranges::any_of(progress.shipments, [](const auto& one) {
+      return !integration::order_keys_of(one.value).empty();
+    });
+    if (!rivals.empty() || has_keys) {
+      const integration::Fact own = fact_of("orders", key, stored);
       progress.is_known =
           keep_own_facts(own, rivals, progress.shipments) && keep_own_facts(own, rivals, responses);
     }
@@ -315,16 +373,17 @@ class Orders final : public Question {
       if (!progress.shipments.empty()) fill_lines(order, progress.shipments, *units_, uncounted);
       progress.is_known = uncounted.empty();
       if (!uncounted.empty()) progress.doubt = uncounted.front();
+      if (progress.is_known && links_.contains("shipments"))
+        apply_moves(order, progress.shipments,
+                    moves_of(key, order, progress.shipments, rivals.empty()), *units_);
     }
     const json::Array& lines = items_at(order, "lines");
     for (std::size_t i = 0; i < lines.size(); ++i)
       progress.add(lines[i], integration::deciding_status(stored, items_at(stored, "lines")[i]));
-    if (status == "partial" && progress.is_known) {
-      progress.doubt = doubt_about_partial(key, progress, responses);
-      progress.is_known = progress.doubt.empty();
-    }
-    if (progress.is_known && progress.has_open && !is_derived &&
-        states_more(key, stored, progress.shipments)) {
+    const bool may_lack_start = status == "partial" && !progress.erp_counts && progress.has_shipped;
+    if (progress.is_known && progress.has_open &&
+        ((may_lack_start && began_partial(key, progress.shipments)) ||
+         (!is_derived && states_more(key, stored, progress.shipments)))) {
       progress.doubt = "it was partly delivered before its first stored shipment";
       progress.is_known = false;
     }
@@ -359,42 +418,23 @@ class Orders final : public Question {
     return false;
   }
 
-  // For an order with the status "partial", returns the reason why its progress is uncertain, or
-  // "". Only the ERP has data on returns, blocked lines and deliveries from before the hub was in
-  // use. But the ERP also lags behind the warehouse, so its status counts only if it is newer than
-  // the shipments and responses.
-  std::string doubt_about_partial(const std::string& key, const Progress& progress,
-                                  const integration::Facts& responses) const {
+  // Returns true if the order was already "partial" before any stored shipment, so that some of its
+  // deliveries are not in the records.
+  bool began_partial(const std::string& key, const integration::Facts& shipments) const {
     record::Record version = view().find_record("orders", key).value_or(record::Record{});
-    const auto is_news = [&version](const integration::Fact& one) {
-      return one.created > version.revision || one.at > WallTime{Millis{version.stamp.millis}};
-    };
-    const auto author = record::decode_author(version.author.view());
-    const bool is_by_hub = Raw{version.value.view()}["derived"].source() == "true" &&
-                           (!author || author->kind == record::AuthorKind::service);
-    if ((progress.erp_counts_less || !progress.has_open) && !is_by_hub &&
-        std::ranges::none_of(progress.shipments, is_news) &&
-        std::ranges::none_of(responses, is_news))
-      return "its system expects more deliveries, as after a return or for a blocked line";
-    // If the ERP states no delivered quantities, examine the order's first version. If it was
-    // already "partial" before any stored shipment, some deliveries are not in the records.
-    if (progress.erp_counts || !progress.has_open || !progress.has_shipped) return "";
     view().scan_history("orders", key, version.created_revision,
                         [&version](const record::Record& old) {
                           if (old.revision == version.created_revision) version = old;
                           return false;
                         });
-    if (version.revision != version.created_revision || progress.shipments.empty()) return "";
+    if (version.revision != version.created_revision || shipments.empty()) return false;
     const Value first = json::parse(version.value.view()).value_or(Value{});
     const WallTime stated =
         integration::fact_time(std::string_view{integration::sequence_of(first)}, version);
     const auto is_later = [&](const integration::Fact& one) {
       return one.created > version.revision && one.at >= stated;
     };
-    return text_of(first, "status") == "partial" &&
-                   std::ranges::all_of(progress.shipments, is_later)
-               ? "it was partly delivered before its first stored shipment"
-               : "";
+    return text_of(first, "status") == "partial" && std::ranges::all_of(shipments, is_later);
   }
 
   // Computes the progress of one order, and adds it to the result if it passes all filters.
@@ -411,15 +451,7 @@ class Orders final : public Question {
     const std::string& counted_key = copy.empty() ? key : copy;
     const auto original = integration::original_of(view(), "orders", counted_key, counted);
     Progress progress = progress_of(counted_key, counted, original);
-    if (!original && progress.name(text_of(counted, "status")) == "unshipped")
-      suspect_copy(key, order, progress);
     const std::string name = progress.name(text_of(counted, "status"));
-    if (progress.erp_counts_less && (name == "shipped" || name == "partial")) {
-      keep(key.size() * (1 + progress.shipments.size()));
-      unconfirmed_[{"order", text_of(counted, "order")}].push_back(key);
-      for (const integration::Fact& one : progress.shipments)
-        unconfirmed_[{"shipment", text_of(one.value, "shipment")}].push_back(key);
-    }
     if (!select(key, order, name, progress) || query_.only_count) return;
     Value row = Value::object({{"key", string_value(key)}});
     if (!copy.empty() && !asker().wants_csv) row.set("counted_as", string_value(copy));
@@ -446,7 +478,8 @@ class Orders final : public Question {
     if (name == "unknown")
       add_gap({"unknown_progress",
                "These orders count as open, because their number is not unique or their "
-               "quantities cannot be matched with their shipments"},
+               "quantities cannot be matched with their shipments",
+               Effect::excess},
               key, progress.doubt);
     if (query_.open.value_or(is_open(name)) != is_open(name)) return false;
     if (!query_.progress.empty() && query_.progress != name) return false;
@@ -512,9 +545,12 @@ class Orders final : public Question {
   // number. If the set is empty, all dead letters are relevant.
   std::set<std::string> subjects_;
   std::map<std::string, Links> links_;  // One entry for each collection that the caller may read.
-  // The keys of the orders for which the ERP counts less than was shipped. The map's key is a field
-  // of a stock move ("order" or "shipment") and its value.
-  std::map<std::pair<std::string, std::string>, std::vector<std::string>> unconfirmed_;
+  Locations locations_;
+  Move entry_;
+  // The keys of the moves that plan_moves() has found, by each order, order key and shipment that
+  // they name.
+  std::unordered_multimap<std::string, std::string> moves_;
+  bool has_move_indexes_ = false;
   // The keys of the orders to evaluate.
   std::vector<std::string> keys_;
   // The number of matching orders for each progress name, such as "partial".

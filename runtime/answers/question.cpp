@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "runtime/answers/effects.hpp"
 #include "runtime/answers/missing_messages.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/usable_index.hpp"
@@ -125,6 +126,33 @@ void Question::then_scan(std::string collection, Visit visit) {
                           return after.empty();
                         });
     return after.empty();
+  });
+}
+
+void Question::then_scan_index(std::string collection, std::uint16_t index,
+                               const std::string& value, Visit visit) {
+  const std::string wanted =
+      value.empty() ? "" : record::index_key(string_value(value)).value_or("");
+  // `from` and `after` are the value and the key at which the previous slice stopped.
+  then([this, name = std::move(collection), index, wanted, take = std::move(visit), from = wanted,
+        after = std::string{}]() mutable {
+    const auto row = view().find_collection(name);
+    if (!row) return true;
+    std::vector<std::string> keys;
+    bool has_more = false;
+    view().scan_index(row->id, index, std::string{from}, std::string{after},
+                      [&](std::string_view at, std::string_view key) {
+                        if (!wanted.empty() && at != wanted) return false;
+                        keys.emplace_back(key);
+                        from = at;
+                        after = key;
+                        has_more = !spend(parse_cost_factor * row_cost);
+                        return !has_more;
+                      });
+    for (const std::string& key : keys)
+      if (const auto record = view().find_record(name, key); record && !record->tombstone)
+        take(key, *record);
+    return !has_more;
   });
 }
 
@@ -298,11 +326,13 @@ Value Question::read(std::string_view collection, std::string_view key) {
 }
 
 std::optional<std::uint16_t> Question::index_of(const std::string& collection,
-                                                const std::string& field) {
+                                                const std::string& field,
+                                                const std::string& parent) {
   const auto [at, is_new] = indexes_.try_emplace(collection + "/" + field);
   if (!is_new) return at->second;
   if (const auto row = view().find_collection(collection))
-    if (const auto* index = integration::usable_index(view(), collection, *row, field, "/" + field))
+    if (const auto* index =
+            integration::usable_index(view(), collection, *row, field, parent + "/" + field))
       at->second = index->id;
   return at->second;
 }
@@ -341,6 +371,7 @@ void Question::add_gap(const Gap& gap, std::string_view name, std::string_view d
   constexpr std::size_t names_max = 20;
   Found& found = gaps_[gap.code];
   found.text = gap.text;
+  found.may_miss = found.may_miss || gap.effect == Effect::missing;
   if (found.names.size() == names_max && !found.names.contains(std::string{name})) {
     found.has_more = true;
     return;
@@ -364,8 +395,10 @@ std::string Question::body() const {
       names.push_back(string_value(name));
     }
     sentence += found.has_more ? " and others." : ".";
-    notes.push_back("INCOMPLETE: " + sentence);
+    const char* effect = found.may_miss ? "missing" : "excess";
+    notes.push_back(fmt::format("INCOMPLETE: {} {}", sentence, effect_sentence(effect)));
     gaps.push_back(Value::object({{"code", string_value(code)},
+                                  {"effect", string_value(effect)},
                                   {"text", string_value(sentence)},
                                   {"names", Value::array(std::move(names))}}));
   }

@@ -50,10 +50,15 @@ struct Asker {
   std::shared_ptr<const integration::Definitions> adapters = {};
 };
 
+// How a gap can make the answer wrong. `missing` is the worse effect, so it also covers the gaps
+// that can have both.
+enum class Effect : std::uint8_t { missing, excess };
+
 // A reason why a query's answer may be incomplete.
 struct Gap {
   const char* code;
   const char* text;
+  Effect effect = Effect::missing;
 };
 inline constexpr Gap changed_factors_gap{
     "changed_factors", "A unit of these items changed its size while goods were in stock"};
@@ -64,7 +69,8 @@ inline constexpr Gap unknown_locations_gap{
 inline constexpr Gap untyped_locations_gap{
     "untyped_locations",
     "The collection 'locations' gives no clear type for these locations, so they count "
-    "as on hand"};
+    "as on hand",
+    Effect::excess};
 
 // A subclass schedules its work as steps, with the then*() functions. The steps produce the answer
 // with add_row(), set() and add_gap(). The caller repeats advance() until it returns true, and then
@@ -101,6 +107,9 @@ class Question {
       return next == items.size();
     });
   }
+  // Visits the records that the index lists for the text `value`, or for any value if it is empty.
+  void then_scan_index(std::string collection, std::uint16_t index, const std::string& value,
+                       Visit visit);
   // Visits the unresolved dead letters of inbound messages, regardless of the client's permissions.
   void then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit);
   // Marks the answer as incomplete if an adapter that writes these collections has stopped, or has
@@ -130,7 +139,9 @@ class Question {
   // Returns the record's parsed value, or null if the record does not exist.
   json::Value read(std::string_view collection, std::string_view key);
   // Returns the ID of the usable index that is named after the field, or nullopt if there is none.
-  std::optional<std::uint16_t> index_of(const std::string& collection, const std::string& field);
+  // `parent` is the JSON pointer of the object that has the field.
+  std::optional<std::uint16_t> index_of(const std::string& collection, const std::string& field,
+                                        const std::string& parent = {});
   // Returns the keys that the index lists for `value`. The index truncates long values, so the
   // result may include records whose value only begins the same way.
   std::vector<std::string> keys_in(const std::string& collection, std::uint16_t index,
@@ -151,7 +162,7 @@ class Question {
   struct Found {
     std::string text;
     std::map<std::string, std::set<std::string>> names;  // The details of each affected object.
-    bool has_more = false;
+    bool has_more = false, may_miss = false;
   };
 
   void check_quarantines(const std::vector<std::string>& collections);

@@ -47,7 +47,8 @@ struct OrderQuery {
 };
 Result<QuestionPtr> ask_orders(Asker asker, OrderQuery query);
 
-QuestionPtr ask_recall(Asker asker, const std::string& lot);
+// An empty `item` recalls the lots of all items that have the number `lot`.
+QuestionPtr ask_recall(Asker asker, const std::string& lot, const std::string& item = {});
 
 // Searches all collections for `number`. `limit` is the maximum number of hits per collection.
 QuestionPtr ask_search(Asker asker, const std::string& number, std::size_t limit);

@@ -1,18 +1,11 @@
-// The part of the recall query that reads the shipments, and books their lines for the affected
-// lots. recall.hpp defines the terms.
-//
-// trace().books has one DeliveryBook per affected lot. To "book" a line is to append it to that
-// book as a Flow: to `delivered` if the goods have left, and otherwise to `waiting`. graph()
-// indexes the ledger's moves, and units() converts between an item's units. spend() and keep()
-// account for the query's work and memory.
-//
-// Ordinary shipments go directly to take_shipment(). Possible copies go through
-// take_possible_copy() afterwards, and check_lines_without_lot() runs last.
+// The part of the recall query that reads the shipments, books their lines for the affected lots,
+// and finds the customers. recall.hpp defines the terms.
+#include <algorithm>
 #include <optional>
 
 #include "runtime/answers/recall.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/integration/canonical/copies.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 
 namespace mainstay::answers {
@@ -21,64 +14,39 @@ namespace {
 
 using json::Value;
 
-}  // namespace
-
-// Books the shipment's lines for the affected lots. If the shipment is a copy, `counted` lists
-// the items that were already counted from its original.
-void Recall::take_shipment(std::string_view key, const record::Record& stored,
-                           const std::set<std::string>& counted) {
-  const Raw shipment{stored.value.view()};
-  std::optional<Flow> head;
-  bool lacks_lots = false;
-  shipment["lines"].items([&](Raw line) {
-    const std::string lot = named_lot(line["lot"].text());
-    const auto book = trace().books.find(lot);
-    // A line of an unaffected lot matters only if its number may be a misspelling of an affected
-    // lot.
-    if (book == trace().books.end() && !lot.empty()) return check_spelling(lot);
-    trace().is_known = trace().is_known || !lot.empty();
-    if (!head) head = head_of(key, shipment);
-    const std::string item = line["item"].text();
-    if (head->status == "cancelled" || counted.contains(item)) return;
-    lacks_lots = lacks_lots || lot.empty();
-    if (lot.empty() || is_namesake(lot, item)) return;
-    if (!item.empty()) trace().items.insert(item);
-    Flows& flows =
-        integration::has_left(head->status) ? book->second.delivered : book->second.waiting;
-    Flow& flow = flows.emplace_back(line_of(*head, line));
-    // A collection without a schema accepts lines that name only the lot.
-    if (item.empty()) flow.item = only_one_of(graph().lot(lot).items);
-    convert(lot, flow, stored);
-    positions_.emplace(flow.key + '\0' + lot, positions_.size());
-    keep(sizeof(Flow));
-    spend(parse_cost_factor * row_cost);
-  });
-  if (lacks_lots && integration::has_left(head->status))
-    note_lines_without_lot(*head, stored, counted);
-}
-
 // Returns a Flow with the fields of the shipment's header.
-Flow Recall::head_of(std::string_view key, Raw shipment) {
+Flow head_of(std::string_view key, Raw shipment) {
   Flow head;
   head.key = key;
+  head.shipment_keys.emplace(key);
   shipment.fields([&head](std::string_view name, Raw value) {
-    if (name == "shipment") head.document = value.text();
+    if (name == "shipment") head.shipment = value.text();
     if (name == "status") head.status = value.text();
     if (name == "shipped_at") head.time = value.text();
     if (name == "order") head.order = value.text();
     if (name == "customer") head.customer = value.text();
+    if (name == "extension") head.order_key = value["order_key"].text();
   });
   return head;
 }
 
-// Returns `flow`, which holds the shipment's header, completed with the item and quantity of one
-// line. One truck can carry the orders of several customers, so a line's own order replaces the
-// header's order and clears its customer.
-Flow Recall::line_of(Flow flow, Raw line) {
-  if (const std::string order = line["order"].text(); !order.empty() && order != flow.order) {
-    flow.order = order;
-    flow.customer.clear();
-  }
+// Returns `flow`, which holds the shipment's header, for the given order. One truck can carry the
+// orders of several customers, so the header's customer applies only to the header's order.
+Flow for_order(Flow flow, const std::string& order, const std::string& order_key) {
+  const bool has_order = !flow.order.empty() || !flow.order_key.empty();
+  const bool is_other_number = !order.empty() && order != flow.order;
+  const bool is_other_key = !order_key.empty() && order_key != flow.order_key;
+  if (!is_other_number && !is_other_key) return flow;
+  if (!has_order) flow.addressee = flow.customer;
+  flow.customer.clear();
+  flow.order = order;
+  flow.order_key = order_key;
+  return flow;
+}
+
+// Returns the shipment's header, completed with the order, item and quantity of one line.
+Flow line_of(const Flow& head, Raw line) {
+  Flow flow = for_order(head, line["order"].text(), line["extension"]["order_key"].text());
   flow.item = line["item"].text();
   flow.stated_unit = line["unit"].text();
   for (const char* name : {"shipped", "picked", "requested"})
@@ -89,51 +57,138 @@ Flow Recall::line_of(Flow flow, Raw line) {
   return flow;
 }
 
-// Remembers the shipment if neither its line nor the ledger names an item's lot, because the
-// goods may then be from any lot. The gap is added after the scan, because a later shipment can
-// still show that the item is affected.
-void Recall::note_lines_without_lot(const Flow& head, const record::Record& stored,
-                                    const std::set<std::string>& counted) {
+// Returns the header for the order to which a move of the shipment belongs. If the move names no
+// order, the lines of its item decide. Returns nullopt if they have several orders.
+std::optional<Flow> head_for_move(const Flow& head, Raw shipment, const Flow& move) {
+  if (!move.order.empty() || !move.order_key.empty())
+    return for_order(head, move.order, move.order_key);
+  std::map<std::pair<std::string, std::string>, Flow> orders;
+  shipment["lines"].items([&](Raw line) {
+    Flow own = line_of(head, line);
+    if (own.item == move.item) orders.emplace(std::pair{own.order, own.order_key}, own);
+  });
+  if (orders.size() > 1) return std::nullopt;
+  return orders.empty() ? head : orders.begin()->second;
+}
+
+}  // namespace
+
+void Recall::index_moves(Affected& affected) {
+  for (auto& [unit, account] : affected.accounts) {
+    DeliveryBook& book = account.deliveries;
+    for (Flows* flows : {&book.departures, &book.corrections, &book.returns, &book.sent})
+      for (Flow& flow : *flows)
+        if (!flow.shipment.empty()) moves_[flow.shipment].push_back(&flow);
+  }
+}
+
+// Gives the moves that name this shipment its order and customer.
+void Recall::name_moves(std::string_view key, Raw shipment) {
+  if (moves_.empty()) return;
+  const auto moves = moves_.find(shipment["shipment"].text());
+  if (moves == moves_.end()) return;
+  const Flow head = head_of(key, shipment);
+  for (Flow* move : moves->second) {
+    const Flow named = head_for_move(head, shipment, *move).value_or(Flow{});
+    if (move->shipment_keys.empty()) {
+      if (move->order.empty()) move->order = named.order;
+      if (move->order_key.empty()) move->order_key = named.order_key;
+      move->customer = named.customer;
+      move->addressee = named.addressee;
+    } else if (move->customer != named.customer) {
+      // Shipments of two systems have this number, so only the order can tell.
+      move->customer = move->addressee = "";
+    }
+    move->shipment_keys.emplace(key);
+  }
+}
+
+// Returns the affected lot that a shipment line names, or null. If the line's item has no lot with
+// this number, the line uses another system's code for the item.
+Recall::Affected* Recall::lot_of_line(const std::string& item, const std::string& number) {
+  const auto named = trace().by_number.find(number);
+  if (named == trace().by_number.end()) return nullptr;
+  for (Affected* one : named->second)
+    if (one->lot->item == item) return one;
+  const Lot* own = graph().find(item, number);
+  if (!item.empty() && own != nullptr && !own->is_alias()) return nullptr;
+  // A product is more likely to be shipped than its material, and was reached later.
+  Affected* last = named->second.back();
+  return trace().is_known || last->lot->item.empty() ? last : nullptr;
+}
+
+// Books the shipment's lines for the affected lots.
+void Recall::take_shipment(std::string_view key, const record::Record& stored) {
+  const Raw shipment{stored.value.view()};
+  std::optional<Flow> head;
+  bool has_untraced_lines = false;
+  shipment["lines"].items([&](Raw line) {
+    const std::string number = named_lot(line["lot"].text()), item = line["item"].text();
+    Affected* affected = lot_of_line(item, number);
+    if (affected == nullptr) {
+      has_untraced_lines = has_untraced_lines || number.empty() ||
+                           (trace().items.contains(item) && graph().find(item, number) == nullptr);
+      return;
+    }
+    trace().is_known = true;
+    if (!head) head = head_of(key, shipment);
+    if (head->status == "cancelled") return;
+    Flow flow = line_of(*head, line);
+    // A collection without a schema accepts lines that name only the lot.
+    if (item.empty()) flow.item = affected->lot->item;
+    if (!item.empty()) trace().items.insert(item);
+    const auto [unit, amount] =
+        convert(*affected->lot, flow.stated.value_or(Decimal{}), flow.stated_unit,
+                integration::fact_time(flow.time, stored), flow.shipment);
+    flow.rest = flow.amount = amount;
+    flow.position = ++lines_read_;
+    keep(sizeof flow);
+    spend(parse_cost_factor * row_cost);
+    DeliveryBook& book = affected->accounts[unit].deliveries;
+    (integration::has_left(head->status) ? book.lines : book.waiting).push_back(std::move(flow));
+  });
+  if (!has_untraced_lines) return;
+  if (!head) head = head_of(key, shipment);
+  if (integration::has_left(head->status)) note_untraced_lines(*head, stored);
+}
+
+// Handles the lines that have no lot, or a lot that no other record knows. Unless the shipment's
+// moves name the lots, such goods may be from any lot of their item. The gap for lines without a
+// lot is added after the scan, because a later shipment can still show that the item is affected.
+void Recall::note_untraced_lines(const Flow& head, const record::Record& stored) {
   // A gap lists at most 20 names. One more shipment number is kept, so that the gap's text ends
   // with "and others".
   constexpr std::size_t numbers_max = 21;
   std::map<std::string, integration::DatedAmounts> listed;
-  std::set<std::string> items;
+  std::map<std::string, std::set<std::string>> untraced;  // The lot numbers, by item.
   const WallTime at = integration::fact_time(head.time, stored);
   Raw{stored.value.view()}["lines"].items([&](Raw line) {
     const Flow flow = line_of({}, line);
-    if ((flow.stated && flow.stated->is_zero()) || counted.contains(flow.item)) return;
+    if (flow.stated && flow.stated->is_zero()) return;
     listed[flow.item].push_back({flow.stated.value_or(Decimal{}), flow.stated_unit, at});
-    if (named_lot(line["lot"].text()).empty()) items.insert(flow.item);
+    const std::string number = named_lot(line["lot"].text());
+    if (number.empty() || graph().find(flow.item, number) == nullptr)
+      untraced[flow.item].insert(number);
   });
-  for (const std::string& item : items) {
-    std::set<std::string>& numbers = without_lot_[item];
-    if (numbers.size() == numbers_max || !life_of(item).meets(period_of(head.time, stored)))
-      continue;
-    const integration::DatedAmounts moved = graph().shipped_with_lot(head.document, item);
+  const Period period = period_of(head.time, stored);
+  for (const auto& [item, lots] : untraced) {
+    std::set<std::string>& shipments = without_lot_[item];
+    if (shipments.size() == numbers_max || !life_of(item).meets(period)) continue;
+    const integration::DatedAmounts moved = graph().shipped_with_lot(head.shipment, item);
     integration::DatedAmounts& amounts = listed[item];
     for (const auto& one : moved) amounts.push_back({one.amount.negated(), one.unit, at});
-    // Skip the item if moves with a lot cover the whole listed quantity.
     const auto rest = units().total(item, amounts, amounts.back().unit);
     if (!moved.empty() && rest && *rest <= Decimal{}) continue;
-    if (numbers.insert(head.document).second) keep(head.document.size());
+    for (const std::string& number : lots) {
+      // An undated shipment may be older than the ledger, and than any record of its lot.
+      if (!number.empty() && period.is_stated()) check_stray_number(item, number, period);
+      if (number.empty() && shipments.insert(head.shipment).second) keep(head.shipment.size());
+    }
   }
 }
 
-void Recall::check_lines_without_lot() {
-  for (const std::string& item : trace().items)
-    for (const std::string& number : without_lot_[item])
-      add_gap({"shipments_without_lot", "These shipments have an affected item without a lot"},
-              number);
-}
-
-// Books a shipment that may be the ERP's copy of another. A copy's lines count only if they show a
-// delivery of the lot that appears in neither the original nor the ledger.
-//
-//   1. A shipment without affected items or lots, or without an original, is handled as usual.
-//   2. Otherwise, collect in `counted` the items that the original or the ledger accounts for.
-//   3. If either document names an affected lot, book the copy's remaining items. A gap is
-//      added if the two documents differ.
+// Books a shipment that may be the ERP's copy of another. A copy counts only if neither its
+// original nor the ledger shows which lots have left.
 void Recall::take_possible_copy(const std::string& key) {
   const auto stored = view().find_record("shipments", key);
   if (!stored || stored->tombstone) return;
@@ -141,39 +196,85 @@ void Recall::take_possible_copy(const std::string& key) {
   bool has_item = false, has_lot = false;
   Raw{stored->value.view()}["lines"].items([&](Raw line) {
     has_item = has_item || trace().items.contains(line["item"].text());
-    has_lot = has_lot || trace().books.contains(line["lot"].text());
+    has_lot = has_lot || lot_of_line(line["item"].text(), line["lot"].text()) != nullptr;
   });
-  if (!has_item && !has_lot) return take_shipment(key, *stored, {});
+  if (!has_item && !has_lot) return;
   integration::Fact copy{key, read("shipments", key)};
   copy.at = integration::fact_time(copy.value, *stored);
   const auto original = integration::original_of(view(), "shipments", key, copy.value);
-  if (!original) return take_shipment(key, *stored, {});
+  if (!original) return take_shipment(key, *stored);
   const std::string number = text_of(original->value, "shipment");
   originals_[key.substr(0, key.find('/') + 1) + text_of(copy.value, "shipment")] = number;
   keep(key.size() + number.size());
-  const bool agrees = integration::copy_agrees("shipments", *original, copy, units());
-  const bool has_left = integration::has_left(text_of(original->value, "status"));
-  std::set<std::string> counted;
+  bool is_counted = false;
   for (const Value& line : items_at(original->value, "lines")) {
-    const std::string lot = named_lot(text_of(line, "lot")), item = text_of(line, "item");
-    const bool is_reached = trace().books.contains(lot);
-    has_lot = has_lot || is_reached;
-    // The copy's lines for this item are skipped if the item is already counted. Any one of these
-    // cases is enough:
-    //
-    //   - The documents agree, and the original's line names a lot.
-    //   - They differ, the original's line names an affected lot, and its goods have left.
-    //   - The ledger has a move of this item for this shipment, and the move names a lot.
-    if ((agrees ? !lot.empty() : is_reached && has_left) ||
-        !graph().shipped_with_lot(number, item).empty())
-      counted.insert(item);
+    const std::string item = text_of(line, "item");
+    const bool is_affected = lot_of_line(item, text_of(line, "lot")) != nullptr;
+    has_lot = has_lot || is_affected;
+    is_counted = is_counted || (is_affected && integration::has_left(original->value)) ||
+                 (trace().items.contains(item) && !graph().shipped_with_lot(number, item).empty());
   }
-  if (!has_lot) return;
-  copied_.insert(original->key);
-  if (!agrees)
+  if (has_lot && !integration::copy_agrees("shipments", *original, copy, units()))
     add_gap({"differing_copies", "These documents differ from their copies in the ERP"},
             original->key, key);
-  take_shipment(key, *stored, counted);
+  if (has_lot && !is_counted) take_shipment(key, *stored);
+}
+
+// Schedules the steps that find the customers which no shipment names, from the orders.
+void Recall::plan_customers() {
+  bool lacks_customers = false;
+  for (const Entry& entry : entries_) {
+    const Flow& flow = *entry.flow;
+    lacks_customers = lacks_customers || flow.customer.empty();
+    if (flow.customer.empty() && !flow.order.empty()) of_orders_.try_emplace(flow.order);
+  }
+  if (!lacks_customers) return;
+  if (!of_orders_.empty())
+    then_scan("orders", [this](std::string_view key, const record::Record& stored) {
+      const Raw order{stored.value.view()};
+      if (const auto at = of_orders_.find(order["order"].text()); at != of_orders_.end())
+        at->second.emplace(key, order["customer"].text());
+    });
+  then_each(entries_, [this](const Entry& entry) { find_customer(*entry.flow); });
+}
+
+void Recall::find_customer(Flow& flow) {
+  if (!flow.customer.empty()) return;
+  if (flow.order_key.empty()) {
+    flow.customer = customer_of_order(flow);
+  } else if (flow.order_key.size() <= limits::record_key_bytes_max && may_read("orders")) {
+    const Value order = read("orders", flow.order_key);
+    flow.customer = text_of(order, "customer");
+    if (flow.order.empty()) flow.order = text_of(order, "order");
+    asked_orders_.insert(flow.order_key.substr(flow.order_key.find('/') + 1));
+  }
+  if (flow.customer.empty()) flow.customer = flow.addressee;
+  if (!flow.order.empty()) asked_orders_.insert(flow.order);
+}
+
+// Returns the customer of the flow's order, or "" if it is ambiguous. If several systems use the
+// number, the shipments are matched to an order by the same rule as in the query for orders.
+std::string Recall::customer_of_order(const Flow& flow) {
+  const auto fact_at = [this](const char* collection, const std::string& key) {
+    const auto stored = view().find_record(collection, key).value_or(record::Record{});
+    return integration::Fact{key, read(collection, key), {}, stored.created_revision};
+  };
+  const std::map<std::string, std::string>& orders = of_orders_[flow.order];
+  std::set<std::string> customers;
+  for (const auto& [key, customer] : orders) customers.insert(customer);
+  if (customers.size() > 1) {
+    customers.clear();
+    for (const auto& [key, customer] : orders) {
+      integration::Facts rivals, own;
+      for (const auto& other : orders)
+        if (other.first != key) rivals.push_back(fact_at("orders", other.first));
+      for (const std::string& shipment : flow.shipment_keys)
+        own.push_back(fact_at("shipments", shipment));
+      keep_own_facts(fact_at("orders", key), rivals, own);
+      if (!own.empty()) customers.insert(customer);
+    }
+  }
+  return customers.size() == 1 ? *customers.begin() : "";
 }
 
 }  // namespace mainstay::answers

@@ -29,8 +29,12 @@ Stock::Stock(Asker who, StockQuery query, CutOff cut_off)
   });
   if (query_.at.empty()) then([this] { return sum_balances(); });
   then([this] {
-    if (!query_.at.empty() || !recounted_.empty()) plan_entries();
-    plan_rows();
+    plan_openings();
+    then([this] {
+      plan_entries();
+      plan_rows();
+      return true;
+    });
     return true;
   });
 }
@@ -42,6 +46,10 @@ integration::ItemUnits& Stock::units() {
 }
 
 void Stock::plan_rows() {
+  then([this] {
+    report_openings();
+    return true;
+  });
   sums_.reserve(order_.size());
   then_each(order_, [this](Holdings::value_type* one) { add_to_rows(one->first, one->second); });
   then([this] {
@@ -199,18 +207,6 @@ void Stock::apply_sizes(Holding& holding) {
   }
 }
 
-// Adds a gap if the total depends on a conversion factor that had already been replaced when the
-// item's first entry was committed. That factor may have been a mistake that was then corrected.
-void Stock::check_factors(const Holding& holding, const std::string& unit, const Decimal& total) {
-  integration::DatedAmounts corrected = holding.amounts;
-  for (auto& one : corrected) one.at = std::max(one.at, first_commits_[holding.item]);
-  if (units().total(holding.item, corrected, unit).value_or(total) != total)
-    add_gap({"doubtful_factors",
-             "These items use a factor that was replaced before their first entry was posted. If "
-             "it was a mistake, drop it with `mainstay flow factors`"},
-            holding.item);
-}
-
 // Converts the holding's amounts to one unit. This is the item's base unit, or else the unit with
 // the largest amount.
 void Stock::convert(Holding& holding) {
@@ -223,7 +219,6 @@ void Stock::convert(Holding& holding) {
       !base.empty() ? base
                     : std::ranges::max(holding.amounts, {}, &integration::DatedAmount::amount).unit;
   const auto total = units().total(holding.item, holding.amounts, unit);
-  if (total && holding.is_loaded) check_factors(holding, unit, *total);
   if (total) holding.amounts = {{*total, unit}};
   if (total && !(base.empty() && query_.in_base_units)) return;
   // This call adds a gap if the client may not read the items, which hold the factors.
@@ -279,9 +274,9 @@ bool Stock::is_location_included(const std::string& location) {
   }
   if (query_.all_locations || location == area_ || is_outside(locations_.type_of(area_)))
     return at->second = true;
-  const std::string type = locations_.type_of(location);
-  if (type.empty()) add_gap(untyped_locations_gap, location);
-  return at->second = !is_outside(type);
+  const Place place = locations_.place_of(location);
+  if (place == Place::untyped) add_gap(untyped_locations_gap, location);
+  return at->second = is_on_hand(place);
 }
 
 Value Stock::row_of(const Sum& sum) const {

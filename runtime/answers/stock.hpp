@@ -25,7 +25,7 @@
 #include <vector>
 
 #include "runtime/answers/cut_off.hpp"
-#include "runtime/answers/moves.hpp"
+#include "runtime/answers/move_roles.hpp"
 #include "runtime/answers/packs.hpp"
 #include "runtime/answers/questions.hpp"
 #include "runtime/base/time_parts.hpp"
@@ -60,21 +60,20 @@ class Stock final : public Question {
     std::string undated;  // An undated entry that was committed after the cut-off.
     // True if the entry in `undated` is opening stock, which the holding's amounts therefore lack.
     bool lacks_opening = false;
-    // True if the holding has opening stock, or entries that no adapter posted.
-    bool is_loaded = false;
-    // The times of the earliest ordinary entry and of the latest opening stock.
-    Millis first_move = Millis::max(), last_opening = Millis::min();
   };
-  // The earliest dated entry of opening stock for one lot at one location.
+  // The opening stock of one lot at one location.
   struct Opening {
-    Millis time = Millis::max();
-    record::Revision revision = 0;
-    // True if an adapter posted the entry. Such entries have the field `data.origin`.
-    bool is_from_hub = false;
-    // The net quantity of the entries dated before this opening stock, and the ID of one such entry
-    // to report.
-    Decimal stock_before = {};
-    std::string earlier_move = {};
+    struct Entry {
+      std::string id;
+      Millis time;  // It is Millis::min() if the entry states no time.
+      Decimal quantity;
+      record::Revision revision;
+      bool is_from_hub;  // True if an adapter posted the entry, which then has `data.origin`.
+    };
+    std::vector<Entry> entries;  // In the order of time.
+    // The net quantity of the entries dated before the opening stock, and the ID of one such entry.
+    Decimal stock_before;
+    std::string earlier_move;
   };
   using Holdings = std::unordered_map<std::string, Holding>;
 
@@ -90,7 +89,6 @@ class Stock final : public Question {
   void add(integration::DatedAmounts& amounts, const Decimal& quantity, WallTime period);
   static bool is_mixed(const integration::DatedAmounts& amounts);
   void apply_sizes(Holding& holding);
-  void check_factors(const Holding& holding, const std::string& unit, const Decimal& total);
   void convert(Holding& holding);
   void add_to_rows(const std::string& group, Holding& holding);
   void add_up_rows();
@@ -100,7 +98,6 @@ class Stock final : public Question {
   // These functions sum the ledger's entries, and check their times against the cut-off and the
   // opening stock. stock_entries.cpp explains them.
   void plan_entries();
-  void note_commit(const record::Record& entry);
   void note_packs(const record::Record& entry);
   void recount_entry(const record::Record& entry);
   Holding* add_end(std::string_view end, const record::Record& entry);
@@ -109,9 +106,10 @@ class Stock final : public Question {
   void sum_entry(std::string_view id, const record::Record& entry);
   std::string lot_location(const char* end) const;
   Millis latest_moment(const TimeParts& time) const;
-  void note_opening_times(std::string_view id, const record::Record& entry, const TimeParts& time,
-                          Holding* source, Holding* target);
-  void plan_earlier_moves();
+  void note_earlier_move(std::string_view id, const record::Record& entry, const TimeParts& time);
+  void plan_openings();
+  void note_opening(std::string_view id, const record::Record& entry);
+  void report_openings();
   void note_undated(std::string_view id);
   std::string_view position_at(std::string_view end);
 
@@ -135,9 +133,7 @@ class Stock final : public Question {
   Packs packs_;
   Reversals reversals_;
   std::map<std::string, Opening> openings_;  // By lot_location().
-  // True if some entry may be dated before the opening stock, which takes another scan to check.
-  bool may_precede_opening_ = false;
-  std::unordered_map<std::string, WallTime> first_commits_;  // By item.
+  Millis last_opening_ = Millis::min();
   std::vector<Sum> sums_;
   // The position at which sum_balances() continues in the next slice.
   std::string after_;

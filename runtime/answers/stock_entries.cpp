@@ -22,26 +22,29 @@ using json::Value;
 
 }  // namespace
 
-// Schedules two scans of the ledger's entries. The first finds the reversals, and the second adds
-// up the quantities. Entries are immutable, so every time slice reads the same entries up to
-// `revision_`.
+// Schedules the scans of the ledger's entries that the query needs. The first finds the reversals,
+// and the second adds up the quantities. Entries are immutable, so every time slice reads the same
+// entries up to `revision_`.
 void Stock::plan_entries() {
-  revision_ = view().counters().revision;
-  times_ = record::read_time_state(view());
+  reads_entries_ = !query_.at.empty() || !recounted_.empty();
+  const auto is_repeated = [](const auto& one) {
+    return one.second.entries.front().time != one.second.entries.back().time;
+  };
+  if (reads_entries_ || std::ranges::any_of(openings_, is_repeated))
+    then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
+      if (entry.revision <= revision_ && reversals_.add(view(), query_.ledger, id, entry))
+        keep(row_cost);
+    });
+  if (!reads_entries_) return;
   for (auto& [group, holding] : holdings_) {
-    holding.has_periods = recounted_.contains(holding.item);
+    holding.has_periods = query_.at.empty() ? recounted_.contains(holding.item)
+                                            : units().has_several_factors(holding.item);
     if (holding.has_periods) holding.amounts.clear();
   }
-  reads_entries_ = true;
-  then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
-    if (entry.revision <= revision_ && reversals_.add(view(), query_.ledger, id, entry))
-      keep(row_cost);
-  });
   then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
     if (entry.revision > revision_) return;
     move_.read(entry.value.view());
     original_ = reversals_.original_of(view(), query_.ledger, id);
-    if (converts_) note_commit(entry);
     if (query_.at.empty())
       recount_entry(entry);
     else
@@ -52,17 +55,8 @@ void Stock::plan_entries() {
     set("until", string_value(time_text(WallTime{cut_off_.until})));
     set("late", Value::number(late_));
     set("undated", Value::number(undated_));
-    if (may_precede_opening_) plan_earlier_moves();
     return true;
   });
-}
-
-// Remembers when the first entry of the current item was committed.
-void Stock::note_commit(const record::Record& entry) {
-  const WallTime time{Millis{times_.time_of(entry)}};
-  const auto [first, is_new] = first_commits_.try_emplace(move_.dimension("to", "item"), time);
-  if (is_new) keep(first->first.size());
-  first->second = std::min(first->second, time);
 }
 
 // Passes the current entry to `packs_`, which determines the pack size of each lot.
@@ -91,11 +85,6 @@ Stock::Holding* Stock::add_end(std::string_view end, const record::Record& entry
     const record::Record& fact = original_ ? *original_ : entry;
     const Raw data = Raw{fact.value.view()}["data"];
     period = units().period_of(holding->item, integration::fact_time(data["time"].text(), fact));
-    // `is_loaded` marks a holding with opening stock, or with an entry that no adapter posted (it
-    // has no `origin`). check_factors() later checks only such holdings for doubtful conversion
-    // factors.
-    if (!data["origin"].is_object() || data["reason"].text() == "opening")
-      holding->is_loaded = true;
     auto& part = holding->lots[{move_.dimension(end, "lot"),
                                 is_outside(locations_.type_of(move_.dimension(end, "location")))}];
     if (part.empty()) keep(2 * sizeof(integration::DatedAmount));
@@ -177,7 +166,7 @@ void Stock::sum_entry(std::string_view id, const record::Record& entry) {
       note_netted_locations();
   Holding *source = add_end("from", entry), *target = add_end("to", entry);
   if (source == nullptr && target == nullptr) return;
-  if (time && query_.ledger == "stock_moves") note_opening_times(id, entry, *time, source, target);
+  if (time && latest_moment(*time) < last_opening_) note_earlier_move(id, entry, *time);
   late_ += committed >= cut_off_.until ? 1 : 0;
   undated_ += time ? 0 : 1;
 }
@@ -194,58 +183,88 @@ Millis Stock::latest_moment(const TimeParts& time) const {
          (time.unix_time() % day == Millis{0} ? day - Millis{1} : Millis{0});
 }
 
-// Records the times of opening stock and of other entries, to detect entries that are dated
-// before the opening stock.
-void Stock::note_opening_times(std::string_view id, const record::Record& entry,
-                               const TimeParts& time, Holding* source, Holding* target) {
+// Schedules the search for the opening stock. Without the index, it has to scan the ledger.
+void Stock::plan_openings() {
+  revision_ = view().counters().revision;
+  times_ = record::read_time_state(view());
+  if (query_.ledger != "stock_moves") return;
+  const auto note = [this](std::string_view id, const record::Record& entry) {
+    if (entry.revision <= revision_ && entry.value.view().find("opening\"") != std::string::npos)
+      note_opening(id, entry);
+  };
+  if (const auto index = index_of(query_.ledger, "reason", "/data"))
+    then_scan_index(query_.ledger, *index, "opening", note);
+  else
+    then_scan(query_.ledger, note);
+}
+
+void Stock::note_opening(std::string_view id, const record::Record& entry) {
+  move_.read(entry.value.view());
+  if (holding_at(position_at("to")) == nullptr) return;
+  const StockMove move = classified(view(), locations_, id, entry, move_);
+  if (move.from.role != Role::opening || move.to.role != Role::own) return;
   const Raw data = move_.field("data");
-  const bool is_opening = data["reason"].text() == "opening";
-  if (is_opening && target != nullptr && is_in_force(id)) {
-    const Millis at = cut_off_.moment_of(time);
-    const auto [first, is_new] = openings_.try_emplace(lot_location("to"));
-    if (is_new) keep(first->first.size());
-    if (at < first->second.time) first->second = {at, entry.revision, data["origin"].is_object()};
-    target->last_opening = std::max(target->last_opening, at);
-  }
-  for (Holding* one : {source, target}) {
-    if (one == nullptr) continue;
-    if (!is_opening) one->first_move = std::min(one->first_move, latest_moment(time));
-    may_precede_opening_ = may_precede_opening_ || one->first_move < one->last_opening;
+  const std::string day = data["extension"]["day"].text();
+  const auto time = time_parts_of(day.empty() ? move.time : day);
+  const Millis at = !time               ? Millis::min()
+                    : query_.at.empty() ? time->unix_time()
+                                        : cut_off_.moment_of(*time);
+  const Millis committed{static_cast<Millis::rep>(times_.time_of(entry))};
+  if (!query_.at.empty() && (time && !query_.by_commit_time ? at : committed) >= cut_off_.until)
+    return;
+  keep(sizeof(Opening) + sizeof(Opening::Entry) + id.size());
+  last_opening_ = std::max(last_opening_, at);
+  auto& entries = openings_[lot_location("to")].entries;
+  entries.insert(
+      std::ranges::upper_bound(entries, at, {}, &Opening::Entry::time),
+      {std::string{id}, at, move_.quantity(), entry.revision, data["origin"].is_object()});
+}
+
+// Remembers the current entry if it is dated before the opening stock of its lot and location. For
+// example, an opening stock on 1 March probably includes a receipt of 20 February. It is not
+// reported if an adapter posted the later of the two, because a person has then decided that.
+void Stock::note_earlier_move(std::string_view id, const record::Record& entry,
+                              const TimeParts& time) {
+  for (const bool is_target : {false, true}) {
+    const auto found = openings_.find(lot_location(is_target ? "to" : "from"));
+    if (found == openings_.end()) continue;
+    Opening& opening = found->second;
+    const auto first = std::ranges::find_if(opening.entries, [this](const Opening::Entry& one) {
+      return one.time != Millis::min() && !reversals_.is_out_of_force(one.id, one.quantity);
+    });
+    if (first == opening.entries.end() || latest_moment(time) >= first->time || !is_in_force(id))
+      continue;
+    const Decimal change = is_target ? move_.quantity() : move_.quantity().negated();
+    opening.stock_before = opening.stock_before.plus(change).value_or(change);
+    if (!(entry.revision > first->revision ? move_.field("data")["origin"].is_object()
+                                           : first->is_from_hub))
+      opening.earlier_move = id;
   }
 }
 
-// Reports entries that are dated before the opening stock of their lot and location. For example,
-// an opening stock on 1 March probably includes a receipt of 20 February, which would then count
-// twice.
-//
-// An entry is not reported if an adapter posted whichever of the two was committed later (it has
-// `data.origin`). A person has then decided to count both.
-void Stock::plan_earlier_moves() {
-  then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
-    if (entry.revision > revision_) return;
-    move_.read(entry.value.view());
-    for (const bool is_target : {false, true}) {
-      const auto found = openings_.find(lot_location(is_target ? "to" : "from"));
-      if (found == openings_.end()) continue;
-      Opening& opening = found->second;
-      const Raw data = move_.field("data");
-      const auto time = time_of_entry(id, data);
-      if (!time || latest_moment(*time) >= opening.time || !is_in_force(id)) continue;
-      const Decimal change = is_target ? move_.quantity() : move_.quantity().negated();
-      opening.stock_before = opening.stock_before.plus(change).value_or(change);
-      if (!(entry.revision > opening.revision ? data["origin"].is_object() : opening.is_from_hub))
-        opening.earlier_move = id;
-    }
-  });
-  then([this] {
-    for (const auto& [lot_key, opening] : openings_)
-      if (!opening.stock_before.is_zero() && !opening.earlier_move.empty())
-        add_gap({"before_opening",
-                 "These entries are older than the opening stock, which probably includes them. "
-                 "If it does, reverse them"},
-                opening.earlier_move);
-    return true;
-  });
+// Reports the entries that precede an opening stock, and the positions whose opening stock was
+// loaded twice, as after a rehearsal. Entries with one time are the lines of one count.
+void Stock::report_openings() {
+  for (const auto& [position, opening] : openings_) {
+    if (!opening.stock_before.is_zero() && !opening.earlier_move.empty())
+      add_gap({"before_opening",
+               "These entries are older than the opening stock, which probably includes them. "
+               "If it does, reverse them",
+               Effect::excess},
+              opening.earlier_move);
+    std::map<Millis, std::string> counts;  // The ID of one entry for each time.
+    for (const Opening::Entry& one : opening.entries)
+      if (!reversals_.is_out_of_force(one.id, one.quantity)) counts.emplace(one.time, one.id);
+    if (counts.size() < 2) continue;
+    std::string name = position;
+    std::ranges::replace(name, '\0', '/');
+    for (const auto& [time, id] : counts)
+      add_gap({"repeated_openings",
+               "These positions have opening stock of several times, and all of it counts. Reverse "
+               "the outdated entries",
+               Effect::excess},
+              name, id);
+  }
 }
 
 // Handles an entry without a time that was committed after the cut-off. It is left out, but is

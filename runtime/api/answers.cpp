@@ -107,10 +107,10 @@ Result<QuestionPtr> pose_orders(const Call& call, const record::StateReader& vie
 }
 
 Result<QuestionPtr> pose_recall(const Call& call, const record::StateReader&, Asker asker) {
-  TRY(check_question(call.request, {"lot", "names", "format", "level"}));
+  TRY(check_question(call.request, {"lot", "item", "names", "format", "level"}));
   const std::string lot = text_parameter(call.request, "lot", "-");
   if (lot == "-") return fail(Errc::invalid_argument, "the parameter 'lot' must name a lot");
-  return ask_recall(std::move(asker), lot);
+  return ask_recall(std::move(asker), lot, text_parameter(call.request, "item"));
 }
 
 Result<QuestionPtr> pose_search(const Call& call, const record::StateReader&, Asker asker) {

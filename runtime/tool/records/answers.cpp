@@ -21,6 +21,7 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include "runtime/answers/effects.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/tool/print.hpp"
@@ -78,10 +79,12 @@ void print_recall_summary(const Run& run, const json::Value& answer) {
     for (const json::Value& sum : items_at(customer, "totals"))
       customers.push_back({named(customer, "customer"), named(sum, "item"), text_of(sum, "shipped"),
                            text_of(sum, "returned"), text_of(sum, "unit")});
-  std::vector<Row> lots{{"ITEM", "LOT", "SHIPPED", "RETURNED", "IN_TRANSIT", "ON_HAND", "UNIT"}};
+  std::vector<Row> lots{{"ITEM", "LOT", "SHIPPED", "RETURNED", "IN_TRANSIT", "ON_HAND", "UNIT",
+                         "IN_PRODUCTION", "WRITTEN_OFF"}};
   for (const json::Value& sum : items_at(answer, "totals")) {
     Row& row = lots.emplace_back(Row{named(sum, "item")});
-    for (const char* field : {"lot", "shipped", "returned", "in_transit", "on_hand", "unit"})
+    for (const char* field : {"lot", "shipped", "returned", "in_transit", "on_hand", "unit",
+                              "in_production", "written_off"})
       row.push_back(text_of(sum, field));
   }
   std::vector<Row> remainders{{"ITEM", "LOT", "REMAINDER", "UNIT", "CAUSE", "DOCUMENT"}};
@@ -92,6 +95,10 @@ void print_recall_summary(const Run& run, const json::Value& answer) {
   }
   for (const auto* table : {&customers, &lots, &remainders})
     if (table->size() > 1) run.world.err << table_text(*table) << "\n";
+  if (items_at(answer, "requested").size() > 1)
+    print_notice(run,
+                 "Several items have this lot number, and all of them count. To recall only "
+                 "one, add --item.");
 }
 
 // Inserts a column with the display name after each column of codes, such as "item_name" after
@@ -195,13 +202,17 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
   // A recall sets `known` to false if no record names the lot.
   if (!flag_at(answer, "known", true) && flag_at(answer, "complete"))
     return fail(Errc::not_found, "no move, production record or shipment names the lot '" +
-                                     asked.query.at("lot") + "'. Check its spelling");
+                                     asked.query.at("lot") +
+                                     (asked.query.contains("item") ? "' of this item" : "'") +
+                                     ". Check its spelling");
   if (run.json || asked.query.contains("count"))
     print(run, answer, cell_of(answer.find("count")));
   else
     print_answer_table(run, answer, asked);
   for (const json::Value& gap : items_at(answer, "gaps"))
-    print_notice(run, "The answer is incomplete. " + on_one_line(text_of(gap, "text")));
+    print_notice(run,
+                 fmt::format("The answer is incomplete. {} {}", on_one_line(text_of(gap, "text")),
+                             answers::effect_sentence(text_of(gap, "effect"))));
   return exit_code_of_answer(answer);
 }
 
@@ -309,6 +320,7 @@ void add_answer_commands(CLI::App& app, Run& run) {
       add_question(app, run, "recall", "List the shipments of a lot and of its products.",
                    {"shipment", "status", "customer", "order", "item", "lot", "quantity", "unit"});
   recall->option("lot", "Number of the lot.")->required();
+  recall->option("--item", "Code of the lot's item. Default: all items that have the number.");
   for (const auto& asked : {stock, orders, recall})
     asked->flag("names", "Add the names of items, customers and locations.");
 

@@ -158,17 +158,10 @@ class Answers(Plant):
         self.order("2")
         self.assertEqual((gaps(self.client.orders(overdue=True)), gaps(self.client.orders())), ({"unknown_due_dates": ["erp/2"]}, {}))
 
-    def test_the_erp_can_contradict_the_shipments(self):
-        line = {"line": "10", "item": "F-02", "quantity": "10", "unit": "EA", "extension": {"shipped": "4"}}
-        for number in ("lagging", "returned"):
-            self.order(number, status="partial", lines=[line])
-            self.ship(number, number, 10)
-        self.order("returned", status="partial", lines=[line], note="6 came back")
-        self.ship("frozen", "frozen", 4)
-        self.order("frozen", status="partial", lines=[{**line, "cancelled": "6"}])
+    def test_an_order_that_began_partial_lacks_its_first_shipments(self):
         self.order("begun", status="partial")
         self.ship("begun", "begun")
-        self.assertEqual(gaps(self.client.orders(open=True)), {"unknown_progress": ["erp/begun", "erp/frozen", "erp/returned"]})
+        self.assertEqual(gaps(self.client.orders(open=True)), {"unknown_progress": ["erp/begun"]})
 
     def test_frozen_returned_and_repeated_lines_stay_visible(self):
         line = {"line": "10", "item": "F-02", "quantity": "10", "unit": "EA", "extension": {"shipped": "0"}}
@@ -177,13 +170,13 @@ class Answers(Plant):
             self.order(number, lines=[line])
             self.ship(number, number, 10)
         self.move("CUSTOMER", "A", 10, reason="return", shipment="returned")
-        self.assertEqual(gaps(self.client.orders(open=True)), {"returned_orders": ["erp/returned"]})
+        self.assertEqual(gaps(self.client.orders(open=True)), {})
         for number, quantity in (("generous", "11"), ("twice", "20")):
             self.order(number, lines=[line, {**line, "line": "20"}])
             self.put("shipments", number, shipment=number, order=number, status="shipped",
                      lines=[{"line": "10", "item": "F-02", "unit": "EA", "shipped": quantity}])
         self.assertEqual(dict(cells(self.client.orders(open=True), "order", "progress")),
-                         {"frozen": "unshipped", "generous": "partial", "twice": "unknown"})
+                         {"frozen": "unshipped", "generous": "partial", "twice": "partial", "returned": "unshipped"})
 
     def test_a_bin_without_a_record_may_be_in_any_warehouse(self):
         self.put("locations", "W", location="W", type="warehouse")
@@ -226,14 +219,6 @@ class Answers(Plant):
         before = self.client.orders(open=True).rows
         self.cluster.run_tool("purge", "orders", "--before", "0s", "--archive", self.cluster.directory / "archive")
         self.assertEqual((self.client.orders().rows, [row["order"] for row in before]), (before, ["exported", "frozen"]))
-
-    def test_two_lots_of_one_call_off_are_not_taken_for_two_call_offs(self):
-        line = {"item": "F-02", "unit": "EA"}
-        for number, quantities in (("lots", ("6", "4")), ("short", ("9", "10")), ("begun", ("10", "4"))):
-            self.order(number, lines=[{**line, "line": one, "quantity": "10"} for one in "12"])
-            self.put("shipments", number, shipment=number, order=number, status="shipped",
-                     lines=[{**line, "line": one, "shipped": quantity} for one, quantity in zip("12", quantities)])
-        self.assertEqual(gaps(self.client.orders()), {"unknown_progress": ["erp/lots"]})
 
     def test_past_stock_knows_the_reversals_of_mappings(self):
         dated = self.move("SUPPLIER", "A", 9, time="2020-01-01T10:00:00Z")
@@ -303,7 +288,7 @@ class Answers(Plant):
         self.assertEqual(self.client.recall("L3").details["lots"], ["L3", "L4"])
         self.assertFalse(self.client.recall("L9").details["known"])
         self.assertIn(b"INCOMPLETE", self.client.csv("recall", {"lot": "L9"}))
-        self.move("A", "TRUCK", 1, shipment="S2")
+        self.move("A", "TRUCK", 1, reason="ship", shipment="S2")
         self.assertEqual([row["status"] for row in self.client.recall("L1").rows if row["customer"] == "C-2"], ["shipped"])
         self.move("A", "PRODUCTION", 1, lot="L3", production_order="J9")
         self.move("A", "CUSTOMER", 1, lot="L3", shipment="S7")
@@ -317,6 +302,7 @@ class Answers(Plant):
         self.ship("S4", "4", 0)
         self.move("A", "CUSTOMER", 1, lot="-", shipment="S1")
         self.assertEqual(gaps(self.client.recall("L1")), {"shipments_without_lot": ["S1"]})
+        self.move("SUPPLIER", "A", 1, lot="L2")
         self.move("A", "CUSTOMER", 1, lot="L2", shipment="S1")
         self.assertEqual(gaps(self.client.recall("L1")), {})
 

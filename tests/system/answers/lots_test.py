@@ -27,13 +27,13 @@ class Conservation(Plant):
                 ("overdrawn_lots", bought, ("PRODUCTION", "A", 1, "return")), ("untyped_locations", bought, ("A", "X", 1, "transfer")),
                 ("", bought, ("A", "X", 1, "transfer"), ("X", "A", 1, "transfer")))):
             for source, target, quantity, reason in moves:
-                self.move(source, target, quantity, lot=f"N{number}", reason=reason)
+                self.move(source, target, quantity, f"I{number}", f"N{number}", reason=reason)
             answer = self.client.recall(f"N{number}")
             self.assertEqual((" ".join(gaps(answer)), answer.details["balanced"]), (code, not code), moves)
         self.move("SUPPLIER", "A", 5, lot="007")
         self.ship("S", "1", 6, line={"lot": "007"}, customer="C")
-        self.move("A", "LOSS", 1, lot="7")
-        self.assertEqual(gaps(self.client.recall("007")), {"similar_lots": ["7"], "unbooked_shipments": ["007"]})
+        self.move("A", "LOSS", 1, lot="7", reason="scrap")
+        self.assertEqual(gaps(self.client.recall("007")), {"unknown_origins": ["7"], "unbooked_shipments": ["007"]})
 
     def report(self, job: str, lot: str, good: int, used: str = "", quantity: int = 0, **more: str) -> None:
         self.put("production_reports", job + str(good), report=job, order=job, lot=lot, good=str(good), unit="EA", **more,
@@ -50,11 +50,12 @@ class Conservation(Plant):
         self.report("fill", "L1", 21, "BULK", 5, segment="1")
         self.report("fill", "L1", 20, segment="2")
         self.move("PRODUCTION", "A", 12, reason="production", production_order="fill")
-        self.assertCountEqual(self.doubts("OIL")[1], [("left_in_production", "6"), ("unbooked_arrivals", "8")])
+        self.assertEqual(self.doubts("OIL"), ([], [("left_in_production", "6")]))
         self.assertIn("left_in_production", self.cluster.run_tool("recall", "OIL", check=False).stderr)
         self.move("PRODUCTION", "A", 8, lot="-", reason="production", production_order="fill")
-        self.assertEqual(self.doubts("L1")[0], ["unbooked_arrivals"])
-        self.move("A", "A", 8, lot="-", new_lot="L1")
+        self.assertEqual(self.doubts("L1")[0], ["untraced_lots"])
+        self.move("A", "PRODUCTION", 8, lot="-", reverses=f"M{self.moves}")
+        self.move("PRODUCTION", "A", 8, reason="production", production_order="fill")
         self.move("PRODUCTION", "A", 2, "OIL", "OIL", production_order="mix")
         self.report("spoilt", "DUMP", 0, "OIL", 4, scrap="4")
         self.move("SUPPLIER", "A", 7, "JAR", "JAR")
@@ -65,16 +66,7 @@ class Conservation(Plant):
         self.assertEqual(self.doubts("OIL"), ([], []))
         self.move("A", "LOSS", 19, reason="correction")
         self.move("LOSS", "A", 19, lot="BRAND", reason="correction")
-        self.assertEqual(gaps(self.client.recall("OIL")), {"renumbered_lots": ["BRAND"]})
-
-    def test_moves_must_confirm_the_receipts(self) -> None:
-        self.cluster.run_tool("collection", "declare", "receipts", "--standard")
-        for lot, expected in (("L1", ([], [])), ("-", (["unbooked_arrivals"], [("unbooked_arrivals", "4")]))):
-            for system in ("erp", "wms"):
-                self.put("receipts", f"{system}/{lot}", receipt=lot, order="P", status="received",
-                         lines=[{"line": "1", "item": "F-02", "lot": "L1", "unit": "KGM", "received": "4"}])
-            self.move("SUPPLIER", "A", 4, lot=lot, unit="KGM")
-            self.assertEqual(self.doubts("L1"), expected)
+        self.assertIn(("L1", "20"), part(self.client.recall("OIL"), "totals", "lot", "written_off"))
 
     def test_opening_stock_alone_does_not_fail_the_command(self) -> None:
         self.move("SUPPLIER", "A", 5, reason="opening")
@@ -102,9 +94,9 @@ class Conservation(Plant):
         self.deliver("C1", 1, target="OWN")
         unknown = self.move("CUSTOMER", "A", 1, reason="return")
         self.assertEqual(gaps(self.client.recall("L1")),
-                         {"overdrawn_lots": ["L1"], "shipped_into_stock": ["L1"], "unknown_customers": [unknown]})
+                         {"overdrawn_lots": ["L1"],  "unknown_customers": [unknown]})
 
-    def test_a_lot_that_passes_through_a_job_counts_with_a_doubt(self) -> None:
+    def test_a_lot_that_passes_through_a_job_is_affected_only_by_its_material(self) -> None:
         for job, place, reason in (("1", "PRODUCTION", "transfer"), ("2", "SUPPLIER", "receipt"), ("3", "PRODUCTION", "production")):
             for item in "XYZ":
                 self.move("SUPPLIER", "A", 2, item, item + job)
@@ -112,7 +104,8 @@ class Conservation(Plant):
             self.move(place, "A", 2, "X", "X" + job, reason=reason, production_order=job)
             self.move("PRODUCTION", "A", 2, "Y", "Y" + job, reason="production", production_order=job)
             self.assertIn("X" + job, self.client.recall("Z" + job).details["lots"])
-            self.assertEqual(gaps(self.client.recall("X" + job)), {"shared_jobs": ["Y" + job]})
+            answer = self.client.recall("X" + job)
+            self.assertEqual((answer.details["lots"], gaps(answer)), (["X" + job], {}))
 
     def test_an_unscanned_return_can_be_sold_again(self) -> None:
         for lot in ("L1", "L2"):
@@ -120,7 +113,7 @@ class Conservation(Plant):
             self.deliver("C1", 5, lot=lot, time="2020-01-02T10:00:00Z")
         self.move("CUSTOMER", "A", 1, lot="-", reason="return", shipment="S1", time="2020-03-01T10:00:00Z")
         self.ship("again", "2", shipped_at="2020-06-01T10:00:00Z")
-        self.assertEqual([gaps(self.client.recall(lot)) for lot in ("L1", "L2")], [{"shipments_without_lot": ["again"]}, {}])
+        self.assertEqual([gaps(self.client.recall(lot)) for lot in ("L1", "L2")], [{"shipments_without_lot": ["again"]}] * 2)
 
     def test_a_purge_keeps_lots_in_stock_and_names_a_long_history(self) -> None:
         self.send("PUT", "collections/lot_status", {"retention": {"history_hours": 2400}})
@@ -166,43 +159,16 @@ class Trails(Plant):
             self.cluster.run_tool("purge", "production_orders", "--key", key, "--archive", self.cluster.directory / "archive")
             self.assertEqual(list(gaps(self.client.recall("L1"))), expected)
 
-    def test_bulk_must_be_used_up_to_a_yield_loss(self) -> None:
+    def test_bulk_stays_in_production_until_it_is_used(self) -> None:
         self.put("production_reports", "mix", report="mix", order="mix", lot="L1", good="100", unit="EA")
         self.put("production_reports", "cans", report="cans", order="cans", good="1", unit="EA",
                  consumed=[{"item": "F-02", "lot": "L1", "quantity": "40", "unit": "EA"}])
         for job in ("cans", "drums"):
             self.move("PRODUCTION", "A", 1, "P", job, reason="production", production_order=job)
-        self.assertEqual(gaps(self.client.recall("L1")), {"unbooked_arrivals": ["L1"]})
+        self.assertIn(("L1", "60"), part(self.client.recall("L1"), "totals", "lot", "in_production"))
         self.job("drums", {"lot": "L1", "quantity": "57"})
         answer = self.client.recall("L1")
-        self.assertEqual((gaps(answer), part(answer, "remainders", "quantity")), ({}, [("3",)]))
-
-    def test_other_numbers_of_a_lot_are_named(self) -> None:
-        for item, lot in (("F-02", "T1"), ("G", "T 1"), ("F-02", "T2"), ("F-02", "t2")):
-            self.move("SUPPLIER", "A", 9, item, lot, time="2019-01-01T10:00:00Z")
-        self.assertEqual([gaps(self.client.recall(lot)) for lot in ("T1", "T2")], [{}, {"similar_lots": ["t2"]}])
-        for year, way in enumerate(("relabel", "write-off", "reversal", "unused"), 2020):
-            old, new, then = f"{way}-47", f"{way}-74", {"time": f"{year}-01-01T10:00:00Z"}
-            receipt = self.move("SUPPLIER", "A", 9, lot=old, **then)
-            if way != "unused":
-                self.make(way, old, **then)
-            if way == "write-off":
-                self.move("A", "LOSS", 8, lot=old, reason="correction", **then)
-                self.move("LOSS", "A", 8, lot=new, reason="correction", time=f"{year}-01-05T10:00:00Z")
-                self.assertEqual(gaps(self.client.recall(old)), {"renumbered_lots": [new]})
-            elif way == "reversal":
-                self.move("A", "SUPPLIER", 9, lot=old, extension={"reverses": receipt}, **then)
-                self.move("SUPPLIER", "A", 9, lot=new, **then)
-            else:
-                self.move("A", "A", 8, lot=old, new_lot=new, **then)
-        self.move("SUPPLIER", "A", 9, lot="later", time="2024-01-01T10:00:00Z")
-        for way in ("relabel", "write-off", "reversal"):
-            self.assertIn(f"{way}-47", gaps(self.client.recall(f"{way}-74"))["renumbered_lots"])
-        self.assertEqual([gaps(self.client.recall(lot)) for lot in ("unused-74", "later")], [{}, {}])
-        self.move("A", "LOSS", 4, lot="later", reason="correction", time="2024-02-01T10:00:00Z")
-        for lot, quantity in (("second grade", 4), ("unrelated", 5)):
-            self.move("LOSS", "A", quantity, "OUTLET", lot, reason="correction", time="2024-02-01T10:00:00Z")
-        self.assertEqual(gaps(self.client.recall("later")), {"renumbered_lots": ["second grade"]})
+        self.assertEqual((gaps(answer), part(answer, "stock", "lot", "quantity")), ({}, [("L1", "3"), ("cans", "1"), ("drums", "1")]))
 
     def test_a_job_that_did_not_use_the_lot_is_left_out_or_doubted(self) -> None:
         for lot in ("L1", "L2"):

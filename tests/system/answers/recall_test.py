@@ -79,13 +79,14 @@ class Recalls(Plant):
         self.assertEqual(answer.details["customers"][0]["totals"], [{"item": "F-02", "unit": "EA", "shipped": "24", "returned": "3"}])
         self.move("A", "CUSTOMER", 5, shipment="S1")
         self.move("A", "CUSTOMER", 4)
-        self.assertEqual(self.remainders(), [("unlisted_deliveries", "", "4"), ("unlisted_deliveries", "S1", "5")])
+        answer = self.client.recall("L1")
+        self.assertEqual((cells(answer, "customer", "quantity"), gaps(answer)),
+                         ([("C-100", 2), ("C-100", 5), ("", 4)], {"unknown_customers": ["M6"]}))
 
     def test_moves_are_netted_by_direction(self):
         self.order("1")
         sale = {"reason": "ship", "order": "1", "shipment": "S1"}
-        for lot, place, back, link in (("L1", "CUSTOMER", 5, "note"), ("L2", "CUSTOMER", 2, ""), ("L3", "ACME", 2, "extension"),
-                                       ("L4", "ACME", 2, "")):
+        for lot, place, back, link in (("L1", "CUSTOMER", 5, "note"), ("L2", "CUSTOMER", 2, ""), ("L3", "ACME", 2, "extension")):
             wrong = self.move("A", place, 5, lot=lot, **sale)
             links = {"note": f"reverses {wrong}", "extension": {"reverses": wrong}}
             self.move(place, "A", back, lot=lot, **sale, **({link: links[link]} if link else {}))
@@ -134,10 +135,9 @@ class Recalls(Plant):
         self.put("shipments", "erp/7", shipment="7", **head, lines=[{**line, "lot": "L1"}])
         self.move("A", "CUSTOMER", 10, shipment="S1")
         answer = self.client.recall("L1")
-        self.assertEqual(gaps(answer), {"shipments_without_lot": ["S1"], "repeated_shipments": ["erp/7", "wms/S1"],
-                                        "unbooked_shipments": ["L1"]})
+        self.assertEqual(gaps(answer), {"shipments_without_lot": ["S1"], "unbooked_shipments": ["L1"]})
         self.assertFalse(answer.details["balanced"])
-        self.move("A", "CUSTOMER", 10, shipment="S1", lot="L2")
+        self.move("SUPPLIER", "CUSTOMER", 10, shipment="S1", lot="L2")
         self.put("shipments", "erp/8", shipment="8", **head, lines=[line, line], extension={"copy_of": "S1"})
         self.assertEqual(gaps(self.client.recall("L1")), {"unbooked_shipments": ["L1"]})
         self.client.collection("shipments").delete("erp/8")
@@ -168,7 +168,7 @@ class Recalls(Plant):
         self.ship("S2", "1", line={"lot": "ｌ１ "})
         self.move("A", "CUSTOMER", 1, lot="l1")
         self.assertEqual(gaps(self.client.recall("L1")),
-                         {"uses_without_lot": ["J1"], "unbooked_shipments": ["L1"], "similar_lots": ["l1", "ｌ１ "]})
+                         {"uses_without_lot": ["J1"], "unbooked_shipments": ["L1"], "unknown_origins": ["l1"]})
         self.report("R1", "J1", "P1", 5)
         self.move("A", "CUSTOMER", 1, shipment="S1")
         self.ship("S2", "1", line={"lot": "l1"})
@@ -191,9 +191,10 @@ class Recalls(Plant):
         answer = self.client.recall("D1")
         self.assertEqual((sorted(answer.details["lots"]), gaps(answer)), (["D1", "D2", "P"], {}))
         self.make("J4", ("SALT", "Z"), ("BRINE", "D2"))
-        self.assertEqual(gaps(self.client.recall("D1")), {"shared_lots": ["D2"]})
+        answer = self.client.recall("D1")
+        self.assertEqual((sorted(part(answer, "totals", "item")), gaps(answer)), ([("CURD",), ("MILK",), ("POWDER",)], {}))
 
-    def test_a_product_keeps_its_lot_under_another_item(self):
+    def test_purchased_goods_with_the_number_of_a_product_are_another_lot(self):
         self.move("SUPPLIER", "A", 50)
         self.make("J1", ("F-02", "L1"), ("BULK", "P1"))
         self.move("A", "SUPPLIER", 5, "BULK", "P1")
@@ -208,7 +209,7 @@ class Recalls(Plant):
         for lot in ("P1", "P2", "P3"):
             self.ship(lot, "1", line={"item": "PACK", "lot": lot}, customer="C-1")
         answer = self.client.recall("L1")
-        self.assertEqual((cells(answer, "lot"), gaps(answer)), ([("P1",), ("P2",), ("P3",)], {"shared_lots": ["P1", "P2"]}))
+        self.assertEqual((cells(answer, "lot"), gaps(answer)), ([("P3",)], {"lots_at_suppliers": ["P1"]}))
 
     def test_a_reference_tells_equal_order_numbers_apart(self):
         for system in ("erp", "shop"):
@@ -276,21 +277,12 @@ class Recalls(Plant):
         self.report("R1", "J1", "P1", 6)
         self.assertEqual(self.remainders(), [("unbooked_uses", "J1", "6")])
         self.make("J1", ("F-02", "L1"), ("P", "P1"))
+        self.move("SUPPLIER", "A", 5, lot="L2")
         self.make("J2", ("F-02", "L2"), ("P", "P2"))
         line = {"item": "F-02", "quantity": "5", "unit": "EA"}
         self.put("production_orders", "J2", order="J2", status="closed", inputs=[{**line, "lot": "L1"}], **line)
         answer = self.client.recall("L1")
         self.assertEqual((gaps(answer), part(answer, "remainders", "quantity")), ({"replaced_lots": ["J2"]}, [("1",)]))
-
-    def test_two_companies_can_share_a_code(self):
-        self.move("SUPPLIER", "A", 50)
-        self.cluster.run_tool("collection", "declare", "parties", "--standard")
-        for system in ("erp", "shop"):
-            self.put("parties", f"{system}/C-100", party="C-100", name=system)
-        for system, expected in (("erp", {}), ("shop", {"shared_customers": ["C-100"]})):
-            self.order(system, system)
-            self.ship(system, system, line={"lot": "L1"})
-            self.assertEqual(gaps(self.client.recall("L1")), expected)
 
     def test_a_purged_report_affects_only_the_lots_that_it_names(self):
         for n in "12":
@@ -534,12 +526,11 @@ class Files(Plant):
     def test_corrections_reach_dated_opening_stock(self):
         for size in ("120", "12"):
             self.put("items", "B", item="B", unit="C62", conversions=[{"unit": "BX", "quantity": size}])
-        ledger, past = self.client.ledger("stock_moves"), "stock?at=2020-01&zone=UTC&units=base"
+        ledger = self.client.ledger("stock_moves")
         for quantity in (1000, 10):
             ledger.post(mainstay.Entry(str(quantity), quantity, {"item": "B", "lot": "-", "unit": "BX"}, {"location": "SUPPLIER"},
                                        {"location": "A"}, {"reason": "opening", "time": "2020-01-01T08:00:00Z"}))
         ledger.post(ledger.find("1000").reversal("back", {}))
-        self.assertIn("doubtful_factors", str(self.send("GET", past)["gaps"]))
         self.assertEqual(cells(self.client.stock(units="base"), "quantity"), [(1200,)])
         self.cluster.run_tool("flow", "factors", "B", "--drop", "BX=120")
         answer = self.client.stock(at="2020-01", zone="UTC", units="base")

@@ -267,7 +267,6 @@ class Mill(ExamplePlant):
             path = self.directory / "partner" / "out" / f"856_notice_{number}.edi"
             wait_until(path.exists, 30, lambda: f"the ship notice: {self.hub.letters()}")
             self.assertIn(f"SN1*{expected}*9*MR", path.read_text(), number)
-        self.assertIn("partner/B (erp/SB may be its copy)", self.cluster.run_tool("orders", "--open", check=False).stderr)
 
     def test_another_customers_order_with_the_same_number_stays_apart(self) -> None:
         self.send("partner", x12("850", "BEG*00*SA*A**20261128~PO1*1*300*MR***VN*T"))

@@ -102,13 +102,46 @@ TEST_F(PartialAnswerTest, AGapNamesTwentyOrdersWithoutADueDateAndMentionsTheRest
               testing::EndsWith("P27, P28 and others."));
 }
 
-TEST_F(PartialAnswerTest, AnErpThatCountsLessIsOnlyBehindUnlessGoodsCameBack) {
+TEST_F(PartialAnswerTest, TheMovesOfAnOrderCorrectItsShipments) {
   order("O", "", R"(,"extension":{"shipped":"0"})");
+  const char* sale = R"({"reason":"ship","order":"O","shipment":"S"})";
+  book("10", "L", "W", "CUSTOMER", sale);
+  EXPECT_EQ(progress(), "shipped 100;") << "the shipment is missing";
   ship_part("10");
-  book("1", "L", "CUSTOMER", "W", R"({"reason":"return","shipment":"OTHER"})");
-  EXPECT_EQ(gaps("orders") + progress(), "shipped 100;");
-  book("10", "L", "CUSTOMER", "W", R"({"reason":"return","shipment":"S"})");
-  EXPECT_EQ(gaps("orders"), R"(returned_orders ["O"];)");
+  book("10", "L", "CUSTOMER", "W", "{}", R"(,"reverses":"m1")");
+  EXPECT_EQ(progress(), "unshipped 0;");
+  book("10", "K", "W", "CUSTOMER", sale);
+  book("1", "K", "CUSTOMER", "W", R"({"reason":"return","shipment":"OTHER"})");
+  book("2", "K", "CUSTOMER", "W", R"({"reason":"return","order":"O"})");
+  EXPECT_EQ(progress(), "shipped 100;") << "the return is credited";
+  book("4", "K", "CUSTOMER", "W", R"({"reason":"return","shipment":"S"})");
+  EXPECT_EQ(gaps("orders") + progress(), "partial 60;");
+  backend.declare("stock_moves", R"({"kind":"ledger","ledger":
+      {"dimensions":["item","lot","location","unit"],"scale":3},"indexes":[
+      {"name":"reason","pointer":"/data/reason"},{"name":"order","pointer":"/data/order"},
+      {"name":"order_key","pointer":"/data/extension/order_key"},
+      {"name":"reverses","pointer":"/data/extension/reverses"}]})");
+  backend.tick();
+  EXPECT_EQ(gaps("orders") + progress(), "partial 60;");
+}
+
+TEST_F(PartialAnswerTest, AShipmentWithAnOrderKeyCountsForThatOrderAlone) {
+  order("O");
+  order("P", R"(,"status":"closed")", R"(,"extension":{"shipped":"3"})");
+  put("shipments", "S", R"({"shipment":"S","order":"P","status":"shipped",
+      "extension":{"order_key":"O"},"lines":[{"item":"A","unit":"KG","shipped":"4"},
+      {"item":"PALLET","unit":"EA","shipped":"1","extension":{"extra":true}}]})");
+  EXPECT_EQ(gaps("orders") + rows("orders", {"lines/0/shipped", "lines/0/cancelled"}), "4 0;3 7;");
+}
+
+TEST_F(PartialAnswerTest, TheStockNamesAPositionWithOpeningsOfTwoTimes) {
+  for (const char* time : {"2023-01-31", "2023-01-31", "2023-02-28"})
+    book("5", "L", "SUPPLIER", "W",
+         fmt::format(R"({{"reason":"opening","time":"{}T16:00:00Z"}})", time));
+  EXPECT_EQ(gaps("stock"), R"(repeated_openings ["A/L/W"];)");
+  EXPECT_EQ(gaps("stock?item=B") + gaps("stock?at=2023-01&zone=UTC"), "");
+  book("5", "L", "W", "SUPPLIER", "{}", R"(,"reverses":"m3")");
+  EXPECT_EQ(gaps("stock"), "");
 }
 
 TEST_F(PartialAnswerTest, ALineMayNotStateMoreThanItsShipmentsExplain) {
@@ -123,19 +156,6 @@ TEST_F(PartialAnswerTest, AnOrderThatArrivedPartlyDeliveredLacksItsFirstShipment
   order("O", R"(,"status":"partial")");
   clock.passed += std::chrono::hours{1};
   ship_part("4");
-  EXPECT_EQ(rows("orders", {"progress"}), "unknown;");
-}
-
-TEST_F(PartialAnswerTest, APartialOrderIsUnknownIfTheErpExpectsMoreAfterTheLastShipment) {
-  order("O", R"(,"status":"confirmed")");
-  ship_part("4");
-  order("O", R"(,"status":"partial")");
-  EXPECT_EQ(progress(), "partial 40;");
-  clock.passed += std::chrono::hours{1};
-  ship_part("10");
-  EXPECT_EQ(progress(), "shipped 100;");
-  clock.passed += std::chrono::hours{1};
-  order("O", R"(,"status":"partial","note":"One bag came back")");
   EXPECT_EQ(rows("orders", {"progress"}), "unknown;");
 }
 

@@ -163,14 +163,16 @@ TEST_F(QuestionTest, ARecallFollowsAllStagesForwardAndSurvivesRework) {
   ship("S3", "cancelled", "C3", R"({"lot":"L","requested":"9"})");
   EXPECT_EQ(rows("recall?lot=L", {"shipment", "status", "order", "lot", "quantity"}),
             "S1 shipped O Z 2.5;S1 shipped O2 M 1;S2 picked O N 8;");
-  EXPECT_EQ(at(query("recall?lot=L"), "/lots"), R"(["L","M","N","Z"])");
+  EXPECT_EQ(at(query("recall?lot=L"), "/lots"), R"(["L","N","M","Z"])");
   EXPECT_EQ(rows("recall?lot=L", {"customer", "shipments"}, "customers"), "C1 1;");
   EXPECT_EQ(gaps("recall?lot=L"), R"(unknown_customers ["S1"];)" + unproven);
   put("orders", "O2", R"({"order":"O2","customer":"C9"})");
   EXPECT_EQ(rows("recall?lot=L", {"customer", "shipments"}, "customers"), "C1 1;C9 1;");
   EXPECT_EQ(gaps("recall?lot=L"), unproven);
   EXPECT_EQ(rows("recall?lot=M", {"lot"}), "M;");
-  EXPECT_THAT(csv("recall?lot=l&"), EndsWith("INCOMPLETE: No record names this lot: l.\r\n"));
+  EXPECT_THAT(
+      csv("recall?lot=l&"),
+      EndsWith("INCOMPLETE: No record names this lot: l. Goods or documents may be missing.\r\n"));
 }
 
 TEST_F(QuestionTest, ARecallListsEachDepartureOnceWhetherADocumentOrTheLedgerShowsIt) {
@@ -179,14 +181,14 @@ TEST_F(QuestionTest, ARecallListsEachDepartureOnceWhetherADocumentOrTheLedgerSho
   ship("S2", "picked", "C2", R"({"lot":"L","picked":"9"})");
   book("1", "L", "W", "CUSTOMER", R"({"shipment":"S1"})");
   book("2", "L", "W", "CUSTOMER", R"({"shipment":"S2"})");
-  book("3", "L", "W", "DOCK", R"({"shipment":"S3","order":"O"})");
+  book("3", "L", "W", "DOCK", R"({"reason":"ship","shipment":"S3","order":"O"})");
   book("4", "L", "W", "CUSTOMER", R"({"shipment":"S4"})");
   book("4", "L", "CUSTOMER", "W", "{}", R"(,"reverses":"m4")");
   book("10", "L", "SUPPLIER", "W");
-  EXPECT_EQ(rows("recall?lot=L", {"key", "status", "customer", "quantity"}),
-            "S1 shipped C1 1;m2 shipped C2 2;m3 shipped C3 3;");
   EXPECT_EQ(gaps("recall?lot=L"), R"(untyped_locations ["DOCK"];)");
   put("locations", "DOCK", R"({"location":"DOCK","type":"customer"})");
+  EXPECT_EQ(rows("recall?lot=L", {"key", "status", "customer", "quantity"}),
+            "S1 shipped C1 1;m2 shipped C2 2;m3 shipped C3 3;");
   EXPECT_EQ(gaps("recall?lot=L"), "");
   put("orders", "shop/O", R"({"order":"O","customer":"C4"})");
   EXPECT_EQ(gaps("recall?lot=L"), R"(unknown_customers ["S3"];)");
@@ -198,8 +200,8 @@ TEST_F(QuestionTest, MovesWithoutAShipmentAppearOnlyIfMoreLeftThanIsDocumented) 
   EXPECT_EQ(rows("recall?lot=L", {"key"}), "S;");
   book("0.001", "L", "W", "CUSTOMER");
   book("10", "L", "SUPPLIER", "W");
-  EXPECT_EQ(gaps("recall?lot=L"), R"(unknown_customers ["m2"];unlisted_deliveries ["L"];)");
-  EXPECT_EQ(rows("recall?lot=L", {"quantity"}, "remainders"), "0.001;");
+  EXPECT_EQ(gaps("recall?lot=L"), R"(unknown_customers ["m2"];)");
+  EXPECT_EQ(rows("recall?lot=L", {"quantity"}), "5;0.001;");
 }
 
 TEST_F(QuestionTest, ARecallIsPartialUntilTheMissingLotsAreRecorded) {
@@ -209,7 +211,7 @@ TEST_F(QuestionTest, ARecallIsPartialUntilTheMissingLotsAreRecorded) {
   ship("S1", "shipped", "C", R"({"item":"A","lot":"-","shipped":"1"})");
   ship("S2", "shipped", "C", R"({"item":"A","shipped":"0"},{"item":"B","shipped":"1"})");
   EXPECT_EQ(gaps("recall?lot=L"), R"(shipments_without_lot ["S1"];untraced_lots ["L"];)");
-  book("1", "OTHER", "W", "CUSTOMER", R"({"shipment":"S1"})");
+  book("1", "OTHER", "SUPPLIER", "CUSTOMER", R"({"shipment":"S1"})");
   put("production_reports", "R", R"({"order":"P","lot":"M"})");
   EXPECT_EQ(gaps("recall?lot=L"), "");
 }

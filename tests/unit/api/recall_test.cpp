@@ -101,14 +101,19 @@ TEST_F(RecallTest, ASupplierThatGetsMaterialForAnOrderCountsAsProduction) {
   EXPECT_EQ(doubts(), R"(lots_at_suppliers ["L"];)");
 }
 
-TEST_F(RecallTest, TheOtherLotsOfASterilizationLoadCountButMayBeUnaffected) {
+TEST_F(RecallTest, LotsThatPassThroughOneOrderDoNotAffectEachOther) {
   for (const Goods& goods : {Goods{"5", "L"}, Goods{"7", "K", "B"}}) {
     buy(goods);
     move(goods, "W", "SUPPLIER", "transfer", of_job("LOAD"));
     move(goods, "SUPPLIER", "W", "receipt", of_job("LOAD"));
   }
-  EXPECT_EQ(lots(), R"(["L","K"])");
-  EXPECT_EQ(doubts(), R"(shared_jobs ["K"];)");
+  EXPECT_EQ(doubts() + lots(), R"(["L"])");
+  buy({"1", "GAS", "G"});
+  use({"1", "GAS", "G"}, "LOAD");
+  EXPECT_EQ(lots("GAS"), R"(["GAS","L","K"])");
+  use({"1", "L"}, "LOAD");
+  make({"1", "K", "B"}, "LOAD");
+  EXPECT_EQ(lots(), R"(["L","K"])") << "more of K came out than went in";
 }
 
 TEST_F(RecallTest, MaterialThatComesBackUnusedIsNeitherAnInputNorAProduct) {
@@ -158,38 +163,73 @@ TEST_F(RecallTest, AMoveMayNameTheLotThatAReportLacks) {
   EXPECT_EQ(doubts(), R"(uses_without_lot ["m3"];)");
 }
 
-TEST_F(RecallTest, ReceiptsMayExceedTheMovesByFivePercentUnlessGoodsArrivedWithoutALot) {
-  backend.declare("receipts");
-  for (const char* key : {"erp/R", "wms/R"})
-    put("receipts", key, R"({"status":"received","lines":[
-        {"item":"A","lot":"L","received":"100","unit":"KG"},
-        {"item":"A","lot":"K","received":"50","unit":"KG"}]})");
-  put("receipts", "wms/NEXT",
-      R"({"status":"expected","lines":[{"item":"A","lot":"L","received":"30","unit":"KG"}]})");
-  buy({"94", "L"});
-  EXPECT_EQ(doubts(), R"(unbooked_arrivals ["L"];)");
-  buy({"1", "L"});
-  EXPECT_EQ(doubts(), "");
-  EXPECT_EQ(remainders(), "unbooked_arrivals 5;");
-  buy({"5", "-"});
-  EXPECT_EQ(doubts(), R"(unbooked_arrivals ["L"];)");
-}
-
 TEST_F(RecallTest, ReportsSufficeForAnIntermediateThatIsNeverStored) {
-  // Readings of one cumulative counter must not be added together.
-  for (const char* count : {"60", "100"})
-    put("production_reports", count,
-        fmt::format(R"({{"order":"mix","lot":"L","good":"{}","scrap":"2","unit":"KG",
-            "cumulative":true,"machine":"M1","session":"1"}})",
-                    count));
   report("cans", {"40", "L"});
   make({"1", "M", "P"}, "cans");
-  EXPECT_EQ(doubts(), R"(unbooked_arrivals ["L"];)");
-  EXPECT_EQ(remainders(), "unbooked_arrivals 60;");
-  report("drums", {"60", "L"});
-  make({"1", "N", "P"}, "drums");
-  EXPECT_EQ(lots(), R"(["L","M","N"])");
-  EXPECT_EQ(doubts() + remainders(), "");
+  EXPECT_EQ(doubts(), R"(unknown_origins ["L"];)");
+  put("production_reports", "mix", R"({"order":"mix","lot":"L","good":"100","unit":"KG"})");
+  EXPECT_EQ(doubts() + remainders() + rows("recall?lot=L", {"lot", "in_production"}, "totals"),
+            "L 60;M 0;");
+}
+
+TEST_F(RecallTest, OutputIsLeftOutOnlyIfItIsOlderThanTheMaterial) {
+  make({"1", "EARLY", "P"}, "J");
+  day = "2023-06-02";
+  buy({"9", "L"});
+  day = "2023-06-04";
+  use({"9", "L"}, "J");
+  EXPECT_EQ(rows("recall?lot=L", {"code", "effect"}, "gaps"), "shared_jobs excess;");
+  EXPECT_EQ(rows("recall?lot=L", {"lot", "gaps/0"}, "links"), "EARLY shared_jobs;");
+  day = "2023-06-03";
+  make({"1", "BACKFLUSHED", "P"}, "J");
+  enter(R"("quantity":"1","item":"P","lot":"UNDATED","unit":"KG","from":{"location":"PRODUCTION"},
+           "to":{"location":"W"},"data":{"reason":"production","production_order":"J"})");
+  EXPECT_EQ(doubts() + lots(), R"(["L","BACKFLUSHED","UNDATED"])");
+}
+
+TEST_F(RecallTest, GoodsThatAreBlendedBackIntoTheirBulkAffectIt) {
+  for (const Goods& goods : {Goods{"5", "L"}, Goods{"5", "TANK", "B"}}) {
+    buy(goods);
+    use(goods, "fill");
+  }
+  make({"10", "M", "P"}, "fill");
+  use({"10", "M", "P"}, "blend");
+  make({"10", "TANK", "B"}, "blend");
+  EXPECT_EQ(lots(), R"(["L","M","TANK"])");
+}
+
+TEST_F(RecallTest, MaterialIsInProductionUntilItsOrderHasOutputOrFinishes) {
+  buy({"9", "L"});
+  use({"4", "L"}, "J");
+  plan("J", "running", {"4", "L"});
+  EXPECT_EQ(doubts() + rows("recall?lot=L", {"place", "quantity"}, "stock"),
+            "on_hand 5;in_production 4;");
+  plan("J", "completed", {"4", "L"});
+  EXPECT_EQ(rows("recall?lot=L", {"code", "effect"}, "gaps"), "untraced_lots missing;");
+  plan("J", "running", {"4", "L"});
+  move({"1", "M", "P"}, "PRODUCTION", "W", "production");
+  EXPECT_EQ(remainders(), "untraced_lots 4;") << "the order may have made M";
+}
+
+TEST_F(RecallTest, GoodsInTransitNameTheirCustomerAndPicksConfirmNothing) {
+  put("locations", "DOCK", R"({"location":"DOCK","type":"dock","parent":"W"})");
+  buy({"9", "L"});
+  list("S1", "C1", {"2", "L"});
+  move({"2", "L"}, "W", "TRANSIT", "ship", R"(,"shipment":"S1")");
+  EXPECT_EQ(doubts() + customers() + totals(), "C1 2 0;L 0 0 7;");
+  move({"2", "L"}, "TRANSIT", "CUSTOMER", "ship", R"(,"shipment":"S1")");
+  list("S2", "C2", {"3", "L"});
+  move({"3", "L"}, "W", "DOCK", "transfer", R"(,"shipment":"S2")");
+  EXPECT_EQ(doubts() + customers(), R"(unbooked_shipments ["L"];C1 2 0;C2 3 0;)");
+}
+
+TEST_F(RecallTest, AnOrderKeyNamesTheCustomer) {
+  backend.declare("orders");
+  for (const std::string system : {"erp", "shop"})
+    put("orders", system + "/1", fmt::format(R"({{"order":"1","customer":"{}"}})", system));
+  buy({"9", "L"});
+  move({"2", "L"}, "W", "CUSTOMER", "ship", R"(,"extension":{"order_key":"shop/1"})");
+  EXPECT_EQ(doubts() + customers(), "shop 2 0;");
 }
 
 TEST_F(RecallTest, AReportedUseNeedsAMoveButItsQuantityMayDiffer) {
@@ -223,54 +263,39 @@ TEST_F(RecallTest, AMachineThatConsumesGoodsNeedsTheTypeProduction) {
   EXPECT_EQ(doubts() + totals(), "L 0 0 7;M 0 0 1;");
 }
 
-TEST_F(RecallTest, AProductsNumberIncludesOtherProductsButNoPurchasedGoods) {
+TEST_F(RecallTest, ANumberLeadsToAnotherItemOnlyIfThatHasNoOrigin) {
   buy({"9", "L"});
   use({"9", "L"}, "J");
   make({"1", "M", "P"}, "J");
   buy({"5", "M", "BOX"});
   deliver("S1", "C1", {"5", "M", "BOX"});
-  EXPECT_EQ(doubts() + lines(), "");
   make({"2", "M", "Q"}, "other");
   deliver("S2", "C2", {"2", "M", "Q"});
-  EXPECT_EQ(lines(), "S2 C2 M 2;");
-  EXPECT_EQ(doubts(), R"(shared_lots ["M"];)");
+  EXPECT_EQ(doubts() + lines(), "");
+  EXPECT_EQ(rows("recall?lot=M", {"item"}, "requested"), "BOX;P;Q;");
+  EXPECT_EQ(rows("recall?lot=M&item=Q", {"customer"}), "C2;");
+  list("S3", "C3", {"1", "M", "P-IN-THE-ERP"});
+  EXPECT_EQ(lines(), "S3 C3 M 1;");
 }
 
-TEST_F(RecallTest, ASimilarNumberIsNamedOnlyIfItHasTheSameItem) {
-  buy({"9", "7"});
-  buy({"9", "07", "B"});
-  EXPECT_EQ(doubts("7"), "");
-  buy({"9", "007"});
-  EXPECT_EQ(doubts("7"), R"(similar_lots ["007"];)");
-}
-
-TEST_F(RecallTest, ARelabelLeadsForwardAndNamesTheUsedNumberBackward) {
-  buy({"9", "L"});
-  enter(R"("quantity":"8","item":"A","unit":"KG","location":"W",
-           "from":{"lot":"L"},"to":{"lot":"K"})");
-  EXPECT_EQ(doubts("K"), "");
-  deliver("S", "C", {"1", "L"});
-  EXPECT_EQ(lots(), R"(["L","K"])");
-  EXPECT_EQ(doubts("K"), R"(renumbered_lots ["L"];)");
-}
-
-TEST_F(RecallTest, AWrittenOffLotMayBeBookedInAgainWithin31Days) {
-  buy({"9", "L"});
-  move({"9", "L"}, "W", "LOSS", "correction");
-  day = "2023-07-02";
-  move({"9", "SOON"}, "LOSS", "W", "correction");
-  day = "2023-07-03";
-  move({"9", "LATE"}, "LOSS", "W", "correction");
-  EXPECT_EQ(doubts(), R"(renumbered_lots ["SOON"];)");
-}
-
-TEST_F(RecallTest, AReversedReceiptMayHaveHadTheWrongNumber) {
+TEST_F(RecallTest, GoodsThatLeftUnderANumberThatNeverArrivedMayBeOfAnyLot) {
   buy({"9", "K"});
   deliver("S", "C", {"1", "K"});
   buy({"9", "L"});
+  deliver("T", "C", {"1", "typo", "B"});
   EXPECT_EQ(doubts(), "");
   move({"9", "K"}, "W", "SUPPLIER", "correction", R"(,"extension":{"reverses":"m1"})");
-  EXPECT_EQ(doubts(), R"(renumbered_lots ["K"];)");
+  EXPECT_EQ(doubts(), R"(unknown_origins ["K"];)");
+}
+
+TEST_F(RecallTest, ARelabelLeadsForwardAndIsNamedBackward) {
+  buy({"9", "L"});
+  enter(R"("quantity":"7","item":"A","unit":"KG","location":"W",
+           "from":{"lot":"L"},"to":{"lot":"K"})");
+  deliver("S", "C", {"1", "L"});
+  move({"1", "L"}, "W", "LOSS", "scrap");
+  EXPECT_EQ(rows("recall?lot=L", {"lot", "written_off"}, "totals"), "K 0;L 1;");
+  EXPECT_EQ(doubts("K") + rows("recall?lot=K", {"from_lot", "via"}, "sources"), "L relabel;");
 }
 
 TEST_F(RecallTest, OpeningStockLacksOnlyTheMovesOfLaterShipments) {
@@ -317,35 +342,18 @@ TEST_F(RecallTest, AfterAReturnWithoutALotTheLotCountsAsPresentAgain) {
   EXPECT_EQ(doubts(), "");
   move({"1", "-"}, "CUSTOMER", "W", "return", R"(,"shipment":"L")");
   EXPECT_EQ(doubts(), R"(shipments_without_lot ["AGAIN"];)");
-  EXPECT_EQ(doubts("K"), "");
 }
 
 TEST_F(RecallTest, AShipmentOfTwoSystemsCountsOnceIfOneIsMarkedAsTheCopy) {
   buy({"20", "L"});
   list("wms/S", "C", {"5", "L"}, R"(,"order":"O")");
   list("erp/D", "C", {"5", "L"}, R"(,"order":"O")");
-  EXPECT_EQ(doubts(), R"(repeated_shipments ["erp/D","wms/S"];)");
   EXPECT_EQ(customers(), "C 10 0;");
   const std::string copy = R"(,"order":"O","extension":{"copy_of":"wms/S"})";
   list("erp/D", "C", {"5", "L"}, copy);
   EXPECT_EQ(doubts() + lines(), "wms/S C L 5;");
   list("erp/D", "C", {"6", "L"}, copy);
   EXPECT_EQ(doubts() + lines(), R"(differing_copies ["wms/S"];wms/S C L 5;)");
-}
-
-TEST_F(RecallTest, OneCustomerCodeWithTwoNamesIsAGap) {
-  backend.declare("parties");
-  backend.declare("orders", R"({"indexes":[{"name":"order","pointer":"/order"}]})");
-  backend.tick();
-  buy({"20", "L"});
-  for (const std::string system : {"erp", "shop"}) {
-    put("orders", system + "/1", fmt::format(R"({{"order":"{}1","customer":"C"}})", system));
-    put("parties", system + "/C", R"({"party":"C","name":"Acme"})");
-    list(system, "C", {"2", "L"}, fmt::format(R"(,"order":"{}1")", system));
-  }
-  EXPECT_EQ(doubts(), "");
-  put("parties", "shop/C", R"({"party":"C","name":"Corner Shop"})");
-  EXPECT_EQ(doubts() + customers(), R"(shared_customers ["C"];C 4 0;)");
 }
 
 TEST_F(RecallTest, TotalsAreInTheBaseUnitAndNeedItsFactor) {

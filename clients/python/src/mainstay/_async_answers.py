@@ -49,10 +49,10 @@ class AsyncAnswerCalls:
             "today": today or (date.today() if overdue else None),
         }, _answers.answer, timeout)
 
-    async def recall(self, lot: str, *, timeout: float = SECONDS) -> Answer:
+    async def recall(self, lot: str, *, item: str | None = None, timeout: float = SECONDS) -> Answer:
         """The shipment lines with this lot or with a product of it. `details` has the `customers`, `lots`, `totals` and `returns`, and
-        whether the lot is `known` and `balanced`."""
-        return await self._ask("recall", {"lot": lot}, _answers.answer, timeout)
+        whether the lot is `known` and `balanced`. Without `item`, all items that have the number count."""
+        return await self._ask("recall", {"lot": lot, "item": item}, _answers.answer, timeout)
 
     async def search(self, number: str, *, limit: int | None = None, timeout: float = SECONDS) -> Answer:
         """Records and rejected messages with this number, barcode, lot or name. `limit` applies to each collection."""

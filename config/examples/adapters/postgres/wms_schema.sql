@@ -41,6 +41,7 @@ begin
     'shipments',  -- shipped order lines (945)
     'receipts',   -- goods received for an expected delivery (944)
     'counts',     -- cycle counts, each with the last move before the count
+    'places',     -- the warehouse's locations, each with its type
     'answers'     -- acceptance or rejection of an order or an order change
   ] loop
     execute format($sql$

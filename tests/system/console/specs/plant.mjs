@@ -80,7 +80,7 @@ test('plant: a recall lists the shipments and customers of a lot, and never pass
   await link(page, `Who received lot ${lot}?`).click();
   await expectRows(page, 'Shipments', [0, 1, 2], expected);
   await expectRows(page, 'Customers', [0], [...new Set(expected.map((row) => row[1]))].sort().map((customer) => [customer]));
-  await see(page, isOpening ? /These lots are opening stock/ : 'The documents account for all stock');
+  await see(page, isOpening ? 'The doubtful rows are marked below.' : 'The documents account for all stock');
   const file = await download(page.getByRole('region', { name: 'Shipments' }));
   if (isOpening) assert.match(file.rows.pop().Shipment, /^INCOMPLETE: /);
   assert.deepEqual(file.rows.map((row) => [row.Shipment, row.Customer, row.Quantity]), expected);

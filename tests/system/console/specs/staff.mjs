@@ -36,7 +36,7 @@ test('staff: only an open order is overdue, and an order opens as a document', a
   assert.deepEqual([row.Customer, row['Customer name'], row.Unit, row.Overdue], ['C-1', 'Müller Hydraulik GmbH', 'pieces', 'Yes']);
   await link(page, 'SO-1').click();
   await expectRows(page, 'Order lines', [1, 2, 3, 4, 5, 6], [
-    [valve, '30', 'pieces', '24', '6', '12.50'],
+    [valve, '30', 'pieces', '22', '8', '12.50'],
     [pump, '1', 'piece', '0', '1', '990.00'],
   ]);
   await expectRows(page, 'Shipments', [0, 1, 2], [['S-1', 'Shipped', '2026-03-02 09:30:00']]);
@@ -52,13 +52,19 @@ test('staff: only an open order is overdue, and an order opens as a document', a
 test('staff: a recall begins with customers and totals, and gives the quantity that it cannot trace', async () => {
   const page = await openAs('Manager', '#/recall?lot=L-7');
   await expectRows(page, 'Customers', [0, 1], [[mueller, `${valve} 24 pieces (2 returned)`], [huadong, `${valve} 12 pieces`]]);
-  await expectRows(page, 'Totals by lot', [0, 2, 3, 4, 5, 6], [['L-7', '36', '2', '5', '93', 'pieces']]);
-  assert.deepEqual(await page.locator('main h2').allInnerTexts(), ['Customers', 'Totals by lot', 'Returns', 'Shipments']);
+  await expectRows(page, 'Totals by lot', [0, 2, 3, 4, 5, 8], [['L-7', '36', '2', '5', '93', 'pieces']]);
+  assert.deepEqual(await page.locator('main h2').allInnerTexts(), [
+    'Path to the customers', 'Customers', 'Totals by lot', 'Remaining stock', 'Returns', 'Shipments',
+  ]);
+  assert.deepEqual(await page.locator('.recall-box .mono').allInnerTexts(), ['L-7', 'C-1', 'C-2']);
+  assert.equal(await page.locator('.recall-path path').count(), 2);
   await see(page, 'The documents account for all stock');
   const file = (await download(page)).rows.map((row) => [row['Customer name'], row.Shipped, row.Returned]);
   assert.deepEqual(file, [['Müller Hydraulik GmbH', '24', '2'], ['华东机械有限公司', '12', '0']]);
   await visit(page, '#/recall?lot=B-1');
   await expectRows(page, 'Quantities not accounted for', [0, 2, 3, 5], [['B-1', '7.5', 'kg', 'J-2']]);
+  await see(page, 'Goods or documents may be missing. The doubtful rows are marked below.');
+  await see(page.getByRole('region', { name: 'Totals by lot' }), 'Products may be missing');
   await gone(page, 'The documents account for all stock');
 });
 

@@ -11,6 +11,8 @@ export interface Gap {
   code: string;
   text: string;
   names: string[];
+  /** A node of an earlier release omits it. */
+  effect?: 'missing' | 'excess';
 }
 
 export interface Answer<Row> {
@@ -40,20 +42,36 @@ function useGapText(): (gap: Gap) => string {
 export function useGapLines(): (gaps: Gap[]) => string[] {
   const t = usePlantTexts();
   const textOf = useGapText();
-  return (gaps) => gaps.map((gap) => t.partialLine(textOf(gap)));
+  return (gaps) => gaps.map((gap) => t.partialLine(gap.effect ? `${textOf(gap)} ${t.effects[gap.effect]}` : textOf(gap)));
 }
 
-export function Gaps({ gaps, actions }: { gaps: Gap[]; actions?: ReactNode }) {
+interface GapsProps {
+  gaps: Gap[];
+  actions?: ReactNode;
+  /** Further gaps, which the page shows as marks on its rows. `markedText` says so. */
+  marked?: Gap[];
+  markedText?: string;
+}
+
+export function Gaps({ gaps, actions, marked = [], markedText }: GapsProps) {
   const t = usePlantTexts();
   const textOf = useGapText();
-  if (gaps.length === 0) return null;
+  if (gaps.length + marked.length === 0) return null;
   // The node's own sentence can add a detail to each name, such as the order behind a dead letter.
   const detailed = gaps.filter(({ text, names }) => names.some((name) => text.includes(`${name} (`)));
   // A token that may not see dead letters gets the names of collections instead.
   const letters = gaps.find(({ code }) => code === 'dead_letters')?.names.filter((name) => name.includes('/')) ?? [];
   return (
     <Notice tone="warning" title={t.partial} actions={actions}>
-      {gaps.map((gap) => <p key={gap.code}>{textOf(gap)}</p>)}
+      {(['missing', 'excess'] as const).map((effect) => {
+        const hasEffect = (gap: Gap) => (gap.effect ?? 'missing') === effect;
+        return [...gaps, ...marked].some(hasEffect) && (
+          <div key={effect}>
+            <p><b>{t.effects[effect]}</b> {marked.some(hasEffect) && markedText}</p>
+            {gaps.filter(hasEffect).map((gap) => <p key={gap.code}>{textOf(gap)}</p>)}
+          </div>
+        );
+      })}
       {detailed.length + letters.length > 0 && (
         <Disclosure summary={t.details}>
           {detailed.map(({ code, text }) => <p key={code} lang="en">{text}</p>)}

@@ -1,11 +1,29 @@
-// #/recall?lot=<lot>: where a lot and its products went.
+// #/recall?lot=<lot>&item=<item>: where a lot and its products went.
 import { useState } from 'react';
 import {
   Button, Card, Empty, Form, LinkButton, Load, Notice, Page, TextField, href, refreshAll, setQuery, useMayTrace, useRoute, withoutSecrets,
 } from '../../kit';
 import { Gaps, useAnswer } from '../plant/answer';
-import { Customers, type Props, type Recall, Remainders, Returns, Shipments, Totals } from './lists';
+import type { Props, Recall } from './answer';
+import { splitGaps } from './doubts';
+import { Customers, Remainders, Returns, Shipments, Stock, Totals } from './lists';
+import { Path } from './path';
 import { useTexts } from './texts';
+
+function ItemChoice({ lot, recall: { requested = [] } }: Props) {
+  const t = useTexts();
+  if (requested.length < 2) return null;
+  const buttons = requested.map(({ item }) => (
+    item && <LinkButton key={item} href={href(['recall'], { lot, item })}>{t.only(item)}</LinkButton>
+  ));
+  return <Notice tone="neutral" actions={buttons}>{t.severalItems}</Notice>;
+}
+
+function Warnings({ recall }: { recall: Recall }) {
+  const t = useTexts();
+  const { marked, listed } = splitGaps(recall);
+  return <Gaps gaps={listed} marked={marked} markedText={t.seeMarks} />;
+}
 
 function Lists(props: Props) {
   const t = useTexts();
@@ -13,8 +31,11 @@ function Lists(props: Props) {
   return (
     <>
       {gaps.length + remainders.length === 0 && <Notice tone={balanced ? 'ok' : 'neutral'}>{balanced ? t.balanced : t.unbalanced}</Notice>}
+      <ItemChoice {...props} />
+      <Path {...props} />
       <Customers {...props} />
       <Totals {...props} />
+      <Stock {...props} />
       <Remainders {...props} />
       <Returns {...props} />
       <Shipments {...props} />
@@ -22,15 +43,15 @@ function Lists(props: Props) {
   );
 }
 
-function Result({ lot }: { lot: string }) {
+function Result({ lot, item }: { lot: string; item: string }) {
   const t = useTexts();
-  const loaded = useAnswer<Recall>('v1/recall', { lot });
+  const loaded = useAnswer<Recall>('v1/recall', { lot, item: item || undefined });
   const unknown = <Card><Empty title={t.unknown(lot)}>{t.unknownAdvice}</Empty></Card>;
   return (
     <Load of={loaded}>
       {(recall) => (
         <>
-          <Gaps gaps={recall.gaps} />
+          <Warnings recall={recall} />
           {recall.known ? <Lists lot={lot} recall={recall} /> : !recall.gaps.some(({ code }) => code === 'no_access') && unknown}
         </>
       )}
@@ -38,12 +59,18 @@ function Result({ lot }: { lot: string }) {
   );
 }
 
-function LotForm({ lot }: { lot: string }) {
+function LotForm({ lot, item }: { lot: string; item: string }) {
   const t = useTexts();
-  const [text, setText] = useState(lot);
+  const [lotText, setLotText] = useState(lot);
+  const [itemText, setItemText] = useState(item);
+  const find = () => {
+    if (lotText === lot && itemText === item) refreshAll();
+    else setQuery({ lot: withoutSecrets(lotText.trim()), item: withoutSecrets(itemText.trim()) });
+  };
   return (
-    <Form onSubmit={() => (text === lot ? refreshAll() : setQuery({ lot: withoutSecrets(text.trim()) }))}>
-      <TextField label={t.lot} value={text} onChange={setText} />
+    <Form onSubmit={find}>
+      <TextField label={t.lot} value={lotText} onChange={setLotText} />
+      <TextField label={t.item} value={itemText} onChange={setItemText} />
       <Button kind="primary" submit>{t.find}</Button>
     </Form>
   );
@@ -51,12 +78,12 @@ function LotForm({ lot }: { lot: string }) {
 
 export default function RecallPage() {
   const t = useTexts();
-  const { lot = '' } = useRoute().query;
+  const { lot = '', item = '' } = useRoute().query;
   const trace = useMayTrace() && <LinkButton href={href(['integration', 'trace', lot])}>{t.trace}</LinkButton>;
   return (
     <Page title={t.title} subtitle={<span className="wide-only">{t.subtitle}</span>} actions={lot && trace}>
-      <LotForm key={lot} lot={lot} />
-      {lot && <Result lot={lot} />}
+      <LotForm key={`${lot} ${item}`} lot={lot} item={item} />
+      {lot && <Result lot={lot} item={item} />}
     </Page>
   );
 }

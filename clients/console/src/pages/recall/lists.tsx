@@ -1,46 +1,17 @@
 // The lists of a recall. Each has its own download.
 import type { ReactNode } from 'react';
 import { Card, type Csv, Download, Empty, Table, formatDateTime, href, lookup, mayRead, toCsv, useIdentity } from '../../kit';
-import { type Answer, useGapLines } from '../plant/answer';
+import { useGapLines } from '../plant/answer';
 import { type Field, ItemAmount, columnOf, filled, isZero, quantityField, useStandardFields, withNames } from '../plant/fields';
 import { usePlantTexts } from '../plant/texts';
 import { useUnit } from '../plant/units';
-import { type RecordName, recordHref } from '../records/api';
+import { recordHref } from '../records/api';
 import { Quantity, standardLedger, stockHref } from '../stock/ledger';
+import {
+  type Customer, type Goods, type Line, type Movement, type Position, type Props, type Remainder, type Return, type Total, lotKey, places,
+} from './answer';
+import { useDoubtField } from './doubts';
 import { useTexts } from './texts';
-
-const places = ['shipped', 'returned', 'in_transit', 'on_hand'] as const;
-
-type Goods = Record<'item' | 'lot' | 'quantity' | 'unit', string>;
-type Movement = Goods & Record<'key' | 'shipment' | 'order' | 'customer', string>;
-type Line = Movement & RecordName & Record<'status' | 'shipped_at', string>;
-type Return = Movement & { time: string };
-type Remainder = Goods & Record<'code' | 'document', string>;
-type Total = Partial<Record<'item' | 'lot' | 'unit' | typeof places[number], string>>;
-
-interface Customer {
-  customer: string;
-  shipments: number;
-  totals?: Total[];
-}
-
-/** A node of an earlier release omits the optional fields. */
-export interface Recall extends Answer<Line> {
-  /** Whether any record names the lot. */
-  known: boolean;
-  /** Whether stock movements confirm the documents. */
-  balanced?: boolean;
-  lots: string[];
-  customers: Customer[];
-  totals?: Total[];
-  returns?: Return[];
-  remainders?: Remainder[];
-}
-
-export interface Props {
-  lot: string;
-  recall: Recall;
-}
 
 interface ListProps<T> extends Props {
   title: string;
@@ -67,7 +38,9 @@ function List<T>({ lot, recall, title, note, rows, fields, empty, file }: ListPr
 
 const search = (q?: string) => href(['search'], { q });
 
-function useFields({ names }: Recall) {
+function useFields(recall: Props['recall']) {
+  const { names } = recall;
+  const doubt = useDoubtField(recall);
   const titles = usePlantTexts().fields;
   const { named, unit, status } = useStandardFields();
   const seesOrders = mayRead(useIdentity(), 'orders');
@@ -76,14 +49,14 @@ function useFields({ names }: Recall) {
   const lot: Field<Total> = { title: titles.lot, text: (row) => row.lot };
   const order: Field<Movement> = { title: titles.order, text: (row) => row.order, link: (row) => search(row.order) };
   const customer = { ...named('customer', names), link: ordersOf };
-  return { titles, amount, unit, status, lot, order, customer, item: named('item', names) };
+  return { titles, amount, unit, status, lot, order, customer, doubt, item: named('item', names), location: named('location', names) };
 }
 
 export function Customers(props: Props) {
   const t = useTexts();
   const word = useUnit();
   const { customers, names, gaps } = props.recall;
-  const { customer, item, unit } = useFields(props.recall);
+  const { customer, item, unit, doubt } = useFields(props.recall);
   const received = ({ totals }: Customer) => totals?.map(({ item: code = '', shipped = '', returned = '', unit: unitCode }, index) => (
     <ItemAmount key={index} item={code} names={names}>
       <Quantity value={shipped || '?'} /> {word(unitCode, shipped)}
@@ -95,11 +68,12 @@ export function Customers(props: Props) {
     { ...customer, phone: 'title' },
     { title: t.received, text: (row) => row.totals?.length, cell: received, phone: 'line' },
     count,
+    doubt,
   ];
   const file = (missing: string[]) => {
     const rows = customers.flatMap((row) => (row.totals?.length ? row.totals : [{}]).map((total) => ({ ...row, ...total })));
     const quantities = places.slice(0, 2).map((place) => quantityField(t.places[place], place));
-    return toCsv(rows, withNames<Customer & Total>([customer, count, item, ...quantities, unit]), missing);
+    return toCsv(rows, withNames<Customer & Total>([customer, count, item, ...quantities, unit, doubt]), missing);
   };
   const empty = <Empty title={gaps.length > 0 ? t.noneFound : t.notShipped} />;
   const note = t.count(customers.length);
@@ -108,20 +82,41 @@ export function Customers(props: Props) {
 
 export function Totals(props: Props) {
   const t = useTexts();
-  const { lots, totals = [] } = props.recall;
-  const { lot, item, unit } = useFields(props.recall);
+  const { lots, totals = [], links } = props.recall;
+  const { lot, item, unit, doubt } = useFields(props.recall);
   const seesStock = mayRead(useIdentity(), standardLedger);
   const counted = new Set(totals.map((total) => total.lot));
   const rows: Total[] = [...totals, ...lots.filter((name) => !counted.has(name)).map((name) => ({ lot: name }))];
-  const origin = { title: t.origin, text: (row: Total) => (row.lot === props.lot ? '' : t.madeFrom(props.lot)) };
+  const firstLinks = new Map(links?.map((link) => [lotKey(link), link] as const).reverse());
+  const isRequested = (row: Total) => props.recall.requested?.some((one) => lotKey(one) === lotKey(row)) ?? row.lot === props.lot;
+  const originOf = (row: Total) => {
+    const link = firstLinks.get(lotKey(row));
+    return (link?.via === 'relabel' ? t.relabeledFrom : t.madeFrom)(link?.from_lot ?? props.lot);
+  };
+  const origin = { title: t.origin, text: (row: Total) => (isRequested(row) ? '' : originOf(row)) };
   const fields: Field<Total>[] = [
     { ...lot, name: origin, link: (row) => (seesStock ? stockHref('lot', row.lot ?? '') : search(row.lot)), phone: 'title' },
     { ...item, phone: 'line' },
     // Only the ledger knows the other places, and a zero would claim that nothing is there.
     ...places.filter((place) => seesStock || place === 'shipped').map((place) => quantityField(t.places[place], place)),
     { ...unit, phone: 'figure' },
+    doubt,
   ];
   return <List {...props} title={t.totals} rows={rows} fields={fields} />;
+}
+
+export function Stock(props: Props) {
+  const t = useTexts();
+  const { lot, item, amount, location } = useFields(props.recall);
+  const fields: Field<Position>[] = [
+    { ...lot, link: (row) => stockHref('lot', row.lot), phone: 'title' },
+    { ...item, phone: 'line' },
+    { title: t.place, text: (row) => t.places[row.place] },
+    location,
+    { title: t.productionOrder, text: (row) => row.production_order, link: (row) => search(row.production_order) },
+    ...amount,
+  ];
+  return <List {...props} title={t.stock} rows={props.recall.stock ?? []} fields={fields} />;
 }
 
 export function Remainders(props: Props) {
@@ -140,24 +135,26 @@ export function Remainders(props: Props) {
 export function Shipments(props: Props) {
   const t = useTexts();
   const { rows } = props.recall;
-  const { titles, customer, amount, status, item, lot, order } = useFields(props.recall);
+  const { titles, customer, amount, status, item, lot, order, doubt } = useFields(props.recall);
   const fields: Field<Line>[] = [
     { title: titles.shipment, text: (row) => row.shipment || row.key, link: (row) => recordHref(row), phone: 'title' },
     customer, ...amount, status, item, lot, order,
     { title: titles.shipped_at, text: (row) => formatDateTime(row.shipped_at), date: 'local' },
+    doubt,
   ];
   return <List {...props} title={t.shipments} note={t.lines(rows.length)} rows={rows} fields={fields} />;
 }
 
 export function Returns(props: Props) {
   const t = useTexts();
-  const { titles, customer, amount, item, lot, order } = useFields(props.recall);
+  const { titles, customer, amount, item, lot, order, doubt } = useFields(props.recall);
   const fields: Field<Return>[] = [
     { title: t.document, text: (row) => row.key, link: ({ key }) => recordHref({ collection: standardLedger, key }), phone: 'title' },
     customer, ...amount, item, lot,
     { title: titles.shipment, text: (row) => row.shipment, link: (row) => search(row.shipment) },
     order,
     { title: t.returnedAt, text: (row) => formatDateTime(row.time), date: 'local' },
+    doubt,
   ];
   return <List {...props} title={t.returns} rows={props.recall.returns ?? []} fields={fields} />;
 }

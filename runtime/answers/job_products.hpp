@@ -1,0 +1,46 @@
+// Decides which lots a production order ("job") made of a given material. A lot counts unless the
+// records prove that the material is not in it. This code does no I/O.
+#pragma once
+
+#include <set>
+#include <vector>
+
+#include "runtime/answers/lot_graph.hpp"
+
+namespace mainstay::answers {
+
+class JobProducts {
+ public:
+  struct Product {
+    const Lot* lot;
+    // The latest time at which the lot came out. It is WallTime::max() if that is unknown.
+    WallTime last_output;
+    bool exists = false;  // False while the lot is only planned.
+    // True if the lot went into the job, and no more of it came out, as in sorting or rework.
+    bool passes_through = false;
+    // True if the lot is a component that came back when the job took a set apart.
+    bool is_recovered = false;
+    bool is_doubtful = false;
+  };
+
+  JobProducts(const Job& job, integration::ItemUnits& units);
+
+  // Returns the other lots that may contain the material. No goods of it existed before `since`.
+  std::vector<Product> made_of(const Lot& material, WallTime since) const;
+  // Returns true if the job created goods of the lot, and did not only give them back.
+  bool creates(const Lot& lot) const { return created_.contains(&lot); }
+  // Returns true if the job gave the lot back, whole or as its components.
+  bool gives_back(const Lot& lot) const { return given_back_.contains(&lot); }
+  bool has_output_without_lot() const { return has_bare_output_; }
+
+ private:
+  void add_spares(std::vector<Product> spares);
+  void find_sets(const std::vector<const Lot*>& outputs);
+
+  const Job& job_;
+  std::vector<Product> products_;
+  std::set<const Lot*> created_, given_back_, sets_;
+  bool has_bare_output_ = false;
+};
+
+}  // namespace mainstay::answers
