@@ -35,11 +35,15 @@ PartTotals totals_of(const Job& job, const Job::Part& part, integration::ItemUni
   return totals;
 }
 
-bool is_component(const Lot& component, const Lot& set, const Job& except) {
-  return &component != &set && std::ranges::any_of(set.makers, [&](const Job* maker) {
-    const auto at = maker->parts.find(component.id);
-    return maker != &except && at != maker->parts.end() &&
-           (at->second.is_consumed || !at->second.issued.empty());
+bool has_taken(const Job& job, const Lot& lot) {
+  const auto at = job.parts.find(lot.id);
+  return at != job.parts.end() && (at->second.is_consumed || !at->second.issued.empty());
+}
+
+// A job that took the set itself only gave it back, and did not pack it.
+bool is_component(const Lot& component, const Lot& set) {
+  return std::ranges::any_of(set.makers, [&](const Job* maker) {
+    return !has_taken(*maker, set) && has_taken(*maker, component);
   });
 }
 
@@ -68,8 +72,10 @@ JobProducts::JobProducts(const Job& job, integration::ItemUnits& units) : job_{j
     if (!product.exists || product.last_output == WallTime::min())
       product.last_output = WallTime::max();
     if (is_positive(out)) outputs.push_back(&lot);
-    if (is_positive(out) && product.passes_through) given_back_.insert(&lot);
-    if (is_positive(totals.made) || part.output->is_named || (has_gained && !lot.is_bought)) {
+    product.is_whole = out == totals.issued;
+    product.is_made = is_positive(totals.made);
+    if (is_positive(out) && product.passes_through) passed_.emplace(&lot, product);
+    if (product.is_made || part.output->is_named || (has_gained && !lot.is_bought)) {
       products_.push_back(product);
       if (!product.passes_through) created_.insert(&lot);
     } else if (is_positive(out) && is_positive(totals.issued)) {
@@ -81,12 +87,15 @@ JobProducts::JobProducts(const Job& job, integration::ItemUnits& units) : job_{j
 }
 
 // A spare is material that came back without the reason "production". It is unused if the job has a
-// new product of another item. Otherwise, the job may have processed it, as in a sterilization.
+// new product of another item, or if it is only a rest. Otherwise, the job may have processed it,
+// as in a sterilization.
 void JobProducts::add_spares(std::vector<Product> spares) {
+  const bool has_made = std::ranges::any_of(products_, &Product::is_made);
   for (Product& spare : spares) {
     const bool is_ordered = job_.items.contains(spare.lot->item);
     spare.is_doubtful = !is_ordered && !job_.items.empty() && !job_.is_finished;
-    if (is_ordered || created_.empty()) products_.push_back(spare);
+    const bool is_rest = has_made && spare.passes_through && !spare.is_whole;
+    if (is_ordered || (created_.empty() && !is_rest)) products_.push_back(spare);
   }
 }
 
@@ -94,36 +103,48 @@ void JobProducts::add_spares(std::vector<Product> spares) {
 // proves nothing, because the job may have blended the goods back into their bulk.
 void JobProducts::find_sets(const std::vector<const Lot*>& outputs) {
   for (const auto& [id, part] : job_.parts) {
-    if (part.issued.empty() && !part.is_consumed) continue;
+    if (!has_taken(job_, *part.lot)) continue;
     std::set<const Lot*> components;
     std::set<std::string> items;
     for (const Lot* output : outputs) {
-      if (!is_component(*output, *part.lot, job_)) continue;
+      if (!is_component(*output, *part.lot)) continue;
       components.insert(output);
       items.insert(output->item);
     }
     if (items.size() < 2) continue;
     sets_.insert(part.lot);
-    given_back_.insert(part.lot);
     for (Product& product : products_)
       product.is_recovered = product.is_recovered || components.contains(product.lot);
   }
 }
 
+bool JobProducts::gives_back(const Lot& lot) const {
+  const auto at = passed_.find(&lot);
+  return sets_.contains(&lot) ||
+         (at != passed_.end() &&
+          (at->second.is_whole || at->second.is_made || job_.items.contains(lot.item)));
+}
+
 std::vector<JobProducts::Product> JobProducts::made_of(const Lot& material, WallTime since) const {
   const bool is_set = sets_.contains(&material);
-  const bool stays_apart = gives_back(material);
+  // Two lots that pass through stay apart if nothing of the material is missing, or if both are
+  // sorted alike. Otherwise, the material may be an additive of which only a rest came back.
+  const auto own = passed_.find(&material);
+  const auto stays_apart = [&](const Product& other) {
+    return own != passed_.end() && other.passes_through &&
+           (own->second.is_whole ||
+            (other.lot->item == material.item && other.is_made == own->second.is_made));
+  };
   std::vector<Product> later, earlier;
   for (Product product : products_) {
-    if (product.lot == &material || (is_set && product.is_recovered) ||
-        (stays_apart && product.passes_through))
+    if (product.lot == &material || (is_set && product.is_recovered) || stays_apart(product))
       continue;
     // Orders of two systems for different items can have one number.
     product.is_doubtful = product.is_doubtful || (job_.items.size() > 1 && products_.size() > 1);
     (product.last_output < since ? earlier : later).push_back(product);
   }
   const bool may_continue = job_.has_order && !job_.is_finished;
-  if (!later.empty() || stays_apart || may_continue) return later;
+  if (!later.empty() || gives_back(material) || may_continue) return later;
   // The material went into something, so one of the stated times must be wrong.
   for (Product& product : earlier) product.is_doubtful = true;
   return earlier;

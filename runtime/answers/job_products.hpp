@@ -2,6 +2,7 @@
 // records prove that the material is not in it. This code does no I/O.
 #pragma once
 
+#include <map>
 #include <set>
 #include <vector>
 
@@ -18,6 +19,8 @@ class JobProducts {
     bool exists = false;  // False while the lot is only planned.
     // True if the lot went into the job, and no more of it came out, as in sorting or rework.
     bool passes_through = false;
+    // Whether all that went in came out again, and whether it did so with the reason "production".
+    bool is_whole = false, is_made = false;
     // True if the lot is a component that came back when the job took a set apart.
     bool is_recovered = false;
     bool is_doubtful = false;
@@ -29,8 +32,8 @@ class JobProducts {
   std::vector<Product> made_of(const Lot& material, WallTime since) const;
   // Returns true if the job created goods of the lot, and did not only give them back.
   bool creates(const Lot& lot) const { return created_.contains(&lot); }
-  // Returns true if the job gave the lot back, whole or as its components.
-  bool gives_back(const Lot& lot) const { return given_back_.contains(&lot); }
+  // Returns true if the job gave the lot back, as itself or its components, and not only a rest.
+  bool gives_back(const Lot& lot) const;
   bool has_output_without_lot() const { return has_bare_output_; }
 
  private:
@@ -39,7 +42,8 @@ class JobProducts {
 
   const Job& job_;
   std::vector<Product> products_;
-  std::set<const Lot*> created_, given_back_, sets_;
+  std::map<const Lot*, Product> passed_;  // The lots that pass through.
+  std::set<const Lot*> created_, sets_;
   bool has_bare_output_ = false;
 };
 

@@ -145,8 +145,9 @@ void Recall::add_line(Affected& affected, const std::string& unit, Flow& line, D
 // lot was found.
 void Recall::check_origin(Affected& affected, bool has_lines) {
   const Origin origin = affected.origin;
-  if (origin == Origin::proven ||
-      (origin == Origin::never_stored && !has_lines && trace().has_moves))
+  // Reports alone prove nothing, but a lot that is only planned needs no proof.
+  const bool is_confirmed = trace().has_moves || affected.lot->events.is_empty();
+  if (origin == Origin::proven || (origin == Origin::never_stored && !has_lines && is_confirmed))
     return;
   is_all_in_ledger_ = false;
   if (origin == Origin::opening)

@@ -56,6 +56,12 @@ bool is_master_data(std::string_view collection) {
   return collection == "items" || collection == "parties" || collection == "locations";
 }
 
+// The moves of an order would crowd out its documents, so search skips the ledger's own indexes.
+bool is_move_index(std::string_view collection, std::string_view name) {
+  return collection == "stock_moves" &&
+         (name == "reason" || name == "order" || name == "order_key" || name == "reverses");
+}
+
 // The fields that are scanned in each collection, unless they have an index. In a field's path, a
 // slash descends into an object or into the items of an array.
 using SearchedFields = std::vector<std::string_view>;
@@ -366,7 +372,7 @@ class Search final : public Question {
     for (const Value& declared : items_at(declaration, "indexes")) {
       const auto index =
           std::ranges::find(row->indexes, text_of(declared, "name"), &record::IndexState::name);
-      if (index == row->indexes.end()) continue;
+      if (index == row->indexes.end() || is_move_index(collection, index->name)) continue;
       if (!index->ready) add_gap(unsearched, collection);
       for (const Value& value : values) {
         const auto keys = keys_in(collection, index->id, value, limit_ + 1);

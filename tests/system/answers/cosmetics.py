@@ -134,6 +134,7 @@ class Cosmetics:
             job = self._job(product, "completed")
             self._issue(job, lot, 10, product)
             self._issue(job, additive, 2, product)
+            self._move(additive, "PRODUCTION", BIN, 1, self.random.choice(("return", "transfer")), production_order=job)
             self._move(product, "PRODUCTION", BIN, 9, "production", production_order=job)
 
     def pack_sets(self) -> None:
@@ -285,7 +286,8 @@ class Cosmetics:
         return str(self.records["orders", f"erp/{order}"]["customer"])
 
     def _shipment(self, number: str, order: str, lines: list[tuple[Lot, int]], **more: str) -> None:
-        self.messages.append(("wms_shipment", {"shipment": number, "order": order, "state": "shipped", "time": self._time(), **more, "lines": [
+        head = {"shipment": number, "order": order, "state": "shipped", "time": self._time(), **more}
+        self.messages.append(("wms_shipment", {**head, "lines": [
             {"line": line, "item": lot[0], **({} if lot == PALLETS else {"lot": lot[1]}), "location": BIN, "quantity": str(quantity),
              "unit": "C62"} for line, (lot, quantity) in enumerate(lines, 1)]}))
 

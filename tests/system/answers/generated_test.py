@@ -27,7 +27,7 @@ MONTHS = 3
 
 
 def seeds():
-    first, _, last = os.environ.get("MAINSTAY_PLANT_SEEDS", "1-3").partition("-")
+    first, _, last = os.environ.get("MAINSTAY_PLANT_SEEDS", "3-5").partition("-")
     return range(int(first), int(last or first) + 1)
 
 
