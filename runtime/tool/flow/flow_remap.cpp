@@ -155,6 +155,10 @@ Result<json::Value> write_corrections(const RemapOptions& options, const json::A
   return files;
 }
 
+std::string sample_text(const json::Value* value) {
+  return value == nullptr || value->is(json::Type::null) ? "(none)" : cell_of(value);
+}
+
 std::string finding_line(const json::Value& finding) {
   const std::string collection = text_of(finding, "collection");
   std::vector<std::string> details;
@@ -162,7 +166,8 @@ std::string finding_line(const json::Value& finding) {
     details.push_back(reason);
   for (const json::Value& field : json::items_at(finding, "fields"))
     details.push_back(fmt::format("{} {} -> {}", text_of(field, "field"),
-                                  cell_of(field.find("before")), cell_of(field.find("after"))));
+                                  sample_text(field.find("before")),
+                                  sample_text(field.find("after"))));
   return on_one_line(fmt::format("{} {}{}{}", collection.empty() ? "message" : collection,
                                  text_of(finding, "key"), details.empty() ? "" : ": ",
                                  fmt::join(details, "; ")));

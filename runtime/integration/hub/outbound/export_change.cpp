@@ -22,6 +22,7 @@
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/regions.hpp"
+#include "runtime/integration/hub/remap/edits.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::integration {
@@ -48,6 +49,12 @@ bool is_booking(const RecordVersion& version) {
   if (version.collection == "production_reports") return !flag_at(value, "cumulative");
   return moved_field(version.collection) != nullptr &&
          due_of(version.collection, value) == Due::start;
+}
+
+bool is_ledger_entry(const record::StateReader& view, const RecordVersion& version) {
+  const auto declaration =
+      find_value(view, record::system_collection::collections, version.collection);
+  return declaration && text_of(*declaration, "kind") == "ledger";
 }
 
 // Returns whether the mapping marks a revision of this operation as such, but only in fields that
@@ -213,7 +220,11 @@ bool ExportChange::books_again(const ExportPlan& with, const Mapped& mapped) con
       sent = plan.effect(fmt::format("{}/{}", one.key, revision_number(*sent) - 1));
     return sent.has_value();
   };
-  return is_booking(plan.version) && std::ranges::any_of(mapped.effects, is_booked_again);
+  // A ledger entry is a booking too. It never changes, so only a remap could send it again.
+  const bool is_remapped_entry =
+      cause == ExportCause::remap && is_ledger_entry(plan.view, plan.version);
+  return (is_remapped_entry || is_booking(plan.version)) &&
+         std::ranges::any_of(mapped.effects, is_booked_again);
 }
 
 Mapped ExportChange::left_behind(Mapped earlier, const Mapped& now) const {
@@ -320,6 +331,7 @@ ExportReport ExportChange::unsent_change(bool can_be_sent) const {
 
 bool ExportChange::is_remapped() const {
   if (!before) return false;
+  if (is_written_by_remap(plan.version.record)) return true;
   const auto origin_of = [](const RecordVersion& version) {
     const Value value = version.value();
     return value.find("origin") != nullptr ? *value.find("origin") : Value{};
@@ -335,6 +347,7 @@ bool ExportChange::is_remapped() const {
 // Returns whether the change has just happened, as opposed to being read again or caught up on.
 bool ExportChange::is_live() const {
   if (cause != ExportCause::feed) return cause == ExportCause::preview;
+  if (is_written_by_remap(plan.version.record)) return true;
   return !is_remapped() && author_of(plan.view, plan.version) != Author::recovered_message;
 }
 

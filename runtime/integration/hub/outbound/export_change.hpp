@@ -57,8 +57,8 @@ class ExportChange {
 
   // Returns whether `before` is an earlier version, and the change is not a replay.
   bool follows_before() const;
-  // Returns whether the version comes from the same inbound message as `before`, but through
-  // another mapping.
+  // Returns whether a remap has written the version, or it comes from the same inbound message as
+  // `before`, but through another mapping.
   bool is_remapped() const;
   // Returns whether the version differs from `before` only in derived fields.
   bool is_derived() const;

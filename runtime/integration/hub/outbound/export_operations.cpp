@@ -14,6 +14,7 @@
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
+#include "runtime/integration/hub/remap/edits.hpp"
 #include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
@@ -33,6 +34,17 @@ bool needs_lookup(const ExportPlan& plan, const MappedEffect& effect) {
   return !effect.revisions && has_lost_operations(plan.view, plan.adapter) &&
          (undone_operation(plan, effect.key) ||
           author_of(plan.view, plan.version) == Author::client);
+}
+
+// Returns the time that an export compares with its setting `since`. A remap only corrects an
+// earlier write, so it must not make an old record look new.
+WallTime time_of_write(const record::StateReader& view, RecordVersion version) {
+  while (is_written_by_remap(version.record)) {
+    auto corrected = version_before(view, version);
+    if (!corrected) break;
+    version = *std::move(corrected);
+  }
+  return WallTime{Millis{version.record.stamp.millis}};
 }
 
 }  // namespace
@@ -106,9 +118,9 @@ void Exporter::plan(const record::StateReader& view, const Change& change,
   std::optional<RecordVersion> before;
   if (change.after == Change::After::same_version) before = version;
   if (change.after == Change::After::previous_version) before = version_before(view, version);
+  const WallTime written = time_of_write(view, version);
   for (const ExportDefinition& exported : definition_.exports) {
-    if (exported.collection != version.collection ||
-        WallTime{Millis{version.record.stamp.millis}} < exported.since ||
+    if (exported.collection != version.collection || written < exported.since ||
         (change.only_added && std::find(added_.begin(), added_.end(), &exported) == added_.end()))
       continue;
     plan_export(plan_of(view, actions, exported, version), exported, change, before);

@@ -29,7 +29,7 @@ class RecordRemap {
     const ExportDefinition& exported = change_.exported;
     if (!exported.takes_instruction) {
       if (!takes_part(version_.value(), exported.where, exported.except)) return Outcome::skipped;
-      return correct(change_.plan, "");
+      return has_open_rest_as_record() ? Outcome::open_rest : correct(change_.plan, "");
     }
     const Instructed now{change_.plan.view, change_.definition, exported, version_};
     if (!now.is_selected()) return Outcome::skipped;
@@ -65,12 +65,16 @@ class RecordRemap {
            (source && text_of(source->value(), "status") == "closed");
   }
 
+  bool is_closed_short() const {
+    const json::Value order = version_.value();
+    return with_rest_cancelled(change_.plan.view, version_.collection, version_.key, order) !=
+           order;
+  }
+
   // Returns whether the order was closed short, but its last operation still asks for the rest.
   bool has_open_rest(const Instructed& now) const {
+    if (!is_closed_short()) return false;
     const ExportPlan& plan = change_.plan;
-    const json::Value order = version_.value();
-    if (with_rest_cancelled(plan.view, version_.collection, version_.key, order) == order)
-      return false;
     const Instructed ending = now.due() == Due::withdrawal ? now.with_action("withdraw") : now;
     const Mapped ended = plan.with(ending).map(version_).value_or(Mapped{});
     const bool is_told = std::ranges::any_of(ended.effects, [&](const MappedEffect& one) {
@@ -80,6 +84,22 @@ class RecordRemap {
       return one.revisions && looks_as_sent(plan.with(ending), *sent, one);
     });
     return !is_told && was_sent(plan.with(now).map(version_).value_or(Mapped{}));
+  }
+
+  // The same for a mapping of plain records. Its receiver has been told only if the closed order
+  // maps to something else than an open one.
+  bool has_open_rest_as_record() const {
+    if (!is_closed_short()) return false;
+    const ExportPlan& plan = change_.plan;
+    json::Value order = version_.value();
+    order.set("status", json::Value::string("confirmed"));
+    RecordVersion reopened = version_;
+    reopened.record.value = Bytes{json::to_text(order)};
+    const Mapped open = plan.map(reopened).value_or(Mapped{});
+    const Mapped closed = plan.map(version_).value_or(Mapped{});
+    return was_sent(open) && std::ranges::none_of(closed.effects, [&](const MappedEffect& one) {
+             return change_.was_sent(one) && !plan.has_effect_like(open, one);
+           });
   }
 
   static bool is_current(const ExportPlan& plan, const EffectRow& sent, const MappedEffect& now) {

@@ -5,10 +5,13 @@
 #include <optional>
 
 #include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/line_amounts.hpp"
 #include "runtime/integration/canonical/lookup.hpp"
+#include "runtime/integration/canonical/order_references.hpp"
 #include "runtime/integration/hub/derived.hpp"
+#include "runtime/record/rows.hpp"
 
 namespace mainstay::integration {
 
@@ -65,18 +68,23 @@ void add_receipt(const Instruction& receipt, const std::string& number, LineQuan
   }
 }
 
+// The order's own system may have a copy of each receipt from a warehouse. Its receipts are
+// therefore added up separately, and the larger total of each line counts.
 LineQuantities received_totals(const record::StateReader& view, std::string_view key,
                                const Value& order) {
   const std::string number = text_of(order, "order");
   const InstructionReceiver erp{
       std::string{key.substr(0, key.find('/'))}, {}, [](const auto&...) { return true; }};
-  LineQuantities totals;
+  LineQuantities own, totals;
   scan_by(view, "receipts", "order", number, "",
           [&](std::string_view receipt_key, const Value& value, const record::Record& stored) {
             const Fact receipt{std::string{receipt_key}, value, fact_time(value, stored)};
-            add_receipt(instruction_for(view, "receipts", receipt, erp), number, totals);
+            const bool is_own = system_prefix(receipt_key) == system_prefix(key);
+            add_receipt(instruction_for(view, "receipts", receipt, erp), number,
+                        is_own ? own : totals);
             return true;
           });
+  for (const auto& [line, total] : own) totals[line] = std::max(totals[line], total);
   return totals;
 }
 
@@ -109,22 +117,29 @@ struct OrderCount {
   std::size_t closed = 0, others = 0;
 };
 
-// Counts the orders that have the number that a shipment or receipt names.
+// Counts the orders that a shipment or receipt names by their key, or else by their number.
 OrderCount count_orders_of(const record::StateReader& view, std::string_view collection,
                            const Value& delivery) {
+  const char* orders = collection == "shipments" ? "orders" : "purchase_orders";
   OrderCount count;
-  scan_by(view, collection == "shipments" ? "orders" : "purchase_orders", "order",
-          text_of(delivery, "order"), "",
-          [&count](std::string_view, const Value& order, const record::Record&) {
-            ++(text_of(order, "status") == "closed" ? count.closed : count.others);
-            return true;
-          });
+  const auto add = [&count](const Value& order) {
+    ++(text_of(order, "status") == "closed" ? count.closed : count.others);
+    return true;
+  };
+  const std::string key = order_key_of(delivery);
+  if (key.empty()) {
+    scan_by(
+        view, orders, "order", text_of(delivery, "order"), "",
+        [&add](std::string_view, const Value& order, const record::Record&) { return add(order); });
+  } else if (key.size() <= limits::record_key_bytes_max) {
+    if (const auto order = record::find_value(view, orders, key)) add(*order);
+  }
   return count;
 }
 
 bool has_moved_for_order(std::string_view collection, const Value& value) {
   return moved_field(collection) != nullptr && due_of(collection, value) == Due::start &&
-         !text_of(value, "order").empty();
+         !(text_of(value, "order").empty() && order_key_of(value).empty());
 }
 
 }  // namespace

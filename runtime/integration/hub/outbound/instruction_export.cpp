@@ -493,6 +493,13 @@ class InstructionExport {
     return has_new_key && (has_other_trace || change_.last_version(was_posted_otherwise, true));
   }
 
+  // Returns whether the row shows which fields were written. A shrunk row may have only the hash of
+  // the whole document, which also covers fields that the receiver never saw.
+  bool is_comparable(const EffectRow& sent) const {
+    return !sent.document.is(json::Type::null) || !sent.written.empty() ||
+           WrittenForm{change_.definition, sent.type}.is_whole();
+  }
+
   // Handles a version that produces the same operations as before. A revision is sent again only if
   // it was discarded or lost, or if a corrected conversion factor or order has changed the
   // delivery's meaning.
@@ -510,7 +517,8 @@ class InstructionExport {
       if (sent->state == EffectState::refused || sent->content == other_content) return false;
       const bool is_undone = sent->source_order() == SourceOrder{};
       if (is_undone && !change_.is_derived()) return false;
-      if (is_delivery_ && sent->mapping == plan_.mapping.label()) return false;
+      if (is_delivery_ && sent->mapping == plan_.mapping.label() && is_comparable(*sent))
+        return false;
       note_unsent_change(plan_, one.key, *sent);
       return true;
     });

@@ -1,5 +1,6 @@
 #include "runtime/integration/hub/remap/edits.hpp"
 
+#include "runtime/integration/hub/derivations.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/content_hash.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
@@ -12,16 +13,31 @@ namespace {
 
 constexpr std::string_view remap_note = "remap";
 
+// The content hash omits the fields that the hub can derive, such as a job's `finished`. If the hub
+// has not derived them, they come from the sender or from a person.
+bool has_edited_derivable_field(const std::string& collection, const json::Value& stored) {
+  if (stored.find(derived_marker) != nullptr || without_derived(collection, stored) == stored)
+    return false;
+  MappedRecord statement;
+  statement.value = stored;
+  return !repeats_statement(statement, stored);
+}
+
+bool keeps_content(const RecordVersion& before, const RecordVersion& after) {
+  return before.value() == after.value() ||
+         only_derives(after.collection, before.value(), after.value());
+}
+
 }  // namespace
 
 Edits edits_of(const record::StateReader& view, const std::string& adapter, RecordVersion version) {
   const json::Value value = version.value();
   if (const auto edited = is_edited(version.collection, value))
-    return *edited ? Edits::edited : Edits::none;
+    return *edited || has_edited_derivable_field(version.collection, value) ? Edits::edited
+                                                                            : Edits::none;
   // Go back to the version that brought the current content, past the updates of derived fields.
-  const json::Value content = without_derived(version.collection, value);
   auto before = version_before(view, version);
-  while (before && without_derived(version.collection, before->value()) == content) {
+  while (before && keeps_content(*before, version)) {
     version = *std::move(before);
     before = version_before(view, version);
   }

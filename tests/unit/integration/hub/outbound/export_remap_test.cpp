@@ -1,6 +1,7 @@
 // Tests how a corrected export is applied to a record that was sent.
 #include "runtime/integration/hub/outbound/export_remap.hpp"
 
+#include "runtime/integration/hub/remap/edits.hpp"
 #include "tests/unit/integration/hub/outbound/export_lab.hpp"
 
 namespace mainstay::integration {
@@ -8,6 +9,8 @@ namespace {
 
 struct ExportRemapTest : ExportLab {
   using Outcome = ExportRemapOutcome;
+
+  ExportRemapTest() { cluster.version = 5; }
 
   static std::string sending(const char* field, bool has_revisions = true) {
     return fmt::format(R"({{"mapping":"m","version":1,"effects":[{{"type":"t","revisions":{},
@@ -28,7 +31,16 @@ struct ExportRemapTest : ExportLab {
     if (!command.actions.empty()) cluster.run(command);
     return result;
   }
+  // Writes the shipment as the remap of an inbound mapping does.
+  void correct_shipment(const std::string& fields) {
+    auto command = record::single(patch_action("shipments", "wms/S", json::parse(fields).value()));
+    command.author = remap_author("wms");
+    ASSERT_FALSE(cluster.run(std::move(command)).refused);
+    settle();
+  }
 
+  const std::string closing = R"({"status":"closed","lines":[
+    {"line":"10","item":"BOLT","quantity":"27","unit":"C62","extension":{"shipped":"6"}}]})";
   const std::string addresses = R"("status":"confirmed","customer":"OFFICE","ship_to":"SHOP")";
 };
 
@@ -85,9 +97,63 @@ TEST_F(ExportRemapTest, ABookingOrAnEventIsHeld) {
   EXPECT_THAT(remap().reason, HasSubstr("a second time"));
 }
 
+TEST_F(ExportRemapTest, ALedgerEntryIsNotBookedAgain) {
+  cluster.declare("moves", R"({"kind":"ledger","ledger":{"dimensions":["location"],"scale":0}})");
+  const auto start_with = [this](const std::string& columns) {
+    start_own("moves", "", "[[settings.out]]\ntype='moves'\nformat='csv'\ncolumns=" + columns);
+  };
+  start_with("['quantity','/from/location']");
+  const char* entry = R"({"quantity":"5","from":{"location":"A"},"to":{"location":"B"}})";
+  ASSERT_FALSE(
+      cluster.run(record::single(record::post_action("moves", "M", json::parse(entry).value())))
+          .refused);
+  settle();
+  ASSERT_THAT(sent(), SizeIs(1));
+  start_with("['quantity','/to/location']");
+  EXPECT_EQ(remap("M", "moves").outcome, Outcome::held);
+  start_with("['quantity','/to/location','/action']");
+  EXPECT_EQ(remap("M", "moves").outcome, Outcome::changed);
+}
+
+TEST_F(ExportRemapTest, ACorrectedBookingIsADeadLetterAndNeverASecondBooking) {
+  start_csv("shipments", "['quantity']");
+  put_order("erp", "A", addresses);
+  ship({bolts}, "shipped", R"(,"origin":{"system":"wms","id":"1","version":"1","mapping":"m@1"})");
+  ASSERT_THAT(sent(), SizeIs(1));
+  correct_shipment(
+      fmt::format(R"({{"origin":{{"mapping":"m@2"}},"lines":[{}]}})", line("BOLT", "4", "C62")));
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("a second time")));
+
+  start_own("shipments", R"({"mapping":"m","version":1,"effects":[{"type":"t","key":"/shipment",
+    "document":{"order":"/order"}}]})",
+            "input='instruction'", "numbered");
+  ASSERT_THAT(sent(), SizeIs(1));
+  correct_shipment(R"({"shipment":"S-1"})");
+  EXPECT_THAT(sent(), IsEmpty());
+}
+
+TEST_F(ExportRemapTest, ACorrectionDoesNotSendARecordFromBeforeSince) {
+  put_order("erp", "A", addresses);
+  ship({bolts});
+  cluster.advance(Millis{1'000});
+  start_own("shipments", old_shop, fmt::format("since='{}'", time_text(cluster.wall())));
+  correct_shipment(R"({"carrier":"A"})");
+  correct_shipment(R"({"carrier":"B"})");
+  EXPECT_THAT(sent(), IsEmpty());
+  patch("shipments", "wms/S", "{}");
+  EXPECT_THAT(sent(), SizeIs(1));
+}
+
+TEST_F(ExportRemapTest, TheRestOfAPlainRecordIsListedUnlessItsMappingSendsTheClosing) {
+  for (const std::string field : {"/customer", "/status"}) {
+    put_order("erp", "A", addresses);
+    start_own("orders", sending(field.c_str()), "", field.substr(1));
+    patch("orders", "erp/A", closing);
+    EXPECT_EQ(remap().outcome, field == "/status" ? Outcome::unchanged : Outcome::open_rest);
+  }
+}
+
 TEST_F(ExportRemapTest, OnlyARestThatWasNeverCancelledIsListed) {
-  const std::string closing = R"({"status":"closed","lines":[
-    {"line":"10","item":"BOLT","quantity":"27","unit":"C62","extension":{"shipped":"6"}}]})";
   start_own("orders", "");
   put_order("erp", "A");
   put_order("erp", "B");

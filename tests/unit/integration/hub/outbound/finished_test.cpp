@@ -28,8 +28,8 @@ struct FinishedTest : ExportLab {
     buy("confirmed");
     ASSERT_THAT(sent(), SizeIs(1));
   }
-  void receive(const char* quantity) {
-    put("receipts", "wms/R",
+  void receive(const char* quantity, const char* key = "wms/R") {
+    put("receipts", key,
         fmt::format(R"({{"receipt":"R","order":"A","status":"received","lines":[
           {{"line":"1","item":"BOLT","received":"{}","unit":"BX"}}]}})",
                     quantity));
@@ -101,6 +101,14 @@ TEST_F(FinishedTest, APurchaseThatClosesShortIsReducedToWhatHasArrived) {
   expect_quiet();
 }
 
+TEST_F(FinishedTest, TheErpsCopyOfAReceiptDoesNotCountTwice) {
+  start_bought();
+  put_box();
+  for (const char* key : {"wms/R", "erp/R"}) receive("0.5", key);
+  buy("closed", R"(,"received":"6")");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("quantity":"6)")));
+}
+
 TEST_F(FinishedTest, APurchaseThatHasArrivedOrStatesNothingIsLeftAlone) {
   start_bought();
   buy("closed");
@@ -142,6 +150,16 @@ TEST_F(FinishedTest, ADeletedShipmentIsReportedOnlyWhileItsOrderIsOpen) {
   EXPECT_THAT(letters(), ElementsAre(HasSubstr("cannot withdraw")));
   ship({bolts});
   sell("closed");
+  remove("shipments", "wms/S");
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, AnOrderKeyDecidesWhetherADeletedShipmentIsReported) {
+  start_example("erp", "http/odata.toml");
+  sell("closed");
+  put_order("shop", "A");
+  ship({bolts}, "shipped", R"(,"extension":{"order_key":"erp/A"})");
+  EXPECT_THAT(sent(), SizeIs(1));
   remove("shipments", "wms/S");
   expect_quiet();
 }

@@ -195,14 +195,12 @@ TEST_F(WrittenFormTest, ABookingThatWasDiscardedCanBeCorrected) {
 }
 
 TEST_F(WrittenFormTest, RowsWithoutTheHashOrTheDocumentSendNothingAgain) {
-  for (const bool is_shrunk : {false, true}) {
+  for (const auto& [has_hash, is_shrunk] : {std::pair{false, false}, {true, true}, {false, true}}) {
     start_shipped(csv);
     const std::string key = effect_key(definition.name, "shipments/wms/S/1");
     json::Value row = cluster.value(hub::effects, key).value();
-    if (is_shrunk)
-      row = shrunk_row(cluster.state, row, false);
-    else
-      ASSERT_TRUE(row.erase("written"));
+    ASSERT_TRUE(has_hash || row.erase("written"));
+    if (is_shrunk) row = shrunk_row(cluster.state, row, false);
     put(hub::effects, key, json::to_text(row));
     track_and_deliver(bolts);
     expect_quiet();

@@ -73,6 +73,31 @@ TEST_F(RemapTest, EditsAreKeptAlsoAfterTheHistoryHasExpired) {
   EXPECT_EQ(cluster.text("orders", "A", "/note"), "urgent");
 }
 
+TEST_F(RemapTest, AnEditOfAFieldThatTheHubCouldDeriveIsKept) {
+  cluster.declare("production_orders");
+  const auto map_job = [this](const char* column) {
+    definition.source->types["order"] = lab_mapping(fmt::format(
+        R"({{"mapping": "job", "version": 1, "records": [{{"collection": "production_orders",
+            "key": "/id", "value": {{"order": "/id", "good": {{"$const": "0"}}, "due": "{}"}}}}]}})",
+        column));
+  };
+  map_job("/entered");
+  for (const char* id : {"A", "B"}) send(id, "May");
+  work();
+  definition.source->contracts["order"] = {
+      Contract::Messages::states, Contract::Newer::arrival, {}};
+  for (const char* id : {"C", "D"}) send(id, "May");
+  work();
+  for (const char* id : {"A", "C"}) {
+    auto command = record::single(
+        patch_action("production_orders", id, json::parse(R"({"good":"7"})").value()));
+    command.author = record::encode_author({record::AuthorKind::person, "ann"});
+    ASSERT_FALSE(cluster.run(std::move(command)).refused);
+  }
+  map_job("/due");
+  EXPECT_EQ(remap(), "changed B;changed D;edited A;edited C;");
+}
+
 TEST_F(RemapTest, ARecordIsCorrectedTwiceUnderOneMappingVersion) {
   send("A", "May");
   work();
