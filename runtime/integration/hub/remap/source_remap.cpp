@@ -257,7 +257,7 @@ void SourceRemap::plan_message(const record::StateReader& view, const RawMessage
   }
 }
 
-void SourceRemap::note(RemapRun& run, RecordCorrection correction) const {
+void SourceRemap::add_finding(RemapRun& run, RecordCorrection correction) const {
   const RemapFinding& finding = correction.finding;
   if (finding.outcome == "changed" && exported_.contains(finding.collection))
     run.count("in", correction.stays_finished ? "finished" : "exported");
@@ -284,13 +284,13 @@ Result<Step> SourceRemap::correct_page() {
       bytes += bytes_of(next->write.actions.front());
       if (bytes > commit_bytes_max && !batch.actions.empty()) break;
       record::append(batch, std::move(next->write));
-      note(run, std::move(*next++));
+      add_finding(run, std::move(*next++));
     }
     TRY_ASSIGN(const Step step, commit(std::move(run), std::move(batch)));
     if (step != Step::worked) return step == Step::ended ? step : Step::worked;
   }
   RemapRun run = run_;
-  for (; next != corrections.end(); ++next) note(run, std::move(*next));
+  for (; next != corrections.end(); ++next) add_finding(run, std::move(*next));
   const Page page = *std::exchange(page_, std::nullopt);
   rejected_.clear();
   run.set("read", run.number("read") + page.messages.size());

@@ -49,7 +49,7 @@ class SourceRemap {
   // Returns whether a message has written the record since the survey began, which it did with the
   // corrected mapping.
   bool has_fresh_origin(const record::StateReader& view, const MappedRecord& mapped) const;
-  void note(RemapRun& run, RecordCorrection correction) const;
+  void add_finding(RemapRun& run, RecordCorrection correction) const;
 
   Result<Step> list_leftovers();
   bool is_leftover(const std::string& collection, std::string_view key,
