@@ -104,10 +104,8 @@ void RegionLink::step() {
 Result<region::Work> RegionLink::decide() {
   TRY_ASSIGN(const auto view, self_.view());
   const cluster::Standing standing = self_.cluster().standing();
-  // `clock_difference_ms` is this node's system clock minus the cluster time.
-  const record::RegionFacts here{
-      cluster_id_, standing.cluster_version, record::newest_version(),
-      sys::millis_of(self_.wall() - Millis{standing.clock_difference_ms})};
+  const record::RegionFacts here{cluster_id_, standing.cluster_version, record::newest_version(),
+                                 sys::millis_of(self_.wall())};
   region::Work work = link_.step(*view, here, kit::now_of(self_));
   if (work.upkeep) log_changes(*view);
   return work;

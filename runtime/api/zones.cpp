@@ -92,8 +92,7 @@ Error isolation_error(Errc code, std::string_view zone, std::string_view reason)
 // not expired.
 Result<record::Command> zone_reservation_for(const Call& call, const std::string& zone) {
   TRY_ASSIGN(const auto view, call.backend().view());
-  const WallTime now =
-      call.context->clock.wall() - Millis{call.backend().standing().clock_difference_ms};
+  const WallTime now = call.context->clock.wall();
   if (const auto row = record::find_value(*view, upgrade::rows, zone_reservation_key)) {
     const auto left = WallTime{Millis{json::number_at(*row, "until")}} - now;
     // A reservation with an expiry far in the future is ignored. It means that the cluster time was

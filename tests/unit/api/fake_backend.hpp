@@ -107,6 +107,7 @@ class FakeBackend final : public Backend {
         cluster_view.leader, cluster_view.role == "leader", {}};
     for (const MemberView& member : cluster_view.members)
       if (member.active || member.id == cluster_view.self) standing.active.push_back(member.id);
+    standing.clock_difference_ms = clock_difference_ms;
     return standing;
   }
 
@@ -222,6 +223,7 @@ class FakeBackend final : public Backend {
   std::vector<Check> live_checks{{"ticks", true, ""}};
   std::vector<Check> ready_checks{{"leader", true, ""}, {"disk", true, ""}};
   bool is_started = true;
+  std::int64_t clock_difference_ms = 0;
   bool is_cut_off = false;
   int views = 0;
   int made = 0;

@@ -95,6 +95,12 @@ TEST_F(ZoneReservationTest, AClockThatWasSetBackDoesNotBlockDrills) {
   EXPECT_EQ(start("east"), 200);
 }
 
+TEST_F(ZoneReservationTest, ANodeWithASlowSystemClockRespectsTheReservation) {
+  EXPECT_EQ(start("west"), 200);
+  backend.clock_difference_ms = -20'000;  // The API's clock already shows the cluster time.
+  EXPECT_EQ(start("east"), 409);
+}
+
 TEST_F(ZoneReservationTest, ALostOrLateReservationIsolatesNothing) {
   backend.lost_collection = "hub-upgrade";
   EXPECT_EQ(start("west"), 503);
