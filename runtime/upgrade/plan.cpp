@@ -190,8 +190,8 @@ std::optional<Plan> check(const Plan& plan, const Facts& facts, std::uint64_t no
     }
     if (!is_over(plan, answer_max, now)) return std::nullopt;
     return in_state(plan, State::ended, now,
-                    upgrade_node_text(node) +
-                        " timed out during its rehearsal (a trial run of the new release)");
+                    upgrade_node_text(node) + " did not report in time whether release " + plan.to +
+                        " would start");
   }
   // If latencies are compared, the plan waits for one `watch` period, so that the nodes are
   // measured with the old release as a baseline.

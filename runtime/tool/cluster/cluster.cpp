@@ -153,6 +153,7 @@ Result<int> add_member(Run& run, const ClusterOptions& options) {
                                           {"api_address", text(options.api_address)}});
   std::string incarnation = options.incarnation;
   if (incarnation.empty()) {
+    TRY(run.session());  // Opening the session sets `run.deadline`.
     TRY_ASSIGN(const Incarnation own,
                incarnation_at(run, options.api_address, NodeId{options.node}, run.deadline));
     incarnation = to_string(own);

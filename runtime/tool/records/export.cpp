@@ -395,7 +395,7 @@ Result<int> export_file(Run& run, ExportOptions options) {
                                           " already exists. Use --resume to continue after its "
                                           "last record, or --replace to overwrite it");
   if (run.plan)
-    return print_plan(run, std::string{there && options.replace ? "replace " : "write "} +
+    return print_plan(run, std::string{there && !options.resume ? "replace " : "write "} +
                                options.file + ": " + cell_of(collection.find("records")) +
                                " records");
   Held held;

@@ -272,6 +272,12 @@ TEST_F(PlanTest, OnlyALaterReleaseIsRehearsedAndShadowedUnlessPeopleSkipThat) {
   EXPECT_EQ(steps({.to = "0.5.1"}), std::pair(false, false));
 }
 
+TEST_F(PlanTest, AMissingAnswerIsNotBlamedOnTheRehearsal) {
+  const Plan ended = next(plan, facts, now + 30'000).value();
+  EXPECT_EQ(ended.state, State::ended);
+  EXPECT_EQ(ended.why, "node 2 did not report in time whether release 0.5.2 would start");
+}
+
 TEST_F(PlanTest, AReadThatDiffersTakesAllNodesBack) {
   pass(Millis{3'000});
   host(1).differs = "node 2 answers a read differently";

@@ -127,6 +127,8 @@ TEST_F(ImportTest, AnExportGoesOnBehindItsLastWholeLine) {
     const std::string whole = read_file(file);
     EXPECT_EQ(tool({"export", "orders", file}).code, 4) << "is not written over";
     write_file(name, whole.substr(0, whole.size() / 2));
+    EXPECT_THAT(ok({"export", "orders", file, "--resume", "--replace", "--dry-run"}),
+                HasSubstr("would write "));
     ok({"export", "orders", file, "--resume"});
     EXPECT_EQ(read_file(file), whole);
     ok({"export", "orders", file, "--replace", "--spreadsheet"});
