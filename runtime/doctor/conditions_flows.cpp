@@ -338,8 +338,8 @@ constexpr std::array flows_table{
               "no data is exchanged with the adapter's external system", adapter_without_node},
     Condition{"dead-letters", Severity::warning,
               "messages or outbound operations are in the dead-letter queue",
-              "a dead letter blocks later messages or operations that have the same ordering key. "
-              "Retry or discard the dead letter to release them",
+              "a change is missing until you retry the dead letter. Later operations with the same "
+              "ordering key wait, and so do later messages of a source with `order = \"strict\"`",
               dead_letters},
     Condition{"lane-stuck", Severity::warning,
               "an outbound operation has been pending for more than ten minutes",

@@ -45,7 +45,7 @@ mainstay_library(tool
               deploy/deploy_unsent.cpp deploy/deployed_site.cpp deploy/deployment.cpp deploy/site_client.cpp deploy/toml_edit.cpp
               restore/restore_directory.cpp restore/restore_effects.cpp
               actor/actor_deploy.cpp actor/actor_run.cpp actor/kind_installation.cpp actor/kind_source.cpp actor/local_cluster.cpp
-              actor/program_probe.cpp actor/turn_relay.cpp
+              actor/program_probe.cpp actor/turn_relay.cpp backup/backup_context.cpp cluster/status_summary.cpp
   DEPENDS mainstay_base mainstay_client mainstay_text mainstay_cluster mainstay_config mainstay_http mainstay_sys mainstay_integration
           mainstay_doctor mainstay_upgrade
   PRIVATE_DEPENDS mainstay_actors_services mainstay_api mainstay_backup mainstay_daemon_adapters mainstay_placement mainstay_torture

@@ -1,6 +1,6 @@
 // find_context() takes each setting from the first source that has it: the flags, the environment,
-// and then one section of the context file. That section is also called a context, and is held as
-// `Values`. If no source names an endpoint, find_local_api() looks for a node on this host.
+// and then one section of the context file. That section is also called a context.
+// If no source names an endpoint, find_local_api() looks for a node on this host.
 #include "runtime/tool/context.hpp"
 
 #include <algorithm>
@@ -11,6 +11,7 @@
 
 #include "runtime/config/toml.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/tool/backup/repository_settings.hpp"
 #include "runtime/tool/local_node.hpp"
 
 namespace mainstay::tool {
@@ -20,26 +21,28 @@ namespace {
 constexpr const char* standard_endpoint = "127.0.0.1:7400";
 constexpr std::size_t file_bytes_max = 64 << 10, ca_bundle_bytes_max = 4 << 20;
 
-using Values = std::map<std::string, std::string>;
-
 Result<void> check_name(const std::string& name, const std::string& where) {
-  for (const char* known : {"endpoints", "token", "token_file", "ca"})
+  for (const char* known : {"endpoints", "token", "token_file", "ca", "identity"})
     if (name == known) return {};
+  for (const RepositorySetting& known : repository_settings)
+    if (name == known.name) return {};
   return fail(Errc::invalid_argument,
               where + ": unknown setting '" + name +
-                  "'. The valid settings are 'endpoints', 'token', 'token_file' and 'ca'");
+                  "'. The valid settings are 'endpoints', 'token', 'token_file', 'ca', 'identity', "
+                  "'repository', and the S3 and SFTP settings of a backup service");
 }
 
 // Returns the settings of the context `name`. The name "" selects the default context at the top of
 // the file.
-Result<Values> read_context(const std::string& path, const std::string& name, bool required) {
+Result<ContextSettings> read_context(const std::string& path, const std::string& name,
+                                     bool required) {
   auto content = sys::read_file(path, file_bytes_max);
   if (!content) {
     if (required || content.error().code != Errc::not_found) return Failure{content.error()};
-    return Values{};
+    return ContextSettings{};
   }
   TRY_ASSIGN(const auto settings, config::read_texts(path, *content));
-  Values values;
+  ContextSettings values;
   bool found = name.empty();
   for (const config::FileSetting& setting : settings) {
     const std::size_t dot = setting.name.find('.');
@@ -162,14 +165,14 @@ std::vector<std::string> certificates_of_ca(const std::string& path) {
 // counts as another one only if the CAs differ too. Otherwise, the variables stay and the function
 // only sets `warning`.
 config::Settings without_other_cluster(config::Settings environment, const std::string& name,
-                                       Values& context, std::string& warning) {
+                                       ContextSettings& context, std::string& warning) {
   const std::string endpoints = variable(environment, "MAINSTAY_ENDPOINTS");
   if (endpoints.empty() || context["endpoints"].empty() ||
       share_an_endpoint(endpoints, context["endpoints"]))
     return environment;
   const auto given =
       certificates_of_ca(expand_home(variable(environment, "MAINSTAY_CA"), environment));
-  const auto own = certificates_of_ca(expand_home(context["ca"], environment));
+  const auto own = certificates_of_ca(context["ca"]);
   if (given.empty() || own.empty() || std::ranges::find_first_of(own, given) != own.end()) {
     warning = "using MAINSTAY_ENDPOINTS (" + endpoints + "), which has no address of the context " +
               name + ". If that is another cluster, unset the variable";
@@ -202,19 +205,25 @@ std::string context_file(const config::Settings& environment) {
   return home.empty() ? "" : home + "/.config/mainstay/context.toml";
 }
 
-Result<Context> find_context(const ContextFlags& flags, const config::Settings& environment) {
+Result<ContextSettings> context_settings(const ContextFlags& flags,
+                                         const config::Settings& environment) {
   const std::string name = first_of({flags.context, variable(environment, "MAINSTAY_CONTEXT")});
   const std::string path = context_file(environment);
-  Values file;
-  if (!path.empty()) {
-    TRY_ASSIGN(file, read_context(path, name, !name.empty()));
-  }
+  if (path.empty()) return ContextSettings{};
+  TRY_ASSIGN(ContextSettings settings, read_context(path, name, !name.empty()));
+  for (auto& [setting, value] : settings)
+    if (setting != "token") value = expand_home(value, environment);
+  return settings;
+}
+
+Result<Context> find_context(const ContextFlags& flags, const config::Settings& environment) {
+  TRY_ASSIGN(ContextSettings file, context_settings(flags, environment));
   Context context;
   // The variables can conflict with the context only if --context is given without --endpoint.
   const config::Settings variables =
       flags.context.empty() || !flags.endpoints.empty()
           ? environment
-          : without_other_cluster(environment, name, file, context.warning);
+          : without_other_cluster(environment, flags.context, file, context.warning);
   context.ca = expand_home(first_of({flags.ca, variable(variables, "MAINSTAY_CA"), file["ca"]}),
                            environment);
   std::string endpoints;

@@ -5,6 +5,8 @@
 //   endpoints = "10.0.0.1:7400,10.0.0.2:7400,10.0.0.3:7400"     # the default context
 //   token_file = "~/.config/mainstay/token"
 //   ca = "/etc/mainstay/ca.pem"
+//   repository = "/mnt/backups"                                 # see backup/backup_context.hpp
+//   identity = "~/recovery.key"
 //   [plant-b]                                                   # chosen by --context plant-b
 //   endpoints = "https://10.1.0.1:7400"
 //
@@ -48,6 +50,12 @@ std::string context_file(const config::Settings& environment);
 // the file and line, variable or flag that is wrong. Fails with `not_found` if a named context or a
 // token file does not exist.
 Result<Context> find_context(const ContextFlags& flags, const config::Settings& environment);
+
+// Returns the settings of the context that the flags or the environment select, with "~/" expanded
+// in the paths of files. The errors are those of find_context().
+using ContextSettings = std::map<std::string, std::string>;
+Result<ContextSettings> context_settings(const ContextFlags& flags,
+                                         const config::Settings& environment);
 
 // Returns the value of an environment variable, or "" if it is not set.
 std::string variable(const config::Settings& environment, std::string_view name);

@@ -26,6 +26,9 @@ std::string size_text(std::uint64_t bytes);                          // "1.5 GiB
 std::string time_text(std::int64_t unix_seconds);                    // "2026-11-22T22:47:05Z"
 std::string time_text(WallTime time);
 
+// `mainstay status` shows this many digits of a cluster's ID, and --cluster accepts them.
+inline constexpr std::size_t short_cluster_id_digits = 8;
+
 // Shows the progress of a long command. On a terminal it redraws a bar, and otherwise it prints a
 // line every few seconds.
 class Progress {

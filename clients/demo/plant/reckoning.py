@@ -148,7 +148,7 @@ def quality(store: Store) -> list[Row]:
         "select id, quantity, lot, lot_state from moves where system = 'wms' and reason = 'ship' and lot_state is not 'released'")]
     tested = {lot: ALLOWED[state] for lot, state in store.states("mes", "lot")}
     told = {lot: state for lot, state in store.states("wms", "lot") if lot in tested}
-    return [maps("verdicts", mes=sent, erp=known), maps("lots: tested, and may be used", mes=tested, wms=told),
+    return [maps("quality results", mes=sent, erp=known), maps("lots: tested, and may be used", mes=tested, wms=told),
             Row("shipped from lots not released", {"moves": len(bad)}, bad)]
 
 
@@ -229,7 +229,9 @@ def table(store: Store, hub: HubView | None = None) -> list[Row]:
     rows = [*orders(store, hub), *stock(store, hub), *production(store), *quality(store), *purchases(store), carried(store),
             *deliveries(store)]
     if hub is not None:
-        rows += [*contents(store, hub), zeros("waiting or parked in the hub", **hub.open())]
+        waiting = hub.open()
+        counts = {"dead letters": waiting["letters"], "pending operations": waiting["effects"]}
+        rows += [*contents(store, hub), zeros("waiting in the hub", **counts)]
     return rows
 
 

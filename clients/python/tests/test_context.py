@@ -70,6 +70,10 @@ class ContextTest(unittest.TestCase):
         self.assertFalse(find_context(["http://a:1"], ca="/ca.pem", environment=environment).secure)
         self.assertRaises(ValueError, find_context, ["http://a:1", "https://b:1"], environment={})
 
+    def test_the_backup_settings_of_the_tool_are_accepted(self):
+        environment = self.with_file('endpoints = "a:1"\nrepository = "s3://b/p"\ns3_region = "r"\nidentity = "key"\n')
+        self.assertEqual(["a:1"], find_context(None, environment=environment).nodes)
+
     def test_mistakes_name_their_place(self):
         with self.assertRaisesRegex(ValueError, "context.toml: there is no 'endpoint'"):
             find_context(None, environment=self.with_file('endpoint = "a:1"\n'))

@@ -17,6 +17,7 @@
 
 #include "runtime/backup/survey.hpp"
 #include "runtime/store/row_export.hpp"
+#include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
 #include "runtime/tool/doctor/data_directory.hpp"
@@ -257,7 +258,8 @@ void add_backup_commands(CLI::App& app, Run& run) {
       ->required()
       ->allow_extra_args(false);
   add_plan(run, save);
-  on(run, save, [&run, options] { return rescue(run, *options); });
+  on_backups(run, save, "--to", options->selection,
+             [&run, options] { return rescue(run, *options); });
 
   CLI::App* list =
       backup->add_subcommand("list",
@@ -265,7 +267,8 @@ void add_backup_commands(CLI::App& app, Run& run) {
                              "MOMENT UNTIL` shows the latest point in time that you can restore "
                              "from each backup. The command needs no recovery key.");
   add_repository(list, "repository", options->selection);
-  on(run, list, [&run, options] { return list_backups(run, *options); });
+  on_backups(run, list, "repository", options->selection,
+             [&run, options] { return list_backups(run, *options); });
 
   CLI::App* check = backup->add_subcommand(
       "verify",
@@ -280,7 +283,8 @@ void add_backup_commands(CLI::App& app, Run& run) {
           "verifies all backups and the archived log.");
   add_cluster(check, options->selection);
   add_max_age(check, options->max_age);
-  on(run, check, [&run, options] { return verify(run, *options); });
+  on_backups(run, check, "repository", options->selection,
+             [&run, options] { return verify(run, *options); });
   add_prune_command(*backup, run);
   add_retire_command(*backup, run);
   add_kit_command(*backup, run);

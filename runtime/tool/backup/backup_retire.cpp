@@ -17,7 +17,8 @@ Result<int> retire_cluster(const Run& run, const BackupSelection& selection) {
   using backup::ClusterSeen;
   TRY_ASSIGN(const auto repository, backup::open_storage(selection.repository));
   TRY_ASSIGN(const backup::Clusters all, backup::survey_clusters(*repository));
-  const ClusterId id{words_of_hex(selection.cluster).value_or(Hash128{})};
+  TRY_ASSIGN(const auto named, cluster_named(*repository, selection.cluster));
+  const ClusterId id = named.value_or(ClusterId{});
   const auto own = std::ranges::find(all, id, &ClusterSeen::cluster);
   if (own == all.end())
     return fail(Errc::not_found, "'" + repository->text() + "' contains no cluster " +
@@ -27,11 +28,11 @@ Result<int> retire_cluster(const Run& run, const BackupSelection& selection) {
         return one.cluster != id && one.has_backup && !one.is_retired;
       }))
     return fail(Errc::precondition_failed,
-                "cannot retire cluster " + selection.cluster +
+                "cannot retire cluster " + to_string(id) +
                     ", because no other cluster would remain to be restored. Wait for the first "
                     "backup of the new cluster");
-  std::string what = "cluster " + selection.cluster + ", which was last backed up at " +
-                     time_text(own->last_activity);
+  std::string what =
+      "cluster " + to_string(id) + ", which was last backed up at " + time_text(own->last_activity);
   json::Array sources;
   // A cluster that was restored from a backup replaces its source cluster. Retiring the restored
   // cluster can therefore make the source count as production again.
@@ -45,7 +46,7 @@ Result<int> retire_cluster(const Run& run, const BackupSelection& selection) {
   // newer writes, it no longer counts as retired.
   TRY(backup::write_retirement(*repository, id, {own->end, own->mark ? own->mark->revision : 0}));
   return print(run,
-               json::Value::object({{"cluster", text(selection.cluster)},
+               json::Value::object({{"cluster", text(to_string(id))},
                                     {"entry", number(own->end)},
                                     {"current_again", json::Value::array(std::move(sources))}}),
                "retired " + what);

@@ -68,7 +68,7 @@ void add_set(CLI::App* command, BackupSelection& selection, const char* help) {
 void add_cluster(CLI::App* command, BackupSelection& selection) {
   command->add_option("--cluster", selection.cluster,
                       "ID of the cluster whose backups to use, if the repository contains backups "
-                      "of several clusters.");
+                      "of several clusters. The short ID that `status` prints is enough.");
 }
 
 void add_max_age(CLI::App* command, std::string& max_age) {
@@ -84,15 +84,35 @@ void add_max_age(CLI::App* command, std::string& max_age) {
       ->check(is_duration);
 }
 
+Result<std::optional<ClusterId>> cluster_named(backup::Storage& repository,
+                                               const std::string& name) {
+  if (const auto words = words_of_hex(name)) return std::optional{ClusterId{*words}};
+  std::optional<ClusterId> found;
+  if (name.size() < short_cluster_id_digits) return found;
+  TRY_ASSIGN(const std::vector<ClusterId> clusters, backup::list_clusters(repository));
+  for (const ClusterId cluster : clusters) {
+    if (!to_string(cluster).starts_with(name)) continue;
+    if (found)
+      return fail(Errc::invalid_argument, "the IDs of the clusters " + to_string(*found) + " and " +
+                                              to_string(cluster) + " both start with " + name +
+                                              ". Give the complete ID");
+    found = cluster;
+  }
+  return found;
+}
+
 Result<std::vector<SetName>> find_sets(backup::Storage& repository,
                                        const BackupSelection& selection,
                                        std::vector<ClusterId>* closed) {
   std::vector<SetName> sets;
   if (selection.cluster.empty()) {
     TRY_ASSIGN(sets, backup::list_sets(repository, closed));
-  } else if (const auto words = words_of_hex(selection.cluster)) {
-    TRY_ASSIGN(backup::SetListing listing, backup::list_sets_of(repository, ClusterId{*words}));
-    sets = std::move(listing.sets);
+  } else {
+    TRY_ASSIGN(const auto cluster, cluster_named(repository, selection.cluster));
+    if (cluster) {
+      TRY_ASSIGN(backup::SetListing listing, backup::list_sets_of(repository, *cluster));
+      sets = std::move(listing.sets);
+    }
   }
   const bool has_others = !sets.empty();
   if (!selection.set.empty())

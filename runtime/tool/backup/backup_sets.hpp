@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,12 @@ void add_set(CLI::App* command, BackupSelection& selection, const char* help);
 
 void add_cluster(CLI::App* command, BackupSelection& selection);
 void add_max_age(CLI::App* command, std::string& max_age);
+
+// Returns the ID that the value of --cluster stands for, or nullopt if there is none. The value is
+// a complete ID, or the start of one as `mainstay status` shows it. Fails with `invalid_argument`
+// if several IDs in the repository start with it.
+Result<std::optional<ClusterId>> cluster_named(backup::Storage& repository,
+                                               const std::string& name);
 
 // Returns the named backup, or else all complete backups, newest first. If a cluster is named, only
 // its backups count. If `closed` is given, it receives the clusters that this user may not read.

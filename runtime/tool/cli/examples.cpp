@@ -216,6 +216,7 @@ constexpr Example examples[] = {
     {"torture", "--regions --minutes 20"},
     {"completion", "bash > ~/.local/share/bash-completion/completions/mainstay"},
     {"help", "backup run"},
+    {"help", "--all"},
     {"version", ""},
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <sstream>
 #include <utility>
 #include <vector>
@@ -42,6 +43,16 @@ constexpr Task tasks[] = {
     {"Upgrade and downgrade", "upgrade downgrade"},
     {"Test a cluster", "demo bench torture"},
     {"Get help", "help version completion"},
+};
+
+// The commands that `mainstay --help` shows.
+constexpr Task everyday_tasks[] = {
+    {"Monitor and troubleshoot", "status doctor events"},
+    {"Read and write data", "collection get put list import export"},
+    {"Run adapters and your own code", "flow actor service"},
+    {"Manage the cluster", "deploy restart upgrade region token"},
+    {"Back up and restore", "backup restore drill"},
+    {"Try Mainstay", "demo"},
 };
 
 constexpr const char* exit_codes =
@@ -90,12 +101,17 @@ Rows rows_of(const CLI::App& command, bool positional) {
   return rows;
 }
 
-std::string overview_of(const CLI::App& app) {
+std::string head_of(const CLI::App& command) {
+  return "Usage: " + usage_of(command) + "\n\n" +
+         wrapped(description_of(command), 0, help_columns) + "\n";
+}
+
+std::string overview_of(const CLI::App& app, std::span<const Task> shown) {
   std::size_t width = 0;
   for (const CLI::App* command : children_of(app))
     width = std::max(width, command->get_name().size());
-  std::string text;
-  for (const Task& task : tasks)
+  std::string text = head_of(app);
+  for (const Task& task : shown)
     text += section(task.title, rows_of(commands_of(app, task)), width);
   return text + section("Global options", rows_of(app, false)) + "\n" +
          wrapped(exit_codes, 0, help_columns) +
@@ -204,13 +220,17 @@ CommandList leaves_of(const CommandList& commands) {
 }  // namespace
 
 std::string help_of(const CLI::App& command) {
-  const std::string head = "Usage: " + usage_of(command) + "\n\n" +
-                           wrapped(description_of(command), 0, help_columns) + "\n";
-  if (command.get_parent() == nullptr) return head + overview_of(command);
-  return head + section("Commands", rows_of(children_of(command))) +
+  if (command.get_parent() == nullptr)
+    return overview_of(command, everyday_tasks) +
+           "These are the everyday commands. Run `mainstay help --all` to see all commands.\n";
+  return head_of(command) + section("Commands", rows_of(children_of(command))) +
          section("Arguments", rows_of(command, true)) +
          section("Options", rows_of(command, false)) + examples_section(command) +
          "\nRun `mainstay help` to see the global options, such as --endpoint and --json.\n";
+}
+
+std::string complete_help_of(const CLI::App& app) {
+  return overview_of(app, tasks);
 }
 
 std::string reference_of(const CLI::App& app) {

@@ -10,7 +10,10 @@ class App;
 
 namespace mainstay::tool {
 
+// The help of the program itself lists only the everyday commands.
 std::string help_of(const CLI::App& command);
+// Returns the help of the program with all commands.
+std::string complete_help_of(const CLI::App& app);
 
 // Returns the reference as Markdown. release/debian/commands.sed converts it to the manual page.
 std::string reference_of(const CLI::App& app);

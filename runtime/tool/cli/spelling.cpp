@@ -81,7 +81,9 @@ class CommandPath {
     std::string near = meant_below(command(), word);
     if (near.empty()) near = meant(word, names, path_);
     return "unknown command '" + path_ + word + "'" +
-           (near.empty() ? ". Run `mainstay " + path_ + "--help` to list the commands" : near);
+           (near.empty() ? ". Run `mainstay " + (path_.empty() ? "help --all" : path_ + "--help") +
+                               "` to list the commands"
+                         : near);
   }
 
   std::string no_option(const std::string& name) const {

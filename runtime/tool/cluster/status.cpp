@@ -11,10 +11,10 @@
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
+#include "runtime/tool/cluster/status_summary.hpp"
 #include "runtime/tool/cluster/status_tree.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
-#include "runtime/tool/region/region_status.hpp"
 
 namespace mainstay::tool {
 
@@ -125,8 +125,8 @@ void add_zone_columns(const ClusterStatus& seen, std::vector<Row>& rows) {
 
 // Returns the first digits of the cluster's ID, which are enough to distinguish clusters.
 std::string cluster_name(const ClusterView& view) {
-  constexpr std::size_t digits = 8;
-  return view.formed ? to_string(view.cluster).substr(0, digits) : "(not formed yet)";
+  if (!view.formed) return "(not formed yet)";
+  return to_string(view.cluster).substr(0, short_cluster_id_digits);
 }
 
 // Returns one line for each of the node's internal actors and services that is not working.
@@ -245,29 +245,48 @@ std::optional<json::Value> paired_region_of(const Run& run, client::Session& ses
   return *std::move(region);
 }
 
-std::string status_output(const Run& run, client::Session& session, const ClusterStatus& seen,
-                          bool tree) {
-  const auto region = paired_region_of(run, session, seen);
-  const auto nodes =
-      tree ? read_from(run, session, best_informed(seen), "/v1/nodes") : json::Value{};
-  if (!run.json) {
-    std::string output = screen(seen) + (region ? "\n" + region_summary(*region) + "\n" : "");
-    if (!nodes)
-      return output + "\ncannot read the supervision tree: " + nodes.error().message + "\n";
-    return tree ? output + "\n" + supervision_text(*nodes) : output;
-  }
-  json::Value all = document(seen);
-  if (region) all.set("region", *region);
-  if (tree) all.set("tree", nodes ? supervision_json(*nodes) : json::Value{});
-  return json::to_text(all) + "\n";
-}
-
 struct StatusOptions {
   bool watch = false;
   bool tree = false;
   std::uint64_t count = 0;
   std::string interval = "1s";
 };
+
+// Clears the terminal. Callers read all their data first, so that the screen does not flicker.
+void clear_for_watch(const Run& run, const StatusOptions& options) {
+  if (options.watch && run.world.terminal) run.world.out << "\x1b[H\x1b[2J";
+}
+
+void print_status_json(const Run& run, client::Session& session, const ClusterStatus& seen,
+                       const StatusOptions& options) {
+  json::Value all = document(seen);
+  if (const auto region = paired_region_of(run, session, seen)) all.set("region", *region);
+  if (options.tree) {
+    const auto nodes = read_from(run, session, best_informed(seen), "/v1/nodes");
+    all.set("tree", nodes ? supervision_json(*nodes) : json::Value{});
+  }
+  clear_for_watch(run, options);
+  print(run, all, "");
+}
+
+std::string tree_text(const Run& run, client::Session& session, const NodeStatus* asked) {
+  const auto nodes = read_from(run, session, asked, "/v1/nodes");
+  if (!nodes) return "\ncannot read the supervision tree: " + nodes.error().message + "\n";
+  return "\n" + supervision_text(*nodes);
+}
+
+void print_status_screen(const Run& run, client::Session& session, const ClusterStatus& seen,
+                         const StatusOptions& options) {
+  const NodeStatus* asked = best_informed(seen);
+  std::vector<SummaryLine> summary;
+  if (asked != nullptr && asked->view->formed)
+    summary = read_summary(session, *asked, run.status_wait());
+  const std::string tree = options.tree ? tree_text(run, session, asked) : "";
+  clear_for_watch(run, options);
+  run.world.out << screen(seen) << std::flush;
+  print_summary(run, summary);
+  run.world.out << tree;
+}
 
 // Returns true if the node's peer certificate has expired. Such a node stays ready only until its
 // connections to the other nodes break.
@@ -308,10 +327,11 @@ Result<int> show(Run& run, const StatusOptions& options) {
                      seen = query_cluster(*session, run.status_wait());
                      return std::ranges::none_of(seen.nodes, awaits_first_comparison);
                    }));
-    const std::string output = status_output(run, *session, seen, options.tree);
-    // This escape sequence clears the terminal.
-    if (options.watch && run.world.terminal) run.world.out << "\x1b[H\x1b[2J";
-    run.world.out << output << std::flush;
+    if (run.json)
+      print_status_json(run, *session, seen, options);
+    else
+      print_status_screen(run, *session, seen, options);
+    run.world.out.flush();
     print_expired_certificates(run, seen);
     if (!options.watch || shown == options.count) return exit_code_for(run, seen);
     run.world.pause(interval);
@@ -324,7 +344,9 @@ void add_status_command(CLI::App& app, Run& run) {
   const auto options = std::make_shared<StatusOptions>();
   CLI::App* status = app.add_subcommand(
       "status",
-      "Show the state of every node. The exit code is 0 if all nodes are ready. It is 5 if a node "
+      "Show the state of the cluster on one screen. The command lists the nodes, summarizes the "
+      "backups, regions, adapters, actors and a running upgrade, and lists the findings. The exit "
+      "code is 0 if all nodes are ready, whatever the findings. It is 5 if a node "
       "is not ready or has an expired certificate, or if the cluster rejects writes because of low "
       "disk space. It is 7 if the nodes reject the token, or if the tool does not trust the nodes' "
       "certificates.");

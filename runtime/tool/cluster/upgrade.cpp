@@ -15,6 +15,8 @@
 //
 // The "cluster version" selects the format of the stored data. Finalizing an upgrade raises it, and
 // a downgrade may first have to lower it (the state "lowering").
+#include "runtime/tool/cluster/upgrade.hpp"
+
 #include <ostream>
 
 #include <fmt/format.h>
@@ -112,20 +114,6 @@ Result<int> check_upgrade(Run& run, const UpgradeOptions& options) {
   return print_plan(run, steps);
 }
 
-// Describes the upgrade's progress in one line.
-std::string sentence_of(const json::Value& plan) {
-  const std::string why = text_of(plan, "why");
-  const std::string state = text_of(plan, "state");
-  std::string text = "upgrade from " + text_of(plan, "from") + " to " + text_of(plan, "to") + ": ";
-  if (state == "ended")
-    text += why.empty() ? "done" : "taken back";
-  else
-    text += state + (flag_at(plan, "paused") ? ", paused" : "") + ", " +
-            cell_of(plan.find("moved")) + " of " + std::to_string(items_at(plan, "order").size()) +
-            " nodes";
-  return text + (why.empty() ? "" : ": " + why);
-}
-
 // Prints the plan's note about the rehearsal, unless it equals `last`, the note printed before. The
 // rehearsal is a trial run of the new release on a copy of one node's log.
 void print_rehearsal_note(Run& run, const json::Value& plan, std::string& last) {
@@ -174,7 +162,7 @@ Result<int> show_upgrade(Run& run) {
   if (run.json) return print(run, answer, "");
   const json::Value* plan = answer.find("upgrade");
   if (plan != nullptr && plan->is(json::Type::object))
-    run.world.out << sentence_of(*plan) << "\n\n";
+    run.world.out << upgrade_sentence(*plan) << "\n\n";
   if (std::string none; plan != nullptr) print_rehearsal_note(run, *plan, none);
   if (plan != nullptr) print_blocked_rollback(run, *plan, answer);
   if (plan != nullptr && text_of(*plan, "state") == "lowering") TRY(print_log_holders(run));
@@ -237,7 +225,7 @@ Result<int> compare_releases(Run& run) {
       rows.push_back(unmeasured_row(host, to));
   }
   if (paused)
-    print_notice(run, sentence_of(*plan));
+    print_notice(run, upgrade_sentence(*plan));
   else if (rows.empty() && upgrade::is_older(to, text_of(*plan, "from")))
     print_notice(run, "there is no report, because a downgrade is not measured");
   else if (rows.empty())
@@ -260,7 +248,7 @@ Result<json::Value> wait_for_upgrade(Run& run, Millis longest) {
   for (Millis waited{}; waited < longest; waited += upgrade_poll_interval) {
     TRY_ASSIGN(const json::Value answer, run.get("/v1/upgrade"));
     const json::Value& plan = *answer.find("upgrade");
-    const std::string now = sentence_of(plan), state = text_of(plan, "state");
+    const std::string now = upgrade_sentence(plan), state = text_of(plan, "state");
     if (now != printed) print_notice(run, now);
     printed = now;
     print_rehearsal_note(run, plan, noted);
@@ -414,7 +402,7 @@ void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
       if (const json::Value* plan = state.find("upgrade");
           plan != nullptr && !run.plan &&
           upgrade::plan_of(*plan).value_or(upgrade::Plan{}).is_finished_downgrade())
-        return print(run, *plan, sentence_of(*plan));
+        return print(run, *plan, upgrade_sentence(*plan));
     }
     if (run.plan)
       return print_action_preview(run, std::string{"/v1/upgrade/"} + steering.action, "",
@@ -439,11 +427,24 @@ void add_upgrade_steering(Run& run, CLI::App* group, const Steering& steering) {
         ask_upgrade(run, *options, std::string{"/"} + steering.action, json::Value::object()));
     if (steering.done != nullptr) return print(run, answer, steering.done);
     TRY_ASSIGN(const json::Value plan, wait_for_upgrade(run, finalize_max));
-    return print(run, plan, sentence_of(plan));
+    return print(run, plan, upgrade_sentence(plan));
   });
 }
 
 }  // namespace
+
+std::string upgrade_sentence(const json::Value& plan) {
+  const std::string why = text_of(plan, "why");
+  const std::string state = text_of(plan, "state");
+  std::string text = "upgrade from " + text_of(plan, "from") + " to " + text_of(plan, "to") + ": ";
+  if (state == "ended")
+    text += why.empty() ? "done" : "taken back";
+  else
+    text += state + (flag_at(plan, "paused") ? ", paused" : "") + ", " +
+            cell_of(plan.find("moved")) + " of " + std::to_string(items_at(plan, "order").size()) +
+            " nodes";
+  return text + (why.empty() ? "" : ": " + why);
+}
 
 void add_upgrade_commands(CLI::App& app, Run& run) {
   CLI::App* group = add_group(app, "upgrade", "Run, monitor and roll back a rolling upgrade.");

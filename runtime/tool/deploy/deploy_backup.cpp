@@ -17,6 +17,7 @@
 #include "runtime/backup/lineage.hpp"
 #include "runtime/cluster/repository_name.hpp"
 #include "runtime/sys/program.hpp"
+#include "runtime/tool/backup/repository_settings.hpp"
 #include "runtime/tool/deploy/deploy_host.hpp"
 #include "runtime/tool/deploy/site_client.hpp"
 #include "runtime/tool/deploy/toml_edit.hpp"
@@ -32,25 +33,6 @@ constexpr Millis backup_start_max{60'000}, share_listing_max{5'000};
 // apart. Waiting this long covers that delay.
 constexpr Millis definition_load_max{3'000};
 constexpr const char* recovery_key_names[] = {"recovery.key", "spare.key"};
-
-// Maps a setting of the backup service to a storage option. `is_file` marks a setting whose value
-// is the path of a file that the hosts need.
-struct RepositorySetting {
-  const char* name;
-  std::string backup::StorageOptions::*member;
-  bool is_file = false;
-};
-constexpr RepositorySetting repository_settings[] = {
-    {"sftp_key", &backup::StorageOptions::key_file, true},
-    {"sftp_known_hosts", &backup::StorageOptions::known_hosts, true},
-    {"s3_ca", &backup::StorageOptions::ca_file, true},
-    {"s3_credentials", &backup::StorageOptions::credentials_file, true},
-    {"s3_endpoint", &backup::StorageOptions::endpoint},
-    {"s3_region", &backup::StorageOptions::region},
-    {"s3_profile", &backup::StorageOptions::profile},
-    {"s3_addressing", &backup::StorageOptions::addressing},
-    {"s3_proxy", &backup::StorageOptions::proxy},
-    {"repository", &backup::StorageOptions::url}};
 
 bool writes_to(const SiteBackup& service, const backup::StorageOptions& storage) {
   using cluster::backups::is_same_repository;

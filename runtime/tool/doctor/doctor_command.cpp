@@ -13,6 +13,7 @@
 #include "runtime/tool/doctor/collect_host.hpp"
 #include "runtime/tool/doctor/collect_nodes.hpp"
 #include "runtime/tool/doctor/findings.hpp"
+#include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {
 
@@ -92,7 +93,15 @@ void print_findings(std::ostream& out, const std::vector<doctor::Problem>& findi
   for (const doctor::Problem& finding : findings)
     out << to_string(finding.severity) << ": " << finding.code << ": " << finding.subject
         << "\n  evidence: " << finding.evidence << "\n  risk:     " << finding.risk
-        << "\n  mend:     " << finding.fix << "\n";
+        << "\n  fix:      " << finding.fix << "\n";
+}
+
+// Only a terminal gets this line, because scripts and cron jobs take any output for a problem.
+void print_all_clear(std::ostream& out, const doctor::Evidence& evidence, bool has_notes) {
+  std::string checked = evidence.nodes.empty() ? "" : count_text(evidence.nodes.size(), "node");
+  if (!evidence.hosts.empty()) checked += checked.empty() ? "local files" : " and local files";
+  out << (has_notes ? "Apart from these notes, all" : "All") << " is well. Checked: " << checked
+      << ".\n";
 }
 
 void warn_if_time_is_unchecked(Run& run, const doctor::Evidence& evidence) {
@@ -149,6 +158,8 @@ Result<int> examine(Run& run, const DoctorOptions& options) {
     run.world.out << json::to_text(document_of(findings, evidence, healthy)) << "\n";
   else
     print_findings(run.world.out, findings);
+  if (healthy && run.world.terminal && !run.json)
+    print_all_clear(run.world.out, evidence, !findings.empty());
   // The doctor is "barred" if the nodes reject its token or it does not trust their certificates.
   if (doctor::is_barred(evidence)) return exit_code_of(Errc::unauthorized);
   return passes ? 0 : 1;
@@ -161,7 +172,8 @@ void add_doctor_command(CLI::App& app, Run& run) {
   CLI::App* command = app.add_subcommand(
       "doctor",
       "Diagnose problems in the cluster and suggest fixes. Each finding shows the evidence, the "
-      "risk and the fix. If there are no findings, the command prints nothing. The exit code is 0 "
+      "risk and the fix. If all is well, the command says so at a terminal, and prints nothing in "
+      "a script. The exit code is 0 "
       "for a healthy cluster and 1 if there is a problem. A disk forecast, past crashes and "
       "repairs, and a backup that is less than five minutes late do not count. It is 7 if the "
       "nodes reject the token, "

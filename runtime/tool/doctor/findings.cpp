@@ -16,7 +16,8 @@ std::string conditions_document() {
   std::string text =
       "# Diagnostics reference\n\n`mainstay doctor` checks the cluster for the conditions on this "
       "page. For each problem, it prints the evidence, the risk and a fix.\nIf the cluster is "
-      "healthy, it prints nothing. To also check the files of a node, run it on that node's "
+      "healthy, it says so at a terminal, and prints nothing in a script. To also check the files "
+      "of a node, run it on that node's "
       "host:\n\n```sh\nsudo mainstay doctor --config /etc/mainstay/mainstayd.toml\n```\n\nFor all "
       "options, see [`mainstay doctor`](tool.md#mainstay-doctor). To start from a symptom, see "
       "[Troubleshooting](troubleshooting.md).\n\n## Severities\n\n| Severity | Meaning "

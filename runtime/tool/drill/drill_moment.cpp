@@ -2,6 +2,7 @@
 // nightly `drill` service. The code calls a point in time a "moment".
 #include "runtime/backup/restore/rehearsal.hpp"
 #include "runtime/sys/disk_priority.hpp"
+#include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/drill/drill.hpp"
 #include "runtime/tool/drill/drill_room.hpp"
 #include "runtime/tool/held_signals.hpp"
@@ -84,7 +85,8 @@ void add_moment_drill(CLI::App& drill, Run& run) {
   add_drill_options(command, *options);
   add_moment(command, options->source);
   add_plan(run, command);
-  on(run, command, [&run, options] { return drill_moment(run, *options); });
+  on_backups(run, command, "--from", options->source.selection,
+             [&run, options] { return drill_moment(run, *options); });
 }
 
 }  // namespace mainstay::tool

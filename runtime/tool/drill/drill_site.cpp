@@ -15,6 +15,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/sys/disk_priority.hpp"
 #include "runtime/tls/digest.hpp"
+#include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/drill/drill.hpp"
@@ -344,7 +345,8 @@ void add_site_drill(CLI::App& drill, Run& run) {
                       "directory must not exist yet.");
   add_plan(run, command);
   command->add_option("--daemon", options->daemon)->group("");  // This hidden option is for tests.
-  on(run, command, [&run, options] { return drill_site(run, *options); });
+  on_backups(run, command, "--from", options->common.source.selection,
+             [&run, options] { return drill_site(run, *options); });
 }
 
 }  // namespace mainstay::tool

@@ -311,7 +311,8 @@ Result<int> replay(Run& run, const FlowOptions& options) {
     std::erase_if(found, is_skipped_by_filters);
     std::string names;
     for (const json::Value& letter : found)
-      names += "\n  " + text_of(letter, "letter") + ", parked since " + text_of(letter, "first");
+      names +=
+          "\n  " + text_of(letter, "letter") + ", a dead letter since " + text_of(letter, "first");
     return print_plan(
         run, fmt::format("replay {} of adapter {}{}{}", count_text(found.size(), "dead letter"),
                          options.adapter, names.empty() ? "" : ":", names));

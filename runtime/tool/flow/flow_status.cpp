@@ -142,7 +142,7 @@ Result<int> show_one_adapter(Run& run, const std::string& wanted_name) {
     words += "quarantined: " + reason + "\n";
   if (const json::Value* verification = adapter.find("doubt")) {
     const std::string wanted = text_of(*verification, "waits_for");
-    words += "in doubt since the restore or take-over" +
+    words += "in doubt: verifying since the restore or take-over" +
              (wanted.empty() ? "" : ", waits for " + wanted) + "\n";
   }
   for (const char* side : {"in", "out"})

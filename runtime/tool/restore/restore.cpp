@@ -21,6 +21,7 @@
 #include "runtime/record/rows.hpp"
 #include "runtime/store/row_import.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/configuration.hpp"
 #include "runtime/tool/restore/restore_cluster.hpp"
 #include "runtime/tool/restore/restore_directory.hpp"
@@ -470,7 +471,8 @@ void add_restore_plan_command(CLI::App& restore, Run& run) {
       ->excludes("--config");
   command->add_option("--out", options->plan_file, "File to write, or `-` for standard output.")
       ->required();
-  on(run, command, [&run, options] { return write_restore_plan(run, *options); });
+  on_backups(run, command, "--from", options->source.selection,
+             [&run, options] { return write_restore_plan(run, *options); });
 }
 
 }  // namespace
@@ -526,7 +528,8 @@ void add_restore_commands(CLI::App& app, Run& run) {
                               "--accept-loss", "--as-region"})
     plan_file->excludes(planned);
   add_plan(run, cluster);
-  on(run, cluster, [&run, options] { return run_restore(run, *options); });
+  on_backups(run, cluster, "--from", options->source.selection,
+             [&run, options] { return run_restore(run, *options); });
   add_restore_plan_command(*restore, run);
   add_restore_record_commands(*restore, run);
   add_restore_open_command(*restore, run);

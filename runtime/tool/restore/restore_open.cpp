@@ -15,6 +15,7 @@
 #include "runtime/http/problem.hpp"
 #include "runtime/http/server.hpp"
 #include "runtime/tls/digest.hpp"
+#include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/held_signals.hpp"
 #include "runtime/tool/restore/restore_scratch.hpp"
 
@@ -256,7 +257,8 @@ void add_restore_open_command(CLI::App& restore, Run& run) {
                  "Accept only requests with the token that this command runs with. Without this "
                  "option, every user of the machine can read all records.");
   add_plan(run, open);
-  on(run, open, [&run, options] { return restore_open(run, *options); });
+  on_backups(run, open, "--from", options->source.selection,
+             [&run, options] { return restore_open(run, *options); });
 }
 
 }  // namespace mainstay::tool

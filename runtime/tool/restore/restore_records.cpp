@@ -18,6 +18,7 @@
 #include "runtime/cluster/coded_text.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/config/values.hpp"
+#include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/backup/kit_page.hpp"
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
@@ -492,7 +493,7 @@ void add_records_source(CLI::App* command, RecordsOptions& options) {
   add_moment(command, options.source);
   add_repository(command, "--from", options.source.selection);
   add_identity(command, options.source.selection);
-  for (const char* option : {"--from", "--identity"}) command->get_option(option)->required(false);
+  command->get_option("--from")->required(false);
   add_set(command, options.source.selection,
           "Name of the backup to restore from, as shown by `backup list`. By default, the command "
           "uses the latest backup before the restore point.");
@@ -501,7 +502,6 @@ void add_records_source(CLI::App* command, RecordsOptions& options) {
   command->add_flag("--state-only", options.is_state_only,
                     "Restore an actor's state even if its later turns had timers, messages or "
                     "other writes. Those stay as they are.");
-  command->get_option("--from")->needs("--identity");
   for (const char* option : {"--identity", "--backup", "--cluster", "--history"})
     command->get_option(option)->needs("--from");
   command->add_option(
@@ -547,7 +547,7 @@ void add_restore_record_commands(CLI::App& restore, Run& run) {
       ->check(CLI::PositiveNumber)
       ->excludes("--at", "--entry", "--before", "--from");
   add_operation(run, record, options->operation);
-  on(run, record, [&run, options]() -> Result<int> {
+  on_backups(run, record, "--from", options->source.selection, [&run, options]() -> Result<int> {
     TRY_ASSIGN(const RecordsOptions all, with_related_clusters(run, *options));
     return restore_record(run, all);
   });
@@ -568,10 +568,11 @@ void add_restore_record_commands(CLI::App& restore, Run& run) {
         return std::string{value.empty() ? "the value must not be empty" : ""};
       });
   add_plan(run, collection);
-  on(run, collection, [&run, options]() -> Result<int> {
-    TRY_ASSIGN(const RecordsOptions all, with_related_clusters(run, *options));
-    return restore_collection(run, all);
-  });
+  on_backups(run, collection, "--from", options->source.selection,
+             [&run, options]() -> Result<int> {
+               TRY_ASSIGN(const RecordsOptions all, with_related_clusters(run, *options));
+               return restore_collection(run, all);
+             });
 }
 
 }  // namespace mainstay::tool

@@ -320,7 +320,7 @@ TEST(ToolUsage, MistakesAreJsonForWhoAskedForIt) {
 
 TEST(ToolUsage, VersionAndHelp) {
   EXPECT_EQ(run_tool({"--version"}).out, "1.2.3\n");
-  const Ran help = run_tool({"--help"});
+  const Ran help = run_tool({"help", "--all"});
   EXPECT_EQ(help.code, 0);
   for (const char* command :
        {"status", "doctor",  "collection", "get",       "put",    "patch", "delete",

@@ -15,6 +15,9 @@ from ._core import address_of
 
 STANDARD_NODE = "127.0.0.1:7400"
 MEMBERS = ("endpoints", "token", "token_file", "ca")
+# The command-line tool reads these settings from the same file.
+BACKUP_MEMBERS = ("repository", "identity", "sftp_key", "sftp_known_hosts", "s3_ca", "s3_credentials", "s3_endpoint",
+                  "s3_region", "s3_profile", "s3_addressing", "s3_proxy")
 
 
 def trust(authority: str | None) -> ssl.SSLContext:
@@ -153,7 +156,7 @@ def _section(environment: Mapping[str, str], name: str) -> dict[str, str]:
         {member: value for member, value in content.items() if not isinstance(value, dict)}
     if not isinstance(section, dict):
         raise ValueError(f"there is no context [{name}] in {path}")
-    unknown = sorted(section.keys() - set(MEMBERS))
+    unknown = sorted(section.keys() - set(MEMBERS) - set(BACKUP_MEMBERS))
     if unknown:
         raise ValueError(f"{path}: there is no '{unknown[0]}'. The valid settings are {', '.join(MEMBERS)}")
     return {member: ",".join(value) if isinstance(value, list) else str(value)

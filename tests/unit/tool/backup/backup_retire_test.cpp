@@ -46,6 +46,20 @@ TEST_F(BackupRetireTest, RetiringACopyNamesTheSourceThatIsCurrentAgain) {
   EXPECT_TRUE(is_retired(copy_));
 }
 
+TEST_F(BackupRetireTest, TheShortIdOfStatusNamesOneCluster) {
+  const ClusterId first{{0x1111'1111'0000'0001, 0x1111'1111'0000'0001}};
+  const ClusterId second{{0x1111'1111'0000'0002, 0x1111'1111'0000'0002}};
+  const std::string id = to_string(first);
+  const auto plan_for = [this](const std::string& name) {
+    return tool({"backup", "retire", directory_, "--cluster", name, "--dry-run"});
+  };
+  add_backup(first, 20'002);
+  EXPECT_THAT(plan_for(id.substr(0, 8)).out, HasSubstr("would retire cluster " + id));
+  EXPECT_EQ(plan_for(id.substr(0, 7)).code, 3);
+  add_backup(second, 20'003);
+  EXPECT_THAT(plan_for(id.substr(0, 8)).err, HasSubstr("Give the complete ID"));
+}
+
 TEST_F(BackupRetireTest, TheLastClusterAndAnUnknownOneAreRefused) {
   EXPECT_EQ(retire(ClusterId{{5, 6}}).code, 3);
   EXPECT_EQ(retire(source_).code, 0);

@@ -70,13 +70,26 @@ TEST(Help, EachCommandHasAnExampleThatParses) {
 }
 
 TEST(Help, EachCommandIsListedUnderATask) {
-  const std::string overview = run_tool({"--help"}).out, reference = run_tool({"reference"}).out;
+  const std::string overview = run_tool({"help", "--all"}).out,
+                    reference = run_tool({"reference"}).out;
   EXPECT_THAT(overview, HasSubstr("\nBack up and restore:\n  backup "));
   for (const std::string& command : all_commands()) {
     EXPECT_THAT(overview, HasSubstr("\n  " + arguments_in(command).front() + " "))
         << "add it to the tasks in help.cpp";
     EXPECT_THAT(reference, HasSubstr("\n### mainstay " + command + "\n"));
   }
+}
+
+TEST(Help, TheOverviewListsOnlyTheEverydayCommands) {
+  const std::string overview = run_tool({"--help"}).out;
+  std::set<std::string> listed;
+  for (const std::string& command : all_commands())
+    if (const std::string name = arguments_in(command).front();
+        overview.find("\n  " + name + " ") != std::string::npos)
+      listed.insert(name);
+  EXPECT_THAT(listed, testing::IsSupersetOf({"status", "doctor", "deploy", "backup", "upgrade"}));
+  EXPECT_LE(listed.size(), 22U);
+  EXPECT_THAT(overview, HasSubstr("`mainstay help --all`"));
 }
 
 TEST(Help, ValuesHaveNamesAndRangesInWords) {
@@ -89,7 +102,7 @@ TEST(Help, ValuesHaveNamesAndRangesInWords) {
             HasSubstr("Minimum: 1. Default: `100`."), HasSubstr("--from VALUE ")));
   EXPECT_THAT(run_tool({"help", "import"}).out, HasSubstr("Range: 1 to 1000."));
   EXPECT_THAT(run_tool({"help", "restore", "cluster"}).out,
-              AllOf(HasSubstr("--from REPOSITORY --identity FILE [OPTIONS]\n"),
+              AllOf(HasSubstr("Usage: mainstay restore cluster [OPTIONS]\n"),
                     HasSubstr("Number of the last log entry to restore.")));
 }
 

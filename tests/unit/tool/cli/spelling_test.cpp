@@ -23,7 +23,7 @@ TEST(Spelling, NamesTheNearCommandOrOption) {
       {{"upgrade", "rolback"}, "Did you mean 'upgrade rollback'?"},
       {{"upgrade", "back", "--dryrun"}, "Did you mean '--dry-run'?"},
       {{"help", "backup", "lst"}, "Did you mean 'backup list'?"},
-      {{"xyzzy"}, "unknown command 'xyzzy'. Run `mainstay --help` to list the commands"}};
+      {{"xyzzy"}, "unknown command 'xyzzy'. Run `mainstay help --all` to list the commands"}};
   for (const auto& [arguments, expected] : cases) {
     const Ran ran = run_tool(arguments);
     EXPECT_EQ(ran.code, 2);

@@ -93,7 +93,7 @@ TEST_F(FlowTest, AReplayOfAWindowOfTimeIsPlannedFirst) {
   };
   const std::string plan = ok(with({"2026-01-01T00:00:05.001Z", "--plan"}));
   EXPECT_THAT(plan, HasSubstr("would replay 2 dead letters of adapter wms:\n"
-                              "  in/order-17, parked since 2026-01-01T00:00:05.000Z\n"));
+                              "  in/order-17, a dead letter since 2026-01-01T00:00:05.000Z\n"));
   EXPECT_EQ(ok(with({"2026-01-01T00:00:05Z", "--plan"})),
             "would replay 0 dead letters of adapter wms\n");
   EXPECT_THAT(ok({"flow", "dead-letters", "wms", "--until", "2026-01-01T00:00:05Z"}),
@@ -129,7 +129,8 @@ TEST_F(FlowTest, ADryRunFailsIfRejectedButNeedsNoRole) {
 TEST_F(FlowTest, VerificationIsShownAndEnded) {
   api::begin_hub_verification(node_.backend);
   EXPECT_THAT(ok({"flow", "status"}), testing::ContainsRegex("wms .* in doubt "));
-  EXPECT_THAT(ok({"flow", "status", "wms"}), HasSubstr("in doubt since the restore or take-over"));
+  EXPECT_THAT(ok({"flow", "status", "wms"}),
+              HasSubstr("in doubt: verifying since the restore or take-over"));
   for (const char* name : {"end-verification", "trust"})
     EXPECT_THAT(ok({"flow", name, "wms", "--dry-run"}),
                 HasSubstr("would end the verification of adapter wms"));
