@@ -4881,6 +4881,17 @@ components:
               cluster: {type: string}
               entry: {type: integer, format: int64}
               revision: {type: integer, format: int64}
+        pruning:
+          type: object
+          description: The last attempt to delete old backups. It is absent unless the service has the setting `keep`.
+          additionalProperties: false
+          required: [keep_days, at]
+          properties:
+            keep_days: {type: integer, format: int64}
+            at: {type: string}
+            backups: {type: integer, format: int64, description: The number of deleted backups.}
+            segments: {type: integer, format: int64, description: The number of deleted log files.}
+            problem: {type: string}
         rivals:
           type: array
           description: Related clusters in the repository that are neither replaced nor retired.

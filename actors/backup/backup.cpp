@@ -1,11 +1,11 @@
 // The log is archived in a cycle, of which only one step runs at a time (`log_busy_`):
-//   1. inspect_repository() scans the repository, at the start and then periodically. on_seen()
-//      finds the base backup and any lost files.
+//   1. inspect_repository() scans the repository, at the start and after errors. Periodic scans run
+//      beside the cycle (backup_scans.cpp).
 //   2. start_read_barrier() waits until this node has all acknowledged writes (on_reached()).
 //   3. save() uploads the log. on_saved() then reports the barrier's start as the time up to
 //      which the cluster can be restored.
 //
-// A RepositorySession does the scans and uploads on the log thread, and is replaced after an error.
+// A RepositorySession does the uploads on the log thread, and is replaced after an error.
 // The Guard outlives the sessions, and checks that the repository still belongs to this cluster.
 // The Lister stores a detailed listing of the repository for the status commands.
 //
@@ -21,8 +21,8 @@
 
 #include "actors/kit/deadline.hpp"
 #include "runtime/backup/archive/key_choice.hpp"
+#include "runtime/backup/predecessor.hpp"
 #include "runtime/backup/restore/last_actions.hpp"
-#include "runtime/backup/storage/directory_storage.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
@@ -43,15 +43,10 @@ namespace {
 constexpr Millis read_point_max{10'000};
 constexpr Millis tick_max{5'000};
 constexpr Millis request_tick{100};
-// The repository is rescanned periodically, because files may have been deleted. If scanning is
-// slow, the interval grows so that it takes about a fiftieth of the time.
-constexpr Millis inspect_every_min{30'000}, inspect_every_max{3'600'000};
-constexpr int inspect_share = 50;
-// Caps the setting `log_every` at the shortest scan interval. The log is thus archived at least
-// this often, even if slow scans have made the scan interval longer.
-constexpr Millis save_every_max = inspect_every_min;
-// A repository call that takes longer counts as hanging. A backup's files are much larger than the
-// log's files.
+// Caps the setting `log_every`.
+constexpr Millis save_every_max{30'000};
+// A repository call that takes longer counts as hanging. A backup's files and the listing of a day
+// are much larger than the log's files.
 constexpr Millis log_call_max{40'000}, set_call_max{600'000};
 // The backoff limits for retries after a failure to archive the log or to create a backup.
 constexpr Millis log_wait_min{1'000}, log_wait_max{60'000};
@@ -75,11 +70,14 @@ Value catalogue_of(const backup::Remembered& remembered, const backup::StorageOp
   return catalogue;
 }
 
-// Returns the IDs as a JSON array, or JSON null if there are none.
-Value ids_value(const std::vector<ClusterId>& clusters) {
-  json::Array ids;
-  for (const ClusterId& one : clusters) ids.push_back(Value::string(to_string(one)));
-  return ids.empty() ? Value{} : Value::array(std::move(ids));
+// Returns a fingerprint of each member, by which a node without its data finds this cluster.
+std::vector<std::string> member_fingerprints(store::NodeStore& node, Index applied) {
+  const auto membership = node.log().membership_at(applied).value_or(consensus::Membership{});
+  std::vector<std::string> fingerprints;
+  for (const consensus::Member& member : membership.members)
+    fingerprints.push_back(backup::member_fingerprint(member.id, member.peer_address,
+                                                      membership.members.size(), node.directory()));
+  return fingerprints;
 }
 
 }  // namespace
@@ -95,8 +93,10 @@ Backup::Backup(service::Self& self, Outside outside)
       set_trouble_{set_wait_min, set_wait_max, self.random()},
       report_{self, backups::states, name_of(settings_.storage)},
       lister_{self, outside_, settings_.storage},
+      pruner_{self, outside_, settings_, report_},
       log_thread_{self, self.service() + "/log", outside_.threads},
-      set_thread_{self, self.service() + "/set", outside_.threads} {
+      set_thread_{self, self.service() + "/set", outside_.threads},
+      scan_thread_{self, self.service() + "/scan", outside_.threads} {
   // Keep the entire log until it is known which entries the repository lacks.
   self_.hold_log(self_.store().log().first_index());
   // If the previous instance stopped during a requested backup, clear its response so that this
@@ -129,11 +129,13 @@ caf::behavior Backup::make_behavior() {
   return {
       [this](BackupTick) { on_tick(); },
       [this](BackupRequestTick) { on_request_tick(); },
+      [this](const RepositoryScanned& scanned) { on_scanned(scanned); },
       [this](const RepositorySeen& seen) { on_seen(seen); },
       [this](const service::Reached& reached) { on_reached(reached); },
       [this](const LogSaved& saved) { on_saved(saved); },
       [this](const SetMade& made) { on_made(made); },
       [this](const RepositoryListed& listed) { lister_.on_listed(listed); },
+      [this](const RepositoryPruned& pruned) { pruner_.on_pruned(pruned); },
       [this](const service::Submitted& written) { on_written(written); },
   };
 }
@@ -150,12 +152,21 @@ void Backup::on_tick() {
     if (now >= inspect_again_) inspect_repository();
     // The barrier starts one tick early, because waiting for the next tick would exceed the
     // interval.
-    else if (now + tick >= asked_ + std::min(settings_.log_every, save_every_max))
-      start_read_barrier();
+    const bool is_due = now + tick >= asked_ + std::min(settings_.log_every, save_every_max);
+    if (is_due && session_ && !log_busy_) start_read_barrier();
   }
   if (auto order = next_order()) begin(*std::move(order));
   report_.write();
-  lister_.on_tick();
+  tend_repository();
+}
+
+// Old backups are deleted only while the latest scan has found no problem, and the repository can
+// restore the current data. A listing during the deletion would report the missing files as damage.
+void Backup::tend_repository() {
+  const bool is_protected = is_log_current_ && has_base() && report_.find("revision") != nullptr &&
+                            report_.find("problem") == nullptr;
+  if (is_protected && !order_ && !new_set_ && !lister_.is_listing()) pruner_.start_if_due(*base_);
+  if (!pruner_.is_running()) lister_.on_tick();
 }
 
 // Requests have their own faster timer, because a differential backup may take less time than one
@@ -183,12 +194,14 @@ std::shared_ptr<backup::Guard> Backup::make_guard() {
   // is the log position up to which its data was restored. "offered" is where the ancestor's
   // archived log ended at the time of that restore.
   parts.ancestors = backup::ancestry_in(*service::must(self_.view()), cluster_);
-  report_.set("ancestors", ids_value(parts.ancestors.clusters));
+  report_.set_clusters("ancestors", parts.ancestors.clusters);
   if (!parts.ancestors.inherited.empty())
     report_.set("inherited", backup::to_value(parts.ancestors.inherited));
   if (!parts.ancestors.offered.empty())
     report_.set("offered", backup::to_value(parts.ancestors.offered));
   parts.service = self_.service();
+  parts.members =
+      member_fingerprints(self_.store(), service::must(self_.view())->counters().applied_index);
   parts.token = hex_of({self_.random().next(), self_.random().next()});
   parts.recipients = backup::recipient_names(recipients_);
   // The report's field "catalogue" holds stored facts about the repository. It may describe an
@@ -285,63 +298,6 @@ Result<void> Backup::connect() {
   return {};
 }
 
-// Scans the repository on the log thread. on_seen() receives the result.
-void Backup::inspect_repository() {
-  if (const auto connected = session_ ? Result<void>{} : connect(); !connected)
-    return end_session("cannot open the backup repository", connected.error());
-  log_busy_ = true;
-  inspection_began_ = kit::now_of(self_);
-  checked_set_ = new_set_;
-  // A repository inside the data directory is rejected unless it is already in use. Older releases
-  // accepted such a repository, and their backups must continue.
-  const bool is_in_use = report_.number("entry") != 0 || report_.find("full") != nullptr;
-  log_thread_.give([session = session_, is_in_use, url = settings_.storage.url,
-                    data = self_.store().directory(), answer = AnswerTo<RepositorySeen>{self_}] {
-    const auto outside = backup::check_outside_data(url, data);
-    auto seen = outside || is_in_use ? session->inspect() : Failure{outside.error()};
-    answer({std::move(seen), session->state(), outside ? "" : outside.error().message});
-  });
-}
-
-void Backup::on_seen(const RepositorySeen& message) {
-  if (!message.seen)
-    return end_session("node " + std::to_string(self_.store().identity().node.value) +
-                           " cannot use the backup repository",
-                       message.seen.error());
-  const backup::RepositorySession::Seen& seen = *message.seen;
-  if (const auto alone = check_other_services(seen.other_keys); !alone)
-    return end_session("cannot use the backup repository", alone.error());
-  const MonotonicTime now = kit::now_of(self_);
-  const Millis took = std::chrono::floor<Millis>(now - inspection_began_);
-  inspect_again_ = now + std::clamp(inspect_share * took, inspect_every_min, inspect_every_max);
-  adopt(message.state);
-  if (misplaced_.text != message.misplaced) {
-    misplaced_ = {message.misplaced, self_.wall(), Cause::repository_wrong};
-    if (!misplaced_.text.empty()) self_.log(LogLevel::warn, misplaced_.text);
-    show_trouble();
-  }
-  // Rivals are other clusters in the repository that share a part of this cluster's history.
-  if (seen.rivals) report_.set("rivals", ids_value(*seen.rivals));
-  base_ = seen.base.set;
-  if (new_set_ == checked_set_) {
-    check_new_set(seen);
-    note_sets(seen.sets);
-  } else {
-    inspect_again_ = now;  // A backup finished during this scan, so scan again.
-  }
-  note_losses(seen);
-  lister_.note_contents(
-      fmt::format("{} {} {}", seen.sets.size(), base_ ? base_->entry : 0, loss_.text));
-  if (!loss_.text.empty()) report_.write();
-  // If the repository must first be claimed (marked as used by this instance), the instance's
-  // random ID must be stored in the cluster before that. The report holds the ID, and on_written()
-  // continues once the report has been written.
-  if (!seen.needs_claim) return start_read_barrier();
-  is_log_current_ = false;
-  claim_ticket_ = report_.insist();
-  report_.write();
-}
-
 // Fails if another backup service writes to this repository with other keys. The two would take
 // turns archiving one log, and no single key could decrypt all of it.
 Result<void> Backup::check_other_services(const backup::ClaimsByService& claims) {
@@ -426,8 +382,8 @@ void Backup::on_saved(const LogSaved& saved) {
   const bool was_log_current = std::exchange(is_log_current_, saved.step->next == Next::promise);
   if (is_log_current_) {
     report_restorable(saved.step->saved);
-    if (new_set_)
-      inspect_repository();  // A request may be waiting for this scan to confirm its backup.
+    // A request may be waiting for a scan to confirm its backup.
+    if (new_set_ || scanned_) inspect_repository();
     return;
   }
   report_.out_of_reach();
@@ -553,7 +509,8 @@ void Backup::clear_error(RetriedError& trouble) {
 // Reports a problem while a background thread hangs in a call to the repository.
 void Backup::watch_threads(MonotonicTime now) {
   const bool log_hangs = log_watch_.waiting(now) >= log_call_max;
-  const bool set_hangs = set_watch_.waiting(now) >= set_call_max;
+  const bool set_hangs =
+      std::max(set_watch_.waiting(now), scan_watch_.waiting(now)) >= set_call_max;
   const bool hangs = (log_hangs || set_hangs) && !MUTANT(hang_not_seen);
   // `hang_.text` is non-empty while a hang is reported. Return if the report already matches
   // `hangs`.

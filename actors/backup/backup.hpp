@@ -2,8 +2,8 @@
 // archives the Raft log every second. It creates full and differential backups on a schedule and on
 // request. Client writes never wait for it.
 //
-// Two background threads do the slow work. One archives the log and scans the repository, and the
-// other creates backups. The service's actor schedules this work and publishes its status.
+// Background threads do the slow work. One archives the log, and others scan the repository, create
+// backups and delete old ones. The service's actor schedules this work and publishes its status.
 //
 // The code uses these terms:
 //   set        A full or differential backup. An "increment" is a differential backup.
@@ -27,6 +27,7 @@
 
 #include "actors/backup/background_thread.hpp"
 #include "actors/backup/lister.hpp"
+#include "actors/backup/pruner.hpp"
 #include "actors/backup/report.hpp"
 #include "actors/backup/settings.hpp"
 #include "actors/kit/service.hpp"
@@ -44,8 +45,13 @@ struct BackupTick {};
 // A timer message that checks whether an operator has requested a backup.
 struct BackupRequestTick {};
 
-// The next three messages carry results from the background threads. This message is the result of
-// a repository scan.
+// The next four messages carry results from the background threads. This message is the listing
+// that a scan has made while the log was being archived.
+struct RepositoryScanned {
+  std::uint64_t number = 0;  // See Backup::scans_.
+  Result<backup::Scan> scan;
+};
+// The result of a repository scan, as the session has evaluated it.
 struct RepositorySeen {
   Result<backup::RepositorySession::Seen> seen;
   backup::RepositorySession::State state;
@@ -105,6 +111,7 @@ class Backup {
   void on_reached(const service::Reached& reached);
   void on_saved(const LogSaved& saved);
   void on_made(const SetMade& made);
+  void on_scanned(const RepositoryScanned& scanned);
   // Handles the outcome of a write of the report or of the repository listing.
   void on_written(const service::Submitted& written);
 
@@ -124,6 +131,13 @@ class Backup {
   void inspect_repository();
   void start_read_barrier();
   void save();
+  // inspect_repository() uses these two. The first lists the repository on `scan_thread_`. The
+  // second has the session evaluate that listing, or make its own if there is none.
+  void begin_scan();
+  void inspect_on_log_thread(std::optional<backup::Scan> scan);
+  void note_scan_start();
+  // Prunes and lists the repository when that is due, but never at the same time.
+  void tend_repository();
   // Fails if another backup service writes to this repository with other keys.
   Result<void> check_other_services(const backup::ClaimsByService& claims);
   // Copies the session's state from the log thread into this object and the report.
@@ -191,8 +205,13 @@ class Backup {
   // (`inspect_again_`), and the start of the last read barrier (`asked_`). After this instance has
   // claimed the repository (marked it as its own), archiving pauses until `save_again_`.
   MonotonicTime inspection_began_{}, inspect_again_{}, asked_{}, save_again_{};
-  // A scan, a read barrier or an archiving step is in progress.
+  // The log thread is in use, or a read barrier is in progress.
   bool log_busy_ = false;
+  // The number of the latest scan. The result of an earlier scan is outdated, and is ignored.
+  std::uint64_t scans_ = 0;
+  // True while the latest scan runs on `scan_thread_`, or its result waits in `scanned_`.
+  bool is_scanning_ = false;
+  std::optional<Result<backup::Scan>> scanned_;
   // True once the log has been archived up to a read barrier, until an error or a change of the
   // repository interrupts archiving.
   bool is_log_current_ = false;
@@ -244,19 +263,21 @@ class Backup {
   // a repository inside the data directory.
   Notice hang_, loss_, other_keys_, misplaced_;
   // These measure how long each thread's current repository call has been running.
-  backup::CallWatch log_watch_, set_watch_;
+  backup::CallWatch log_watch_, set_watch_, scan_watch_;
 
   Report report_;
   Lister lister_;
+  Pruner pruner_;
 
   // Declared last, because their work uses the other members until they are destroyed.
-  BackgroundThread log_thread_, set_thread_;
+  BackgroundThread log_thread_, set_thread_, scan_thread_;
 };
 
 }  // namespace mainstay::services
 
 MAINSTAY_OWN_MESSAGE(mainstay::services::BackupTick)
 MAINSTAY_OWN_MESSAGE(mainstay::services::BackupRequestTick)
+MAINSTAY_OWN_MESSAGE(mainstay::services::RepositoryScanned)
 MAINSTAY_OWN_MESSAGE(mainstay::services::RepositorySeen)
 MAINSTAY_OWN_MESSAGE(mainstay::services::LogSaved)
 MAINSTAY_OWN_MESSAGE(mainstay::services::SetMade)

@@ -22,6 +22,7 @@
 
 #include "actors/kit/deadline.hpp"
 #include "runtime/backup/evidence.hpp"
+#include "runtime/backup/repository.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
@@ -131,8 +132,20 @@ Result<backup::Rehearsed> rehearse(const Outside& outside, const backup::Storage
   TRY_ASSIGN(auto opened, outside.open_storage(at));
   const auto storage = watched(std::move(opened));
   parts.storage = storage.get();
-  TRY_ASSIGN(backup::Rehearsal rehearsal, backup::Rehearsal::prepare(std::move(parts)));
-  return newest ? rehearsal.newest() : rehearsal.any();
+  const auto attempt = [&parts, newest]() -> Result<backup::Rehearsed> {
+    TRY_ASSIGN(backup::Rehearsal rehearsal, backup::Rehearsal::prepare(parts));
+    return newest ? rehearsal.newest() : rehearsal.any();
+  };
+  if (newest) return attempt();
+  // Pruning may delete the chosen backup while it is being restored, which is not a failure.
+  TRY_ASSIGN(const backup::SetListing before, backup::list_sets_of(*storage, parts.cluster));
+  auto done = attempt();
+  if (done && done->damage.empty()) return done;
+  const auto after = backup::list_sets_of(*storage, parts.cluster);
+  const bool was_pruned = after && std::ranges::any_of(before.sets, [&after](const auto& set) {
+                            return std::ranges::count(after->sets, set) == 0;
+                          });
+  return was_pruned ? attempt() : done;
 }
 
 }  // namespace

@@ -34,6 +34,7 @@ class Lister {
   // Takes a summary of the backup service's own quick scan of the repository. A changed summary
   // triggers another listing.
   void note_contents(std::string fingerprint);
+  bool is_listing() const { return is_listing_; }
   void on_tick();
   void on_listed(const RepositoryListed& listed);
   void on_written(const service::Submitted& written);

@@ -32,7 +32,7 @@ Report::Report(service::Self& self, const char* collection, const std::string& r
   if (row_.find("repository") != nullptr && text_of(row_, "repository") != repository)
     for (const char* repository_field :
          {"restorable_until", "entry", "archived_entry", "catalogue", "full", "increment", "hole",
-          "last_gap", "rivals", "last", "passed_at"})
+          "last_gap", "rivals", "pruning", "last", "passed_at"})
       row_.erase(repository_field);
   row_.set("cluster", Value::string(cluster));
   row_.set("repository", Value::string(repository));
@@ -47,6 +47,12 @@ void Report::set(const char* name, Value value) {
     row_.erase(name);
   else
     row_.set(name, std::move(value));
+}
+
+void Report::set_clusters(const char* name, const std::vector<ClusterId>& clusters) {
+  json::Array ids;
+  for (const ClusterId& one : clusters) ids.push_back(Value::string(to_string(one)));
+  set(name, ids.empty() ? Value{} : Value::array(std::move(ids)));
 }
 
 void Report::reached(WallTime until, consensus::Index entry, record::Revision revision,

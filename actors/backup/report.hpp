@@ -23,6 +23,8 @@ class Report {
   const json::Value* find(const char* name) const { return row_.find(name); }
   std::uint64_t number(const char* name) const { return json::number_at(row_, name); }
   void set(const char* name, json::Value value);  // A JSON null removes the field.
+  // Sets the field to an array of IDs, or removes it if there are none.
+  void set_clusters(const char* name, const std::vector<ClusterId>& clusters);
 
   // Records that every write acknowledged before `until` can be restored. `entry` and `revision`
   // identify the last such write. `archived` is the last log entry in an archive file.

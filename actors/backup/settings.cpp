@@ -1,5 +1,6 @@
 #include "actors/backup/settings.hpp"
 
+#include "runtime/backup/archive/retention.hpp"
 #include "runtime/base/definition_table.hpp"
 
 namespace mainstay::services {
@@ -78,6 +79,8 @@ Result<BackupSettings> BackupSettings::parse(const json::Value& settings) {
   take_schedule(in, "full", "Monday 02:00", zone, out.full);
   take_schedule(in, differential_name(in), "02:00", zone, out.increment);
   out.log_every = in.duration("log_every", Millis{1'000}, Millis{100}, Millis{600'000});
+  if (in.find("keep") != nullptr)
+    take(in, "keep", out.keep.emplace(), backup::parse_retention(in.text("keep", "")));
   TRY(in.finish());
   return out;
 }

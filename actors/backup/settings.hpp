@@ -1,8 +1,10 @@
 // The parsed settings of the backup service and the drill service.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +29,8 @@ struct BackupSettings {
   Schedule full, increment;
   // The interval at which the log is archived.
   Millis log_every{};
+  // The retention period. Without it, the service deletes no backups.
+  std::optional<std::chrono::days> keep;
 
   // Errors: invalid_argument, with a message that names the setting and the expected value.
   static Result<BackupSettings> parse(const json::Value& settings);

@@ -1,10 +1,9 @@
 // store_.identity().cluster is unset while this node is empty. The node gets its cluster in one of
-// four ways, each of which ends in become_formed():
+// three ways, each of which ends in become_formed():
 //
-//   begin()        It is the only configured node.
-//   on_peer_up()   All configured nodes are empty, and this node has the lowest ID.
-//   on_frame()     It accepts the offer of the node that has formed the cluster.
-//   join_if_due()  A peer already has a cluster, and no offer has arrived in time.
+//   form_if_all_empty()  All configured nodes are empty, and this node has the lowest ID.
+//   on_frame()           It accepts the offer of the node that has formed the cluster.
+//   join_if_due()        A peer already has a cluster, and no offer has arrived in time.
 //
 // `formation_` makes these decisions without any I/O. Afterwards, each tick maintains the
 // membership, the links and the addresses. `view_` is the state that the Raft replica publishes. A
@@ -74,8 +73,8 @@ void Bootstrap::begin() {
     if (!lost.empty()) log_lost_writes(lost);
     remember_offer();
     if (!begin_restored()) ports_->formed(store_.identity().cluster);
-  } else if (const auto alone = formation_.form_alone(random_)) {
-    become_formed(alone->cluster, alone->initial, "alone");
+  } else if (options_.listed.size() == 1 && options_.listed.front().id == options_.self.id) {
+    form_if_all_empty();
   } else {
     log_info(
         "steward",
@@ -92,12 +91,34 @@ void Bootstrap::on_peer_up(const peer_link::PeerUp& up) {
     announce_restored(up);
     return;
   }
-  if (peer_has_cluster && !met_formed_) met_formed_ = kit::now_of(*this);
-  if (const auto formed = formation_.on_hello(up.node, up.incarnation, peer_has_cluster, random_)) {
+  if (!peer_has_cluster) return form_if_all_empty();
+  if (!met_formed_) met_formed_ = kit::now_of(*this);
+  formation_.on_hello(up.node, up.incarnation, true, random_);
+}
+
+void Bootstrap::form_if_all_empty() {
+  const bool are_all_empty = std::ranges::all_of(options_.listed, [this](const auto& member) {
+    return member.id == options_.self.id || up_.contains(member.id);
+  });
+  if (met_formed_ || !are_all_empty) return;
+  if (const auto allowed = ports_->may_form ? ports_->may_form() : Result<void>{}; !allowed)
+    return show_obstacle(allowed.error().code == Errc::busy ? "" : allowed.error().message);
+  if (const auto alone = formation_.form_alone(random_))
+    return become_formed(alone->cluster, alone->initial, "alone");
+  for (const auto& [node, up] : up_) {
+    const auto formed = formation_.on_hello(node, up.incarnation, false, random_);
+    if (!formed) continue;
     become_formed(formed->cluster, formed->initial,
                   "this node formed the cluster with the other configured nodes");
-    for (const auto& [node, peer] : up_) offer_to(peer);
+    for (const auto& [other, peer] : up_) offer_to(peer);
+    return;
   }
+}
+
+void Bootstrap::show_obstacle(const std::string& obstacle) {
+  if (std::exchange(obstacle_, obstacle) == obstacle) return;
+  if (!obstacle.empty()) log_error("steward", "{}", obstacle);
+  if (ports_->show_restore_wait) ports_->show_restore_wait(obstacle);
 }
 
 void Bootstrap::on_peer_down(const peer_link::PeerDown& down) {
@@ -119,7 +140,7 @@ void Bootstrap::on_frame(const peer_link::FrameReceived& received) {
 
 void Bootstrap::on_bootstrap_tick() {
   delayed_send(this, options_.tick, BootstrapTick{});
-  if (!store_.identity().cluster) return join_if_due();
+  if (!store_.identity().cluster) return met_formed_ ? join_if_due() : form_if_all_empty();
   for (const auto& [node, peer] : up_) {
     if (!peer.cluster) offer_to(peer);
     announce_restored(peer);
@@ -136,6 +157,7 @@ void Bootstrap::become_formed(ClusterId cluster, const consensus::Membership& in
     return quit(kit::failure("cannot form the cluster: " + to_string(formed.error())));
   }
   log_info("steward", "this node now belongs to cluster {} ({})", to_string(cluster), how);
+  show_obstacle("");
   remember_offer();
   ports_->formed(cluster);
 }

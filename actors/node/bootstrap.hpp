@@ -56,9 +56,12 @@ struct BootstrapPorts {
   std::function<void(ClusterId)> formed;
   // Ends the process, so that the node rebuilds its data after the restart.
   std::function<void(const std::string& evidence)> restart;
-  // An optional callback that publishes a message naming the restored nodes that this node still
-  // waits for. It receives "" when the wait has ended.
+  // An optional callback that publishes why this node cannot start, such as the restored nodes that
+  // it still waits for. It receives "" when the wait has ended.
   std::function<void(const std::string&)> show_restore_wait = nullptr;
+  // An optional callback that is asked while all configured nodes are empty. Its error says why
+  // they must not form a cluster, and is `busy` while that is not known yet.
+  std::function<Result<void>()> may_form = nullptr;
 };
 
 class Bootstrap final : public caf::event_based_actor {
@@ -80,6 +83,10 @@ class Bootstrap final : public caf::event_based_actor {
 
   // Runs at startup. Resumes the stored cluster, or forms a cluster if this is the only node.
   void begin();
+  // Forms a cluster if all configured nodes are empty, this node has the lowest ID, and
+  // BootstrapPorts::may_form allows it.
+  void form_if_all_empty();
+  void show_obstacle(const std::string& obstacle);
   // Stores the cluster ID and the membership, and lets the replica start. `how` says how the node
   // came to belong to the cluster, and is logged.
   void become_formed(ClusterId cluster, const consensus::Membership& initial, const char* how);
@@ -135,6 +142,7 @@ class Bootstrap final : public caf::event_based_actor {
   // The time at which this node, while it had no cluster yet, first met a node that has a cluster.
   std::optional<MonotonicTime> met_formed_;
   bool logged_replaced_ = false;
+  std::string obstacle_;  // Why the empty nodes must not form a cluster, or "".
   // For each node, the deadline of the last request to store its addresses.
   std::map<NodeId, MonotonicTime> address_requests_;
 };

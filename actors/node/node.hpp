@@ -59,6 +59,8 @@ struct NodeParts {
   // An optional callback that updates the daemon's own metrics before the metrics are rendered. It
   // may be called from any thread.
   std::function<void(metrics::NodeMetrics&)> measure;
+  // An optional callback that can keep empty nodes from forming a cluster (BootstrapPorts).
+  std::function<Result<void>()> may_form;
 };
 
 class Node {

@@ -103,6 +103,7 @@ void Node::Impl::wire_up() {
   bootstrap_ports->show_restore_wait = [this](const std::string& wait) {
     state->restore_wait.set(std::make_shared<const std::string>(wait));
   };
+  bootstrap_ports->may_form = parts.may_form;
   bootstrap_ports->restart = [this](const std::string& why) { parts.end(exit_start_over, why); };
 }
 

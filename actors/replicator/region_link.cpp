@@ -12,7 +12,9 @@
 #include <caf/send.hpp>
 
 #include "actors/kit/deadline.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/percent.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/store/node_store.hpp"
 #include "runtime/sys/clock.hpp"
 
@@ -30,6 +32,7 @@ constexpr Millis upkeep_within{5'000};
 // poll.
 constexpr Millis peer_responds_within{5'000};
 constexpr Millis arbiter_responds_within{3'000};
+constexpr Millis arbiter_status_every{60'000};
 // The delay before the next step if the records cannot be read.
 constexpr Millis view_again_after{100};
 
@@ -82,6 +85,7 @@ caf::behavior RegionLink::make_behavior() {
       [this](const PageFetched& fetched) { on_page_fetched(fetched); },
       [this](const DutiesFetched& fetched) { on_duties_fetched(fetched); },
       [this](const ArbiterAnswered& answered) { on_arbiter_answered(answered); },
+      [this](const ArbiterStatusFetched& fetched) { on_arbiter_status(fetched); },
       [this](const service::Submitted& submitted) { on_submitted(submitted); },
   };
 }
@@ -201,8 +205,26 @@ void RegionLink::on_arbiter_answered(const ArbiterAnswered& answered) {
   // After a failure, try the arbiter's next node. A failed write condition is a valid response.
   if (!answer && answer.error().code != Errc::precondition_failed)
     arbiter_endpoint_ = (arbiter_endpoint_ + 1) % arbiter_->endpoints();
+  if (answer && kit::now_of(self_) >= arbiter_status_at_) fetch_arbiter_status();
   link_.on_arbiter(std::move(answer));
   step();
+}
+
+void RegionLink::fetch_arbiter_status() {
+  arbiter_status_at_ = kit::now_of(self_) + arbiter_status_every;
+  arbiter_->send(arbiter_endpoint_, {http::Method::get, "/v1/cluster"}, arbiter_responds_within,
+                 result_sender(self_, ArbiterStatusFetched{}));
+}
+
+// After a failure, the previous expiry time is kept.
+void RegionLink::on_arbiter_status(const ArbiterStatusFetched& fetched) {
+  const auto status = json::parse(fetched.result->reply.body);
+  if (!status) return;
+  std::optional<WallTime> first;
+  for (const char* field : {"api_certificate_expires", "peer_certificate_expires"})
+    if (const auto expires = time_of(text_of(*status, field)))
+      first = std::min(*expires, first.value_or(*expires));
+  link_.on_arbiter_expiry(first ? sys::millis_of(*first) : 0);
 }
 
 void RegionLink::on_submitted(const service::Submitted& submitted) {

@@ -32,6 +32,9 @@ struct ArbiterAnswered {
   bool was_read = false;
   std::shared_ptr<RemoteResult> result;
 };
+struct ArbiterStatusFetched {
+  std::shared_ptr<RemoteResult> result;
+};
 
 class RegionLink {
  public:
@@ -49,6 +52,9 @@ class RegionLink {
   void fetch(const region::Fetch& wanted);
   void fetch_duties(std::size_t endpoint);
   void ask_arbiter(const region::ArbiterCall& wanted);
+  // Asks the arbiter from time to time when its certificates expire.
+  void fetch_arbiter_status();
+  void on_arbiter_status(const ArbiterStatusFetched& fetched);
   void on_page_fetched(const PageFetched& fetched);
   void on_duties_fetched(const DutiesFetched& fetched);
   void on_arbiter_answered(const ArbiterAnswered& answered);
@@ -60,6 +66,7 @@ class RegionLink {
   Remote peer_;
   std::optional<Remote> arbiter_;
   std::size_t arbiter_endpoint_ = 0;
+  MonotonicTime arbiter_status_at_{};  // When to call fetch_arbiter_status() next.
   // The decision logic. It does no I/O, and receives each result through its on_...() functions.
   region::Link link_;
   std::size_t records_in_merge_ = 0;
@@ -73,3 +80,4 @@ class RegionLink {
 MAINSTAY_OWN_MESSAGE(mainstay::services::PageFetched)
 MAINSTAY_OWN_MESSAGE(mainstay::services::DutiesFetched)
 MAINSTAY_OWN_MESSAGE(mainstay::services::ArbiterAnswered)
+MAINSTAY_OWN_MESSAGE(mainstay::services::ArbiterStatusFetched)

@@ -28,6 +28,7 @@ drop_in=/etc/systemd/system/mainstayd.service.d/data-directory.conf
 manifest=$settings/.deploy/definitions # the definition files that this script has installed
 hashes=$settings/.deploy/hashes        # the SHA-256 sums of the deployed versions
 undo=$settings/.deploy/undo            # exists during a change: "list" names the changed paths, and "files" has their old contents
+incarnation=$settings/data-incarnation # a node with any other data directory forms no cluster, because its volume may be missing
 cd "$(dirname "$0")"
 # shellcheck source=config/deploy/edits.sh
 . ./edits.sh
@@ -507,6 +508,13 @@ replace_certificates() {
   forget_undo
 }
 
+# An arbiter has no peers. It holds no data that must be kept, so it may start empty.
+record_incarnation() {
+  [ -s peers ] && [ ! -e $incarnation ] && [ -e "$data/identity.json" ] || return 0
+  sed -n 's/^ *"incarnation": *"\([0-9a-f]*\)".*/\1/p' "$data/identity.json" >"$work/incarnation"
+  put "$work/incarnation" $incarnation
+}
+
 check_host
 [ "$starts" = none ] || check_data_move
 if [ "$mode" = apply ] && [ -d $settings ]; then
@@ -540,7 +548,10 @@ elif [ ! -s "$work/changes" ] && [ -s $hashes ] && ! hash_definitions <$manifest
   say "record the definitions that were edited on this host"
 fi
 [ "$mode" = apply ] || exit 0
+# A node that this script starts without data is meant to be new.
+if [ -n "$start" ] && [ ! -e "$data/identity.json" ]; then rm -f $incarnation; fi
 if [ -n "$start" ]; then { restart && wait_until_ready; } || roll_back "node $node did not become ready"; fi
+record_incarnation
 wait_for_actors
 $is_outdated || record_definitions
 forget_undo

@@ -147,6 +147,21 @@ Result<Archive> read_archive(Storage& storage, ClusterId cluster, std::vector<Se
   return archive;
 }
 
+Result<Archive> read_recent_archive(Storage& storage, ClusterId cluster,
+                                    std::vector<SetName> sets) {
+  Archive archive{std::move(sets), {}};
+  TRY(add_catalogue(storage, cluster, archive));
+  TRY_ASSIGN(const std::vector<std::string> days, list_log_days(storage, cluster));
+  for (auto day = days.rbegin(); day != days.rend(); ++day) {
+    TRY_ASSIGN(const auto more, list_segments(storage, cluster, *day));
+    archive.segments.insert(archive.segments.end(), more.begin(), more.end());
+    if (const auto plan = make_plan(archive, {}); plan && !plan->hole && !archive.segments.empty())
+      break;
+  }
+  sort(archive.segments);
+  return archive;
+}
+
 Result<std::vector<Hole>> find_gaps(Storage& storage, const Archive& archive) {
   std::vector<Hole> gaps;
   if (!archive.segments.empty()) {
@@ -192,19 +207,19 @@ Result<Base> find_base(Storage& storage, std::vector<SetName> sets,
 }
 
 Result<std::vector<SegmentName>> list_log_since(Storage& storage, ClusterId cluster,
-                                                const std::optional<SetName>& base, Index head,
+                                                std::optional<Index> after, Index head,
                                                 SegmentSizes& sizes) {
   TRY_ASSIGN(const std::vector<std::string> days, list_log_days(storage, cluster));
   std::vector<SegmentName> segments;
-  // The log has one folder per day. They are read newest first, until the last contiguous range of
-  // segments reaches from the backup to `head`.
+  const auto has_range = [after, head](const Stretch& stretch) {
+    return stretch.end.entry >= head && (!after || stretch.first <= *after + 1);
+  };
+  // The log has one folder per day. They are read newest first.
   for (auto day = days.rbegin(); day != days.rend(); ++day) {
     TRY_ASSIGN(const auto more, list_segments(storage, cluster, *day, &sizes));
     segments.insert(segments.end(), more.begin(), more.end());
     sort(segments);
-    const std::vector<Stretch> stretches = stretches_of(segments);
-    if (stretches.empty() || stretches.back().end.entry < head) continue;
-    if (!base || stretches.back().first <= base->entry + 1) break;
+    if (std::ranges::any_of(stretches_of(segments), has_range)) break;
   }
   return segments;
 }

@@ -53,6 +53,8 @@ Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const 
 Result<void> add_catalogue(Storage& storage, ClusterId cluster, Archive& archive);
 // Returns an Archive with the given backups, all log segments and the catalogue's information.
 Result<Archive> read_archive(Storage& storage, ClusterId cluster, std::vector<SetName> sets);
+// Like read_archive(), but it lists only the days that a restore of the latest state needs.
+Result<Archive> read_recent_archive(Storage& storage, ClusterId cluster, std::vector<SetName> sets);
 // Returns the gaps that interrupt the archived log after any of the backups, in order.
 Result<std::vector<Hole>> find_gaps(Storage& storage, const Archive& archive);
 
@@ -68,11 +70,11 @@ struct Base {
 // is complete and is encrypted for exactly the public keys in `recipients`.
 Result<Base> find_base(Storage& storage, std::vector<SetName> sets,
                        const std::vector<std::string>& recipients);
-// Lists the segments from the backup `base` to the entry `head`, or to the end of the log if that
-// is later. The folders of earlier days are not read. `sizes` receives the sizes of the listed
-// files.
+// Lists the segments after the entry `after`, up to the entry `head` or the end of the log. The
+// folders of earlier days are read only if a part of that range is missing. Without `after`, only
+// the segment with `head` is needed. `sizes` receives the sizes of the listed files.
 Result<std::vector<SegmentName>> list_log_since(Storage& storage, ClusterId cluster,
-                                                const std::optional<SetName>& base,
+                                                std::optional<consensus::Index> after,
                                                 consensus::Index head, SegmentSizes& sizes);
 
 // Detects segments that were truncated or extended. It remembers the expected sizes between calls.

@@ -1,6 +1,8 @@
 #include "runtime/cluster/backups.hpp"
 
 #include <algorithm>
+#include <array>
+#include <string_view>
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/service_levels.hpp"
@@ -26,10 +28,19 @@ Request request_of(const Value& row) {
 }
 
 bool is_bookkeeping(const record::Commit& commit) {
-  return std::all_of(commit.changes.begin(), commit.changes.end(), [](const auto& change) {
-    return change.collection == states || change.collection == requests ||
-           change.collection == listings || change.collection == drills ||
-           change.collection == service_levels::spans ||
+  // The last four hold the heartbeats of adapters, and how far adapters, services and actors have
+  // read. A commit that results from such reading also changes another collection.
+  constexpr std::array<std::string_view, 9> bookkeeping{states,
+                                                        requests,
+                                                        listings,
+                                                        drills,
+                                                        service_levels::spans,
+                                                        "hub-paths",
+                                                        "hub-positions",
+                                                        "hub-service-positions",
+                                                        "hub-follows"};
+  return std::ranges::all_of(commit.changes, [&bookkeeping](const record::Change& change) {
+    return std::ranges::count(bookkeeping, change.collection) != 0 ||
            (change.collection == record::system_collection::regions &&
             change.key != record::pairing_key);
   });

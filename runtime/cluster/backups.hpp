@@ -39,7 +39,8 @@ json::Value to_value(const Request& request);
 Request request_of(const json::Value& row);
 
 // Returns true if the commit holds no user data. It may change only the collections above, the
-// availability records (service_levels.hpp), and the replication progress between regions.
+// availability records (service_levels.hpp), the replication progress between regions, and the
+// heartbeats and read positions of adapters, services and actors.
 bool is_bookkeeping(const record::Commit& commit);
 
 // Returns true if no commit after `revision` holds user data (see is_bookkeeping()), so that a

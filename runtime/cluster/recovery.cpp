@@ -136,6 +136,8 @@ SavedState saved_state_of(const json::Value& row) {
     }
   for (const json::Value& rival : json::items_at(row, "rivals"))
     saved.rivals.push_back(rival.text());
+  if (const json::Value* pruning = row.find("pruning"))
+    saved.prune_problem = text_of(*pruning, "problem");
   saved.name = text_of(row, "service");
   saved.state = text_of(row, "state");
   saved.definitions_differ = json::flag_at(row, "definitions_differ");

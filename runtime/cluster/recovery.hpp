@@ -72,6 +72,7 @@ struct SavedState {
   // Other clusters in the repository that continue the same history as this one, so that a restore
   // cannot choose among them.
   std::vector<std::string> rivals;
+  std::string prune_problem;  // Why the last attempt to delete old backups failed, or "".
 
   // The remaining fields are not stored in the row.
   std::string name, state;  // The service's name and state, as in GET /v1/services.

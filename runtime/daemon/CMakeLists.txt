@@ -20,6 +20,7 @@ mainstay_library(daemon_adapters
 mainstay_library(daemon
   SOURCES allocator.cpp check_files.cpp daemon.cpp load_report.cpp monitor.cpp process_meter.cpp request_meter.cpp
           server_meter.cpp services.cpp signals.cpp threads.cpp child_processes.cpp alerting.cpp programs.cpp
+          formation_check.cpp
   DEPENDS mainstay_config mainstay_events mainstay_http mainstay_metrics mainstay_sys
   PRIVATE_DEPENDS mainstay_actors_node mainstay_actors_service_host mainstay_actors_services mainstay_api
                   mainstay_daemon_adapters mainstay_integration mainstay_tls mainstay_alerts mainstay_oidc mainstay_actor_engine)

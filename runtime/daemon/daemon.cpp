@@ -34,6 +34,7 @@
 #include "runtime/daemon/alerting.hpp"
 #include "runtime/daemon/allocator.hpp"
 #include "runtime/daemon/child_processes.hpp"
+#include "runtime/daemon/formation_check.hpp"
 #include "runtime/daemon/load_report.hpp"
 #include "runtime/daemon/monitor.hpp"
 #include "runtime/daemon/process_meter.hpp"
@@ -441,6 +442,8 @@ int run(const config::Config& config, const Surroundings& around) {
   metrics::NodeMetrics metrics{around.release};
   metrics.log_map.set(static_cast<double>(config.storage_log_map_max));
   ServerMeter server_meter;
+  FormationCheck formation{config, around.configuration_file, (*store)->identity().incarnation,
+                           (*services)->poll()};
   int exit_code = EXIT_FAILURE;
   std::jthread watchdog;
   // The block ends the node and the actor system before the store is closed. `watchdog` is outside
@@ -469,6 +472,7 @@ int run(const config::Config& config, const Surroundings& around) {
       measure_process(into);
     };
     parts.installation = installation.get();
+    parts.may_form = [&formation] { return formation.check(); };
     parts.start_again = ask_to_start_again;
     node::Node node{system, std::move(parts)};
     if (const auto started = node.start(); !started)

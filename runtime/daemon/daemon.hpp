@@ -25,6 +25,7 @@ struct Surroundings {
   // Must be the same on every node of a cluster, or their records diverge.
   std::uint64_t retention_window_ms = limits::retention_window_ms;
   std::span<const http::StaticFile> console = {};  // The web console's files, if it has any.
+  std::string configuration_file = {};             // Empty if the node was started without one.
 };
 
 // Runs the node until a signal stops it. Returns the exit code, which is 0 after a clean stop and 1

@@ -54,6 +54,7 @@ int main(int argc, char** argv) {
   mainstay::daemon::Surroundings around;
   around.release = MAINSTAY_VERSION;
   around.console = mainstay::daemon::console_files();
+  around.configuration_file = invocation.file;
   if (invocation.rehearse) return mainstay::daemon::rehearse(config, around);
   mainstay::daemon::take_signals();
   mainstay::start_logging({level_of(config.log_level), config.log_format == "json"});

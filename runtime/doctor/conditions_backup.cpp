@@ -150,6 +150,15 @@ void backup_overdue(const Evidence& evidence, Found& found) {
                  {"due", time_value(seconds_or_zero(backup.next_full))}});
 }
 
+void backup_prune_failed(const Evidence& evidence, Found& found) {
+  for (const BackupSeen& backup : evidence.backups)
+    if (!backup.prune_problem.empty())
+      found.add(name_of(backup), "cannot delete old backups: " + backup.prune_problem,
+                "allow the nodes to delete files in the repository, or remove 'keep' from " +
+                    backup.name + ".toml. If a backup is damaged, run `mainstay backup verify`",
+                {{"service", backup.name}, {"detail", backup.prune_problem}});
+}
+
 void drill_failed(const Evidence& evidence, Found& found) {
   for (const DrillSeen& drill : evidence.drills)
     if (drill.last != 0 && !drill.passed)
@@ -226,7 +235,8 @@ void drill_none(const Evidence& evidence, Found& found) {
   if (!evidence.strict || !evidence.reported) return;
   if (evidence.reported->drills.empty() && evidence.drills.empty())
     found.add("cluster", "no node defines a drill service",
-              "define a service with `kind = \"drill\"`, as described in docs/backup.md");
+              "add --drill to `mainstay deploy --backup`, or define a service with `kind = "
+              "\"drill\"`, as described in docs/backup.md");
   for (const DrillSeen& drill : evidence.drills)
     if (drill.last == 0)
       found.add("drill " + drill.name, "no drill has finished yet",
@@ -269,6 +279,10 @@ constexpr std::array backup_table{
         "backup-overdue", Severity::warning, "a full backup is more than one day overdue",
         "until the next full backup finishes, a restore takes longer and needs more backup files",
         backup_overdue},
+    Condition{"backup-prune-failed", Severity::warning,
+              "a backup service cannot delete the backups that are older than its retention period",
+              "the repository keeps growing, and backups fail when it is full",
+              backup_prune_failed},
     Condition{"drill-failed", Severity::critical,
               "the last restore drill could not restore the cluster from its backup",
               "the backup may be unusable, so you may lose the data if all nodes fail",

@@ -84,6 +84,11 @@ constexpr std::array region_descriptions{
               "no region takes over automatically. If the link between the regions also fails, "
               "this region loses its lease and stops its adapters",
               nullptr},
+    Condition{"region-arbiter-certificate", Severity::warning,
+              "a certificate of the arbiter expires within 30 days, or has expired",
+              "after it expires, the regions cannot use the arbiter, and no region takes over "
+              "automatically",
+              nullptr},
     Condition{"region-homes-away", Severity::warning,
               "the other region has returned after a take-over, but this region still holds that "
               "region's homes (write rights)",

@@ -27,7 +27,8 @@ constexpr const char* cut_off_detail =
 bool differs_only_in_details(const Report& a, const Report& b) {
   return has_same_cause(a.link, b.link) && has_same_cause(a.arbiter, b.arbiter) &&
          a.has_arbiter == b.has_arbiter && a.clock_offset_ms == b.clock_offset_ms &&
-         a.peer_duties == b.peer_duties && a.in_step == b.in_step;
+         a.peer_duties == b.peer_duties && a.in_step == b.in_step &&
+         a.arbiter_expires_millis == b.arbiter_expires_millis;
 }
 
 // Returns whether this batch of the other region's commits (a page) shows that the region is still
@@ -96,6 +97,8 @@ std::optional<record::Command> Link::next_report(const Moment& moment) {
                  std::abs(*offset - *stored.clock_offset_ms) >= clock_offset_step_ms))
     report.clock_offset_ms = offset;
   if (parts_->peer_duties) report.peer_duties = parts_->peer_duties;
+  if (arbiter_expires_millis_ || !options_.has_arbiter)
+    report.arbiter_expires_millis = arbiter_expires_millis_.value_or(0);
   parts_->keeper.fill(report, moment.pairing);
   if (report == stored || (moment.now < detail_at_ && differs_only_in_details(report, stored)))
     return std::nullopt;

@@ -52,6 +52,9 @@ class Link {
   void on_upkeep(const Result<record::Outcome>& outcome);
   void on_arbiter(Result<ArbiterAnswer> answer);
   void on_duties(Duties duties);
+  // Reports when the first of the arbiter's certificates expires, in Unix milliseconds, or 0 if it
+  // has none. The caller decides when to ask the arbiter.
+  void on_arbiter_expiry(std::uint64_t millis) { arbiter_expires_millis_ = millis; }
 
  private:
   // The state for one pairing. It is replaced if the regions are paired again.
@@ -82,6 +85,7 @@ class Link {
   MonotonicTime detail_at_{};
   MonotonicTime cleanup_at_{};
   MonotonicTime duties_at_{};
+  std::optional<std::uint64_t> arbiter_expires_millis_;
 };
 
 }  // namespace mainstay::region

@@ -92,6 +92,7 @@ Report read_report(const record::StateReader& view, const record::Pairing& pairi
   }
   if (pairing.peer_newest_version >= duties_version) report.peer_duties = duties_in(*row);
   report.in_step = {text_of(*row, "in_step_arbiter"), json::number_at(*row, "in_step_counter")};
+  report.arbiter_expires_millis = json::number_at(*row, "arbiter_expires");
   return report;
 }
 
@@ -102,6 +103,8 @@ record::Action put_report(const record::Pairing& pairing, const Report& report) 
     row.set("clock_offset_ms", json::Value::number(*report.clock_offset_ms));
   if (report.has_arbiter) row.set("has_arbiter", json::Value::boolean(true));
   set_fault(row, "arbiter", report.arbiter);
+  if (report.arbiter_expires_millis != 0)
+    row.set("arbiter_expires", json::Value::number(report.arbiter_expires_millis));
   if (report.peer_duties) set_duties(row, *report.peer_duties);
   if (!report.in_step.arbiter.empty()) {
     row.set("in_step_arbiter", json::Value::string(report.in_step.arbiter));

@@ -75,6 +75,8 @@ struct Report {
   // The peer's adapters and services, as the peer last reported them. Release 0.6 reports none.
   std::optional<Duties> peer_duties = {};
   InStep in_step = {};
+  // When the first of the arbiter's certificates expires, in Unix milliseconds, or 0 if unknown.
+  std::uint64_t arbiter_expires_millis = 0;
 
   bool operator==(const Report&) const = default;
 };

@@ -107,6 +107,7 @@ class ProblemFinder {
     if (status_.arbiter_fault && status_.arbiter_fault->cause != Cause::service_not_running &&
         status_.link != LinkState::waiting)
       add_fault("region-arbiter", false, "", *status_.arbiter_fault);
+    check_arbiter_certificate(view);
     return std::move(problems_);
   }
 
@@ -275,6 +276,17 @@ class ProblemFinder {
                     seconds),
         "Check the clocks of both regions with `mainstay time status`. Once they are correct, this "
         "ends when the cluster time has caught up");
+  }
+
+  // Nobody runs the doctor at the arbiter, so the regions warn as early as a node does for itself.
+  void check_arbiter_certificate(const record::StateReader& view) {
+    constexpr std::chrono::days notice{30};
+    const std::uint64_t expires = read_report(view, status_.pairing).arbiter_expires_millis;
+    if (expires == 0 || Millis{millis_between(status_.now_millis, expires)} >= notice) return;
+    const std::string time = time_text(WallTime{} + Millis{expires});
+    add("region-arbiter-certificate", false, {{"expires", json::Value::string(time)}},
+        "a certificate of the arbiter is valid only until " + time,
+        "Follow 'Renew the arbiter's certificates' in docs/security.md");
   }
 
   const Status& status_;

@@ -40,7 +40,8 @@ mainstay_library(tool
               region/region_pair.cpp region/region_status.cpp restore/restore.cpp restore/restore_open.cpp restore/restore_plan.cpp
               restore/restore_scratch.cpp restore/restore_source.cpp restore/restore_take_over.cpp restore/restore_time.cpp scratch.cpp
               tool.cpp debug/archive.cpp flow/adapter_check.cpp flow/export_preview.cpp flow/flow_notices.cpp flow/flow_status.cpp
-              deploy/deploy_arbiter.cpp deploy/deploy_backup.cpp deploy/deploy_clients.cpp deploy/deploy_data.cpp
+              deploy/deploy_arbiter.cpp deploy/deploy_backup.cpp deploy/deploy_backup_care.cpp deploy/deploy_clients.cpp
+              deploy/deploy_data.cpp
               deploy/deploy_definitions.cpp deploy/deploy_join.cpp deploy/deploy_rebuild.cpp deploy/deploy_restore.cpp
               deploy/deploy_unsent.cpp deploy/deployed_site.cpp deploy/deployment.cpp deploy/site_client.cpp deploy/toml_edit.cpp
               restore/restore_directory.cpp restore/restore_effects.cpp

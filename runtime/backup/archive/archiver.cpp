@@ -8,6 +8,9 @@
 #include "runtime/backup/restore/rebuild_plan.hpp"
 #include "runtime/backup/survey.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/cluster/backups.hpp"
+#include "runtime/record/rows.hpp"
+#include "runtime/upgrade/plan.hpp"
 #include "runtime/wire/codec.hpp"
 
 namespace mainstay::backup {
@@ -25,13 +28,38 @@ constexpr std::size_t merged_files_min = 8;
 // Files of at least this average size are not merged. That would double the work of an already busy
 // node.
 constexpr std::size_t small_file_bytes_max = limits::mib;
+// Bookkeeping alone is archived this often, which proves that the repository still accepts files.
+// Each time takes two files, a segment and its receipt.
+constexpr std::uint64_t bookkeeping_wait_ms = 180'000;
+// More commits than this do not wait, because measure_loss() could not prove that they are only
+// bookkeeping.
+constexpr record::Revision waiting_commits_max = 1'800;
+
+bool changes_cluster(const Entry& entry) {
+  return entry.kind == EntryKind::membership || entry.kind == EntryKind::version;
+}
+
+bool has_only_bookkeeping_after(const record::StateReader& view, record::Revision revision) {
+  bool is_bookkeeping = true;
+  view.scan_commits(revision, [&is_bookkeeping](const record::Commit& commit) {
+    is_bookkeeping = cluster::backups::is_bookkeeping(commit);
+    return is_bookkeeping;
+  });
+  return is_bookkeeping;
+}
+
+bool is_switching_releases(const record::StateReader& view) {
+  const auto row = record::find_value(view, upgrade::rows, upgrade::plan_key);
+  if (!row) return false;
+  const auto plan = upgrade::plan_of(*row);
+  return plan && plan->is_open() && plan->state != upgrade::State::soaking;
+}
 
 // Returns false if the entries are only state hash checks and term changes, which a restore does
 // not need.
 bool is_worth_a_file(const std::vector<Entry>& entries) {
   return std::any_of(entries.begin(), entries.end(), [](const Entry& entry) {
-    return entry.kind == EntryKind::batch || entry.kind == EntryKind::membership ||
-           entry.kind == EntryKind::version;
+    return entry.kind == EntryKind::batch || changes_cluster(entry);
   });
 }
 
@@ -48,12 +76,17 @@ void Archiver::continue_after(const std::vector<SegmentName>& segments,
     found.end = {sets.front().entry, sets.front().term, sets.front().taken_at};
   }
   goal_.reset();
+  // A backup is usable only once the archived log has reached it, so nothing may wait until then.
+  if (reached_ && !sets.empty() &&
+      std::ranges::max(sets, {}, &SetName::entry).entry > reached_->entry)
+    reached_.reset();
   // If the repository ends where this archiver has left it, the totals of the small files that
   // await merging stay valid, and are kept.
   if (found.end.entry != 0 && found.end == log_.end) {
     log_.first = found.first;
     return;
   }
+  reached_.reset();
   log_ = found;
   log_.needed_from = log_.end.entry + 1;
   large_end_ = log_.end;
@@ -69,7 +102,7 @@ Result<Archiver::Saved> Archiver::save() {
     TRY_ASSIGN(more, save_piece(*goal_));
   }
   const Saved saved{!more, goal_->entry, goal_->revision};
-  if (saved.complete) goal_.reset();
+  if (saved.complete) reached_ = std::exchange(goal_, std::nullopt);
   return saved;
 }
 
@@ -85,7 +118,26 @@ Result<Archiver::Goal> Archiver::begin() {
   }
   if (MUTANT(archived_beyond_applied))
     return Goal{parts_.node->log().last_index(), applied.hash, applied.revision};
-  return Goal{applied.applied_index, applied.hash, applied.revision};
+  const Goal goal{applied.applied_index, applied.hash, applied.revision, applied.stamp.millis};
+  if (!can_wait(view->state(), goal)) reached_.reset();
+  examined_ = goal;
+  return reached_.value_or(goal);
+}
+
+bool Archiver::can_wait(const record::StateReader& view, const Goal& applied) const {
+  if (!reached_ || applied.entry == reached_->entry) return false;
+  const bool is_recent = applied.millis >= reached_->millis &&
+                         applied.millis - reached_->millis < bookkeeping_wait_ms &&
+                         applied.revision - reached_->revision <= waiting_commits_max &&
+                         reached_->revision >= view.counters().floor;
+  if (!is_recent || !has_only_bookkeeping_after(view, examined_.revision)) return false;
+  // A node of an older release would report waiting heartbeats as writes without a backup.
+  if (is_switching_releases(view)) return false;
+  if (applied.entry == examined_.entry) return true;
+  const auto entries =
+      parts_.node->log().read(examined_.entry + 1, applied.entry + 1, parts_.file_bytes);
+  return entries && !entries->empty() && entries->back().index == applied.entry &&
+         std::ranges::none_of(*entries, changes_cluster);
 }
 
 Result<void> Archiver::announce_downgrades(const std::vector<Entry>& entries) const {

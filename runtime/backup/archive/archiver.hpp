@@ -6,6 +6,9 @@
 // Archiving proceeds in "rounds". A round saves all entries that the node had applied when the
 // round began, and may take several calls of save().
 //
+// A round writes nothing if its entries are only bookkeeping, such as heartbeats. They go into the
+// file of the next user write, or into a file of their own after a few minutes.
+//
 // Entries may be archived twice: first in small segments, and later again in one large segment that
 // makes a restore faster. For example, after the segments 1-10, 11-20, … 91-100, the archiver also
 // writes 1-100. Only then may the node discard these entries from its log (SavedLog::needed_from).
@@ -74,12 +77,12 @@ class Archiver {
   void continue_after(const std::vector<SegmentName>& segments, const std::vector<SetName>& sets);
 
   struct Saved {
-    // True if the round is finished, so the repository has all entries that were applied when it
-    // began. If it is false, call save() again to continue the round. The round's goal is fixed, so
-    // the caller need not wait for the node to catch up with the leader again.
+    // True if the round is finished, so the repository has all user writes that were applied when
+    // it began. If it is false, call save() again to continue the round. The round's goal is fixed,
+    // so the caller need not wait for the node to catch up with the leader again.
     bool complete = false;
-    consensus::Index entry = 0;     // The last applied entry at the start of the round.
-    record::Revision revision = 0;  // The revision of the last commit at that time.
+    consensus::Index entry = 0;     // The last applied entry, except for postponed bookkeeping.
+    record::Revision revision = 0;  // The revision of the last commit up to that entry.
   };
   // Archives a limited number of files. REQUIRES: the log in the repository belongs to this
   // cluster. Errors: those of Storage.
@@ -112,10 +115,13 @@ class Archiver {
     consensus::Index entry = 0;
     Hash128 hash{};
     record::Revision revision = 0;
+    std::uint64_t millis = 0;  // The cluster time at that entry.
   };
 
-  // Starts a round, whose goal is the node's last applied entry.
+  // Starts a round. Its goal is the node's last applied entry, unless the new entries can wait.
   Result<Goal> begin();
+  // Returns true if the entries after `reached_` and up to `applied` need no file yet.
+  bool can_wait(const record::StateReader& view, const Goal& applied) const;
   // Calls ArchiverParts::before_downgrade for each entry that lowers the cluster version.
   Result<void> announce_downgrades(const std::vector<consensus::Entry>& entries) const;
   // Writes one file, and returns true if there is more to save.
@@ -134,6 +140,9 @@ class Archiver {
   Mark mark_;
   std::vector<Written> written_;
   std::optional<Goal> goal_;
+  // The goal of the last finished round, if the repository still ends there.
+  std::optional<Goal> reached_;
+  Goal examined_;  // The entries after `reached_` and up to this point are only bookkeeping.
 
   LogPoint large_end_;                             // The end of the last large file.
   std::size_t small_bytes_ = 0, small_files_ = 0;  // The totals of the small files since then.

@@ -160,7 +160,7 @@ Result<void> Guard::require_sets_from(Storage& storage, Index entry) {
 }
 
 Result<void> Guard::put_claim(Storage& storage, std::uint64_t number, Index sets_from) {
-  const Claim claim{number, parts_.token, parts_.recipients, sets_from};
+  const Claim claim{number, parts_.token, parts_.recipients, sets_from, parts_.members};
   TRY(write_claim(storage, parts_.cluster, parts_.service, claim));
   last_ = mine_ = claim;
   parts_.remembered.claim = number;

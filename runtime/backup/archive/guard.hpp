@@ -55,6 +55,7 @@ class Guard {
     std::string token;
     std::vector<std::string> recipients;
     Remembered remembered;
+    std::vector<std::string> members = {};  // See Claim::members.
   };
   explicit Guard(Parts parts) : parts_{std::move(parts)} {}
 

@@ -9,6 +9,7 @@
 #include "runtime/backup/archive/retention.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <tuple>
 
 #include "runtime/backup/survey.hpp"
@@ -207,6 +208,18 @@ Result<bool> has_heir_since(Storage& storage, const Clusters& all, const Cluster
 }
 
 }  // namespace
+
+Result<std::chrono::days> parse_retention(std::string_view text) {
+  int days = 0;
+  const char* const end = text.data() + text.size();
+  const auto [unit, error] = std::from_chars(text.data(), end, days);
+  const std::string wrong = "'" + std::string{text} + "' is not valid";
+  if (error != std::errc{} || std::string_view{unit, end} != "d")
+    return fail(Errc::invalid_argument, wrong + ". Give a number of days, such as 35d");
+  if (const auto checked = dispensable({}, {}, std::chrono::days{days}); !checked)
+    return fail(Errc::invalid_argument, wrong + ", because " + checked.error().message);
+  return std::chrono::days{days};
+}
 
 Result<Dispensable> dispensable(const Archive& archive, WallTime now, std::chrono::days window,
                                 const std::vector<SetName>& doubtful) {

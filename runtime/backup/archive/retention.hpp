@@ -11,12 +11,16 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "runtime/backup/lineage.hpp"
 #include "runtime/backup/restore/rebuild_plan.hpp"
 
 namespace mainstay::backup {
+
+// Parses a retention period such as "35d". Errors: invalid_argument.
+Result<std::chrono::days> parse_retention(std::string_view text);
 
 struct Dispensable {
   std::vector<SetName> sets;  // A differential backup comes before its full backup.

@@ -22,6 +22,7 @@
 #include "runtime/backup/lineage.hpp"
 #include "runtime/backup/repository.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::backup {
 
@@ -33,37 +34,6 @@ namespace {
 // cluster's commits. One is not enough, because the mark is stored in a segment's receipt, and a
 // crashed writer may have left its last segment without one.
 constexpr std::size_t marks_compared_max = 3;
-// If a fresh, empty cluster has taken the place of another one in the repository, it reports this
-// problem for this long after its first backup. By then, users would have noticed that their data
-// is missing.
-constexpr std::chrono::days displaced_notice_max{7};
-
-// Returns the clusters that this cluster may have displaced by accident. If all nodes start without
-// their data volumes, they form an empty cluster. The original is recognized because it used the
-// same keys, and its archive ends before this cluster's first backup.
-Result<std::vector<ClusterId>> find_displaced(Storage& storage, ClusterId cluster,
-                                              const std::vector<std::string>& recipients) {
-  std::vector<ClusterId> displaced;
-  TRY_ASSIGN(const auto ids, list_clusters(storage));
-  if (ids.size() < 2) return displaced;
-  TRY_ASSIGN(const ClusterSeen own, survey_cluster(storage, cluster));
-  if (!own.has_backup || !own.ancestry.clusters.empty() ||
-      own.last_activity - own.first_backup > displaced_notice_max)
-    return displaced;
-  TRY_ASSIGN(const Clusters all, survey_clusters(storage));
-  for (const ClusterSeen& one : all) {
-    // The times in backup names are rounded down to whole seconds.
-    if (one.cluster == cluster || !one.has_backup || !is_current(all, one) ||
-        std::chrono::floor<std::chrono::seconds>(one.last_activity) > own.first_backup)
-      continue;
-    TRY_ASSIGN(const ClaimsByService claims, read_other_claims(storage, one.cluster, ""));
-    if (std::ranges::any_of(claims, [&recipients](const auto& claim) {
-          return claim.second.recipients == recipients;
-        }))
-      displaced.push_back(one.cluster);
-  }
-  return displaced;
-}
 
 }  // namespace
 
@@ -85,38 +55,53 @@ ArchiverParts RepositorySession::guarded(ArchiverParts parts, const std::shared_
 
 Result<RepositorySession::Seen> RepositorySession::inspect() {
   TRY(guard_->inspect(*storage_));
+  TRY_ASSIGN(Scan scan, scan_repository(*storage_, order_scan()));
+  return adopt(std::move(scan));
+}
+
+ScanOrder RepositorySession::order_scan() {
+  for (const Archiver::Written& segment : std::exchange(unscanned_, {}))
+    if (segment.file) size_check_.note_written(segment.name, segment.file->bytes);
+  unscanned_head_.reset();
+  const auto view = node_.records().read();
+  const bool is_paired = view && record::read_pairing((*view)->state()).is_paired();
+  return {cluster_, recipients_, guard_->remembered().head, is_paired,
+          std::exchange(size_check_, {})};
+}
+
+Result<RepositorySession::Seen> RepositorySession::inspect(Scan scan) {
+  TRY(guard_->inspect(*storage_));
+  // The scan may have missed any of the segments that were written while it ran. The next scan
+  // checks that they are still there.
+  for (const Archiver::Written& segment : unscanned_) scan.segments.push_back(segment.name);
+  sort(scan.segments);
+  scan.segments.erase(std::unique(scan.segments.begin(), scan.segments.end()), scan.segments.end());
+  if (unscanned_head_ && (!scan.head || scan.head->end.entry < unscanned_head_->end.entry))
+    scan.head = unscanned_head_;
+  return adopt(std::move(scan));
+}
+
+Result<RepositorySession::Seen> RepositorySession::adopt(Scan scan) {
   Seen seen;
   TRY_ASSIGN(seen.other_keys, guard_->find_other_keys(*storage_));
-  TRY_ASSIGN(SetListing listing, list_sets_of(*storage_, cluster_));
-  seen.sets = std::move(listing.sets);
-  TRY_ASSIGN(seen.base, find_base(*storage_, seen.sets, recipients_));
-  // The "head" is the last segment with a receipt. `known` is the last entry that the cluster or
-  // the repository has recorded as archived.
-  TRY_ASSIGN(const auto head, read_head(*storage_, cluster_));
-  const Index known = std::max(guard_->remembered().head, head ? head->end.entry : 0);
-  SegmentSizes sizes;
-  TRY_ASSIGN(unchecked_, list_log_since(*storage_, cluster_, seen.base.set, known, sizes));
-  if (seen.base.set) {
-    TRY_ASSIGN(seen.base.damage,
-               size_check_.find_damage(*storage_, unchecked_, sizes, seen.base.set->entry));
-    if (!seen.base.damage.empty()) seen.base.set.reset();
-  }
+  seen.sets = std::move(scan.sets);
+  seen.base = std::move(scan.base);
+  seen.rivals = std::move(scan.rivals);
+  size_check_ = std::move(scan.size_check);
+  unchecked_ = std::move(scan.segments);
   archiver_.continue_after(unchecked_, seen.sets);
   // Planning a restore of the latest state from the base backup reveals a gap in the log after it.
   if (seen.base.set) {
     const auto plan = make_plan({{*seen.base.set}, unchecked_}, {});
     if (plan) seen.base.gap = plan->hole;
   }
+  // `known` is the last entry that the cluster or the repository has recorded as archived.
+  const Index known = std::max(guard_->remembered().head, scan.head ? scan.head->end.entry : 0);
   seen.lost_head = archiver_.log().end.entry < known;
   seen.needs_claim = !guard_->has_claim();
-  last_receipt_ = head ? receipt_path(*head) : "";
+  last_receipt_ = scan.head ? receipt_path(*scan.head) : "";
   base_ = seen.base.set;
-  TRY(read_marks(head));
-  // An error in another cluster's folder is ignored, so that it cannot stop this cluster's backups.
-  if (auto rivals = find_rivals(*storage_, cluster_)) seen.rivals = *std::move(rivals);
-  if (seen.rivals && seen.rivals->empty())
-    seen.rivals =
-        find_displaced(*storage_, cluster_, recipients_).value_or(std::vector<ClusterId>{});
+  TRY(read_marks(scan.head));
   return seen;
 }
 
@@ -280,13 +265,14 @@ Result<void> RepositorySession::write_receipts(bool is_complete) {
     if (is_complete && segment.name.end == archiver_.log().end) mark = archiver_.mark();
     TRY(write_receipt(*storage_, segment.name, segment.file, mark));
     last_receipt_ = receipt_path(segment.name);
+    unscanned_head_ = segment.name;
     without_receipt_.reset();
     return {};
   };
   for (const Archiver::Written& segment : archiver_.take_written()) {
     guard_->note_archived();
     written_.insert(segment.name.text());
-    if (segment.file) size_check_.note_written(segment.name, segment.file->bytes);
+    unscanned_.push_back(segment);
     without_receipt_ = segment;
     if (segment.is_large) TRY(write(segment));
   }

@@ -25,7 +25,7 @@
 
 #include "runtime/backup/archive/archiver.hpp"
 #include "runtime/backup/archive/guard.hpp"
-#include "runtime/backup/survey.hpp"
+#include "runtime/backup/archive/scan.hpp"
 
 namespace mainstay::backup {
 
@@ -45,9 +45,14 @@ class RepositorySession {
     bool lost_head = false;    // True if the archived log ends before its last recorded entry.
     bool needs_claim = false;  // True if State::remembered must be committed before save().
   };
-  // Inspects the repository. Call it first, and then from time to time. Errors: those of
-  // `Guard::inspect()`.
+  // Scans and inspects the repository. Call it first, and whenever save() asks for it. Errors:
+  // those of `Guard::inspect()`.
   Result<Seen> inspect();
+  // These two do the same in steps, so that save() can be called while the repository is scanned.
+  // Pass the order to scan_repository(), and its result to `inspect()`. A result is void after any
+  // other call of order_scan() or `inspect()`.
+  ScanOrder order_scan();
+  Result<Seen> inspect(Scan scan);
 
   // The caller's next step after save().
   enum class Next : std::uint8_t {
@@ -77,6 +82,8 @@ class RepositorySession {
   // Returns `parts` with a callback for downgrades. It records that a restore must start from a
   // backup after the downgrade.
   static ArchiverParts guarded(ArchiverParts parts, const std::shared_ptr<Guard>& guard);
+  // Makes the scan the basis of the following calls of save().
+  Result<Seen> adopt(Scan scan);
   // Checks that the listed segments belong to this cluster, and returns the last applied entry.
   Result<consensus::Index> check_history();
   // Fills `marks_` from the receipts of the last segments that other writers have added.
@@ -104,6 +111,9 @@ class RepositorySession {
   // The newest segment, if it has no receipt yet.
   std::optional<Archiver::Written> without_receipt_;
   SizeCheck size_check_;
+  // The segments that were written since the last scan began, and the last of them with a receipt.
+  std::vector<Archiver::Written> unscanned_;
+  std::optional<SegmentName> unscanned_head_;
   // The path of the newest receipt, or "".
   std::string last_receipt_;
 

@@ -207,11 +207,11 @@ std::string claim_path(ClusterId cluster, const std::string& service, std::uint6
 
 Result<void> write_claim(Storage& storage, ClusterId cluster, const std::string& service,
                          const Claim& claim) {
-  return put_document(
-      storage, claim_path(cluster, service, claim.number),
-      json::Value::object({{"writer", json::Value::string(claim.writer)},
-                           {"recipients", string_array(claim.recipients)},
-                           {"backups_from", json::Value::number(claim.sets_from)}}));
+  return put_document(storage, claim_path(cluster, service, claim.number),
+                      json::Value::object({{"writer", json::Value::string(claim.writer)},
+                                           {"recipients", string_array(claim.recipients)},
+                                           {"backups_from", json::Value::number(claim.sets_from)},
+                                           {"members", string_array(claim.members)}}));
 }
 
 Result<std::optional<Claim>> read_last_claim(Storage& storage, ClusterId cluster,
@@ -220,9 +220,9 @@ Result<std::optional<Claim>> read_last_claim(Storage& storage, ClusterId cluster
   if (numbers.empty()) return std::optional<Claim>{};
   TRY_ASSIGN(const auto read, get_document(storage, claim_path(cluster, service, numbers.back())));
   const json::Value document = read.value_or(json::Value::object());
-  return std::optional{Claim{numbers.back(), text_of(document, "writer"),
-                             strings_at(document, "recipients"),
-                             json::number_at(document, "backups_from")}};
+  return std::optional{
+      Claim{numbers.back(), text_of(document, "writer"), strings_at(document, "recipients"),
+            json::number_at(document, "backups_from"), strings_at(document, "members")}};
 }
 
 Result<ClaimsByService> read_other_claims(Storage& storage, ClusterId cluster,

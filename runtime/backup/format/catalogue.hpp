@@ -77,6 +77,8 @@ struct Claim {
   // A restore must start from a backup at or after this entry. The earlier log is encrypted for
   // other keys, or needs a newer release.
   consensus::Index sets_from = 0;
+  // A fingerprint of each node of the cluster (predecessor.hpp). Older releases write none.
+  std::vector<std::string> members = {};
 
   bool operator==(const Claim&) const = default;
 };

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "runtime/backup/survey.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
@@ -142,7 +143,9 @@ UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, 
   const auto read = [&](ClusterId id, std::optional<consensus::Index> after,
                         consensus::Index end) -> Result<void> {
     if (after >= end) return {};
-    TRY_ASSIGN(auto names, list_segments(storage, id));
+    SegmentSizes sizes;
+    TRY_ASSIGN(auto names,
+               after ? list_log_since(storage, id, after, end, sizes) : list_segments(storage, id));
     sort(names);
     consensus::Index done = after.value_or(names.empty() ? end : names.front().first - 1);
     for (const SegmentName& name : fewest(names, done, end)) {

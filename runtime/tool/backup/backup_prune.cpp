@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "runtime/backup/archive/retention.hpp"
-#include "runtime/config/values.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
 #include "runtime/tool/print.hpp"
@@ -24,14 +23,6 @@ struct PruneOptions {
   BackupSelection selection;
   std::string keep;
 };
-
-Result<std::chrono::days> window_of(const std::string& keep) {
-  const auto days = config::parse_integer(keep.substr(0, keep.size() - 1));
-  if (keep.ends_with('d') && days && *days <= INT32_MAX)
-    return std::chrono::days{static_cast<int>(*days)};
-  return fail(Errc::invalid_argument,
-              "--keep '" + keep + "' is not valid. Give a number of days, such as 35d");
-}
 
 // Returns the time from which the retention period is counted back. That is the current time, but
 // at most one hour after the repository's last write. Even an idle cluster writes to the repository
@@ -83,7 +74,6 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Storage& reposito
     print_problem(run, error);
     exit_code = exit_code_of(error.code);
   };
-  TRY(backup::dispensable({}, {}, window));  // This call only validates `window`.
   TRY_ASSIGN(const auto clusters, backup::list_clusters(repository));
   if (clusters.empty())
     print_notice(run,
@@ -115,7 +105,9 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Storage& reposito
 }
 
 Result<int> prune(const Run& run, const PruneOptions& options) {
-  TRY_ASSIGN(const std::chrono::days window, window_of(options.keep));
+  const auto keep = backup::parse_retention(options.keep);
+  if (!keep) return fail(Errc::invalid_argument, "--keep " + keep.error().message);
+  const std::chrono::days window = *keep;
   TRY_ASSIGN(const auto repository, backup::open_storage(options.selection.repository));
   int exit_code = 0;
   TRY_ASSIGN(const backup::Pruning all, pruning_of_all(run, *repository, window, exit_code));

@@ -44,6 +44,7 @@ constexpr ValueName value_names[] = {
     {"DIRECTORY", "--output --join", "deploy"},
     {"REPOSITORY", "--backup", "deploy"},
     {"HOST", "--arbiter", "deploy"},
+    {"DAYS", "--keep", "deploy"},
     {"ID", "--from-cluster", "deploy"},
     {"TIME", "--before", "purge"},
     {"DIRECTORY", "--archive", "purge"},

@@ -70,6 +70,10 @@ constexpr Example examples[] = {
     {"export", "parts parts.csv --key sku --spreadsheet"},
     {"deploy", "--hosts 10.0.0.1,10.0.0.2,10.0.0.3 --cluster plant --dry-run"},
     {"deploy", "--cluster north --hosts n1,n2,n3 --backup /mnt/backups"},
+    {"deploy",
+     "--cluster plant --hosts p1,p2,p3 --backup s3://plant-backups/mainstay --s3-region "
+     "eu-central-1 "
+     "--s3-credentials s3-credentials --keep 35d --drill"},
     {"deploy", "--cluster south --hosts s1,s2,s3 --backup /mnt/backups --join north --arbiter a1"},
     {"deploy", "--cluster north --hosts n4,n5,n6 --join south --replace"},
     {"deploy", "--cluster plant --hosts p4,p5,p6 --restore"},

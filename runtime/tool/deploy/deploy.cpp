@@ -20,6 +20,7 @@
 
 #include <algorithm>
 
+#include "runtime/backup/archive/retention.hpp"
 #include "runtime/tool/deploy/deploy_clients.hpp"
 #include "runtime/tool/deploy/deploy_rebuild.hpp"
 #include "runtime/tool/deploy/site_client.hpp"
@@ -54,16 +55,18 @@ Result<void> check_peer_allows_start(const Run& run, const DeployedSite& site) {
   return {};
 }
 
+// An ID that is empty or all zeros means that the host belongs to no cluster.
+bool belongs_to_a_cluster(const HostSurvey& host) {
+  return host.cluster.find_first_not_of('0') != std::string::npos;
+}
+
 // Warns if the hosts hold another cluster than the recorded one. It is only a warning, because a
 // restore or a deliberate wipe also changes the cluster ID, and only a person can judge whether
 // data is missing.
 void warn_of_other_cluster(const Run& run, const HostSurveys& hosts, const DeployedSite& site) {
   if (site.cluster.empty() || !site.unfinished.empty() || holds_cluster(hosts, site.cluster))
     return;
-  // An ID that is empty or all zeros means that the host belongs to no cluster.
-  const auto other = std::ranges::find_if(hosts, [](const HostSurvey& each) {
-    return each.cluster.find_first_not_of('0') != std::string::npos;
-  });
+  const auto other = std::ranges::find_if(hosts, belongs_to_a_cluster);
   if (other == hosts.end()) return;
   print_notice(run, "warning: the hosts have the cluster " + other->cluster + ", but " +
                         site.directory.string() + " was deployed to the cluster " + site.cluster +
@@ -100,7 +103,10 @@ Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
                                     " was interrupted. Run that command again");
   if (!site.peer.empty() && own.is_repair()) TRY(check_peer_allows_start(run, site));
   warn_of_other_cluster(run, hosts, site);
-  if (std::ranges::any_of(hosts, &HostSurvey::has_data)) return {};
+  if (std::ranges::any_of(hosts, belongs_to_a_cluster)) return {};
+  // Nodes that have started, but have formed no cluster, are new or lack their volumes.
+  const bool has_started = std::ranges::any_of(hosts, &HostSurvey::has_data);
+  if (has_started && site.cluster.empty()) return {};
   if (is_new) {
     // The directory may be an old copy that records no cluster. A backup that the site's keys
     // decrypt proves that the site is not new.
@@ -109,8 +115,11 @@ Result<void> check_hosts_may_start(const Run& run, const Deployment& own,
   }
   return fail(
       Errc::conflict,
-      "no host has the data of " + own.name() + " any more. To rebuild it, add " +
-          (site.peer.empty() ? "--restore" : "--join " + site.peer.string() + " --replace") +
+      "no host has the data of " + own.name() +
+          " any more. If the data volumes are missing, stop all nodes and mount them. To rebuild "
+          "it, add " +
+          (site.peer.empty() ? "--restore" : "--join " + site.peer.string()) +
+          (has_started || !site.peer.empty() ? " --replace" : "") +
           ". To create an empty cluster, use another --directory");
 }
 
@@ -151,17 +160,19 @@ Result<void> confirm_protection(const Run& run, DeployedSite& site,
 //   2. It applies the steps, first in this region, and prints the report.
 //   3. It waits until this region's nodes are ready.
 //   4. It confirms a backup in `storage`, the repository of --backup, and in each share that no
-//      deployment has checked yet.
+//      deployment has checked yet. With --drill, it also confirms a drill.
 //
 // A dry run only collects and prints the steps.
 Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
-                        const backup::StorageOptions& storage) {
+                        const DeploySettings& settings) {
+  const backup::StorageOptions& storage = settings.backup;
   const bool has_backup = !storage.url.empty();
   TRY_ASSIGN(const auto shares, new_shares_of(site, own.folder()));
   // With `true`, an unreachable minority of the hosts may be skipped. check_none_left_out() reports
   // those hosts after the others have been updated.
   TRY(own.inspect_hosts(NodeStart::all, true));
   TRY(check_hosts_may_start(run, own, site));
+  const bool is_installation = site.cluster.empty() && own.is_repair();
   auto other = inspect_other_region(run, site);
   // If the other region cannot be inspected, the deployment normally fails here. If it starts
   // stopped nodes of this region (a repair), it continues, and returns the error at the end.
@@ -184,6 +195,8 @@ Result<int> update_site(const Run& run, Deployment& own, DeployedSite& site,
   for (const SiteBackup& one : shares)
     if (!run.plan && !site.shares.contains(one.storage.url))
       TRY(confirm_protection(run, site, one.storage));
+  if (!run.plan && settings.care.drill) TRY(confirm_drill(run, site, storage));
+  if (!run.plan && (has_backup || is_installation)) print_missing_care(run, site);
   if (!other) return fail(other.error().code, "in the other region: " + other.error().message);
   if (peer) TRY(peer->check_none_left_out());
   return 0;
@@ -211,7 +224,7 @@ Result<int> deploy_site(const Run& run, const DeployOptions& options) {
     print_notice(run, "--cluster " + settings.cluster + " is ignored, because " +
                           options.directory + " already holds the files of the cluster '" +
                           own.name() + "'");
-  if (options.output.empty()) return update_site(run, own, site, settings.backup);
+  if (options.output.empty()) return update_site(run, own, site, settings);
   // With --output, an Ansible playbook sets up the hosts. A new share (a backup directory that all
   // hosts have mounted) is normally confirmed by taking a backup, but the playbook takes none. The
   // hosts check the shares themselves, so the shares are recorded as checked here.
@@ -238,6 +251,9 @@ Result<int> deploy(Run& run, DeployOptions options) {
       (rebuild.replace || rebuild.source.accept_loss || !rebuild.source.selection.identity.empty()))
     return fail(Errc::invalid_argument,
                 "--replace, --accept-loss and --identity require --join or --restore");
+  if (const std::string& keep = options.settings.care.keep; !keep.empty())
+    if (const auto days = backup::parse_retention(keep); !days)
+      return fail(Errc::invalid_argument, "--keep " + days.error().message);
   auto done = deploy_site(run, options);
   // An error about a rejected token gets a hint. Every other result is returned unchanged.
   if (done || done.error().code != Errc::unauthorized ||
@@ -270,6 +286,21 @@ void add_backup_options(CLI::App* command, BackupSelection& selection) {
   for (CLI::Option* option : command->get_options())
     if (option->get_name().starts_with("--s3-") || option->get_name().starts_with("--sftp-"))
       option->needs(repository);
+}
+
+void add_backup_care_options(CLI::App* command, BackupCare& care) {
+  command
+      ->add_option("--keep", care.keep,
+                   "Let the backup service delete the backups that are older than this retention "
+                   "period, such as 35d. The hosts then need the right to delete files in the "
+                   "repository. Requires --backup.")
+      ->check(require_deploy_value)
+      ->needs("--backup");
+  command
+      ->add_flag("--drill", care.drill,
+                 "Test the backups every night with a restore. The hosts get a separate key that "
+                 "can decrypt the backups. Requires --backup.")
+      ->needs("--backup");
 }
 
 void add_rebuild_options(CLI::App* command, RebuildOptions& options) {
@@ -345,6 +376,7 @@ void add_deploy_command(CLI::App& app, Run& run) {
                           "this option, the command does not change any host.");
   add_site_options(command, options->settings.sites);
   add_backup_options(command, options->rebuild.source.selection);
+  add_backup_care_options(command, options->settings.care);
   add_rebuild_options(command, options->rebuild);
   add_plan(run, command);
   output->excludes("--dry-run");

@@ -302,6 +302,23 @@ Result<bool> has_own_backup(const DeployedSite& site, const fs::path& folder) {
   return false;
 }
 
+void retire_replaced_cluster(const Run& run, const DeployedSite& site, const std::string& cluster) {
+  const ClusterId id{words_of_hex(cluster).value_or(Hash128{})};
+  const auto retire_in = [id](const backup::StorageOptions& storage) -> Result<void> {
+    TRY_ASSIGN(const auto repository, backup::open_storage(storage));
+    TRY_ASSIGN(const backup::ClusterSeen seen, backup::survey_cluster(*repository, id));
+    if (!seen.has_backup || seen.is_retired) return {};
+    return backup::write_retirement(*repository, id,
+                                    {seen.end, seen.mark ? seen.mark->revision : 0});
+  };
+  for (const SiteBackup& one : backups_in(site.directory).value_or(std::vector<SiteBackup>{}))
+    if (const auto retired = retire_in(one.storage); !retired)
+      print_notice(run,
+                   fmt::format("the replaced cluster's backups will not expire: {}. As a user "
+                               "who may write there, run: mainstay backup retire {} --cluster {}",
+                               retired.error().message, one.storage.url, cluster));
+}
+
 Result<void> confirm_backup(const Run& run, DeployedSite& site,
                             const backup::StorageOptions& preferred) {
   TRY_ASSIGN(const SiteBackup own, backup_in(site.directory, preferred));

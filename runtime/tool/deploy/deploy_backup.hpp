@@ -46,6 +46,24 @@ Result<std::vector<std::string>> define_backup(const backup::StorageOptions& sto
                                                const std::filesystem::path& peer,
                                                const std::filesystem::path& original = {});
 
+// The options --keep and --drill, with which the backups look after themselves. An option that is
+// not given leaves the definitions as they are. deploy_backup_care.cpp has their functions.
+struct BackupCare {
+  std::string keep = {};  // The retention period, such as "35d".
+  bool drill = false;
+};
+// Applies the options to the service in `folder` that writes to `storage`, and returns the files
+// that were written. A drill gets its own key, which the hosts receive.
+Result<std::vector<std::string>> define_backup_care(const BackupCare& care,
+                                                    const backup::StorageOptions& storage,
+                                                    const std::filesystem::path& folder);
+// Waits a few minutes at most for the drill that --drill has defined. Fails if that drill has
+// failed.
+Result<void> confirm_drill(const Run& run, const DeployedSite& site,
+                           const backup::StorageOptions& storage);
+// Names the options that would set up what the site's backups lack.
+void print_missing_care(const Run& run, const DeployedSite& site);
+
 // Checks that this machine can read the repository, which every restore needs.
 Result<void> check_repository(const backup::StorageOptions& storage);
 
@@ -67,6 +85,10 @@ Result<std::string> find_recovery_key(const std::string& given, const DeployedSi
 // That proves that the site has had a cluster, even if this copy of its directory does not record
 // one.
 Result<bool> has_own_backup(const DeployedSite& site, const std::filesystem::path& folder);
+
+// Records in each of the site's repositories that the cluster with this ID has been replaced. It
+// only prints a notice if this machine cannot do that.
+void retire_replaced_cluster(const Run& run, const DeployedSite& site, const std::string& cluster);
 
 // Makes the running cluster take a backup, checks that this machine can read it, and saves the
 // cluster's ID.

@@ -288,6 +288,9 @@ class SiteJoin {
       add("save those writes again, because " + name_ + " is still running",
           &SiteJoin::save_unsent);
     rebuild_.steps.emplace_back(rebuild_.stop_text(), [this] { return rebuild_.stop_nodes(); });
+    // With --accept-loss, the old backups may be the only copy of writes that were not saved.
+    if (pair_.paired && !pair_.peer_cluster.empty() && !rebuild_.options.source.accept_loss)
+      add("retire the old cluster of " + pair_.peer + " in its backups", &SiteJoin::retire);
     if (pair_.paired) add("end the old pairing in " + peer_name_, &SiteJoin::unpair);
     add(fmt::format("pair {} with {}", peer_name_, name_), &SiteJoin::pair);
     add("back up " + peer_name_ +
@@ -298,6 +301,10 @@ class SiteJoin {
 
   Result<void> set_up_arbiter() { return install_arbiter(run_, *arbiter_, arbiter_settings()); }
   Result<void> save_unsent() { return save_unsent_writes(rebuild_, client_, pair_); }
+  Result<void> retire() {
+    retire_replaced_cluster(run_, site_, pair_.peer_cluster);
+    return {};
+  }
 
   // Ends the peer's old pairing. The hold, lease and silence times of that pairing are first saved
   // in `site_.times`, as options such as "--lease=7000ms". pair() passes them to `region add`, so
@@ -395,6 +402,8 @@ class SiteJoin {
       print_notice(run_,
                    "the pair keeps its lease and silence. For a take-over within 20 seconds, run "
                    "this in the primary: mainstay region set --lease 7s --silence 14s");
+    if (rebuild_.settings.care.drill) TRY(confirm_drill(run_, site_, rebuild_.settings.backup));
+    print_missing_care(run_, site_);
     return {};
   }
 

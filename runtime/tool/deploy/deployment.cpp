@@ -154,8 +154,10 @@ Result<void> Deployment::write_files(const DeploySettings& settings) {
   if (!defines_backup && !settings.is_rebuilt && !site_.has_backups && site_.cluster.empty())
     return {};
   TRY(note_written(enable_definitions(folder_, site_.definitions)));
-  if (defines_backup)
+  if (defines_backup) {
     TRY(note_written(define_backup(settings.backup, folder_, site_.peer, site_.directory)));
+    TRY(note_written(define_backup_care(settings.care, settings.backup, folder_)));
+  }
   for (const SiteBackup& one : backups_in(folder_).value_or(std::vector<SiteBackup>{})) {
     // A repository with an absolute path instead of a URL is a directory on a shared mount.
     if (!one.storage.url.starts_with('/')) continue;

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "runtime/tool/deploy/deploy_backup.hpp"
 #include "runtime/tool/deploy/deploy_data.hpp"
 #include "runtime/tool/deploy/deploy_host.hpp"
 #include "runtime/tool/deploy/deploy_sites.hpp"
@@ -25,6 +26,7 @@ struct DeploySettings {
   backup::StorageOptions backup = {};  // If it has no URL, no backup service is defined.
   // True if the site joins a pair or is restored, and may therefore have new addresses.
   bool is_rebuilt = false;
+  BackupCare care = {};  // Applies to the service that writes to `backup`.
 };
 
 // Selects what config/deploy/host.sh does with a node when it installs its files. `all` starts or

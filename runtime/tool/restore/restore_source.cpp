@@ -290,7 +290,8 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
       backup::read_refusal(*repository, sets.front().cluster).value_or(std::nullopt);
   if (common) print_notice(run, refused_cluster_text(*common));
   if (!source.max_age.empty()) {
-    TRY_ASSIGN(const auto archive, backup::read_archive(*repository, sets.front().cluster, sets));
+    TRY_ASSIGN(const auto archive,
+               backup::read_recent_archive(*repository, sets.front().cluster, sets));
     TRY_ASSIGN(const WallTime until, backup::current_until(*repository, archive, keys));
     TRY(check_age(run, sets.front().cluster, until, source.max_age));
   }

@@ -26,6 +26,8 @@ struct Repository {
   enum class Uploads : std::uint8_t { kept, dropped, cut } log_uploads = Uploads::kept;
   bool is_write_once = false;
   std::function<void()> during_call;  // A hook that runs once, inside the next call.
+  // A hook that runs after each listing of a folder, before the result is returned.
+  std::function<void(const std::string& folder)> after_listing;
 
   std::vector<std::string> names(const std::string& part) const {
     std::vector<std::string> found;
@@ -60,6 +62,7 @@ class MemoryStorage final : public backup::Storage {
     std::vector<backup::StorageEntry> all;
     all.reserve(found.size());
     for (const auto& [name, file] : found) all.push_back(file);
+    if (const auto hook = repository_.after_listing) hook(folder);
     return all;
   }
   Result<std::string> get(const std::string& name, std::size_t /*bytes_max*/) override {

@@ -150,10 +150,24 @@ class BackupModelTest : public ServiceTest, public ::testing::WithParamInterface
     return time_of(reported(vault, "restorable_until")).value_or(WallTime{});
   }
   // Checks that every write that was acknowledged before `restorable_until` is among the restorable
-  // entries.
+  // entries. Only the backup services' own rows may wait.
   void check_promise(const Vault& vault) {
-    for (Index entry = promised(vault) + 1; entry <= cluster.past.size(); ++entry)
+    for (Index entry = promised(vault) + 1; entry <= cluster.past.size(); ++entry) {
+      if (changes_only_backup_rows(entry)) continue;
       ASSERT_GE(cluster.past[entry - 1].at, promised_until(vault)) << vault.name << " " << entry;
+    }
+  }
+  bool changes_only_backup_rows(Index entry) {
+    const record::Revision before = entry == 1 ? 0 : cluster.past[entry - 2].counters.revision;
+    if (before == cluster.past[entry - 1].counters.revision) return true;
+    bool is_backup_row = false;
+    cluster.view().value()->scan_commits(before, [&is_backup_row](const record::Commit& commit) {
+      is_backup_row = std::ranges::all_of(commit.changes, [](const record::Change& change) {
+        return change.collection.starts_with("hub-backup");
+      });
+      return false;
+    });
+    return is_backup_row;
   }
 
   // Checks that `entry` can be restored from the repository alone.

@@ -93,7 +93,7 @@ class ServiceTest : public fixtures::ActorTest {
     outside.threads = false;
     outside.lists_repository = lists_repository;
     outside.left_free_bytes = 0;
-    outside.replayed_max = 100;
+    outside.replayed_max = replayed_max;
     outside.tracked_bytes_max = tracked_bytes_max;
     return outside;
   }
@@ -123,6 +123,7 @@ class ServiceTest : public fixtures::ActorTest {
   std::map<std::string, Repository> repositories;
   Repository& repository = repositories["/memory"];
   std::uint64_t tracked_bytes_max = Outside{}.tracked_bytes_max;
+  std::uint64_t replayed_max = 100;
   bool lists_repository = false;
   SeededRandom random{1};
   metrics::Registry registry;

@@ -37,6 +37,8 @@ TEST(BackupSettingsTest, WhatIsWrongIsNamed) {
   EXPECT_THAT(mistake("increment", R"("25:00")"), HasSubstr("settings.increment: "));
   EXPECT_THAT(mistake("time_zone", R"("Berlin")"), HasSubstr("settings.time_zone: "));
   EXPECT_THAT(mistake("log_every", R"("1ms")"), HasSubstr("settings.log_every: "));
+  for (const char* keep : {R"("")", R"("35")", R"("0d")", R"("-1d")", R"("12h")", "35"})
+    EXPECT_THAT(mistake("keep", keep), HasSubstr("settings.keep")) << keep;
   EXPECT_THAT(mistake("interval", R"("1s")"), HasSubstr("unknown field"));
 }
 

@@ -13,3 +13,4 @@ mainstay_system_test(system_backup_full_test MODULE tests.system.backup.full_tes
 mainstay_system_test(system_backup_memory_test MODULE tests.system.backup.memory_test UNSANITIZED LABELS system)
 mainstay_system_test(system_backup_lineage_test MODULE tests.system.backup.lineage_test LABELS system)
 mainstay_system_test(system_backup_regions_test MODULE tests.system.backup.regions_test EACH_CASE LABELS system)
+mainstay_system_test(system_backup_upkeep_test MODULE tests.system.backup.upkeep_test EACH_CASE LABELS system)

@@ -211,6 +211,9 @@ class DeployTest(unittest.TestCase):
         site.close()
         for node in HOSTS:
             site.on(node, "find /var/lib/mainstay -mindepth 1 -delete && systemctl restart mainstayd")
+        wait_until(lambda: "data-incarnation shows that it has had data" in site.file(1, "log").read_text(), 30 * SLOWNESS, "the refusal")
+        self.deploy(4, "stop all nodes and mount them", "--restore --replace")
+        site.file(1, "var/lib/mainstay/new-cluster").touch()
         self.wait_for(f"the related cluster {original}", "doctor")
         self.assertIn("separate cluster with the same keys, leave both running", " ".join(site.tool("doctor").stdout.split()))
         self.deploy(0, f"was deployed to the cluster {original}", "--restore --replace", "--restore still selects the previous cluster",
@@ -220,6 +223,29 @@ class DeployTest(unittest.TestCase):
         self.deploy(0, "the cluster is backed up", words=["--backup", share])
         self.assertNotIn("warning", site.deploy().stderr)
         self.assertNotIn("backup-rivals", site.tool("doctor").stdout)
+
+    def test_hosts_without_backups_form_an_empty_cluster_only_when_they_are_deployed(self):
+        site = self.site
+        self.assertNotIn("--backup", site.deploy().stderr)
+        for command in ("systemctl restart mainstayd", "true"):
+            site.close()
+            for node in HOSTS:
+                site.on(node, f"find /var/lib/mainstay -mindepth 1 -delete && {command}")
+            wait_until(lambda: "no cluster is formed" in site.file(1, "log").read_text(), 30 * SLOWNESS, "the refusal")
+        self.deploy(0, "all nodes are ready", "--backup REPOSITORY --keep 35d --drill")
+
+    def test_retention_and_drills_are_set_up(self):
+        site, share = self.site, self.protect()
+        self.deploy(0, "add --keep 35d", "add --drill", words=["--backup", share])
+        self.deploy(2, "Give a number of days", words=["--backup", share, "--keep", "5w"])
+        care = ["--backup", share, "--keep", "35d", "--drill"]
+        self.deploy(0, "would write plant/services/drill.toml", words=[*care, "--dry-run"])
+        self.assertFalse((site.plant / "services/drill.key").exists())
+        self.deploy(0, "a drill has restored the backup", words=care)
+        self.assertNotIn("drill-", site.tool("doctor", "--strict").stdout)
+        self.wait_for('"keep_days":35', "backup", "status", "--json")
+        again = site.deploy(*care)
+        self.assertEqual((0, False, False), (again.returncode, "wrote" in again.stdout, "add --" in again.stderr), again)
 
     def test_a_removed_node_does_not_speak_for_the_cluster(self):
         site = self.site

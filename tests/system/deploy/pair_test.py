@@ -118,6 +118,8 @@ class PairTest(unittest.TestCase):
         rebuild, give_back, compare = commands_of(PAGE["Join a region again"])
         self.changes_nothing(rebuild.replace(" --replace", ""), "If that region is lost, add --replace", 4)
         self.do(rebuild, "south and north are paired")
+        self.assertNotIn("rivals", self.do("mainstay --context north backup status --json"))
+        self.do(f"ssh {SPARE[0]} 'ls {SHARE}/*/catalogue/retired-*.json'")
         self.assertIn('"key":"unsent"', (self.home / "north/unsent-1.ndjson").read_text())
         self.assertNotIn(token, self.do("mainstay --context north token list"))
         self.until(give_back)

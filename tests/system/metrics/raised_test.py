@@ -143,6 +143,9 @@ class RaisedTest(unittest.TestCase):
         for node in self.cluster.ids:
             self.cluster.kill(node)
             shutil.rmtree(self.cluster.node_directory(node) / "data")
+        data = self.cluster.node_directory(self.cluster.ids[0]) / "data"
+        data.mkdir()
+        (data / "new-cluster").touch()  # The repository knows these nodes.
         for node in self.cluster.ids:
             self.cluster.start_node(node)
         self.cluster.wait_ready()

@@ -17,7 +17,7 @@ struct Case {
   const char* evidence;                 // Text that the first finding's evidence must contain.
 };
 
-// Returns the cases about node reachability, membership and replication.
+// Returns the cases about node reachability, membership, replication and pruning.
 std::vector<Case> cluster_cases();
 
 inline void each_view(Evidence& evidence, const std::function<void(ClusterView&)>& change) {

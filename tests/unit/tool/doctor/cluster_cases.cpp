@@ -291,6 +291,10 @@ std::vector<Case> cluster_cases() {
        [](Evidence& e) { e.nodes[0].metrics["mainstay_state_hash_no_majority"] = 1; },
        {"no-hash-majority"},
        "no majority of the replicas has the same data"},
+      {"a repository that allows no deletion",
+       [](Evidence& e) { e.backups[0].prune_problem = "access denied"; },
+       {"backup-prune-failed"},
+       "cannot delete old backups: access denied"},
   };
 }
 
