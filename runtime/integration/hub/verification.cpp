@@ -268,7 +268,8 @@ std::string waits_for(const record::StateReader& view, const AdapterDefinition& 
            "were lost since " +
            lost_since(*sweep) + " again";
   if (definition.exports.empty()) return "";
-  if (definition.reconciles.empty())
+  // After a take-over, the returning region brings the record of every operation that it has sent.
+  if (definition.reconciles.empty() && has_lost_operations(view, definition.name))
     return "an operator to end the verification, because the adapter has no [[reconcile]] table";
   for (const ReconcileDefinition& what : definition.reconciles) {
     const std::string key = reconciliation_key(definition.name, what.name);

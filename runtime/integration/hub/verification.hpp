@@ -15,8 +15,9 @@
 // A take-over (forced failover) between regions has the same consequences, but writes no hub rows.
 // Instead, an adapter is under verification as long as its row restore/doubt does not name the last
 // take-over. That verification ends automatically only after the peer region has acknowledged the
-// take-over, and it reopens when the peer returns. The functions only read the view and return
-// writes.
+// take-over, and it reopens when the peer returns. Since the peer's return leaves no operation
+// unknown, an adapter without a reconciliation then needs no operator. The functions only read the
+// view and return writes.
 #pragma once
 
 #include <optional>

@@ -236,6 +236,22 @@ TEST_F(HubRegionsTest, VerificationLastsFromTheTakeOverUntilThePeerHasReturned) 
   EXPECT_FALSE(verification_of(south.state, "added-later"));
 }
 
+TEST_F(HubRegionsTest, ThePeersReturnEndsTheVerificationOfAnExportWithoutAReconciliation) {
+  definition.source.reset();
+  ASSERT_TRUE(definition.reconciles.empty() && !definition.exports.empty());
+  const auto is_verifying = [this] {
+    for (int i = 0; i < 3; ++i)
+      write(south, update_verification(south.state, definition, south.wall()));
+    return verification_of(south.state, "erp").has_value();
+  };
+  pair();
+  lose_north();
+  start(south);
+  EXPECT_TRUE(is_verifying());
+  return_north();
+  EXPECT_FALSE(is_verifying());
+}
+
 TEST_F(HubRegionsTest, AReconciliationOfTheLostRegionEndsNoVerification) {
   definition.source.reset();
   definition.reconciles.emplace_back().name = "all";
