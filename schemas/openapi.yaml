@@ -5029,6 +5029,16 @@ components:
               from: {$ref: "#/components/schemas/Time"}
               seconds: {type: number}
               uncertain: {type: boolean, description: True if the clocks were wrong at that time.}
+        taken_over:
+          type: array
+          description: The periods in which this region was down and the other region had taken over. The report leaves them out.
+          items:
+            type: object
+            additionalProperties: false
+            required: [from, seconds]
+            properties:
+              from: {$ref: "#/components/schemas/Time"}
+              seconds: {type: number}
     MetricColumn:
       type: array
       description: One value for each step, oldest first. Null means that nothing was measured.

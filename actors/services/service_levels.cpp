@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "runtime/base/definition_table.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/store/node_store.hpp"
 
@@ -19,6 +20,17 @@ constexpr Millis answer_within{1'000};  // A slower response counts as unavailab
 // availability during the gap is unknown.
 constexpr Millis silence_max{2'500};
 constexpr std::size_t file_bytes_max = 200;
+
+// Returns the write that records the last take-over by the other region, unless it is recorded. The
+// pairing itself remembers only the last take-over.
+std::optional<record::Action> unrecorded_take_over(const record::StateReader& view) {
+  const record::TakeOver taken = record::last_take_over(view);
+  if (taken.region == 0 || taken.region == record::read_pairing(view).self) return std::nullopt;
+  const WallTime time{Millis{taken.millis}};
+  const std::string key = levels::take_over_key(time);
+  if (record::find_value(view, levels::spans, key)) return std::nullopt;
+  return record::put_action(levels::spans, key, levels::take_over_value(time));
+}
 
 }  // namespace
 
@@ -58,10 +70,12 @@ void ServiceLevels::ask() {
   if (!served_ || (goes_on_ && now - noted_ < levels::note_every))
     return self_.reach(0, answer_within);
   noted_ = now;
-  self_.submit(0,
-               record::single(record::put_action(levels::spans, levels::key_of(*served_, node_),
-                                                 to_value(*served_))),
-               answer_within);
+  record::Command note = record::single(
+      record::put_action(levels::spans, levels::key_of(*served_, node_), to_value(*served_)));
+  if (const auto view = self_.view())
+    if (auto take_over = unrecorded_take_over(**view))
+      note.actions.push_back(*std::move(take_over));
+  self_.submit(0, std::move(note), answer_within);
 }
 
 // Handles the result of a probe. A timely success extends the current span, or starts a span if the

@@ -33,15 +33,15 @@ Result<SlaRequest> sla_request_of(const Call& call) {
 // available. If there is no data or the clocks were wrong, the result says why the month was not
 // measured.
 Value sla_value(const Call& call, const record::StateReader& view, const levels::Month& month) {
-  std::vector<levels::Span> served;
-  record::scan_rows(view, levels::spans, "", [&served](std::string_view, const Value& row) {
-    if (const auto span = levels::span_of(row)) served.push_back(*span);
+  levels::Measurements stored;
+  record::scan_rows(view, levels::spans, "", [&stored](std::string_view, const Value& row) {
+    stored.add(row);
     return true;
   });
   const levels::Clocks clocks =
       levels::clocks_of(cluster_time_value(view, call.backend().cluster()));
-  const auto report =
-      levels::report_of(month, std::move(served), clocks, call.context->clock.wall());
+  const auto report = levels::report_of(month, std::move(stored.served), clocks,
+                                        call.context->clock.wall(), stored.take_overs);
   Value value = report ? to_value(*report, mainstay::time_text)
                        : Value::object({{"month", Value::string(month.name)}});
   value.set("measured", Value::boolean(report.has_value()));

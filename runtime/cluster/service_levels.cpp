@@ -23,6 +23,19 @@ std::optional<Span> span_of(const Value& row) {
   return Span{*from, *until};
 }
 
+std::string take_over_key(WallTime time) {
+  return time_text(time) + "/take-over";
+}
+
+Value take_over_value(WallTime time) {
+  return Value::object({{"taken_over", Value::string(time_text(time))}});
+}
+
+void Measurements::add(const Value& row) {
+  if (const auto span = span_of(row)) served.push_back(*span);
+  if (const auto time = time_of(text_of(row, "taken_over"))) take_overs.push_back(*time);
+}
+
 std::vector<Span> gaps_of(std::vector<Span> served, const Span& whole) {
   std::sort(served.begin(), served.end(),
             [](const Span& a, const Span& b) { return a.from < b.from; });

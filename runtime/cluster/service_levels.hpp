@@ -33,6 +33,19 @@ std::string key_of(const Span& span, NodeId node);
 json::Value to_value(const Span& span);
 std::optional<Span> span_of(const json::Value& row);  // Returns nullopt if the row is not a span.
 
+// In a pair of regions, the same collection has a row for each take-over by the other region. From
+// then until this cluster serves again, the other region's measurements apply.
+std::string take_over_key(WallTime time);
+json::Value take_over_value(WallTime time);
+
+// The content of the collection.
+struct Measurements {
+  std::vector<Span> served;
+  std::vector<WallTime> take_overs = {};
+
+  void add(const json::Value& row);
+};
+
 // Returns, in order, the parts of `whole` that no span in `served` covers.
 std::vector<Span> gaps_of(std::vector<Span> served, const Span& whole);
 

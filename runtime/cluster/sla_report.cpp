@@ -34,6 +34,20 @@ Span measured_part(const std::vector<Span>& served, const Span& month) {
   return {std::max(known.from, month.from), std::min(known.until - settled_after, month.until)};
 }
 
+// Returns the parts of `measured` between a take-over and the next time that this cluster served.
+std::vector<Span> spans_taken_over(const std::vector<Span>& served, const Span& measured,
+                                   const std::vector<WallTime>& take_overs) {
+  std::vector<Span> spans;
+  for (const WallTime time : take_overs) {
+    Span span{std::max(time, measured.from), measured.until};
+    for (const Span& one : served)
+      if (one.until >= time) span.until = std::min(span.until, one.from);
+    if (span.from < span.until && (spans.empty() || spans.back().until <= span.from))
+      spans.push_back(span);
+  }
+  return spans;
+}
+
 json::Value seconds_value(WallTime::duration length) {
   return json::Value::number(fmt::format("{:.1f}", std::chrono::duration<double>{length}.count()));
 }
@@ -72,7 +86,7 @@ Clocks clocks_of(const json::Value& status) {
 }
 
 Result<Report> report_of(const Month& month, std::vector<Span> served, const Clocks& clocks,
-                         WallTime now) {
+                         WallTime now, const std::vector<WallTime>& take_overs) {
   // A span that was recorded while the clocks were ahead lies in the future, and the gap before it
   // would count as an outage. The report therefore fails if a period of wrong clocks overlaps the
   // month and reaches beyond the present. Otherwise, the spans that start in the future are
@@ -93,6 +107,11 @@ Result<Report> report_of(const Month& month, std::vector<Span> served, const Clo
                                      "' for at least one minute");
   const WallTime expected = std::min(std::max(now, clocks.now.value_or(now)), month.span.until);
   report.stale = expected - report.measured.until > report_stale_after;
+  report.taken_over = spans_taken_over(served, report.measured, take_overs);
+  served.insert(served.end(), report.taken_over.begin(), report.taken_over.end());
+  if (report.taken_over == std::vector{report.measured})
+    return fail(Errc::not_found, "there is no availability data for " + month.name +
+                                     ", because the other region had taken over");
   for (const Span& gap : gaps_of(std::move(served), report.measured)) {
     report.down += gap.length();
     report.outages.push_back({gap, std::ranges::any_of(clocks.uncertain, [&gap](const Span& one) {
@@ -110,13 +129,22 @@ json::Value to_value(const Report& report, std::string (*format_time)(WallTime))
                                      {"seconds", seconds_value(outage.span.length())}}));
     if (outage.uncertain) outages.back().set("uncertain", Value::boolean(true));
   }
-  const WallTime::duration length = report.measured.length();
-  return Value::object({{"month", Value::string(report.month.name)},
-                        {"from", Value::string(format_time(report.measured.from))},
-                        {"until", Value::string(format_time(report.measured.until))},
-                        {"availability_percent", percent_value(length - report.down, length)},
-                        {"down_seconds", seconds_value(report.down)},
-                        {"outages", Value::array(std::move(outages))}});
+  WallTime::duration length = report.measured.length();
+  json::Array taken_over;
+  for (const Span& span : report.taken_over) {
+    length -= span.length();
+    taken_over.push_back(Value::object({{"from", Value::string(format_time(span.from))},
+                                        {"seconds", seconds_value(span.length())}}));
+  }
+  Value value =
+      Value::object({{"month", Value::string(report.month.name)},
+                     {"from", Value::string(format_time(report.measured.from))},
+                     {"until", Value::string(format_time(report.measured.until))},
+                     {"availability_percent", percent_value(length - report.down, length)},
+                     {"down_seconds", seconds_value(report.down)},
+                     {"outages", Value::array(std::move(outages))}});
+  if (!taken_over.empty()) value.set("taken_over", Value::array(std::move(taken_over)));
+  return value;
 }
 
 void add_budget(json::Value& object, const Report& report) {

@@ -47,14 +47,17 @@ struct Report {
   std::vector<Outage> outages;
   // The measurements end well before the current time, or before the end of a past month.
   bool stale = false;
+  // The parts of `measured` in which the other region had taken over from this one while this one
+  // was down. They count neither as available nor as down.
+  std::vector<Span> taken_over = {};
 };
 
 // Builds the report for one month. `served` holds the periods in which the cluster was recorded as
-// available, and each gap between them is an outage. `now` is the time on the caller's own clock.
-// Fails with `not_found` if nothing was measured in that month, and with `conflict` if the
-// cluster's clocks are wrong.
+// available, and each gap between them is an outage. An outage ends at a time in `take_overs`.
+// `now` is the time on the caller's own clock. Fails with `not_found` if nothing was measured in
+// that month, and with `conflict` if the cluster's clocks are wrong.
 Result<Report> report_of(const Month& month, std::vector<Span> served, const Clocks& clocks,
-                         WallTime now);
+                         WallTime now, const std::vector<WallTime>& take_overs = {});
 
 json::Value to_value(const Report& report, std::string (*format_time)(WallTime));
 // Adds the error budget of the whole month, the remaining budget, and the `stale` flag to `object`.

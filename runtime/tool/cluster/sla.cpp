@@ -10,7 +10,6 @@ namespace mainstay::tool {
 namespace {
 
 namespace levels = cluster::service_levels;
-using levels::Span;
 
 struct SlaOptions {
   std::string month;
@@ -18,18 +17,15 @@ struct SlaOptions {
 };
 
 // Reads the stored time spans in which the cluster was available.
-Result<std::vector<Span>> served_spans(Run& run) {
-  std::vector<Span> served;
+Result<levels::Measurements> read_measurements(Run& run) {
+  levels::Measurements stored;
   const auto read = each_item(run, collection_target(levels::spans) + "/records?limit=1000",
-                              "records", "", [&served](const json::Value& record) {
-                                const json::Value* row = record.find("value");
-                                const auto span =
-                                    row == nullptr ? std::nullopt : levels::span_of(*row);
-                                if (span) served.push_back(*span);
+                              "records", "", [&stored](const json::Value& record) {
+                                if (const json::Value* row = record.find("value")) stored.add(*row);
                                 return true;
                               });
   if (!read && read.error().code != Errc::not_found) return Failure{read.error()};
-  return served;
+  return stored;
 }
 
 std::string sla_text(const json::Value& summary) {
@@ -48,6 +44,9 @@ std::string sla_text(const json::Value& summary) {
         {"outage",
          text_of(outage, "from") + ", " + cell_of(outage.find("seconds")) + " s" +
              (json::flag_at(outage, "uncertain") ? " (uncertain: the clocks were wrong)" : "")});
+  for (const json::Value& span : json::items_at(summary, "taken_over"))
+    rows.push_back({"taken over", text_of(span, "from") + ", " + cell_of(span.find("seconds")) +
+                                      " s (see the report of the other region)"});
   std::string text = table_text(rows);
   text.pop_back();
   return text;
@@ -61,8 +60,9 @@ Result<int> show_levels(Run& run, const SlaOptions& options) {
     return fail(Errc::invalid_argument,
                 "--month must be a month such as 2026-12, not '" + options.month + "'");
   TRY_ASSIGN(const ClusterTime time, read_cluster_time(run));
-  TRY_ASSIGN(std::vector<Span> served, served_spans(run));
-  TRY_ASSIGN(const levels::Report report, levels::report_of(*month, std::move(served), time, now));
+  TRY_ASSIGN(const levels::Measurements stored, read_measurements(run));
+  TRY_ASSIGN(const levels::Report report,
+             levels::report_of(*month, stored.served, time, now, stored.take_overs));
   json::Value summary = to_value(report, tool::time_text);
   if (options.budget) add_budget(summary, report);
   return print(run, summary, sla_text(summary));

@@ -41,6 +41,22 @@ TEST_F(SlaRouteTest, OutagesUseUpTheBudgetOfTheWholeMonth) {
   EXPECT_EQ(sla.at("budget_exceeded"), true);
 }
 
+TEST_F(SlaRouteTest, TheOutageOfARegionEndsWhenTheOtherTakesOver) {
+  served("01T00:00:00", "01T12:00:00");
+  served("01T18:00:00", "02T00:00:35");
+  // The region was running during the second take-over.
+  for (const char* text : {"2023-11-01T12:00:17Z", "2023-11-01T20:00:00Z"}) {
+    const WallTime time = time_of(text).value();
+    put_row(backend, cluster::service_levels::spans, cluster::service_levels::take_over_key(time),
+            cluster::service_levels::take_over_value(time));
+  }
+  auto sla = report();
+  EXPECT_DOUBLE_EQ(sla.at("down_seconds").as_double(), 17);
+  ASSERT_EQ(sla.at("taken_over").as_array().size(), 1U);
+  EXPECT_DOUBLE_EQ(sla.at("taken_over").at(0).at("seconds").as_double(), 6 * 3600 - 17);
+  EXPECT_DOUBLE_EQ(sla.at("availability_percent").as_double(), 99.9737) << "of 18 hours";
+}
+
 TEST_F(SlaRouteTest, TheFiguresAreStaleWhileNothingIsMeasured) {
   served("01T00:00:00", "14T22:00:00");  // The fixture's clock shows 22:13:20 on the 14th.
   EXPECT_EQ(report().at("measured"), true);
