@@ -1276,7 +1276,7 @@ paths:
                 required: [duties]
                 properties:
                   duties: {type: array, items: {type: string}, description: Each item is `adapter NAME` or `service NAME`.}
-                  contents: {type: object, description: "For each duty, the hashes and the problem that its node reports."}
+                  contents: {type: object, description: "For each duty, the hashes, the problem and the access tests that the nodes report."}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/region/changes:
@@ -4474,6 +4474,15 @@ components:
         kind: {type: string, description: "A code, such as quarantined."}
         document: {type: string, description: "The key of a record, or the name of a file or table."}
         detail: {type: string, description: "What is doubtful, and what to do."}
+    AccessTest:
+      type: object
+      description: The result of the node's test of the share or server that the work needs. It is absent if there is no result.
+      additionalProperties: false
+      required: [passed, since]
+      properties:
+        passed: {type: boolean}
+        since: {type: string, description: When the tests began to give this result.}
+        problem: {type: string}
     AdapterDirection:
       type: object
       additionalProperties: false
@@ -4531,6 +4540,7 @@ components:
               draining: {type: boolean}
               state: {type: string, description: The state of the adapter's workers on that node. It is absent if they do not run there.}
               declines: {type: string, description: The reason why another node should run it.}
+              access: {$ref: "#/components/schemas/AccessTest"}
               detail: {type: string}
         positions:
           type: object
@@ -4629,6 +4639,7 @@ components:
               draining: {type: boolean}
               state: {type: string, description: The state of the service on that node. It is absent if the service does not run there.}
               declines: {type: string, description: The reason why another node should run it.}
+              access: {$ref: "#/components/schemas/AccessTest"}
               lag_seconds: {type: integer, format: int64,
                   description: The age of the oldest unprocessed change. It is absent below 5 seconds.}
               stuck: {type: string, description: The reason why the service makes no progress.}

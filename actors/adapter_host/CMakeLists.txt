@@ -1,3 +1,3 @@
 mainstay_library(actors_adapter_host
-  SOURCES adapter_host.cpp adapter_metrics.cpp guarded_adapter.cpp jobs.cpp worker.cpp
+  SOURCES adapter_access.cpp adapter_host.cpp adapter_metrics.cpp guarded_adapter.cpp jobs.cpp worker.cpp
   DEPENDS mainstay_actors_kit mainstay_actors_service_host mainstay_cluster mainstay_integration mainstay_metrics mainstay_sys)

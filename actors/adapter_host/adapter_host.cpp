@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/adapter_host/adapter_access.hpp"
 #include "actors/adapter_host/adapter_metrics.hpp"
 #include "actors/adapter_host/jobs.hpp"
 #include "runtime/integration/canonical/item_factors.hpp"
@@ -37,6 +38,15 @@ class AdapterService final : public service_host::Service {
     if (integration::reads_files(*definition_))
       own.directory = json::text_of(definition_->settings, "directory");
     return own;
+  }
+
+  // An adapter from a library gets no test. Even its constructor may open a session.
+  service_host::AccessTest access_test(const record::StateReader& /*view*/) const override {
+    if (!definition_->library.empty()) return {};
+    const auto run = [definition = definition_, kinds = kinds_, cluster = parts_.cluster] {
+      return test_access(*definition, *kinds, *cluster);
+    };
+    return {run, definition_->settings, definition_->directory};
   }
 
   // Describes the adapter's supervisor, which has one worker for each job.

@@ -54,6 +54,8 @@ struct Definition {
   // program of durable actors, and is null for any other service.
   std::function<placement::Content()> content = nullptr;
   std::shared_ptr<const actor::CheckedProgram> program = nullptr;
+  // Returns the next access test (access_check.hpp). It is null for a kind without one.
+  std::function<std::function<Result<void>()>(const record::StateReader&)> access_test = nullptr;
 
   // Returns whether this defines durable actors. A kind named "actor" from a library does not
   // count.

@@ -47,6 +47,10 @@ class HostedService final : public Service {
   placement::Content content() const override {
     return definition_->content ? definition_->content() : placement::Content{};
   }
+  AccessTest access_test(const record::StateReader& view) const override {
+    if (!definition_->access_test) return {};
+    return {definition_->access_test(view), definition_->settings};
+  }
   // Releases the service's hold on the log and clears its status, because the service is no longer
   // assigned to this node.
   void leave() const override {

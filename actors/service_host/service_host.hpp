@@ -22,6 +22,7 @@
 //   Service         One valid definition. It supplies the service's actors and metrics.
 //   Instances       A handle to the running service. close() cuts it off from the cluster.
 //   Quarantines     Tracks the services that must not run, because they crashed a node.
+//   AccessCheck     Tests whether this node can reach the share or server that a service needs.
 //   FailureBackoff  Decides how long to decline a failed service, and when silence is a hang.
 //   NodePort        Makes blocking reads and commits on the cluster.
 //   Standing        A snapshot of this node's role, such as whether it leads or is draining.
@@ -230,6 +231,8 @@ class ServiceHost final : public caf::event_based_actor {
   void note_progress();
   std::set<std::string> defined_names() const;
   std::vector<kit::ChildStatus> states() const;
+  // Returns the latest result of the service's access test, and starts a test if one is due.
+  placement::Access check_access(const record::StateReader& view, const ServicePtr& service);
   // These four functions only append to `writes`. The caller commits the writes after it has closed
   // the view, because a view must not stay open during a blocking call.
   //
@@ -238,7 +241,7 @@ class ServiceHost final : public caf::event_based_actor {
   //   share_pauses   applies the pauses that both regions of a pair share
   //   tend           collects the running services' own maintenance writes
   void show_node(const record::StateReader& view, const cluster::Standing& standing,
-                 std::vector<record::Command>& writes) const;
+                 std::vector<record::Command>& writes);
   void place(const record::StateReader& view, const cluster::Standing& standing,
              std::vector<record::Command>& writes);
   void share_pauses(const record::StateReader& view, std::vector<record::Command>& writes) const;
@@ -304,6 +307,8 @@ class ServiceHost final : public caf::event_based_actor {
   // The services that are stopping, by the address of their supervisor.
   std::map<caf::actor_addr, Ending> ending_;
   std::map<std::string, FailureHistory> past_;
+  std::map<ServicePtr, AccessCheck> access_checks_;
+  // Counts the services' child actors and running access tests, which the host waits for.
   const std::shared_ptr<std::atomic<std::size_t>> live_children_ =
       std::make_shared<std::atomic<std::size_t>>(0);
   // The last logged error of check_services(). It keeps the same error from being logged on every

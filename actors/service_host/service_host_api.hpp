@@ -12,6 +12,7 @@
 
 #include "actors/kit/supervisor.hpp"
 #include "actors/kit/type_ids.hpp"
+#include "actors/service_host/access_check.hpp"
 #include "runtime/placement/rows.hpp"
 #include "runtime/record/state.hpp"
 #include "runtime/record/types.hpp"
@@ -85,6 +86,9 @@ class Service {
   virtual bool has_answer_limit() const { return true; }
   // Returns the hashes that identify the service's program on this node, and any problem with it.
   virtual placement::Content content() const { return {}; }
+  // Returns the next test of the share or server that the service needs. It is called periodically
+  // on every node that has the definition, and must not block.
+  virtual AccessTest access_test(const record::StateReader& /*view*/) const { return {}; }
 };
 using ServicePtr = std::shared_ptr<const Service>;
 

@@ -15,6 +15,7 @@
 #include "runtime/backup/restore/new_adapter.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/placement/access.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {
@@ -65,6 +66,7 @@ void ServiceHost::place(const record::StateReader& view, const cluster::Standing
   for (const placement::Node& node : input.nodes)
     if (node.node != parts_.node.value && parts_.is_removed(NodeId{node.node}))
       writes.push_back(record::guarded_remove(view, tables.nodes, std::to_string(node.node)));
+  placement::avoid_failing_nodes(input, parts_.clock->wall());
   const MonotonicTime now = parts_.clock->monotonic();
   // `cut_off` names the actor shards whose node has lost its link to this node. They move at once,
   // even under a new leader, and their moves are committed first and together.

@@ -6,6 +6,7 @@
 //
 //   services_           The valid definitions (`usable`) and configuration errors (`mistakes`).
 //   running_, failed_   The services that run here, and those that wait for a restart.
+//   access_checks_      The access tests of the definitions that are not paused.
 //   quarantines_        The services that must not run, because they have crashed a node.
 //   parts_.statuses     Receives the services' states. It is null in the host of the adapters.
 //   shown_              The names for which a quarantine metric was last set.
@@ -17,6 +18,7 @@
 #include "actors/service_host/service_host.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/metrics/families.hpp"
+#include "runtime/placement/quarantine.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {
@@ -41,17 +43,36 @@ cluster::Branch branch_of(std::string name, std::string parent, const kit::Child
 
 }  // namespace
 
+// Paused work must leave its external system alone, for example after a restore.
+placement::Access ServiceHost::check_access(const record::StateReader& view,
+                                            const ServicePtr& service) {
+  const placement::Placement placed = placement::find_placement(view, parts_.tables, service->name);
+  if (placed.paused || quarantines_.reasons().contains(service->name)) {
+    access_checks_.erase(service);
+    return {};
+  }
+  const AccessCheck::ThreadCount threads = parts_.threads ? live_children_ : nullptr;
+  AccessCheck& check = access_checks_.try_emplace(service, *parts_.clock, threads).first->second;
+  if (check.is_due())
+    check.start(service->access_test(view),
+                parts_.crashes ? parts_.crashes->running(service->name, placed.releases) : nullptr);
+  return check.result();
+}
+
 // Appends a write of this node's row to `writes` if the row has changed. The row has one candidate
 // for each service that this node can run.
 void ServiceHost::show_node(const record::StateReader& view, const cluster::Standing& standing,
-                            std::vector<record::Command>& writes) const {
+                            std::vector<record::Command>& writes) {
+  std::erase_if(access_checks_, [this](const auto& one) {
+    return std::ranges::count(services_->usable, one.first) == 0;
+  });
   placement::Node row;
   row.node = parts_.node.value;
   row.boot = boot_text_;
   row.draining = standing.draining;
   row.zone = parts_.zone;
   row.priority = parts_.priority;
-  for (const ServicePtr& service : services_->usable)
+  for (const ServicePtr& service : services_->usable) {
     // The three empty fields are the state, its detail and the progress. They are filled in below.
     row.candidates.push_back({service->name,
                               service->kind,
@@ -63,6 +84,8 @@ void ServiceHost::show_node(const record::StateReader& view, const cluster::Stan
                               service->zone,
                               declines(view, *service),
                               service->content()});
+    row.candidates.back().content.access = check_access(view, service);
+  }
   for (const kit::ChildStatus& status : states())
     for (placement::Candidate& candidate : row.candidates)
       if (candidate.name == status.name) {

@@ -41,13 +41,14 @@ constexpr Relation causes_and_effects[] = {
 constexpr std::string_view needs_running_work =
     "adapter-without-node lane-stuck heartbeat-overdue counterpart-left-alone files-unread "
     "files-uncollected reconciliation-old service-stuck service-lagging verification-waits "
-    "work-stopped";
+    "work-stopped node-cannot-run";
 
 // A finding in the first list can replace a finding in the second list, although the earlier
 // problem has not been solved.
 constexpr Relation successors_and_predecessors[] = {
     {"adapter-quarantined service-quarantined", needs_running_work},
     {"service-stuck", "service-lagging work-stopped"},
+    {"heartbeat-overdue counterpart-left-alone", "node-cannot-run"},
     {"backup-gone", "backup-missing backup-stands-still backup-overdue backup-diverged"},
     {"region-link-paused", "region-link-down region-link-stopped region-unacknowledged"},
 };
@@ -137,6 +138,8 @@ bool conceals(const doctor::Diagnosis& diagnosis, const Problem& problem) {
 std::uint64_t extent_of(const Problem& problem) {
   // These findings count events since the previous check, so their counts do not measure growth.
   if (lists("writes-unknown strangers-at-the-door wrong-cluster", problem.code)) return 0;
+  // Every ordinary document adds a file while the external system collects none.
+  if (problem.code == "files-uncollected") return 0;
   // A later repair has a later time, and so counts as a worsening.
   if (problem.code == "node-repaired") return number_at(problem.params, "time_ms");
   // A backlog grows with every ordinary document, so it counts as worse only when it doubles.

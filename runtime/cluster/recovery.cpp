@@ -193,6 +193,9 @@ std::string Exposure::text() const {
     return "a disaster would lose all data, because no backup service is configured";
   const std::string why = reason.empty() ? "" : ". Service " + service + ": " + reason;
   if (state == State::unknown) return "what a disaster would lose is unknown" + why;
+  // The backups may be intact, for example on a share that only the service's node has lost.
+  if (state == State::failing && cause == Cause::repository_wrong)
+    return "what a disaster would lose is unknown, because the backups cannot be confirmed" + why;
   if (!restorable_until)
     return "a disaster could lose all data, because no backup is known to be restorable" + why;
   if (lost_commits == 0) return "a disaster would lose nothing right now" + why;

@@ -16,6 +16,7 @@
 
 #include <dlfcn.h>
 
+#include "actors/backup/repository_access.hpp"
 #include "actors/services/services.hpp"
 #include "runtime/config/toml.hpp"
 #include "runtime/daemon/content_hash.hpp"
@@ -135,6 +136,9 @@ Result<void> ServiceFiles::take(const std::string& file, service_host::Definitio
     };
     TRY(sys::load_contained(crashes_, definition.name, load));
     definition.content = [hash] { return placement::Content{hash}; };
+    if (library.empty())
+      definition.access_test =
+          std::bind_front(services::repository_test, definition.kind, definition.settings);
     into.usable.push_back(std::make_shared<const service_host::Definition>(std::move(definition)));
     return {};
   }();

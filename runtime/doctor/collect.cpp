@@ -102,6 +102,14 @@ void add_stopped(const char* type, const json::Value& row, Evidence& evidence) {
     evidence.stopped.push_back(std::move(work));
 }
 
+// Adds the nodes' test results from such an item, unless the responding node's data is stale.
+void add_access(const char* type, const json::Value& row, Evidence& evidence) {
+  if (text_of(row, "state") == "unknown") return;
+  AccessSeen& seen = evidence.access.emplace_back(AccessSeen{type, text_of(row, type), {}});
+  for (const json::Value& candidate : items_at(row, "candidates"))
+    seen.by_node[number_at(candidate, "node")] = placement::content_of(candidate).access;
+}
+
 // Reads the services, and adds those that are not running to `evidence.stopped`. A stuck or
 // quarantined service is not added, because the doctor has separate checks for these states.
 void collect_services(const Fetch& fetch, Evidence& evidence) {
@@ -109,6 +117,7 @@ void collect_services(const Fetch& fetch, Evidence& evidence) {
     const std::string state = text_of(row, "state");
     if (state != "running" && state != "stuck" && state != "quarantined")
       add_stopped("service", row, evidence);
+    add_access("service", row, evidence);
     return service_of(row);
   };
   evidence.services = read_list(fetch, "/v1/services", "services", noting_stops, evidence.unseen);
@@ -121,6 +130,7 @@ void collect_services(const Fetch& fetch, Evidence& evidence) {
 void collect_adapters(const Fetch& fetch, Evidence& evidence) {
   const auto with_reconciliations = [&](const json::Value& row) {
     AdapterSeen adapter = adapter_of(row);
+    add_access("adapter", row, evidence);
     if (const std::string cause = text_of(row, "cause");
         cause == "paused" || cause == "not_defined" || cause == "workers_fail")
       add_stopped("adapter", row, evidence);
@@ -177,7 +187,7 @@ void collect_region(const Fetch& fetch, Evidence& evidence) {
       seen.params = params->members();
     // The problems come from a node, which may run a later release. A problem for which this
     // release has no check (Condition) is listed as unchecked data.
-    if (std::ranges::count(region_conditions(), seen.code, &Condition::name) == 0)
+    if (std::ranges::count(catalogue(), seen.code, &Condition::name) == 0)
       evidence.unseen.push_back({path, seen.text});
     else
       evidence.region_problems.push_back(std::move(seen));

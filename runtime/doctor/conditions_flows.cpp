@@ -213,7 +213,9 @@ void files_unread(const Evidence& evidence, Found& found) {
 void files_uncollected(const Evidence& evidence, Found& found) {
   add_left_files(
       evidence, false,
-      "check that the external system reads the files and moves them to the done_directory", found);
+      "check that the external system reads the files and moves them to the done_directory. If it "
+      "collects them at longer intervals, state that in the adapter's setting 'collect_within'",
+      found);
 }
 
 void adapter_paused(const Evidence& evidence, Found& found) {
@@ -359,7 +361,8 @@ constexpr std::array flows_table{
               "an inbound file matches no pattern, or its upload was abandoned",
               "the documents in the file do not reach Mainstay", files_unread},
     Condition{"files-uncollected", Severity::warning,
-              "an outbound file has been waiting for the external system for more than one hour",
+              "an outbound file has been waiting for the external system for longer than "
+              "`collect_within` (one hour by default)",
               "the external system has outdated data", files_uncollected},
     Condition{"definitions-differ", Severity::warning,
               "the nodes have different definitions of an adapter",

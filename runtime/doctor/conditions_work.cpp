@@ -1,5 +1,5 @@
 // The checks ("conditions") of `mainstay doctor` for adapters, services and actors that do no work,
-// for example because they are paused or no longer defined.
+// for example because they are paused or no longer defined, or because a node cannot run them.
 //
 // Each check is a function that reads the Evidence, which is the data that the doctor has
 // collected. For each problem, the function calls found.add(subject, observation, advice,
@@ -8,10 +8,13 @@
 #include <array>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/doctor/alert_status.hpp"
 #include "runtime/doctor/findings.hpp"
 #include "runtime/doctor/wording.hpp"
+#include "runtime/placement/access.hpp"
 
 namespace mainstay::doctor {
 
@@ -97,7 +100,64 @@ void service_paused(const Evidence& evidence, Found& found) {
       add_stop_note(work, found);
 }
 
+// Returns the results of the nodes that are up. Those of the other nodes may be stale.
+placement::AccessByNode current_results(const Evidence& evidence, const AccessSeen& work) {
+  const ClusterView* view = newest_view(evidence);
+  placement::AccessByNode results;
+  for (const auto& [node, access] : work.by_node) {
+    const MemberView* member = view == nullptr ? nullptr : member_of(*view, NodeId{node});
+    if (member != nullptr && is_up(evidence, *member)) results.emplace(node, access);
+  }
+  return results;
+}
+
+void add_nodes_at_fault(const Evidence& evidence, const AccessSeen& work, Found& found) {
+  const placement::AccessByNode results = current_results(evidence, work);
+  std::vector<std::uint64_t> nodes;
+  std::vector<std::string> names;
+  for (const auto& [node, access] : results) {
+    if (!placement::is_at_fault(results, node, evidence.now)) continue;
+    nodes.push_back(node);
+    names.push_back(std::to_string(node));
+  }
+  if (nodes.empty()) return;
+  const bool is_one = nodes.size() == 1;
+  const std::string subject = work.type + " " + work.name;
+  const std::string& problem = results.at(nodes.front()).problem;
+  found.add(subject,
+            fmt::format("{} {} cannot run {}: {}", is_one ? "node" : "nodes",
+                        fmt::join(nodes, ", "), subject, problem),
+            fmt::format("another node can run it, so check the mounts, the credential files and "
+                        "the network of {}",
+                        is_one ? "this host" : "these hosts"),
+            {{"type", work.type},
+             {"name", work.name},
+             {"nodes", nodes},
+             {"node_names", names},
+             {"count", nodes.size()},
+             {"detail", problem}});
+}
+
+// Compares the nodes of this cluster. The nodes themselves compare the two regions of a pair.
+void node_cannot_run(const Evidence& evidence, Found& found) {
+  for (const AccessSeen& work : evidence.access) add_nodes_at_fault(evidence, work, found);
+  for (const RegionProblemSeen& problem : evidence.region_problems) {
+    if (problem.code != "node-cannot-run") continue;
+    Params params;
+    for (const auto& [name, value] : problem.params) params.emplace_back(name.c_str(), value);
+    const json::Value facts = to_json(params);
+    found.add(text_of(facts, "type") + " " + text_of(facts, "name"), problem.text, problem.mend,
+              std::move(params));
+  }
+}
+
 constexpr std::array work_table{
+    Condition{
+        "node-cannot-run", Severity::warning,
+        "a node cannot reach the share or server of an adapter, a backup or a drill, although "
+        "another node or the other region can",
+        "the work avoids that node, and stops if only such nodes are left in the region",
+        node_cannot_run},
     Condition{"work-stopped", Severity::warning,
               "an adapter, a service or a kind of actor has been paused, undefined or unable to "
               "run for an hour",

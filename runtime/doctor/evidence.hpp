@@ -141,6 +141,13 @@ struct StoppedWork {
   std::string subject() const { return type + " " + name; }
 };
 
+// The results of the access tests for an adapter or a service.
+struct AccessSeen {
+  std::string type;  // "adapter" or "service".
+  std::string name;
+  std::map<std::uint64_t, placement::Access> by_node;
+};
+
 using BackupSeen = cluster::backups::SavedState;
 
 // A drill service, which restores backups as a test. Times are in Unix seconds, and 0 means none.
@@ -259,6 +266,7 @@ struct Evidence {
   // The API tokens. They are listed only if a node collects the evidence.
   std::vector<TokenSeen> tokens = {};
   std::vector<StoppedWork> stopped = {};
+  std::vector<AccessSeen> access = {};
 };
 
 // Returns the view with the highest term, preferring views that have a leader. Returns null if no

@@ -61,6 +61,7 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"no-leader", "runbooks.md#mainstaynoleader"},
     {"no-quorum", "runbooks.md#mainstaynoleader"},
     {"nobody-answers", "runbooks.md#mainstaydown"},
+    {"node-cannot-run", "high-availability.md#access-tests"},
     {"node-crashing", "runbooks.md#mainstaynoderestarts"},
     {"node-repaired", "runbooks.md#mainstaystoragedamaged"},
     {"not-a-member", "troubleshooting.md#a-node-is-not-ready"},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/base/time_text.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::placement {
@@ -12,6 +13,20 @@ namespace {
 using json::Type;
 using json::Value;
 using record::RowReader;
+
+Value access_value(const Access& access) {
+  Value value = Value::object({{"passed", Value::boolean(access.has_passed())},
+                               {"since", Value::string(time_text(access.since))}});
+  record::set_if_any(value, "problem", access.problem);
+  return value;
+}
+
+Access access_of(const Value* value) {
+  if (value == nullptr || !value->is(Type::object)) return {};
+  RowReader in{*value, "an access test"};
+  return {in.boolean("passed") ? Access::State::passed : Access::State::failed,
+          time_of(in.text("since")).value_or(WallTime{}), in.text("problem")};
+}
 
 Value candidate_value(const Candidate& candidate) {
   Value value = Value::object(
@@ -49,12 +64,14 @@ void add_content(Value& object, const Content& content) {
   record::set_if_any(object, "problem", content.problem);
   record::set_if_any(object, "directory", content.directory);
   if (content.cannot_start) object.set("cannot_start", Value::boolean(true));
+  if (content.access.state != Access::State::untested)
+    object.set("access", access_value(content.access));
 }
 
 Content content_of(const Value& object) {
   RowReader in{object, "a candidate"};
-  return {in.text("content_hash"), in.text("installed_hash"), in.text("problem"),
-          in.boolean("cannot_start"), in.text("directory")};
+  return {in.text("content_hash"),    in.text("installed_hash"), in.text("problem"),
+          in.boolean("cannot_start"), in.text("directory"),      access_of(object.find("access"))};
 }
 
 bool hashes_differ(std::string_view one, std::string_view other) {

@@ -14,6 +14,7 @@
 #include "runtime/base/json.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/result.hpp"
+#include "runtime/base/time.hpp"
 
 namespace mainstay::placement {
 
@@ -54,8 +55,23 @@ struct Progress {
   bool operator==(const Progress&) const = default;
 };
 
-// Identifies the code and the definition that a node has. The hashes exclude secrets and site
-// addresses.
+// The result of a node's access test, which tries the share or server that its work needs.
+struct Access {
+  // The state is `untested` before the first result, while the work is paused, if the kind of work
+  // has no test, and on a node whose release makes no tests.
+  enum class State : std::uint8_t { untested, passed, failed };
+
+  State state = State::untested;
+  WallTime since = {};       // When the tests began to give this result.
+  std::string problem = {};  // The reason why the test fails.
+
+  bool has_passed() const { return state == State::passed; }
+  bool has_failed() const { return state == State::failed; }
+  bool operator==(const Access&) const = default;
+};
+
+// Identifies the code and the definition that a node has, and tells whether they work there. The
+// hashes exclude secrets and site addresses.
 struct Content {
   // The hash of the version that the node runs or would run. Empty if unknown.
   std::string hash = {};
@@ -65,6 +81,7 @@ struct Content {
   // True if the installed files are invalid and no earlier version can start either.
   bool cannot_start = false;
   std::string directory = {};  // The directory in which an adapter exchanges files.
+  Access access = {};
 
   bool operator==(const Content&) const = default;
 };

@@ -158,10 +158,14 @@ class Planner {
   }
 
   // Adds a step to the plan which says that the adapters and services move to `region`. Also warns
-  // about each adapter that has a different directory in the two regions.
+  // about the nodes that fail an access test there, and about each adapter that has a different
+  // directory in the two regions.
   void describe_adapter_move(const std::string& region) {
     effect("adapters_move", "run the adapters and services in region " + region,
            {{"to", json::Value::string(region)}});
+    for (const FailedAccess& failed :
+         failed_tests_in(view_, pairing(), pairing().number_of(region)))
+      warn("cannot_run", failed.text(), failed.params());
     // Two different paths can lead to the same network share, so different directories do not
     // reject the action.
     const Duties peer_duties_by_name = read_report(view_, pairing()).peer_duties.value_or(Duties{});

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "runtime/base/json_members.hpp"
+#include "runtime/placement/access.hpp"
 #include "runtime/placement/region_role.hpp"
 #include "runtime/placement/rows.hpp"
 #include "runtime/placement/shards.hpp"
@@ -30,6 +31,22 @@ void add_duties(const record::StateReader& view, const placement::Tables& tables
       duties.emplace(fmt::format("{} {}", tables.one, one.name),
                      Duty{one.content, json::flag_at(placed, "paused")});
   }
+}
+
+void add_failed_tests(const placement::Tables& tables, const placement::Node& node,
+                      Duties& duties) {
+  for (const placement::Candidate& one : node.candidates) {
+    const auto duty = duties.find(fmt::format("{} {}", tables.one, one.name));
+    if (duty != duties.end() && one.content.access.has_failed())
+      duty->second.failing_nodes.emplace(node.node, one.content.access.problem);
+  }
+}
+
+// Returns the nodes of `region` that fail the duty's access test. REQUIRES: there is such a node.
+FailedAccess failed_access(const std::string& region, const std::string& name, const Duty& duty) {
+  FailedAccess failed{region, name, {}, duty.failing_nodes.begin()->second};
+  for (const auto& [node, problem] : duty.failing_nodes) failed.nodes.push_back(node);
+  return failed;
 }
 
 // Returns whether the name belongs to a shard (a part of the durable actors of one kind) other than
@@ -57,14 +74,18 @@ Duties duties_of(const record::StateReader& view,
   // cluster.
   const record::Revision restored = record::last_restore(view.counters().revision);
   Duties duties;
-  for (const placement::Tables& tables : {placement::adapters, placement::services})
+  for (const placement::Tables& tables : {placement::adapters, placement::services}) {
+    std::vector<placement::Node> nodes;
     view.scan_records(tables.nodes, "", "", [&](std::string_view, const record::Record& row) {
       if (row.tombstone || row.revision < restored) return true;
       const auto node =
           placement::node_of(tables, json::parse(row.value.view()).value_or(json::Value{}));
-      if (node && (!is_alive || is_alive(node->node))) add_duties(view, tables, *node, duties);
+      if (node && (!is_alive || is_alive(node->node))) nodes.push_back(*node);
       return true;
     });
+    for (const placement::Node& node : nodes) add_duties(view, tables, node, duties);
+    for (const placement::Node& node : nodes) add_failed_tests(tables, node, duties);
+  }
   return duties;
 }
 
@@ -110,6 +131,56 @@ std::vector<std::string> differences_from_peer(const record::StateReader& view,
                                         own.hash, other.hash, pairing.peer_name));
   }
   return differences;
+}
+
+std::string FailedAccess::text() const {
+  return fmt::format("{} {} of region {} cannot run {}: {}", nodes.size() == 1 ? "node" : "nodes",
+                     fmt::join(nodes, ", "), region, duty, problem);
+}
+
+json::Object FailedAccess::params() const {
+  json::Array ids, labels;
+  for (const std::uint64_t node : nodes) {
+    ids.push_back(json::Value::number(node));
+    labels.push_back(json::Value::string(fmt::format("{}/{}", region, node)));
+  }
+  const std::size_t space = duty.find(' ');
+  return {{"type", json::Value::string(duty.substr(0, space))},
+          {"name", json::Value::string(duty.substr(space + 1))},
+          {"nodes", json::Value::array(std::move(ids))},
+          {"node_names", json::Value::array(std::move(labels))},
+          {"detail", json::Value::string(problem)}};
+}
+
+std::vector<FailedAccess> failed_tests_in(const record::StateReader& view,
+                                          const record::Pairing& pairing,
+                                          record::RegionNumber region) {
+  const Duties duties = region == pairing.self
+                            ? duties_of(view)
+                            : read_report(view, pairing).peer_duties.value_or(Duties{});
+  std::vector<FailedAccess> all;
+  for (const auto& [name, duty] : duties)
+    if (!duty.failing_nodes.empty())
+      all.push_back(failed_access(pairing.name_of(region), name, duty));
+  return all;
+}
+
+std::vector<FailedAccess> regions_at_fault(const record::StateReader& view,
+                                           const record::Pairing& pairing, WallTime now) {
+  // Only the assigned nodes are compared. The longer wait gives a region the time to assign the
+  // duty to another of its nodes, if one passes.
+  const Millis wait = placement::access_agrees_within + placement::access_test_every;
+  const Duties reported_by_peer = read_report(view, pairing).peer_duties.value_or(Duties{});
+  std::vector<FailedAccess> all;
+  for (const auto& [name, own] : duties_of(view)) {
+    if (!reported_by_peer.contains(name)) continue;
+    const Duty& other = reported_by_peer.at(name);
+    if (!own.failing_nodes.empty() && fails_beside(own.access, other.access, now, wait))
+      all.push_back(failed_access(pairing.self_name, name, own));
+    if (!other.failing_nodes.empty() && fails_beside(other.access, own.access, now, wait))
+      all.push_back(failed_access(pairing.peer_name, name, other));
+  }
+  return all;
 }
 
 }  // namespace mainstay::region

@@ -38,4 +38,22 @@ std::optional<Fault> check_receiver(const record::StateReader& view, const recor
 std::vector<std::string> differences_from_peer(const record::StateReader& view,
                                                const record::Pairing& pairing);
 
+// The nodes of one region that fail the access test of a duty (runtime/placement/access.hpp).
+struct FailedAccess {
+  std::string region, duty;
+  std::vector<std::uint64_t> nodes;
+  std::string problem;  // The problem of the first node.
+
+  std::string text() const;
+  json::Object params() const;
+};
+// Returns all failed tests in `region`, whoever is at fault.
+std::vector<FailedAccess> failed_tests_in(const record::StateReader& view,
+                                          const record::Pairing& pairing,
+                                          record::RegionNumber region);
+// Returns the duties that one region cannot run although the other can. REQUIRES: the link is up,
+// because the peer's results would otherwise be stale.
+std::vector<FailedAccess> regions_at_fault(const record::StateReader& view,
+                                           const record::Pairing& pairing, WallTime now);
+
 }  // namespace mainstay::region

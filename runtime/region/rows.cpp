@@ -34,6 +34,24 @@ void set_fault(json::Value& row, const char* name, const std::optional<Fault>& f
                      {"detail", json::Value::string(fault->detail.substr(0, detail_bytes_max))}}));
 }
 
+json::Value duty_value(const Duty& duty) {
+  json::Value value = json::Value::object();
+  add_content(value, duty);
+  json::Array nodes;
+  for (const auto& [node, problem] : duty.failing_nodes)
+    nodes.push_back(json::Value::object(
+        {{"node", json::Value::number(node)}, {"problem", json::Value::string(problem)}}));
+  if (!nodes.empty()) value.set("failing_nodes", json::Value::array(std::move(nodes)));
+  return value;
+}
+
+Duty duty_of(const json::Value& value, bool is_paused) {
+  Duty duty{placement::content_of(value), is_paused};
+  for (const json::Value& one : json::items_at(value, "failing_nodes"))
+    duty.failing_nodes.emplace(json::number_at(one, "node"), text_of(one, "problem"));
+  return duty;
+}
+
 // Reads the fault in the field `name` of `row`. A cause name that this release does not recognize
 // is replaced by the cause `unknown`.
 std::optional<Fault> stored_fault(const json::Value& row, const char* name, Cause unknown) {
@@ -57,7 +75,7 @@ void set_duties(json::Value& object, const Duties& duties) {
   json::Object contents;
   for (const auto& [duty, content] : duties) {
     if (!content.is_paused) items.push_back(json::Value::string(duty));
-    add_content(contents.emplace_back(duty, json::Value::object()).second, content);
+    contents.emplace_back(duty, duty_value(content));
   }
   object.set("contents", json::Value::object(std::move(contents)));
   object.set("duties", json::Value::array(std::move(items)));
@@ -72,7 +90,7 @@ std::optional<Duties> duties_in(const json::Value& object) {
   if (const json::Value* contents = json::find(object, "contents", json::Type::object))
     for (const auto& [duty, content] : contents->members())
       // A duty is paused if it appears in `contents` but not in the list `duties`.
-      duties.insert_or_assign(duty, Duty{placement::content_of(content), !duties.contains(duty)});
+      duties.insert_or_assign(duty, duty_of(content, !duties.contains(duty)));
   return duties;
 }
 

@@ -44,6 +44,8 @@ std::uint64_t lag_ms_of(const record::Pairing& pairing, std::uint64_t now_millis
 // An adapter or a service that the primary region must run, with the hashes of its code.
 struct Duty : placement::Content {
   bool is_paused = false;  // A paused duty is still compared between the regions, but need not run.
+  // The nodes that fail the duty's access test. `access` is the result of its assigned node.
+  std::map<std::uint64_t, std::string> failing_nodes = {};  // The values are the problems.
 
   bool operator==(const Duty&) const = default;
 };

@@ -101,6 +101,7 @@ class ProblemFinder {
     check_homes();
     check_take_over(view);
     check_standby(view);
+    check_access(view);
     check_conflicts();
     check_clock();
     check_version_clock();
@@ -239,6 +240,16 @@ class ProblemFinder {
         {{"count", json::Value::number(differences.size())},
          {"detail", json::Value::string(detail)}},
         detail, "Deploy the same definitions, mappings and programs in both regions");
+  }
+
+  void check_access(const record::StateReader& view) {
+    if (status_.link != LinkState::up) return;
+    const WallTime now = WallTime{} + Millis{status_.now_millis};
+    for (const FailedAccess& failed : regions_at_fault(view, status_.pairing, now))
+      add("node-cannot-run", false, failed.params(), failed.text(),
+          fmt::format("The other region can run it, so check the mounts, the credential files and "
+                      "the network of the hosts in region {}",
+                      failed.region));
   }
 
   void check_conflicts() {

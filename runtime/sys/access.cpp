@@ -1,5 +1,6 @@
 #include "runtime/sys/access.hpp"
 
+#include <cerrno>
 #include <thread>
 #include <tuple>
 
@@ -59,6 +60,16 @@ bool is_stored_inside(const std::filesystem::path& path, const std::filesystem::
     if (status.st_ino == outer.st_ino) return true;
   }
   return false;
+}
+
+Result<void> check_directory(const Path& directory, bool writes) {
+  // Opening the directory makes a network file system ask its server instead of its cache.
+  std::error_code error;
+  const std::filesystem::directory_iterator entries{directory, error};
+  if (error) return fail(Errc::unavailable, system_error("list", directory, error.value()).message);
+  if (writes && ::eaccess(directory.c_str(), W_OK) != 0)
+    return fail(Errc::unavailable, system_error("write to", directory, errno).message);
+  return {};
 }
 
 }  // namespace mainstay::sys

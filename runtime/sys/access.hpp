@@ -1,4 +1,4 @@
-// Owners and permissions of new files in a directory that several users share.
+// Owners and permissions of the files in a directory that several users share.
 #pragma once
 
 #include "runtime/sys/file.hpp"
@@ -16,5 +16,9 @@ bool create_inheriting_directory(const Path& path, std::error_code& error);
 // Returns true if `path` resolves to `directory` or to a location below it on the same file system.
 // Returns false if either is missing.
 bool is_stored_inside(const std::filesystem::path& path, const std::filesystem::path& directory);
+
+// Checks that this process can list the directory and, if `writes` is set, create files in it. The
+// check changes nothing. Errors: unavailable.
+Result<void> check_directory(const Path& directory, bool writes);
 
 }  // namespace mainstay::sys

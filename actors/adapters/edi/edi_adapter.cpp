@@ -525,6 +525,13 @@ Result<void> EdiAdapter::probe() {
   return {};
 }
 
+Result<void> EdiAdapter::test_access() {
+  std::vector<std::string> written;
+  if (options_.has_source) written = {options_.source.directory, options_.source.archive};
+  for (const EdiOut& out : options_.out) written.push_back(out.sink.directory);
+  return folder_->test_access(written);
+}
+
 Result<std::unique_ptr<integration::Adapter>> make_edi_adapter(
     const integration::AdapterContext& context) {
   Settings settings{context.settings};

@@ -20,6 +20,7 @@
 #include "runtime/integration/edi/guide.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/status/tests_access.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -59,7 +60,8 @@ struct EdiAdapterOptions {
 class EdiAdapter final : public integration::Adapter,
                          public integration::Numbered,
                          public integration::ReportsNotices,
-                         public integration::ExchangesFiles {
+                         public integration::ExchangesFiles,
+                         public integration::TestsAccess {
  public:
   // `clock` must outlive this.
   EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock, EdiAdapterOptions options);
@@ -78,6 +80,7 @@ class EdiAdapter final : public integration::Adapter,
   integration::EffectResult apply(const integration::Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
   Result<void> probe() override;
+  Result<void> test_access() override;
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max) override;
 

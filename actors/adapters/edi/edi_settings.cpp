@@ -58,16 +58,15 @@ edi::Envelope take_envelope(Settings settings, EdiAdapterOptions& options) {
   return envelope;
 }
 
-// Reads one [[settings.out]] table. `done` is the default for its `done_directory`, to which the
-// partner moves the files that it has collected.
-EdiOut take_out(Settings settings, const std::string& done, const EdiAdapterOptions& options) {
+// Reads one [[settings.out]] table. `usual` holds the defaults for how the partner collects files.
+EdiOut take_out(Settings settings, const FolderSink& usual, const EdiAdapterOptions& options) {
   EdiOut out;
   out.type = settings.required_text("type");
   out.set = settings.required_text("set");
   out.name = settings.text("name", "{key}.edi");
   out.control = settings.text("control", "");
+  out.sink = take_collection(settings, usual);
   out.sink.directory = settings.text("directory", "out");
-  out.sink.done = settings.text("done_directory", done);
   if (const auto checked = check_template(out.name); !checked)
     settings.wrong("name", checked.error().message);
   if (!json::check_pointer(out.control))
@@ -91,8 +90,9 @@ Result<EdiAdapterOptions> take_edi_options(Settings& settings, const std::string
   options.pattern = settings.text("pattern", "*");
   options.has_source = settings.boolean("source", true);
   options.acknowledge = settings.boolean("acknowledge", true);
-  const std::string done = settings.text("done_directory", "");
-  options.acknowledgements = {settings.text("acknowledge_directory", "out"), done};
+  const FolderSink usual = take_collection(settings);
+  options.acknowledgements = usual;
+  options.acknowledgements.directory = settings.text("acknowledge_directory", "out");
   options.always_contrl = settings.choice("contrl", "asked", {"asked", "always"}) == "always";
   options.encoding = settings.text("encoding", "");
   if (!options.encoding.empty()) {
@@ -119,7 +119,7 @@ Result<EdiAdapterOptions> take_edi_options(Settings& settings, const std::string
   options.read_tests = settings.choice("tests", tests, {"park", "read"}) == "read";
   std::set<std::string> types;
   for (Settings& table : settings.tables("out")) {
-    options.out.push_back(take_out(table, done, options));
+    options.out.push_back(take_out(table, usual, options));
     if (!types.insert(options.out.back().type).second)
       settings.wrong(
           "out", "the type '" + options.out.back().type + "' is defined in more than one table");

@@ -121,7 +121,7 @@ FileIn take_in(Settings settings) {
   return in;
 }
 
-FileOut take_out(Settings settings, const std::string& done) {
+FileOut take_out(Settings settings, const FolderSink& usual) {
   FileOut out;
   out.type = settings.required_text("type");
   out.name = settings.required_text("name");
@@ -141,8 +141,8 @@ FileOut take_out(Settings settings, const std::string& done) {
     settings.wrong("mark", "JSON files cannot be written with a byte order mark");
   if (out.form.format == FileFormat::json && !out.form.rows.empty())
     settings.wrong("rows", "cannot be used when writing files with format = \"json\"");
+  out.sink = take_collection(settings, usual);
   out.sink.directory = settings.text("directory", "out");
-  out.sink.done = settings.text("done_directory", done);
   return out;
 }
 
@@ -325,6 +325,13 @@ Result<void> FileAdapter::probe() {
   return {};
 }
 
+Result<void> FileAdapter::test_access() {
+  std::vector<std::string> written;
+  if (!options_.in.empty()) written = {options_.source.directory, options_.source.archive};
+  for (const FileOut& out : options_.out) written.push_back(out.sink.directory);
+  return folder_->test_access(written);
+}
+
 // Returns one page of the objects in the external system's export files, for a reconciliation. The
 // cursor `after` is "" for the first page. Later it has the form "<number of parts already
 // returned>:<file name>".
@@ -423,9 +430,9 @@ Result<std::unique_ptr<Adapter>> make_file_adapter(const integration::AdapterCon
   FileAdapterOptions options;
   std::unique_ptr<Folder> folder = take_folder(settings, context);
   options.source = take_source(settings);
-  const std::string done = settings.text("done_directory", "");
+  const FolderSink usual = take_collection(settings);
   for (Settings& in : settings.tables("in")) options.in.push_back(take_in(in));
-  for (Settings& out : settings.tables("out")) options.out.push_back(take_out(out, done));
+  for (Settings& out : settings.tables("out")) options.out.push_back(take_out(out, usual));
   for (Settings& each : settings.tables("observe")) options.observe.push_back(take_observe(each));
   std::set<std::string> types;
   for (const FileOut& out : options.out)

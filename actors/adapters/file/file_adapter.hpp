@@ -17,6 +17,7 @@
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/status/tests_access.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -62,7 +63,8 @@ class FileAdapter final : public integration::Adapter,
                           public integration::ReadsMappings,
                           public integration::ReportsNotices,
                           public integration::ObservesPast,
-                          public integration::ExchangesFiles {
+                          public integration::ExchangesFiles,
+                          public integration::TestsAccess {
  public:
   // `clock` must outlive this.
   FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock, FileAdapterOptions options);
@@ -82,6 +84,7 @@ class FileAdapter final : public integration::Adapter,
   integration::EffectResult apply(const integration::Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
   Result<void> probe() override;
+  Result<void> test_access() override;
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max) override {
     return source_.backfill(range, position, messages_max);

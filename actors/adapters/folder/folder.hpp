@@ -64,6 +64,8 @@ class Folder {
   virtual Result<std::int64_t> there_since(const std::string& path) = 0;
   // Returns the time at which the file was last written, in the unit of there_since().
   virtual Result<std::int64_t> written_at(const std::string& path) { return there_since(path); }
+  // Like written_at(), but trusts the modification time. Use it for the adapter's own files.
+  virtual Result<std::int64_t> modified_at(const std::string& path) { return written_at(path); }
   // Creates the directory if it does not exist.
   virtual Result<void> make_directory(const std::string& directory) = 0;
   // Makes the moves out of and into a directory durable, where that is possible.

@@ -17,8 +17,6 @@ namespace {
 constexpr std::chrono::seconds misnamed_wait_max{5};
 // A file with a temporary upload name is reported only after it has been unchanged for this time.
 constexpr std::chrono::hours upload_pause_max{1};
-// An outbound file is overdue after this time, if the external system normally moves files away.
-constexpr std::chrono::hours collection_wait_max{1};
 // The maximum number of file timestamps that one call fetches from a server. Each needs a request.
 constexpr std::size_t server_dates_max = 20;
 // The pause between two listings of the outbound directories is this time multiplied by the number
@@ -30,7 +28,10 @@ constexpr Millis listing_pause_per_file{10};
 FolderFiles::FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSource& source,
                          const std::vector<FolderSink>& sinks, BeforeReplay before_replay)
     : folder_{folder}, clock_{clock}, source_{source}, before_replay_{std::move(before_replay)} {
-  for (const FolderSink& sink : sinks) outbound_[sink.directory] |= !sink.done.empty();
+  for (const FolderSink& sink : sinks) {
+    std::optional<Millis>& within = outbound_[sink.directory];
+    if (!sink.done.empty()) within = std::max(within.value_or(Millis{0}), sink.collect_within);
+  }
 }
 
 // Returns true if the outbound operation with this receipt may have been delivered twice. The
@@ -64,7 +65,8 @@ Result<std::vector<FolderFiles::WaitingFile>> FolderFiles::dated(
     times.insert(known.extract(name));
     if (!times.contains(name) && requests > 0) {
       --requests;
-      const auto written = folder_.written_at(path);
+      const auto written =
+          outbound_.contains(directory) ? folder_.modified_at(path) : folder_.written_at(path);
       if (!written && written.error().code == Errc::not_found) continue;
       if (!written && written.error().code != Errc::io_error) return Failure{written.error()};
       times[name] = written ? wall_time(directory, *written) : clock_.wall();
@@ -104,14 +106,14 @@ Result<LeftFiles> FolderFiles::unread() {
 Result<LeftFiles> FolderFiles::uncollected() {
   if (clock_.monotonic() < next_listing_) return uncollected_;
   std::vector<WaitingFile> all;
-  for (const auto& [directory, is_emptied] : outbound_) {
+  for (const auto& [directory, within] : outbound_) {
     TRY_ASSIGN(const bool exists, folder_.exists(directory + "/"));
     if (!exists) continue;
     TRY_ASSIGN(std::vector<FolderEntry> entries, folder_.list(directory));
     std::erase_if(entries, [](const FolderEntry& entry) { return is_unfinished(entry.name); });
     TRY_ASSIGN(std::vector<WaitingFile> files, dated(directory, entries));
     for (WaitingFile& file : files) {
-      file.is_overdue = is_emptied && clock_.wall() - file.written >= collection_wait_max;
+      file.is_overdue = within && clock_.wall() - file.written >= *within;
       all.push_back(std::move(file));
     }
   }

@@ -57,8 +57,9 @@ class FolderFiles final : public integration::ExchangeFiles {
   const sys::Clock& clock_;
   const FolderSource& source_;
   const BeforeReplay before_replay_;
-  // The outbound directories, and whether the external system is known to move their files away.
-  std::map<std::string, bool> outbound_;
+  // The outbound directories. If the external system is known to move their files away, the value
+  // is the time that it has for this.
+  std::map<std::string, std::optional<Millis>> outbound_;
   std::map<std::string, Times> times_;  // The cached write times for each directory.
   integration::LeftFiles uncollected_;
   MonotonicTime next_listing_{};

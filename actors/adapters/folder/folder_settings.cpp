@@ -54,4 +54,14 @@ FolderSourceOptions take_source(Settings& settings) {
   return options;
 }
 
+FolderSink take_collection(Settings& settings, FolderSink otherwise) {
+  FolderSink sink = std::move(otherwise);
+  sink.done = settings.text("done_directory", sink.done);
+  if (!settings.has("collect_within")) return sink;
+  sink.collect_within = settings.duration("collect_within", "");
+  if (sink.collect_within <= Millis{0} || sink.collect_within > std::chrono::years{1})
+    settings.wrong("collect_within", "expected a duration of up to a year, such as 26h");
+  return sink;
+}
+
 }  // namespace mainstay::adapters

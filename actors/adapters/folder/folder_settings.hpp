@@ -7,6 +7,7 @@
 
 #include "actors/adapters/common/settings.hpp"
 #include "actors/adapters/folder/folder.hpp"
+#include "actors/adapters/folder/folder_sink.hpp"
 #include "actors/adapters/folder/folder_source.hpp"
 #include "runtime/integration/adapter.hpp"
 
@@ -18,5 +19,9 @@ std::unique_ptr<Folder> take_folder(Settings& settings, const integration::Adapt
 // Reads the settings in_directory, archive_directory, quarantine_directory, arrival, settle,
 // file_bytes_max, identity and order.
 FolderSourceOptions take_source(Settings& settings);
+
+// Reads how the external system collects outbound files, from the settings `done_directory` and
+// `collect_within`. A missing setting has its value in `otherwise`.
+FolderSink take_collection(Settings& settings, FolderSink otherwise = {});
 
 }  // namespace mainstay::adapters

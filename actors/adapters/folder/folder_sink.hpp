@@ -15,6 +15,8 @@ struct FolderSink {
   std::string directory = "out";
   // The directory to which the external system moves collected files, or "" if there is none.
   std::string done;
+  // With `done`, a file that the external system has not moved within this time is overdue.
+  Millis collect_within = std::chrono::hours{1};
 
   // Writes the file unless it exists. The result has one of these verdicts:
   //

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "actors/adapters/folder/mounts.hpp"
+#include "runtime/sys/access.hpp"
 
 namespace mainstay::adapters {
 
@@ -85,6 +86,20 @@ Result<bool> GuardedFolder::check_present(const std::string& directory) {
                           "not mounted. Mount the share. If the folder is new and meant to be "
                           "empty, create the subdirectory '{}' in it",
                           location(), directory));
+}
+
+Result<void> GuardedFolder::test_access(const std::vector<std::string>& written) {
+  for (const std::string& directory : directories_) TRY(check_mounted(directory));
+  TRY_ASSIGN(const bool is_present, check_present(directories_.front()));
+  const auto root = local_path("");
+  if (!root) return {};
+  if (!is_present) return sys::check_directory(*root, !written.empty());
+  for (const std::string& directory : directories_) {
+    TRY_ASSIGN(const bool exists, folder_->exists(directory + "/"));
+    const bool writes = std::ranges::count(written, directory) != 0;
+    if (exists) TRY(sys::check_directory(*local_path(directory), writes));
+  }
+  return {};
 }
 
 Result<std::vector<FolderEntry>> GuardedFolder::list(const std::string& directory) {

@@ -33,6 +33,11 @@ class GuardedFolder final : public Folder {
   // only this object remembers the use. `numbers` must outlive this object.
   void remember_in(integration::Numbers& numbers) { numbers_ = &numbers; }
 
+  // Checks that the folder is there, without changing it. In a local folder, the subdirectories
+  // must be readable, and those in `written` writable. A missing subdirectory is created when
+  // needed.
+  Result<void> test_access(const std::vector<std::string>& written);
+
   Result<std::vector<FolderEntry>> list(const std::string& directory) override;
   Result<void> write(const std::string& path, std::string_view content) override;
   Result<bool> exists(const std::string& path) override;
@@ -51,6 +56,9 @@ class GuardedFolder final : public Folder {
   }
   Result<std::int64_t> written_at(const std::string& path) override {
     return folder_->written_at(path);
+  }
+  Result<std::int64_t> modified_at(const std::string& path) override {
+    return folder_->modified_at(path);
   }
   Result<void> sync(const std::string& directory) override { return folder_->sync(directory); }
   std::optional<std::filesystem::path> local_path(const std::string& directory) const override {

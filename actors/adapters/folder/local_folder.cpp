@@ -148,6 +148,13 @@ Result<std::int64_t> LocalFolder::written_at(const std::string& path) {
   return std::min(nanoseconds_of(status.st_mtim), nanoseconds_of(status.st_ctim));
 }
 
+Result<std::int64_t> LocalFolder::modified_at(const std::string& path) {
+  struct stat status {};
+  if (::lstat((root_ / path).c_str(), &status) != 0)
+    return Failure{sys::system_error("inspect", root_ / path, errno)};
+  return nanoseconds_of(status.st_mtim);
+}
+
 Result<void> LocalFolder::make_directory(const std::string& directory) {
   return sys::make_directory(root_ / directory);
 }

@@ -20,6 +20,7 @@ class LocalFolder : public Folder {
   Result<std::string> stamp_at(const std::string& path) override;
   Result<std::int64_t> there_since(const std::string& path) override;
   Result<std::int64_t> written_at(const std::string& path) override;
+  Result<std::int64_t> modified_at(const std::string& path) override;
   Result<void> make_directory(const std::string& directory) override;
   Result<void> sync(const std::string& directory) override;
   std::optional<std::filesystem::path> local_path(const std::string& directory) const override {

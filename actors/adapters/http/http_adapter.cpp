@@ -406,6 +406,11 @@ Result<void> HttpAdapter::probe() {
   return fail(Errc::unavailable, "GET " + options_.endpoint->probe + ": " + answer.detail);
 }
 
+Result<void> HttpAdapter::test_access() {
+  if (!options_.endpoint) return fail(Errc::unsupported, "the adapter only receives webhooks");
+  return calls_->test_access();
+}
+
 Result<Page> HttpAdapter::backfill(const integration::Range& range, const std::string& position,
                                    std::size_t messages_max) {
   if (range.type.empty() && options_.polls.size() > 1)

@@ -14,6 +14,7 @@
 #include "actors/adapters/http/webhook.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/status/tests_access.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -65,6 +66,7 @@ struct HttpAdapterOptions {
 };
 
 class HttpAdapter final : public integration::Adapter,
+                          public integration::TestsAccess,
                           public integration::TestsLookups,
                           public integration::ReportsNotices {
  public:
@@ -80,6 +82,7 @@ class HttpAdapter final : public integration::Adapter,
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
   void take_applied(const integration::FindApplied& find) override;
   Result<void> probe() override;
+  Result<void> test_access() override;
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max) override;
   Result<integration::ObservedPage> observe(const std::string& kind,

@@ -121,6 +121,22 @@ Result<http::Reply> HttpCalls::send(const HttpUrl& server, http::Call call, bool
   return reply;
 }
 
+Result<void> HttpCalls::test_access() const {
+  const HttpLogin login = endpoint_.login.value_or(HttpLogin{});
+  std::vector<std::string> files{endpoint_.token_file, endpoint_.password_file,
+                                 login.password_file};
+  if (login.assertion) files.push_back(login.assertion->key_file);
+  for (const auto& [name, file] : endpoint_.header_files) files.push_back(file);
+  for (const std::string& file : files)
+    if (!file.empty()) TRY(read_secret(file));
+  const auto connect = [this](const HttpUrl& url) {
+    return HttpTransport{endpoint_.transport}.test_connection(url.tls, url.endpoint,
+                                                              endpoint_.call_timeout);
+  };
+  if (login.server) TRY(connect(*login.server));
+  return connect(url_);
+}
+
 Result<void> HttpCalls::add_common_headers(http::Call& call) const {
   for (const auto& [name, value] : endpoint_.headers) add_header(call, name, value);
   for (const auto& [name, file] : endpoint_.header_files) {

@@ -103,6 +103,10 @@ class HttpCalls {
   // these last three cases.
   Result<http::Reply> call(http::Call call, bool* sent = nullptr);
 
+  // Reads the credential files and connects to the servers, but sends no request. A login could end
+  // the session of the running adapter, and a request without one could count as a failed login.
+  Result<void> test_access() const;
+
   // Runs `calls` so that all its requests together take at most one call timeout. A node that takes
   // over an unfinished operation waits only that long before it looks up the outcome. A request
   // that was sent later could apply the operation after that lookup, and cause a duplicate.

@@ -30,10 +30,12 @@
 #include "actors/adapters/mqtt/production.hpp"
 #include "actors/adapters/mqtt/sparkplug_host.hpp"
 #include "actors/adapters/mqtt/sparkplug_payload.hpp"
+#include "actors/adapters/web/transport.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
+#include "runtime/integration/hub/status/tests_access.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/random.hpp"
 
@@ -84,7 +86,8 @@ std::string rebirth_payload() {
 class MqttAdapter final : public Adapter,
                           public KeepsTruncated,
                           public KeepsTotals,
-                          public ReportsNotices {
+                          public ReportsNotices,
+                          public integration::TestsAccess {
  public:
   MqttAdapter(std::string name, MqttSettings settings)
       : name_{std::move(name)},
@@ -116,6 +119,7 @@ class MqttAdapter final : public Adapter,
   EffectResult apply(const Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const Effect& effect) override;
   Result<void> probe() override { return open_calls(); }
+  Result<void> test_access() override;
   Result<ObservedPage> observe(const std::string& kind, const std::string& after) override;
 
  private:
@@ -185,6 +189,15 @@ void MqttAdapter::make_source() {
     options.subscriptions.push_back(state_.topic());
   }
   source_ = std::make_unique<MqttLink>(std::move(options));
+}
+
+// Connects without an MQTT login. Even with another client ID, a login could end the running
+// adapter's session, because some brokers derive the ID from the user or the certificate.
+Result<void> MqttAdapter::test_access() {
+  const LinkOptions& link = settings_.link;
+  const HttpTransport transport{{link.ca_file, "ca_file", link.certificate_file, link.key_file}};
+  const config::Endpoint broker{link.host, static_cast<std::uint16_t>(link.port)};
+  return transport.test_connection(!link.ca_file.empty(), broker, link.connect_timeout);
 }
 
 void MqttAdapter::announce_online() {

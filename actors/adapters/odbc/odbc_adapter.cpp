@@ -15,6 +15,7 @@
 #include "runtime/integration/hub/inbound/unreadable.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/status/setup.hpp"
+#include "runtime/integration/hub/status/tests_access.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -40,6 +41,7 @@ class OdbcAdapter final : public integration::Adapter,
                           public integration::ReadsListedItems,
                           public integration::FindsKeys,
                           public integration::ChecksSetup,
+                          public integration::TestsAccess,
                           public integration::SkipsUnreadable {
  public:
   OdbcAdapter(const integration::AdapterContext& context, OdbcSettings settings)
@@ -119,6 +121,7 @@ class OdbcAdapter final : public integration::Adapter,
     TRY(connection_.run({std::string{dialect->probe}}));
     return {};
   }
+  Result<void> test_access() override { return probe(); }
 
   Result<std::vector<integration::SetupCheck>> check_destinations() override;
   Result<ObservedPage> observe(const std::string& kind, const std::string& after) override;

@@ -117,6 +117,7 @@ Table result_table(PGresult* result) {
 struct Connection::Impl {
   ConnectionOptions options;
   ConnectionHandle handle;
+  bool was_password_refused = false;
 
   std::optional<SqlFailure> connect();
   void start(const Hosts& hosts);
@@ -144,6 +145,8 @@ std::optional<SqlFailure> Connection::Impl::connect() {
     start(hosts);
     if (!handle || PQstatus(handle.get()) == CONNECTION_BAD) return broken();
     const Attempt attempt = finish_connecting();
+    was_password_refused =
+        attempt == Attempt::refused && PQconnectionUsedPassword(handle.get()) != 0;
     if (attempt == Attempt::connected) break;
     if (attempt == Attempt::refused) return broken();
     if (hosts.empty()) hosts = hosts_of(handle.get());
@@ -312,6 +315,10 @@ Result<bool> Connection::wait_for_notification(Millis longest) {
       return fail(Errc::unavailable, "the connection to the database was lost");
     }
   }
+}
+
+bool Connection::was_password_refused() const {
+  return impl_->was_password_refused;
 }
 
 bool Connection::in_transaction() const {

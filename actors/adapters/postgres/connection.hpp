@@ -56,6 +56,8 @@ class Connection {
   // cause.
   Result<bool> wait_for_notification(Millis longest);
 
+  // Returns whether the server refused the last connection after it had asked for the password.
+  bool was_password_refused() const;
   bool in_transaction() const;
   // Closes the connection. The server rolls back any open transaction.
   void close();

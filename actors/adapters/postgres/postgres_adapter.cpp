@@ -20,6 +20,7 @@
 #include "actors/adapters/sql/documents.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
+#include "runtime/integration/hub/status/tests_access.hpp"
 
 namespace mainstay::adapters {
 
@@ -59,6 +60,7 @@ Result<std::vector<SetupCheck>> check_tables(Connection& connection,
 class PostgresAdapter final : public Adapter,
                               public FindsKeys,
                               public ChecksSetup,
+                              public integration::TestsAccess,
                               public integration::KeepsTruncated {
  public:
   PostgresAdapter(std::string name, PostgresSettings settings)
@@ -89,6 +91,7 @@ class PostgresAdapter final : public Adapter,
   EffectResult apply(const Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const Effect& effect) override;
   Result<void> probe() override;
+  Result<void> test_access() override;
   Result<std::vector<SetupCheck>> check_source() override {
     return check_tables(source_, settings_.outboxes);
   }
@@ -278,6 +281,13 @@ Result<void> PostgresAdapter::probe() {
   if (calls_.in_transaction()) calls_.close();
   if (const Answer answer = calls_.run("select 1"); !answer) return failed(answer.error());
   return {};
+}
+
+Result<void> PostgresAdapter::test_access() {
+  const Answer answer = calls_.run("select 1");
+  if (answer) return {};
+  return fail(calls_.was_password_refused() ? Errc::unauthorized : Errc::unavailable,
+              to_string(answer.error()));
 }
 
 // --- reconciliation ---

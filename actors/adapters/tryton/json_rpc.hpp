@@ -99,6 +99,10 @@ class JsonRpc {
   // target state.
   Result<json::Value> press(std::string_view model, std::string_view button, const Ids& which);
 
+  // Connects without logging in, because Tryton stores each session and counts failed logins.
+  Result<void> test_connection() const {
+    return transport_->test_connection(options_.tls, options_.endpoint, options_.timeout);
+  }
   Result<void> ensure_session() { return session_.empty() ? login() : Result<void>{}; }
   // Returns the time in the Date header of the last response, or nothing before the first response.
   std::optional<WallTime> server_time() const { return server_time_; }

@@ -11,6 +11,7 @@
 #include "actors/adapters/tryton/json_rpc.hpp"
 #include "actors/adapters/tryton/reader.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/status/tests_access.hpp"
 #include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
@@ -24,7 +25,9 @@ struct TrytonOptions {
   bool unique_references = false;
 };
 
-class TrytonAdapter final : public integration::Adapter, public integration::ReportsNotices {
+class TrytonAdapter final : public integration::Adapter,
+                            public integration::ReportsNotices,
+                            public integration::TestsAccess {
  public:
   // `clock` must outlive this.
   TrytonAdapter(const sys::Clock& clock, TrytonOptions options);
@@ -35,6 +38,7 @@ class TrytonAdapter final : public integration::Adapter, public integration::Rep
   integration::EffectResult apply(const integration::Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
   Result<void> probe() override;
+  Result<void> test_access() override { return rpc_.test_connection(); }
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
                                      std::size_t messages_max) override;
   Result<integration::ObservedPage> observe(const std::string& kind,

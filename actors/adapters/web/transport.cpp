@@ -58,6 +58,11 @@ std::string advice_for(CURLcode code, const TransportOptions& options) {
   return {};
 }
 
+std::string proxy_login_text(const TransportOptions& options) {
+  return "the proxy " + options.proxy +
+         " requires a valid login. Check 'proxy_user' and 'proxy_password_file'";
+}
+
 Failure too_large(const std::string& server) {
   return fail(Errc::io_error, "the response from " + server + " is larger than " +
                                   std::to_string(response_bytes_max >> 20) + " MiB");
@@ -190,11 +195,27 @@ Result<http::Reply> HttpTransport::send(bool tls, const config::Endpoint& server
   // With TLS, the proxy answers the CONNECT request for the tunnel. Without TLS, it answers the
   // request itself.
   if (!options_.proxy.empty() && (tls ? tunnel_status : status) == proxy_login_required)
-    return fail(Errc::unavailable, "the proxy " + options_.proxy +
-                                       " requires a valid login. Check 'proxy_user' and "
-                                       "'proxy_password_file'");
+    return fail(Errc::unavailable, proxy_login_text(options_));
   if (done.code != CURLE_OK) return transfer_failure(done, progress.sent, name, options_);
   return unpacked({status, std::move(progress.headers), curl_->take_received()}, name);
+}
+
+Result<void> HttpTransport::test_connection(bool tls, const config::Endpoint& server,
+                                            Millis timeout) const {
+  const std::string name = to_string(server);
+  const std::string url = (tls ? "https://" : "http://") + name;
+  curl_->reset();
+  curl_->set(CURLOPT_URL, url.c_str());
+  curl_->set(CURLOPT_CONNECT_ONLY, 1L);
+  curl_->set(CURLOPT_SSL_ENABLE_ALPN, 0L);  // The server may speak another protocol than HTTP.
+  curl_->limit(timeout, Millis{0}, 0);
+  set_tls();
+  TRY(set_proxy());
+  const remote::CurlHandle::Done done = curl_->perform();
+  if (curl_->tunnel_status() == proxy_login_required)
+    return fail(Errc::unauthorized, proxy_login_text(options_));
+  if (done.code != CURLE_OK) return transfer_failure(done, false, name, options_);
+  return {};
 }
 
 }  // namespace mainstay::adapters

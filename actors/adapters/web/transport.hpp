@@ -60,6 +60,9 @@ class HttpTransport {
   // hold a token.
   Result<http::Reply> send(bool tls, const config::Endpoint& server, const http::Call& call,
                            Millis timeout);
+  // Connects, with TLS if `tls` is set, and sends nothing to the server. Errors: unavailable, and
+  // unauthorized if the proxy rejects its login.
+  Result<void> test_connection(bool tls, const config::Endpoint& server, Millis timeout) const;
 
  private:
   void set_tls() const;

@@ -299,11 +299,12 @@ TEST_F(AdapterHostTest, DefinitionsAreTakenOverWhileTheNodeRuns) {
   EXPECT_EQ(counterpart.alive, 1);
   const int fetched = counterpart.fetched;
   pass(Millis{500});
-  EXPECT_EQ(counterpart.made, 1) << "nothing has changed";
+  EXPECT_EQ(counterpart.made, 2)
+      << "one for the source, and one that turns out to have no access test";
   define("erp", "2");
   pass(Millis{1'500});
   EXPECT_EQ(counterpart.alive, 1);
-  EXPECT_EQ(counterpart.made, 2);
+  EXPECT_EQ(counterpart.made, 4);
   EXPECT_GT(counterpart.fetched, fetched);
   const auto row = integration::find_value(*backend.state, hub::nodes, "1");
   EXPECT_EQ(placement::node_of(placement::adapters, row.value())->candidates.at(0).hash, "2");
@@ -385,13 +386,13 @@ TEST_F(AdapterHostTest, ARenamedAdapterReadsNothingUntilItIsResumed) {
   define("first");
   start();
   pass(Millis{3'000});
-  ASSERT_EQ(counterpart.made, 1);
+  ASSERT_GT(counterpart.fetched, 0);
   definitions.usable.clear();
   define("erp");
   pass(Millis{3'000});
   Placement row = placed();
   EXPECT_EQ(row.paused_by, "rename");
-  EXPECT_EQ(counterpart.made, 1);
+  EXPECT_EQ(counterpart.made, 3) << "the first adapter's source, and both adapters' access tests";
   row.paused = false;
   place(row);
   pass(Millis{3'000});

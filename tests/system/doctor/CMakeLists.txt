@@ -7,5 +7,7 @@ mainstay_system_test(system_doctor_flows_test MODULE tests.system.doctor.flows_t
                      LABELS system)
 # And for backups.
 mainstay_system_test(system_doctor_backups_test MODULE tests.system.doctor.backups_test LABELS system)
+# And for a node that cannot reach an external system.
+mainstay_system_test(system_doctor_access_test MODULE tests.system.doctor.access_test LABELS system)
 # What one node reports about all nodes.
 mainstay_system_test(system_doctor_nodes_test MODULE tests.system.doctor.nodes_test EACH_CASE LABELS system)

@@ -498,6 +498,13 @@ TEST_F(Notifiers, TheMetricNeedsNoDefinitionAndNamesNoToken) {
   EXPECT_EQ(registry.text().find("token"), std::string::npos);
 }
 
+TEST_F(Notifiers, FurtherUncollectedFilesGiveNoFurtherMessage) {
+  shop.paths = {{"lane-0", 0, 0, false, false, "", 1, "out/1.json"}};
+  ASSERT_EQ(run(90), Texts{"+files-uncollected"});
+  shop.paths[0].overdue_files = 9;
+  EXPECT_EQ(run_after(2h), Texts{});
+}
+
 TEST(Causes, ShardsAndNodesShareANoticeOnlyForTheSameThing) {
   const auto finding = [](const char* code, const char* subject,
                           const doctor::Params& params = {}) {

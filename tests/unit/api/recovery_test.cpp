@@ -65,7 +65,7 @@ TEST_F(RecoveryTest, TheLossIsUnknownIfTheRepositoryIsNotTheOneThatWasWritten) {
     return exposure() + " " + at(get("/v1/recovery"), "/exposure/cause");
   };
   EXPECT_EQ(report("any words", now()), "failing null null repository_wrong");
-  EXPECT_THAT(at(get("/v1/recovery"), "/exposure/text"), testing::HasSubstr("could lose all"));
+  EXPECT_THAT(at(get("/v1/recovery"), "/exposure/text"), testing::HasSubstr("lose is unknown"));
   // Release 0.6.0 has run the service since, and has left an outdated problem code in the status.
   EXPECT_EQ(report("the disk is full", "earlier"), "failing 0 0 repository_error");
   EXPECT_EQ(report("cannot use it: conflict: empty", "earlier"),

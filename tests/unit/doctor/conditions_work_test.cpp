@@ -3,6 +3,8 @@
 #include "runtime/doctor/alert_status.hpp"
 #include "runtime/doctor/collect.hpp"
 #include "runtime/doctor/findings.hpp"
+#include "runtime/doctor/survey.hpp"
+#include "tests/unit/doctor/three_nodes.hpp"
 
 namespace mainstay::doctor {
 namespace {
@@ -63,6 +65,35 @@ TEST(WorkConditions, AVerificationThatNeedsAPersonWarnsAtOnce) {
   EXPECT_THAT(findings_for_row("adapter",
                                R"("doubt":{"since":"1970-01-01T01:00:00Z","needs_operator":true})"),
               ElementsAre(MatchesRegex("verification-waits.*end-verification x")));
+}
+
+TEST(WorkConditions, ANodeIsBlamedOnlyIfALiveNodePasses) {
+  using State = placement::Access::State;
+  const auto findings = [](State first, State second, std::uint64_t second_node) {
+    const cluster::NodeReport own = healthy_report(1);
+    const Survey survey = survey_of(own.view, own.checks, healthy_reports({}), {});
+    Evidence evidence = evidence_of(survey, WallTime{Millis{60'000}});
+    evidence.access = {{"service",
+                        "backup",
+                        {{1, {first, {}, "no share"}}, {second_node, {second, {}, "no share"}}}}};
+    std::vector<std::string> texts;
+    for (const Finding& finding : find_problems(evidence, catalogue()))
+      if (finding.condition->name == "node-cannot-run") texts.push_back(finding.evidence);
+    return texts;
+  };
+  EXPECT_THAT(findings(State::failed, State::passed, 2),
+              ElementsAre("node 1 cannot run service backup: no share"));
+  EXPECT_THAT(findings(State::failed, State::passed, 9), ElementsAre()) << "a removed node";
+  EXPECT_THAT(findings(State::failed, State::failed, 2), ElementsAre());
+  EXPECT_THAT(findings(State::failed, State::untested, 2), ElementsAre());
+  EXPECT_THAT(findings(State::passed, State::untested, 2), ElementsAre());
+}
+
+TEST(WorkConditions, ARegionThatCannotRunAnAdapterGetsTheSameFinding) {
+  const std::string region = R"({"paired":true,"problems":[{"code":"node-cannot-run",
+      "mend":"mount it","params":{"type":"adapter","name":"x"}}]})";
+  EXPECT_THAT(findings_for_row("adapter", R"("state":"standby")", region),
+              ElementsAre("node-cannot-run: mount it"));
 }
 
 TEST(WorkConditions, AFirstBackupIsMissingWhileItIsRetried) {

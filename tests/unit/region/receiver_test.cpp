@@ -92,6 +92,36 @@ TEST_F(ReceiverTest, AProgramThatCannotStartStopsAHandOverButNoTakeOver) {
   EXPECT_TRUE(at_south.acts());
 }
 
+TEST_F(ReceiverTest, ARegionWithoutTheShareIsReportedButBlocksNothing) {
+  using State = placement::Access::State;
+  const auto report = [this](TestRegion& region, State state) {
+    define(region, placement::adapters, "file",
+           {.access = {state, WallTime{Millis{region.now}}, "no share"}});
+  };
+  const auto expect_problems = [this](int count) {
+    for (const Site* site : {&at_north, &at_south})
+      EXPECT_EQ(std::ranges::count(problems_of(site->status()), "node-cannot-run"), count);
+  };
+  report(north, State::passed);
+  report(south, State::untested);
+  run(50);
+  expect_problems(0);
+  EXPECT_THAT(codes_of(hand_over().warnings), ElementsAre());
+  report(south, State::failed);
+  EXPECT_EQ(hand_over().warnings.at(0).text,
+            "node 1 of region south cannot run adapter shop: no share");
+  EXPECT_FALSE(hand_over().refusal);
+  expect_problems(0);
+  run(50);
+  expect_problems(1);
+  report(north, State::failed);
+  run(50);
+  expect_problems(0);
+  at_north.is_down = true;
+  run(60);
+  EXPECT_TRUE(at_south.acts());
+}
+
 TEST_F(ReceiverTest, PausedAdaptersAndServicesOfOneRegionAreNotNeeded) {
   define(north, placement::adapters, "file");
   define(north, placement::services, "backup");

@@ -51,6 +51,21 @@ TEST_F(FileAdapterTest, RowsBecomeMessagesInOrderAndFilesGoToTheArchive) {
   EXPECT_EQ(inbox_.position, R"({"done":[]})");
 }
 
+TEST_F(FileAdapterTest, EachTypeCanStateHowSoonItsFilesAreCollected) {
+  const auto nightly = make(R"({"done_directory": "done", "collect_within": "26h", "out": [
+      {"type": "invoice", "name": "{key}", "format": "json"},
+      {"type": "pick", "name": "{key}", "format": "json", "directory": "picks",
+       "collect_within": "2h"}]})");
+  write_aged("out/today", "", 25);
+  write_aged("out/yesterday", "", 27);
+  write_aged("picks/late", "", 3);
+  const integration::LeftFiles left = exchange_files_of(*nightly)->uncollected().value();
+  EXPECT_THAT(left.names, ElementsAre("out/yesterday", "picks/late", "out/today"));
+  EXPECT_EQ(left.overdue, 2u);
+  EXPECT_THAT(make_file_adapter(context(R"({"collect_within": "0s"})")).error().message,
+              HasSubstr("collect_within"));
+}
+
 TEST_F(FileAdapterTest, MessagesSayWhatTheyAre) {
   write("in/item.json", R"({"sku":"S1"})");
   write("in/orders.csv", "no,q\nA,1\n");

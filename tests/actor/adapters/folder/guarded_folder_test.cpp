@@ -48,6 +48,17 @@ class GuardedFolderTest : public FolderTest {
   FolderSink sink_;
 };
 
+TEST_F(GuardedFolderTest, TheAccessTestTellsANewFolderFromALostShare) {
+  EXPECT_FALSE(make()->test_access({"out"})) << "the folder does not exist";
+  std::filesystem::create_directory(root_ / "share");
+  EXPECT_TRUE(make()->test_access({"out"}));
+  EXPECT_THAT(names("share"), IsEmpty());
+  ASSERT_TRUE(make()->make_directory("out"));
+  EXPECT_TRUE(make()->test_access({"out"}));
+  leave_bare_mount_point();
+  EXPECT_THAT(make()->test_access({"out"}).error().message, HasSubstr("not mounted"));
+}
+
 TEST_F(GuardedFolderTest, NothingIsWrittenToABareMountPointEvenAfterARestart) {
   const auto running = make();
   ASSERT_TRUE(running->make_directory("out")) << "a new folder is set up";

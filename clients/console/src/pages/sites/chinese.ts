@@ -57,6 +57,7 @@ export const effects: Record<string, string> = {
   writes_diverge: '在此期间，两个地域互相看不到对方的写入，可能产生冲突。',
   take_version: '落选版本将重新写入 {collection}/{key}，覆盖当前版本。',
   state_only: '只有状态会改变。请检查 Actor {collection}/{key} 的定时器、消息和过账。',
+  cannot_run: '节点 {node_names} 无法运行 {name}：{detail}',
   directory_differs: '适配器 {adapter} 在本地域使用目录 {own}，在 {peer} 却使用 {other}。除非两者是同一个共享目录，否则其文件将无人读取。',
   follower_repeats: 'Actor 类型 {kind} 可能再次收到所有跟踪的记录并重复过账。为避免这种情况，请先在两个地域中完成升级确认。',
   delete_record: '记录 {collection}/{key} 将被删除。',
