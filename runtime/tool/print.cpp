@@ -60,6 +60,19 @@ std::string on_one_line(std::string_view text) {
   return line;
 }
 
+std::string shortened_value(const std::string& value) {
+  if (value.size() <= shown_bytes_max) return on_one_line(value);
+  return on_one_line(beginning_of(value, shown_bytes_max)) + "…";
+}
+
+std::string shortened_at_difference(const std::string& value, const std::string& other) {
+  const auto same =
+      static_cast<std::size_t>(std::ranges::mismatch(value, other).in1 - value.begin());
+  if (same < shown_bytes_max) return shortened_value(value);
+  return "…" +
+         shortened_value(value.substr(beginning_of(value, same - shown_bytes_max / 2).size()));
+}
+
 std::string table_text(std::vector<Row> rows) {
   if (rows.empty()) return {};
   for (Row& row : rows) std::transform(row.begin(), row.end(), row.begin(), on_one_line);

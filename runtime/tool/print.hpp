@@ -14,6 +14,11 @@ namespace mainstay::tool {
 // Escapes line breaks and other control characters, so that the text stays on one line and cannot
 // send commands to the terminal.
 std::string on_one_line(std::string_view text);
+// Works like on_one_line(), and shortens a value with more than `shown_bytes_max` bytes.
+inline constexpr std::size_t shown_bytes_max = 60;
+std::string shortened_value(const std::string& value);
+// Shortens a long `value` to the part around its first difference from `other`.
+std::string shortened_at_difference(const std::string& value, const std::string& other);
 
 using Row = std::vector<std::string>;
 // Formats a table with one line per row. Each column is as wide as its widest cell, and two spaces

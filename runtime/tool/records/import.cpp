@@ -56,6 +56,8 @@ class Import {
     review_.print_notices();
     if (options_.keep_going) print_rejections();
     if (!read) return Failure{read.error()};
+    if (review_.has_conflict() && !streams_ && !options_.keep_going && invalid_ == 0)
+      return fail(Errc::conflict, "nothing was written. Give these lines new IDs");
     return run_.plan || (invalid_ != 0 && !options_.keep_going) ? write_nothing() : write();
   }
 
@@ -70,6 +72,11 @@ class Import {
     if (!options_.ledger) source_.fit_to_stored(item);
     if (options_.merge) merge_into_stored(item, source_.is_table());
     Result<void> checked = check_import_item(item, options_.declaration);
+    if (!checked && options_.ledger && !item.stored) {
+      // The ledger may have accepted this entry before its schema became stricter.
+      TRY(review_.look_up(item));
+      checked = check_import_item(item, options_.declaration);
+    }
     if (checked && was_imported) review_.pass(item, from_.ended);
     if (checked && !was_imported) checked = review_.add(item);
     return checked ? std::nullopt : std::optional{checked.error()};
@@ -86,9 +93,10 @@ class Import {
       TRY_ASSIGN(const auto rejection, prepare(*item, true));
       ++(rejection ? refused : imported);
     }
-    // An old hash may not match although the file is the same. The collection must then hold every
-    // line that was not rejected.
-    const std::uint64_t missing = refused + review_.lines_with(Fate::differs, Fate::edited).size();
+    // An old hash may not match although the file is the same, above all if lines were rejected or
+    // skipped. The collection must then hold the other lines, or later edits of their records.
+    const Fate last = imported == from_.items && from_.refused == 0 ? Fate::edited : Fate::absent;
+    const std::uint64_t missing = refused + review_.lines_with(Fate::differs, last).size();
     const bool is_same =
         source_.position().last == from_.last || (from_.has_old_hash && missing <= from_.refused);
     if (source_.position().items != from_.items || !is_same)
@@ -102,14 +110,13 @@ class Import {
 
   // Checks the remaining lines, and passes the valid ones to the writer.
   Result<void> check_lines() {
-    const bool streams = !run_.plan && is_import_stream(options_.file);
     progress_.emplace(run_.world.err, run_.world.err_terminal, "lines read", 0);
     while (true) {
       TRY_ASSIGN(auto item, source_.next());
       if (!item) break;
       if (item->is_skipped) continue;
       TRY_ASSIGN(const auto rejection, prepare(*item, false));
-      if (rejection && streams && !options_.keep_going) {
+      if (rejection && streams_ && !options_.keep_going) {
         TRY(writer_.finish());
         return stop_import(item->line, item->key, *rejection);
       }
@@ -118,7 +125,7 @@ class Import {
       if (rejection)
         rejections_.reject(item->line, item->key, *rejection);
       else if (!run_.plan && !item->is_unchanged)
-        TRY(writer_.add(*item, to_text(at, options_.collection), streams));
+        TRY(writer_.add(*item, to_text(at, options_.collection), streams_));
       progress_->show(at.items, at.items, run_.world.clock.monotonic());
     }
     progress_->finish(source_.position().items);
@@ -170,7 +177,7 @@ class Import {
   Result<int> repeat() {
     if (from_.refused != 0) print_notice(run_, "to try the refused lines again, use --restart");
     // A line that the cluster rejected has no record either.
-    const auto edited = review_.lines_with(Fate::edited, Fate::edited);
+    const auto edited = review_.lines_with(Fate::absent, Fate::edited);
     if (edited.size() > from_.refused)
       return fail(
           Errc::conflict,
@@ -194,6 +201,7 @@ class Import {
   Result<void> on_batch(const std::string& position) {
     TRY_ASSIGN(const ImportPosition at, parse_position(position, options_.collection));
     save(at, 0);
+    if (streams_) print_rejections();  // A pipe may never end.
     progress_->show(at.items, at.items, run_.world.clock.monotonic());
     return {};
   }
@@ -235,6 +243,7 @@ class Import {
   const std::uint64_t newest_;
   // The cluster's revision when the import began. An interrupted import keeps its value.
   const std::uint64_t began_ = from_.began == 0 || from_.ended != 0 ? newest_ : from_.began;
+  const bool streams_ = !run_.plan && is_import_stream(options_.file);
   ImportReview review_;
   // With --keep-going, every rejected line is named, because the user must import it later.
   ImportFindings rejections_{options_.keep_going ? UINT64_MAX : import_lines_named_max};

@@ -112,6 +112,10 @@ Result<json::Value> ImportSource::quantity_of_cell(std::size_t at, const json::V
   std::string digits = sheet_number(row_, at);
   if (digits.empty()) {
     if (column.is_json) return text(cell.text());
+    if (text::is_cut_number(cell.text()) && Decimal::parse(cell.text())) {
+      note_cell(column.title, cell.text(), "may have lost digits. It is imported as written");
+      return cell;
+    }
     const auto read = marks_.number_of(column.title, cell.text(), row_.line, true);
     if (!read) return bad_cell(column.title, cell.text(), read.error().message);
     return text(*read);

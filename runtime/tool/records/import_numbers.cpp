@@ -54,10 +54,10 @@ Result<std::string> DecimalMarks::number_of(const std::string& column, const std
   if (survey_) std::exchange(survey_, nullptr)(*this);
   const Shown shown = shown_[column];
   if (shown.point != shown.comma) return shown.point ? point : comma;
-  // In a column that shows no mark, a point is taken as a decimal point. Sheets and files with
+  // If the column shows no mark or both, a point is taken as a decimal point. Sheets and files with
   // semicolons often have decimal commas, so there this holds only for quantities.
   const bool allows_point = is_quantity || (separator_ != ';' && separator_ != '\0');
-  if (!shown.point && cell.find(',') == cell.npos && (allows_point || has_only_points()))
+  if (cell.find(',') == cell.npos && (allows_point || has_only_points()))
     return assume_point(column, *point, line);
   return fail(
       Errc::invalid_argument,

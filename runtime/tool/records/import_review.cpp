@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
-#include "runtime/base/utf8.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/record/state_machine.hpp"
 #include "runtime/tool/print.hpp"
@@ -22,23 +21,10 @@ constexpr std::uint64_t records_per_read = 100;
 // search_ledger() may skip a large ledger, but never one with at most this many entries.
 constexpr std::uint64_t entries_searched_min = 200'000;
 // Each notice about a field needs one bit of Known::seen, and the last is for all further fields.
-constexpr std::size_t reviewed_fields_max = 63, reviewed_value_bytes_max = 40;
+constexpr std::size_t reviewed_fields_max = 63;
 
 std::uint64_t review_hash(std::string_view key) {
   return xxh3_128(key)[0];
-}
-
-// Formats a value for a notice. A long value is shortened to the part around its first difference
-// from `other`.
-std::string reviewed_value(const json::Value& value, const json::Value* other) {
-  std::string whole = json::to_text(value);
-  const std::string compared = other == nullptr ? "" : json::to_text(*other);
-  const auto same =
-      static_cast<std::size_t>(std::ranges::mismatch(whole, compared).in1 - whole.begin());
-  if (same > reviewed_value_bytes_max * 3 / 4)
-    whole.replace(0, beginning_of(whole, same - reviewed_value_bytes_max / 2).size(), "…");
-  if (whole.size() <= reviewed_value_bytes_max) return whole;
-  return beginning_of(whole, reviewed_value_bytes_max) + "…";
 }
 
 }  // namespace
@@ -54,23 +40,22 @@ ImportReview::ImportReview(Run& run, const ImportOptions& options, const json::V
 // Copies the stored records to the spool, and notes the deleted ones. With a prefix, it reads only
 // the first record that has this prefix.
 Result<void> ImportReview::read_stored(const std::string& prefix) {
-  const std::string list = options_.ledger ? "entries" : "records";
   const std::string target =
-      collection_target(options_.collection) + "/" + list +
+      collection_target(options_.collection) + "/records" +
       (prefix.empty() ? "?limit=1000" : "?limit=1&prefix=" + http::percent_encode(prefix));
   const auto take = [&](const json::Value& stored) {
-    Known& known = known_[review_hash(text_of(stored, options_.ledger ? "id" : "key"))];
+    Known& known = known_[review_hash(text_of(stored, "key"))];
     // If the file has had this key, the record may already hold what this run has written.
     if (known.line != 0) return prefix.empty();
-    const json::Value* value = stored.find(options_.ledger ? "entry" : "value");
+    const json::Value* value = stored.find("value");
     (value == nullptr ? known.is_deleted : known.is_stored) = true;
     known.value = spool_.add({std::to_string(number_at(stored, "revision")),
                               value == nullptr ? "" : json::to_text(*value)});
     return prefix.empty();
   };
-  TRY(each_item(run_, target, list, "", take));
+  TRY(each_item(run_, target, "records", "", take));
   if (tombstones_ == 0 || known_[review_hash(prefix)].is_stored) return {};
-  const auto read = each_item(run_, target + "&deleted=true", list, "", take);
+  const auto read = each_item(run_, target + "&deleted=true", "records", "", take);
   // The nodes of old releases cannot list deletions.
   if (!read && read.error().code != Errc::invalid_argument) return Failure{read.error()};
   return {};
@@ -135,10 +120,10 @@ void ImportReview::pass(const ImportItem& item, std::uint64_t ended) {
       item.stored == item.value ||
       (item.stored && options_.ledger &&
        (!options_.declaration.ledger || json::canonical_text(*item.stored) == item.text));
-  // A record that is gone without a trace has an unknown revision, and counts as edited.
-  const bool is_edited =
-      !options_.ledger && (item.stored_revision == 0 || item.stored_revision > ended);
-  see(item).fate = is_equal ? Fate::matches : is_edited ? Fate::edited : Fate::differs;
+  Fate& fate = see(item).fate = is_equal ? Fate::matches : Fate::differs;
+  if (is_equal || options_.ledger) return;
+  if (item.stored_revision == 0) fate = Fate::absent;
+  if (item.stored_revision > ended) fate = Fate::edited;
 }
 
 void ImportReview::settle(const std::string& key, Fate fate) {
@@ -168,11 +153,10 @@ void ImportReview::compare_field(const ImportItem& item, const std::string& name
     auto& [bit, count, newest] = replaced_.try_emplace(change, first).first->second;
     std::uint64_t& seen = known_[review_hash(item.key)].seen;
     if ((std::exchange(seen, seen | bit) & bit) == 0) ++count;
-    newest.emplace(
-        item.stored_revision,
-        at_import_line(item.line, item.key,
-                       (before == nullptr ? "nothing" : reviewed_value(*before, after)) + " -> " +
-                           (after == nullptr ? "nothing" : reviewed_value(*after, before))));
+    const std::string was = before == nullptr ? "nothing" : json::to_text(*before);
+    const std::string is = after == nullptr ? "nothing" : json::to_text(*after);
+    const auto both = shortened_at_difference(was, is) + " -> " + shortened_at_difference(is, was);
+    newest.emplace(item.stored_revision, at_import_line(item.line, item.key, both));
     if (newest.size() > import_lines_named_max) newest.erase(std::prev(newest.end()));
   };
   const bool becomes_text = has_both && after->is(json::Type::string) &&
@@ -209,39 +193,53 @@ void ImportReview::note_entry(const std::string& id, const json::Value& entry, s
       {review_hash(position), line, review_hash(id), review_hash(text_of(*data, "time"))});
 }
 
-// Reads the entries that the ledger had before this run. An entry does not refer to its reversal,
-// and nothing lists the openings, so this scans the whole ledger.
-Result<bool> ImportReview::search_ledger() {
-  has_searched_ = true;
-  if (records_ > entries_searched_min + known_.size() * records_per_read)
-    return fail(Errc::too_large, "the ledger is too large to search");
+// Notes the entries that the ledger had before this run. `query` may select some of them.
+Result<bool> ImportReview::read_entries(const std::string& query) {
+  const auto note = [this](const Known& known, const std::string& id, const std::string& what) {
+    findings_.add(what, at_import_line(known.line, id, what), known.line);
+  };
   const auto in_file = [this](const std::string& id) {
     const auto found = known_.find(review_hash(id));
     return found == known_.end() || found->second.line == 0 ? nullptr : &found->second;
   };
-  const std::string target = collection_target(options_.collection) + "/entries?limit=1000";
-  return each_item(run_, target, "entries", "", [&](const json::Value& stored) {
-    const json::Value* entry = stored.find("entry");
+  const std::string target = collection_target(options_.collection) + "/records?limit=1000";
+  return each_item(run_, target + query, "records", "", [&](const json::Value& stored) {
+    const json::Value* entry = stored.find("value");
     if (entry == nullptr || number_at(stored, "revision") > newest_) return true;
-    const std::string id = text_of(stored, "id"), original = text_of(*entry, "reverses");
+    const std::string id = text_of(stored, "key"), original = text_of(*entry, "reverses");
     if (Known* known = in_file(id)) {
-      known->is_stored = true;
+      const bool is_unseen = !std::exchange(known->is_stored, true) && known->seen != 0;
+      if (!is_unseen || known->seen == review_hash(json::canonical_text(*entry))) return true;
+      note(*known, id, "another stored entry has this ID. To replace it, reverse it first");
+      has_conflict_ = true;
       return true;
     }
     note_entry(id, *entry, 0);
-    if (const Known* undone = in_file(original))
-      findings_.add(
-          "reversed",
-          at_import_line(undone->line, original,
-                         "a reversal has undone this entry. To post it again, give it a new ID"),
-          undone->line);
+    if (const Known* undone = query.empty() ? in_file(original) : nullptr)
+      note(*undone, original, "a reversal has undone this entry. To post it again, use a new ID");
     return true;
   });
 }
 
-// Finds the new lines whose position already has an opening that is not reversed. The lines of the
-// file that state the same time are one count, for example of several pallets.
-void ImportReview::find_second_openings() {
+// Reads the stored openings and reversals that concern the file. An entry does not refer to its
+// reversal, so only a scan finds that. The index of the reasons shows whether a scan is needed.
+Result<bool> ImportReview::search_ledger() {
+  const auto& indexes = options_.declaration.indexes;
+  const auto index = std::ranges::find(indexes, "/data/reason", &record::IndexDeclaration::pointer);
+  const bool has_no_second_opening =
+      openings_.empty() ||
+      (index != indexes.end() && read_entries("&value=opening&index=" + index->name) &&
+       second_openings().empty());
+  if (has_no_second_opening && count(Fate::matches) + count(Fate::unchanged) == 0) return false;
+  has_searched_ = true;
+  if (records_ > entries_searched_min + known_.size() * records_per_read)
+    return fail(Errc::too_large, "the ledger is too large to search");
+  return read_entries("");
+}
+
+// Returns the new lines whose position already has an opening that is not reversed. The lines of
+// the file that state the same time are one count, for example of several pallets.
+std::vector<std::uint64_t> ImportReview::second_openings() {
   std::erase_if(openings_, [this](const Opening& one) { return reversed_.contains(one.id); });
   // The stored openings of a position come first, because their line is 0.
   std::sort(openings_.begin(), openings_.end());
@@ -253,24 +251,21 @@ void ImportReview::find_second_openings() {
     if (one.line != 0 && is_other_count && !known_[one.id].is_stored) lines.push_back(one.line);
   }
   std::sort(lines.begin(), lines.end());
-  for (const std::uint64_t line : lines)
-    findings_.add(
-        "opening",
-        fmt::format("line {} adds a second opening to its stock position, and both count. "
-                    "To replace an opening, reverse its entry",
-                    line),
-        line);
-  openings_.clear();
+  return lines;
 }
 
 void ImportReview::print_notices() {
-  const bool needs_search =
-      options_.declaration.ledger && !has_searched_ &&
-      (!openings_.empty() || count(Fate::matches) + count(Fate::unchanged) != 0);
-  if (const Result<bool> read = needs_search ? search_ledger() : false; !read)
+  const bool may_search = options_.declaration.ledger && !has_searched_;
+  if (const Result<bool> read = may_search ? search_ledger() : false; !read)
     findings_.add("search", "the lines were not checked for earlier openings and reversals: " +
                                 read.error().message);
-  find_second_openings();
+  for (const std::uint64_t line : second_openings())
+    findings_.add("opening",
+                  fmt::format("line {} adds a second opening to its stock position, and both "
+                              "count. To replace an opening, reverse its entry",
+                              line),
+                  line);
+  openings_.clear();
   for (const auto& group : std::exchange(findings_.groups, {})) print_notice(run_, group.summary());
   for (const auto& [change, found] : std::exchange(replaced_, {})) {
     std::string notice = fmt::format("the file {} in {}, most recently written first:", change,

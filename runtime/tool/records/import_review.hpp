@@ -17,10 +17,10 @@ namespace mainstay::tool {
 
 class ImportReview {
  public:
-  // What has become of a key. The first three are for the lines of an earlier run, whose record
-  // matches the file, differs from it, or differs and has changed since that run ended. The others
-  // are for the lines of this run, and only move to the right.
-  enum class Fate : std::uint8_t { none, matches, differs, edited, planned, unchanged, written };
+  // What has become of a key. The first four after `none` are for the lines of an earlier run,
+  // whose record matches the file, differs from it, is gone without a trace, or has changed since
+  // that run ended. The others are for the lines of this run, and only move to the right.
+  enum class Fate : char { none, matches, differs, absent, edited, planned, unchanged, written };
 
   // `collection` is the API's description of the collection, and `newest` the cluster's revision
   // before this run writes. `run` and `options` must outlive this object.
@@ -41,6 +41,8 @@ class ImportReview {
   std::vector<std::uint32_t> lines_with(Fate first, Fate last) const;
   std::uint64_t count(Fate fate) const { return lines_with(fate, fate).size(); }
   std::uint64_t repeated() const { return repeated_; }  // The lines that repeat a key.
+  // Returns true if print_notices() has found a line whose ID belongs to another stored entry.
+  bool has_conflict() const { return has_conflict_; }
   // Prints the findings since the last call as notices. Call it before and after the writing.
   void print_notices();
   // Prints a notice if the records of an earlier run differ from the file.
@@ -79,16 +81,18 @@ class ImportReview {
   void compare_field(const ImportItem& item, const std::string& name, const json::Value* before,
                      const json::Value* after);
   void note_entry(const std::string& id, const json::Value& entry, std::uint64_t line);
+  Result<bool> read_entries(const std::string& query);
   Result<bool> search_ledger();
-  void find_second_openings();
+  std::vector<std::uint64_t> second_openings();
 
   Run& run_;
   const ImportOptions& options_;
   // The collection's numbers of records and of deleted records, and the revision, before this run.
   const std::uint64_t records_, tombstones_, newest_;
   std::uint64_t reads_ = 0, repeated_ = 0;
-  // `has_all_` is true once all stored records are in the spool.
-  bool has_all_ = false, has_searched_ = false;
+  // `has_all_` is true once all stored records are in the spool, and `has_searched_` once the
+  // ledger has been searched for reversals.
+  bool has_all_ = false, has_searched_ = false, has_conflict_ = false;
   ImportSpool spool_;                               // Holds lists of a revision and a value.
   std::unordered_map<std::uint64_t, Known> known_;  // By the hash of the key.
   ImportFindings findings_;

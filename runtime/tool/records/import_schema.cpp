@@ -295,6 +295,7 @@ Result<void> check_import_item(ImportItem& item, const record::Declaration& decl
     auto entry = record::parse_entry(*declaration.ledger, item.key, item.text);
     if (!entry) return fail(entry.error().code, record::worded_as_rule(entry.error().message));
     item.text = record::to_json(*entry);
+    if (item.stored && json::canonical_text(*item.stored) == item.text) return {};
     data = std::move(entry->data);
   }
   TRY(json::check(item.text));

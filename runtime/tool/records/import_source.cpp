@@ -7,7 +7,6 @@
 // line but does not stop the reading.
 #include "runtime/tool/records/import_source.hpp"
 
-#include <algorithm>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -16,6 +15,7 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json_envelope.hpp"
+#include "runtime/record/key_part.hpp"
 #include "runtime/text/damage.hpp"
 #include "runtime/tool/document.hpp"
 #include "runtime/tool/print.hpp"
@@ -34,13 +34,6 @@ std::string scalar_text(const json::Value* value) {
   const bool has_text =
       value != nullptr && (value->is(json::Type::string) || value->is(json::Type::number));
   return has_text ? value->text() : "";
-}
-
-// Escapes the slash that separates the parts of a key, so that different parts give different keys.
-std::string escaped_key_part(const std::string& part) {
-  std::string escaped;
-  for (const char c : part) escaped += c == '/' ? "%2F" : c == '%' ? "%25" : std::string{c};
-  return escaped;
 }
 
 // Returns true if the field starts with an apostrophe that protects it from a spreadsheet.
@@ -157,7 +150,7 @@ void ImportSource::take_key(ImportItem& item, json::Value& object) {
     const std::string part = scalar_text(field);
     is_empty = is_empty && part.empty();
     if (&name != &names.front()) item.key += '/';
-    item.key += names.size() == 1 ? part : escaped_key_part(part);
+    item.key += names.size() == 1 ? part : record::escape_key_part(part);
     // take_object() checks the dimensions.
     if (field != nullptr && !is_dimension_column(options_, name)) check_code(name, *field);
   }

@@ -67,12 +67,11 @@ struct ImportItem {
   std::uint64_t revision = 0;
 
   // ImportSource::next() does not set the remaining fields.
-  std::optional<json::Value> stored =
-      {};                             // The value that the key has before this line is written.
-  std::uint64_t stored_revision = 0;  // The revision of the stored record or its deletion.
-  std::string text = {};              // `value` as JSON text, in the form in which it is stored.
-  std::string patch = {};             // With --merge, the patch that turns `stored` into `value`.
-  bool is_unchanged = false;          // True if writing the item would change nothing.
+  std::optional<json::Value> stored = {};  // The key's value before this line is written.
+  std::uint64_t stored_revision = 0;       // The revision of that value, or of its deletion.
+  std::string text = {};                   // `value` as JSON text, in its stored form.
+  std::string patch = {};                  // With --merge, it turns `stored` into `value`.
+  bool is_unchanged = false;               // True if writing the item would change nothing.
 };
 
 // How the cells of a column are converted.

@@ -13,7 +13,6 @@
 #include "runtime/backup/restore/undone_log.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/time_text.hpp"
-#include "runtime/base/utf8.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/coded_text.hpp"
 #include "runtime/cluster/mail.hpp"
@@ -32,28 +31,12 @@ namespace mainstay::tool {
 
 namespace {
 
-constexpr std::size_t shown_bytes_max = 60;  // Longer values are shortened in the output.
-
 struct RecordsOptions {
   RestoreSource source;
   std::string collection, key, scratch, operation, until;
   std::uint64_t revision = 0;
   bool is_state_only = false;
 };
-
-std::string shortened_value(const std::string& value) {
-  if (value.size() <= shown_bytes_max) return on_one_line(value);
-  return on_one_line(beginning_of(value, shown_bytes_max)) + "…";
-}
-
-// Shortens a long `value` to the part around its first difference from `other`.
-std::string shortened_at_difference(const std::string& value, const std::string& other) {
-  const auto same =
-      static_cast<std::size_t>(std::ranges::mismatch(value, other).in1 - value.begin());
-  if (same < shown_bytes_max) return shortened_value(value);
-  return "…" +
-         shortened_value(value.substr(beginning_of(value, same - shown_bytes_max / 2).size()));
-}
 
 // Compares the record with its earlier value `then`. Returns nullopt if they are equal.
 Result<std::optional<RecordToRestore>> compare(Run& run, const std::string& collection,

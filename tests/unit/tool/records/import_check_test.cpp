@@ -68,6 +68,13 @@ TEST_F(ImportCheckTest, APipeIsWrittenUpToItsFirstRefusedLine) {
   EXPECT_EQ(stored(), "key,n\nA,1\n");
 }
 
+TEST_F(ImportCheckTest, APipeNamesItsRefusedLinesWhileItRuns) {
+  const Ran ran =
+      tool({"import", name_, "-", "--keep-going", "--batch", "1"}, "key,n\n,1\nA,2\nB,3\n,4\n");
+  EXPECT_EQ(ran.out, "imported 2 into orders, 0 were there already, 2 refused\n");
+  EXPECT_THAT(ran.err, AllOf(HasSubstr("line 2:"), HasSubstr("line 5:")));
+}
+
 TEST_F(ImportCheckTest, TheNoticesComeBeforeTheFirstWrite) {
   ok({"put", name_, "A", R"({"n":"1","name":"Bolt"})"});
   node_.backend.is_full = true;
@@ -136,6 +143,9 @@ TEST_F(ImportCheckTest, EachColumnHasOneDecimalMark) {
   EXPECT_EQ(ok({"get", "c", "A"}), "{\"a\":1200}\n");
   EXPECT_THAT(load("key;a;b\nA;1.200;\nB;1,5;\nC;1.5;\n", numbers).err,
               HasSubstr("line 2: column 'a' has '1.200', which may be"));
+  const Ran mixed = load("key,a,b\nA,1.200,\nB,\"1,5\",\nC,1.5,\n", numbers);
+  EXPECT_THAT(mixed.err, HasSubstr("'1.200', which is read with a decimal point"));
+  EXPECT_EQ(stored(), "key,a\nA,1.200\nB,1.5\nC,1.5\n");
 }
 
 TEST_F(ImportCheckTest, TheLastLineOfALongFileCanShowTheDecimalMark) {

@@ -89,6 +89,33 @@ TEST_F(StockListTest, ASecondOpeningIsAnnounced) {
               HasSubstr("line 3 adds a second opening"));
 }
 
+TEST_F(StockListTest, ACountWithTheIdsOfTheRehearsalWritesNothing) {
+  EXPECT_EQ(load(row("1", "A", "100")).code, 0);
+  const std::string count = row("0", "B", "5", "02") + row("1", "A", "98", "02");
+  for (const Ran& ran : {load(count, {"--dry-run"}), load(count)}) {
+    EXPECT_EQ(ran.code, 4);
+    EXPECT_THAT(ran.err, HasSubstr("line 3 (1): another stored entry has this ID"));
+  }
+  EXPECT_THAT(ok({"export", "stock_moves"}), Not(HasSubstr(R"("id":"0")")));
+}
+
+TEST_F(StockListTest, AQuantityWithAnExponentIsPostedWithAWarning) {
+  EXPECT_THAT(load(row("1", "A", "1.5E+06")).err, HasSubstr("may have lost digits"));
+  EXPECT_EQ(stock_at("A"), "1500000.000000");
+}
+
+TEST_F(StockListTest, AStricterSchemaRefusesOnlyNewEntries) {
+  const std::string ledger = R"({"kind":"ledger","ledger":{"dimensions":["bin"],"scale":0})";
+  const auto entry = [](const std::string& id) {
+    return R"({"id":")" + id + R"(","quantity":1,"from":{"bin":"A"},"to":{"bin":"B"},"data":{}})";
+  };
+  ok({"collection", "declare", "moves", ledger + "}"});
+  ok({"import", "moves", "-"}, entry("1"));
+  ok({"collection", "declare", "moves", ledger + R"(,"schema":{"required":["note"]}})"});
+  EXPECT_THAT(ok({"import", "moves", "-"}, entry("1")), HasSubstr("1 were there already"));
+  EXPECT_EQ(tool({"import", "moves", "-", "--dry-run"}, entry("2")).code, 2);
+}
+
 TEST_F(StockListTest, ARuleOfAnEntryIsWordedAsARule) {
   const std::string entry = R"({"id":"1","item":4711,"quantity":1})";
   for (const Ran& ran : {tool({"ledger", "post", "stock_moves", entry}),

@@ -87,6 +87,19 @@ TEST_F(ReleasedPositionTest, TheHashOfValidLinesIsTheReleasedOne) {
   EXPECT_EQ(ok({"export", "orders", "--format", "csv"}), "key,n\nA,5\nB,2\nC,3\n");
 }
 
+TEST_F(ReleasedPositionTest, AnEditedRecordDoesNotStopAFileWithATotal) {
+  const std::string rows = "key,name,n\nA,Bolt,1\nB,Nut,2\nTotal,,3\n";
+  const std::string file = write_file("a.csv", rows);
+  ok({"import", "orders", file});
+  make_released("a.csv", "0");
+  ok({"put", "orders", "A", R"({"n":5})"});
+  write_file("a.csv", "key,name,n\nX,Bolt,1\nB,Nut,2\nTotal,,3\nC,Pin,4\n");
+  EXPECT_THAT(tool({"import", "orders", file}).err, HasSubstr("has changed"));
+  write_file("a.csv", rows + "C,Pin,4\n");
+  EXPECT_THAT(ok({"import", "orders", file}), HasSubstr("imported 1"));
+  EXPECT_EQ(ok({"get", "orders", "A"}), "{\"n\":5}\n");
+}
+
 TEST_F(ReleasedPositionTest, ALineThatWasRejectedMayHaveBecomeValid) {
   const std::string file = write_file("a.csv", "key,n\nA,1\nB,x\n");
   EXPECT_EQ(tool({"import", "orders", file, "--as-json", "n", "--keep-going"}).code, 4);
