@@ -458,7 +458,9 @@ Result<void> Upgrader::advance_plan(const upgrade::Plan& plan) {
   const auto further = upgrade::next(plan, seen, wall);
   if (!further) return {};
   // Before the next node switches or the last step ends, all services and adapters must work.
-  if (further->moved > plan.moved || further->state == upgrade::State::soaking) {
+  const bool ends_downgrade =
+      plan.state == upgrade::State::moving && further->is_finished_downgrade();
+  if (further->moved > plan.moved || further->state == upgrade::State::soaking || ends_downgrade) {
     TRY(watch_workloads(plan));
     if (!workloads_.is_settled(plan)) return {};
   }

@@ -51,7 +51,7 @@ namespace {
 using http::Method;
 using json::Value;
 
-// How long each node is monitored after it has started the target release.
+// The longest time for which a node can be monitored after it has started the target release.
 constexpr std::uint64_t watch_most_ms = 24 * 3'600'000;
 
 Value upgrade_value(const record::StateReader& view) {
