@@ -35,6 +35,13 @@ PartTotals totals_of(const Job& job, const Job::Part& part, integration::ItemUni
   return totals;
 }
 
+// Returns true if the lot began as the job's output, which a later step of the job may then use.
+bool begins_in_job(const Job::Part& part) {
+  const Lot& lot = *part.lot;
+  return lot.makers.size() == 1 && !lot.is_supplied() && !lot.is_made_without_job() &&
+         lot.events.is_stated() && part.output->first <= lot.events.from;
+}
+
 bool has_taken(const Job& job, const Lot& lot) {
   const auto at = job.parts.find(lot.id);
   return at != job.parts.end() && (at->second.is_consumed || !at->second.issued.empty());
@@ -57,15 +64,16 @@ JobProducts::JobProducts(const Job& job, integration::ItemUnits& units) : job_{j
     const Lot& lot = *part.lot;
     const PartTotals totals = totals_of(job, part, units);
     const Decimal out = sum_of(totals.made, totals.back);
-    const bool has_gained = is_positive(out) && (out > totals.issued || !totals.is_comparable);
+    const bool is_new = is_positive(totals.made) && begins_in_job(part);
+    const bool has_gained =
+        is_new || (is_positive(out) && (out > totals.issued || !totals.is_comparable));
     if (lot.number.empty()) {
       has_bare_output_ = has_bare_output_ || is_positive(totals.made) ||
                          (has_gained && !part.output->received.empty());
       continue;
     }
-    Product product{&lot, part.output->last};
-    if (part.output->is_named)
-      product.last_output = std::max(product.last_output, lot.made_without_job);
+    Product product{&lot, std::max(part.output->last, lot.made_without_job)};
+    product.is_named = part.output->is_named;
     product.passes_through = is_positive(totals.issued) && !has_gained;
     product.exists = is_positive(out) || part.output->is_counted || job.is_finished ||
                      (lot.is_made_without_job() && !product.passes_through);
@@ -75,7 +83,7 @@ JobProducts::JobProducts(const Job& job, integration::ItemUnits& units) : job_{j
     product.is_whole = out == totals.issued;
     product.is_made = is_positive(totals.made);
     if (is_positive(out) && product.passes_through) passed_.emplace(&lot, product);
-    if (product.is_made || part.output->is_named || (has_gained && !lot.is_bought)) {
+    if (product.is_made || product.is_named || (has_gained && !lot.is_bought)) {
       products_.push_back(product);
       if (!product.passes_through) created_.insert(&lot);
     } else if (is_positive(out) && is_positive(totals.issued)) {
@@ -128,12 +136,15 @@ bool JobProducts::gives_back(const Lot& lot) const {
 std::vector<JobProducts::Product> JobProducts::made_of(const Lot& material, WallTime since) const {
   const bool is_set = sets_.contains(&material);
   // Two lots that pass through stay apart if nothing of the material is missing, or if both are
-  // sorted alike. Otherwise, the material may be an additive of which only a rest came back.
+  // sorted alike. Otherwise, the material may be an additive of which only a rest came back. That
+  // also applies if only the other lot is named as the product.
   const auto own = passed_.find(&material);
   const auto stays_apart = [&](const Product& other) {
-    return own != passed_.end() && other.passes_through &&
-           (own->second.is_whole ||
-            (other.lot->item == material.item && other.is_made == own->second.is_made));
+    if (own == passed_.end() || !other.passes_through) return false;
+    const bool is_alike = other.lot->item == material.item &&
+                          other.is_made == own->second.is_made &&
+                          (!other.is_named || own->second.is_named);
+    return own->second.is_whole || is_alike;
   };
   std::vector<Product> later, earlier;
   for (Product product : products_) {

@@ -21,6 +21,7 @@ class JobProducts {
     bool passes_through = false;
     // Whether all that went in came out again, and whether it did so with the reason "production".
     bool is_whole = false, is_made = false;
+    bool is_named = false;  // True if the order or a report names the lot as the product.
     // True if the lot is a component that came back when the job took a set apart.
     bool is_recovered = false;
     bool is_doubtful = false;

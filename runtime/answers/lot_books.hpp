@@ -55,8 +55,9 @@ struct Flow {
   // it.
   std::string customer, addressee;
   std::set<std::string> shipment_keys;
-  std::string site;      // The customer's location in a move.
-  std::string reverses;  // The key of the move that this one corrects.
+  std::string site;         // The customer's location in a move.
+  std::string reverses;     // The key of the move that this one corrects.
+  bool is_shipped = false;  // True for a move with the reason "ship".
   // The quantity and the unit as the record states them.
   std::optional<Decimal> stated;
   std::string stated_unit;

@@ -29,6 +29,12 @@ WallTime latest_time(const Period& period) {
   return period.is_stated() ? period.to : WallTime::max();
 }
 
+// Returns true if only the moves of its output name the job, as after a typing error.
+bool is_stray_job(const Job* job) {
+  const auto is_output = [](const auto& part) { return part.second.output != nullptr; };
+  return !job->has_order && !job->has_report && std::ranges::all_of(job->parts, is_output);
+}
+
 // Which records of a job name a lot of one item.
 struct NamedUses {
   bool is_listed = false, is_consumed = false, is_issued = false;
@@ -153,6 +159,7 @@ void LotGraph::add_source(const StockMove& move, Lot& source, Lot& target) {
                       role == Role::find || role == Role::provided || move.is_relabel();
   if (is_new) increase(target.created, move.quantity);
   if (role != Role::own || move.is_relabel()) target.arrivals.add(move.period);
+  if (role == Role::opening) target.is_opening = true;
   if (role == Role::output) products_.insert(target.item);
   if (role == Role::unused)
     add_quantity(part(job(move.job), source).issued, move.quantity.negated(), move.from.unit);
@@ -166,6 +173,7 @@ void LotGraph::add_source(const StockMove& move, Lot& source, Lot& target) {
   Job& maker = job(move.job);
   maker.has_started = maker.has_started || is_made;
   Job::Output& known = add_maker(maker, target);
+  known.first = std::min(known.first, move.period.from);
   known.last = std::max(known.last, latest_time(move.period));
   if (role == Role::receipt) known.supplier = move.from.location;
   DatedAmounts& from_production = role == Role::output ? known.made : known.back;
@@ -272,10 +280,13 @@ void LotGraph::add_report(std::string_view key, const record::Record& stored) {
   known.events.add(period);
   const Decimal good = amount_of(report["good"]);
   const bool counts = is_positive(good) || is_positive(amount_of(report["scrap"]));
-  for (Lot* product : reported_lots(known, named_lot(report["lot"].text()))) {
+  const std::vector<Lot*> products = reported_lots(known, named_lot(report["lot"].text()));
+  if (products.empty() && is_positive(good)) known.has_unnamed_output = true;
+  for (Lot* product : products) {
     Job::Output& output = add_maker(known, *product);
     output.is_named = true;
     output.is_counted = output.is_counted || counts;
+    output.first = std::min(output.first, period.from);
     output.last = std::max(output.last, latest_time(period));
     product->events.add(period);
     if (product->has_moves || !is_positive(good)) continue;
@@ -302,6 +313,13 @@ void LotGraph::add_report(std::string_view key, const record::Record& stored) {
 
 void LotGraph::finish() {
   for (const auto& [name, lot] : lots_) {
+    // A lot that was only found, only left, or came from a stray job may be any job's output.
+    const bool has_goods = lot.created > Decimal{} || lot.taken > Decimal{};
+    if (has_goods && !lot.number.empty() && !lot.is_supplied() && !lot.is_made_without_job() &&
+        std::ranges::all_of(lot.makers, is_stray_job)) {
+      WallTime& latest = unexplained_lots_[lot.item];
+      latest = std::max(latest, lot.events.is_stated() ? lot.events.from : lot.events.to);
+    }
     const bool is_assigned = lot.is_bought || (!lot.makers.empty() && !lot.number.empty());
     if (!lot.is_made_without_job() || is_assigned || lot.created <= Decimal{}) continue;
     for (const std::string& item : {lot.item, std::string{}}) {
@@ -312,9 +330,13 @@ void LotGraph::finish() {
 }
 
 bool LotGraph::may_have_unassigned_output(const Job& job, WallTime since) const {
+  const auto has_later = [](const auto& times, const std::string& item, WallTime start) {
+    const auto at = times.find(item);
+    return at != times.end() && at->second >= start;
+  };
   const auto has_output = [&](const std::string& item) {
-    const auto at = unassigned_outputs_.find(item);
-    return at != unassigned_outputs_.end() && at->second >= since;
+    return has_later(unassigned_outputs_, item, since) ||
+           has_later(unexplained_lots_, item, job.events.from);
   };
   return job.items.empty() ? has_output("") : std::ranges::any_of(job.items, has_output);
 }

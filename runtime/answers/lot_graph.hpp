@@ -44,9 +44,11 @@ struct Lot {
   // The net quantities that the moves created, and took away. The units are ignored, so only the
   // signs have a meaning.
   Decimal created, taken;
-  bool has_moves = false, is_bought = false, is_consumed = false;
+  bool has_moves = false, is_bought = false, is_opening = false, is_consumed = false;
 
   bool is_made_without_job() const { return made_without_job != WallTime::min(); }
+  // Returns true if a move shows that some of the lot was bought, relabeled or opening stock.
+  bool is_supplied() const { return is_bought || is_opening || !former_names.empty(); }
   bool has_origin() const { return created > Decimal{} || !makers.empty(); }
   // Returns true if only documents name the lot, and none of them shows where it came from. They
   // may mean another lot with this number, because systems can have their own item codes.
@@ -60,8 +62,9 @@ struct Job {
     integration::DatedAmounts made, back, received;
     std::string supplier;
     std::map<std::string, integration::DatedAmount> good;  // The reported quantity, by step.
-    // The latest time at which the lot came out. It is WallTime::max() if a time is not stated.
-    WallTime last = WallTime::min();
+    // The first and last time at which the lot came out. `last` is WallTime::max() if a time is not
+    // stated.
+    WallTime first = WallTime::max(), last = WallTime::min();
     // Whether the order or a report names the lot as the product, and a report counts some of it.
     bool is_named = false, is_counted = false;
   };
@@ -83,6 +86,7 @@ struct Job {
   Period stated;  // The order's start and end, or any time up to its commit.
   bool has_order = false, has_report = false, has_steps = false;
   bool has_started = false, is_finished = false;
+  bool has_unnamed_output = false;  // True if a report counts good output of an unknown lot.
 };
 
 class LotGraph {
@@ -107,8 +111,8 @@ class LotGraph {
   bool has_orders() const { return has_orders_; }
   bool books_departures() const { return books_departures_; }
   bool is_product(const std::string& item) const { return products_.contains(item); }
-  // Returns true if goods that no record assigns to a job were made at `since` or later, and the
-  // job may have made them.
+  // Returns true if goods that no record assigns to a job appeared at `since` or later, and the job
+  // may have made them.
   bool may_have_unassigned_output(const Job& job, WallTime since) const;
   // Returns true if a report or a move shows that the job used a numbered lot of the item.
   static bool has_used_lot(const Job& job, const std::string& item);
@@ -141,6 +145,8 @@ class LotGraph {
   std::set<std::string> documented_items_;  // An order or a report names a lot of these materials.
   // The latest time of an output that no record assigns to a job, by item. The key "" covers all.
   std::map<std::string, WallTime> unassigned_outputs_;
+  // The latest time at which a lot appeared without a known origin, by item.
+  std::map<std::string, WallTime> unexplained_lots_;
   std::unordered_map<std::string, integration::DatedAmounts> shipped_with_lot_;
   bool has_orders_ = false, books_departures_ = false;
 };

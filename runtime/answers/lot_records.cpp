@@ -24,6 +24,7 @@ Flow flow_of(const std::string& key, const StockMove& move) {
   flow.status = "shipped";
   flow.time = move.time;
   flow.reverses = move.reverses;
+  flow.is_shipped = move.reason == "ship";
   flow.stated = std::max(move.quantity, move.quantity.negated());
   return flow;
 }
@@ -200,10 +201,11 @@ void LotTrace::book_target(const StockMove& move, Account& account, Balance& bal
     book.delivered.insert(move.shipment);
     return;
   }
-  // Picking and packing within one warehouse do not show where a shipment went.
+  // Picking, and any other move within one warehouse, does not show where a shipment went.
   const bool is_picking = role == Role::own && move.from.role == Role::own &&
                           is_on_hand(move.from.place) && is_on_hand(move.to.place) &&
-                          !locations_.is_in_other_warehouse(move.from.location, move.to.location);
+                          (move.reason == "pick" ||
+                           !locations_.is_in_other_warehouse(move.from.location, move.to.location));
   const bool takes_goods_away = role != Role::own && role != Role::write_off;
   const bool is_own_transport = role == Role::own && move.from.role == Role::own && !is_picking;
   if (takes_goods_away || is_own_transport || move.from.role == Role::correction)

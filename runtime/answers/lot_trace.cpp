@@ -282,6 +282,18 @@ void LotTrace::balance_production(Affected& affected, const std::string& unit, B
   add_remainder(untraced_gap, affected, unit, rest, "");
 }
 
+// Returns the time before which no goods of the lot existed. Only a known origin proves that. The
+// goods are older than a relabel, and a job may hand them on before its output is booked.
+WallTime LotTrace::start_of(const Affected& affected) {
+  const Lot& lot = *affected.lot;
+  const bool is_known =
+      affected.origin == Origin::proven || affected.origin == Origin::never_stored;
+  if (!is_known || lot.events.is_empty() || !lot.former_names.empty()) return WallTime::min();
+  Period period = lot.events;
+  for (const Job* maker : lot.makers) period.add(maker->events);
+  return period.from;
+}
+
 // Adds the products that the job made of the lot to the recall.
 LotTrace::Outcome LotTrace::follow_use(const Affected& affected, const Job& job,
                                        const JobUse& use) {
@@ -293,10 +305,7 @@ LotTrace::Outcome LotTrace::follow_use(const Affected& affected, const Job& job,
   const bool is_recorded = is_positive(use.issued) || !use.readings.empty();
   const bool is_replaced = !is_recorded && LotGraph::has_used_lot(job, lot.item);
   if (is_replaced) add_gap(replaced_gap, job.number, lot.number);
-  // Any record of the lot proves that it existed. Only a known origin proves when it did not.
-  const bool has_start =
-      affected.origin == Origin::proven || affected.origin == Origin::never_stored;
-  const WallTime since = has_start && !lot.events.is_empty() ? lot.events.from : WallTime::min();
+  const WallTime since = start_of(affected);
   const auto made = products.made_of(lot, since);
   for (const JobProducts::Product& product : made) {
     const Gap* doubt = product.is_doubtful ? &shared_job_gap : nullptr;
@@ -306,6 +315,7 @@ LotTrace::Outcome LotTrace::follow_use(const Affected& affected, const Job& job,
   if (std::ranges::any_of(made, &JobProducts::Product::exists)) return Outcome::used;
   if (products.gives_back(lot) || products.creates(lot))
     return job.has_order && !job.is_finished ? Outcome::in_production : Outcome::used;
+  if (job.has_unnamed_output && !job.is_finished) begin_unnamed_life(job);
   // If the plant stores its production orders, a job that only moves name may be a typing error.
   const bool is_known_job = job.has_order || job.has_report || !graph_.has_orders();
   const bool may_lack_output = made.empty() && graph_.may_have_unassigned_output(job, since);

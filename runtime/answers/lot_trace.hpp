@@ -160,6 +160,7 @@ class LotTrace : public Question {
   void check_stock(Affected& affected, const std::string& unit, Balance& balance);
   void check_loans(Affected& affected, const std::string& unit, Balance& balance);
   void balance_production(Affected& affected, const std::string& unit, Balance& balance);
+  static WallTime start_of(const Affected& affected);
   Outcome follow_use(const Affected& affected, const Job& job, const JobUse& use);
 
   // lot_records.cpp
@@ -177,6 +178,7 @@ class LotTrace : public Question {
 
   // lot_trail.cpp
   void end_life(const Affected& affected);
+  void begin_unnamed_life(const Job& job);
   Period life_at_line(const std::string& item) const;
   void check_trail();
   bool is_missed(const record::Record& mark, bool is_of_job);

@@ -41,6 +41,17 @@ void LotTrace::end_life(const Affected& affected) {
   if (lot.has_moves) life.first_move = std::min(life.first_move, lot.events.from);
 }
 
+// Treats the output that a job has reported without a lot like an affected lot of its item. Goods
+// that leave without a known lot may then be that output.
+void LotTrace::begin_unnamed_life(const Job& job) {
+  for (const std::string& item : job.items) {
+    trace_.items.insert(item);
+    Life& life = lives_[item];
+    life.period.add({job.events.from, WallTime::max()});
+    life.first_move = std::min(life.first_move, job.events.from);
+  }
+}
+
 Period LotTrace::life_of(const std::string& item) const {
   const auto known = lives_.find(item);
   return known == lives_.end() || lives_.contains("") ? all_times : known->second.period;

@@ -81,6 +81,11 @@ Recall::Recall(Asker who, const std::string& item, const std::string& number)
   });
 }
 
+// A shipment to another warehouse of the plant may name that warehouse as its customer.
+bool Recall::names_customer(const Flow& flow) const {
+  return !flow.customer.empty() && locations().place_of(flow.customer) != Place::stock;
+}
+
 // Compares the lot's moves with its shipment lines, and creates its entries. Moves without a line
 // are listed too, because a shipment document may be late, purged or without lot numbers.
 void Recall::balance(Affected& affected) {
@@ -98,6 +103,10 @@ void Recall::balance(Affected& affected) {
           if (numbers->contains(flow.shipment)) numbers->insert(original->second);
         flow.shipment = original->second;
       }
+    // An arrival without a reference ends the transfers first, so that it hides no customer.
+    std::ranges::stable_sort(book.sent, {}, [this](const Flow& flow) {
+      return std::pair{names_customer(flow), flow.is_shipped};
+    });
     book.balance();
     has_lines = has_lines || !book.lines.empty();
     Decimal unbooked;
@@ -231,10 +240,11 @@ void Recall::count(const Entry& entry) {
 // the item's common unit.
 void Recall::list(const Entry& entry) {
   const Flow& flow = *entry.flow;
-  // Goods in transit without a customer are on their way to another place of the plant.
-  if (entry.kind == Kind::in_transit &&
-      (flow.customer.empty() || locations().place_of(flow.customer) == Place::stock))
-    return;
+  // Goods in transit without a customer are on their way to another place of the plant. For goods
+  // that were shipped, only their shipment can show that.
+  const bool lacks_shipment =
+      flow.is_shipped && flow.shipment_keys.empty() && flow.customer.empty();
+  if (entry.kind == Kind::in_transit && !names_customer(flow) && !lacks_shipment) return;
   const bool has_left = integration::has_left(flow.status);
   if (has_left) count(entry);
   if (entry.kind == Kind::passed_on) return;

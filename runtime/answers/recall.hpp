@@ -60,6 +60,7 @@ class Recall final : public LotTrace {
   std::string customer_of_order(const Flow& flow);
 
   // recall.cpp
+  bool names_customer(const Flow& flow) const;
   void balance(Affected& affected);
   void add_line(Affected& affected, const std::string& unit, Flow& line, Decimal& unbooked);
   void check_origin(Affected& affected, bool has_lines);

@@ -101,6 +101,102 @@ TEST_F(RecallTest, ASupplierThatGetsMaterialForAnOrderCountsAsProduction) {
   EXPECT_EQ(doubts(), R"(lots_at_suppliers ["L"];)");
 }
 
+TEST_F(RecallTest, AnArrivalWithoutAReferenceEndsATransferFirst) {
+  buy({"10", "L"});
+  deliver("S", "C", {"2", "L"}, "W", "TRANSIT");
+  move({"2", "L"}, "W", "TRANSIT", "transfer", R"(,"shipment":"T")");
+  move({"2", "L"}, "TRANSIT", "W", "transfer");
+  EXPECT_EQ(doubts() + customers(), "C 2 0;");
+  move({"1", "L"}, "W", "TRANSIT", "ship", R"(,"shipment":"LOST")");
+  EXPECT_EQ(doubts(), R"(unknown_customers ["LOST"];)");
+}
+
+TEST_F(RecallTest, PickingIsNoTransfer) {
+  put("locations", "HALL", R"({"location":"HALL","type":"warehouse"})");
+  buy({"10", "L"});
+  list("S", "C", {"2", "L"});
+  move({"2", "L"}, "W", "HALL", "pick", R"(,"shipment":"S")");
+  EXPECT_EQ(customers(), "C 2 0;");
+}
+
+TEST_F(RecallTest, AnOrderCanStoreAndUseItsOwnIntermediate) {
+  buy({"10", "L"});
+  use({"10", "L"}, "J");
+  make({"9", "M", "BULK"}, "J");
+  use({"9", "M", "BULK"}, "J");
+  make({"8", "N", "P"}, "J");
+  EXPECT_EQ(doubts() + lots(), R"(["L","M","N"])");
+  EXPECT_EQ(doubts("M") + lots("M"), R"(["M","N"])");
+}
+
+TEST_F(RecallTest, ALateBookingDoesNotProveThatGoodsAreNew) {
+  buy({"10", "L"});
+  use({"10", "L"}, "MIX");
+  buy({"10", "R"});
+  day = "2023-06-02";
+  for (const char* job : {"J", "K"}) make({"5", job, "P"}, job);
+  day = "2023-06-03";
+  make({"10", "M", "BULK"}, "MIX");
+  enter(R"("quantity":"10","item":"A","unit":"KG","location":"W","from":{"lot":"R"},
+           "to":{"lot":"S"},"data":{"reason":"correction","time":"2023-06-03T08:00:00Z"})");
+  make({"5", "J2", "P"}, "J");
+  make({"5", "K2", "P"}, "K");
+  use({"10", "M", "BULK"}, "J");
+  use({"10", "S"}, "K");
+  EXPECT_EQ(doubts() + lots(), R"(["L","M","J","J2"])");
+  EXPECT_EQ(doubts("R") + lots("R"), R"(["R","S","K","K2"])");
+}
+
+TEST_F(RecallTest, LaterOutputCountsEvenIfItNamesNoOrder) {
+  make({"5", "M", "P"}, "J");
+  day = "2023-06-02";
+  buy({"10", "L"});
+  use({"10", "L"}, "J");
+  make({"5", "N", "P"}, "J");
+  EXPECT_EQ(lots(), R"(["L","N"])");
+  move({"5", "M", "P"}, "PRODUCTION", "W", "production");
+  EXPECT_EQ(lots(), R"(["L","M","N"])");
+}
+
+TEST_F(RecallTest, ALotThatIsToppedUpIsNotOnlySorted) {
+  for (const Goods& goods : {Goods{"10", "L", "P"}, Goods{"10", "M", "P"}}) {
+    buy(goods);
+    use(goods, "J");
+  }
+  make({"2", "L", "P"}, "J");
+  make({"10", "M", "P"}, "J");
+  EXPECT_EQ(lots(), R"(["L"])");
+  plan("J", "completed", {"10", "M", "P"}, R"(,"lot":"M")");
+  EXPECT_EQ(lots(), R"(["L","M"])");
+}
+
+TEST_F(RecallTest, GoodsWithoutAnOriginMayComeFromARunningOrder) {
+  const auto expect_gap = [this](const char* job, const char* from, const char* to,
+                                 const char* reason, const std::string& more) {
+    buy({"10", job});
+    plan(job, "running", {"10", job});
+    use({"10", job}, job);
+    EXPECT_EQ(doubts(job), "");
+    move({"5", day.c_str(), "P"}, from, to, reason, more);
+    EXPECT_EQ(doubts(job), fmt::format(R"(untraced_lots ["{}"];)", job));
+    ++day.back();
+  };
+  expect_gap("FOUND", "LOSS", "W", "count", "");
+  expect_gap("LEFT", "W", "CUSTOMER", "ship", "");
+  expect_gap("MISTYPED", "PRODUCTION", "W", "production", of_job("MISTPYED"));
+}
+
+TEST_F(RecallTest, OutputThatIsReportedWithoutALotMayHaveShipped) {
+  buy({"10", "L"});
+  plan("J", "running", {"10", "L"});
+  use({"10", "L"}, "J");
+  put("production_reports", "J", R"({"order":"J","time":"2023-06-01T09:00:00Z","good":"5"})");
+  EXPECT_EQ(doubts(), "");
+  day = "2023-06-02";
+  list("S", "C", {"2", "M", "P"});
+  EXPECT_EQ(doubts(), R"(unknown_origins ["M"];)");
+}
+
 TEST_F(RecallTest, LotsThatPassThroughOneOrderDoNotAffectEachOther) {
   for (const Goods& goods : {Goods{"5", "L"}, Goods{"7", "K", "B"}}) {
     buy(goods);
