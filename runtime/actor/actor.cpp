@@ -359,7 +359,7 @@ json::Value Kind::run(const json::Value& request, const Json& settings,
       handlers_.at(method)(turn);
       return shared.done();
     } catch (const FieldError& error) {
-      if (!error.value().comes_from(shared.body, shared.state)) throw;
+      if (!error.value().comes_from(shared.body, Json::parse(text_of(request, "state")))) throw;
       return {{"end", "invalid"}, {"reason", error.what()}};
     } catch (const std::bad_alloc&) {
       is_out_of_memory = true;

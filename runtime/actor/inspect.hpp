@@ -288,7 +288,7 @@ class Reader : public Inspector<Reader> {
     } else if constexpr (std::same_as<T, Decimal>) {
       x = decimal();
     } else if constexpr (std::derived_from<T, json::Value>) {
-      x = value_;
+      x = document_.copy_of(value_);
     } else if constexpr (std::same_as<T, std::chrono::year_month_day>) {
       x = date();
     } else if constexpr (Time<T>) {

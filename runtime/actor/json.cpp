@@ -115,11 +115,15 @@ WallTime Json::time(std::string_view field, std::optional<WallTime> otherwise) c
   });
 }
 
-Json Json::at(std::string_view field) const {
-  const json::Value* found = find(field);
-  Json copy = found == nullptr ? json::Value{} : *found;
+Json Json::copy_of(const json::Value& part) const {
+  Json copy = part;
   copy.origin_ = origin_;
   return copy;
+}
+
+const Json Json::at(std::string_view field) const {
+  const json::Value* found = find(field);
+  return found == nullptr ? copy_of({}) : copy_of(*found);
 }
 
 void Json::set(std::string field, Json value) & {
@@ -127,20 +131,22 @@ void Json::set(std::string field, Json value) & {
   Value::set(std::move(field), std::move(value));
 }
 
-const Json::Items& Json::items() const&& {
-  return KeptValues::current().arrays.try_emplace(dump(), Value::items()).first->second;
+// Equal values share a copy, so that a loop needs no new one in each round. A copy that the program
+// has changed cannot be shared any more.
+json::Value& Json::kept() const {
+  const std::string own_text = dump();
+  std::list<json::Value>& copies = KeptValues::current().copies[own_text];
+  if (copies.empty() || json::to_text(copies.back()) != own_text) copies.push_back(*this);
+  return copies.back();
 }
 
-const json::Value& Json::kept() const {
-  return KeptValues::current().values.try_emplace(dump(), *this).first->second;
-}
-
-// The items of an array are json::Values, which have no origin. Such an object comes from the body
-// if the body contains it and the state does not. An empty one could come from anywhere.
-bool Json::comes_from(const Json& body, const Json& state) const {
+// The items of an array are json::Values, which have no origin. Such a value comes from the body if
+// the body contains it and the stored state does not. Null or an empty object could come from
+// anywhere.
+bool Json::comes_from(const Json& body, const Json& stored) const {
   if (origin_ != Origin::unknown) return origin_ == Origin::body;
-  return is(json::Type::object) && !members().empty() && has_part(body, *this) &&
-         !has_part(state, *this);
+  const bool is_empty = is_null() || (is(json::Type::object) && members().empty());
+  return !is_empty && has_part(body, *this) && !has_part(stored, *this);
 }
 
 }  // namespace mainstay::actor

@@ -19,15 +19,21 @@
   [[deprecated(                                                                  \
       "this changes a temporary copy, so the write is lost. Use find(), or set " \
       "the changed copy")]]
+#define MAINSTAY_WRITABLE_COPY                                                       \
+  [[deprecated(                                                                      \
+      "this refers to a temporary copy, so any write is lost. To write, use find() " \
+      "instead of at(). To read, give the copy a name first")]]
 
 namespace mainstay::actor {
+
+namespace inspection {
+class Reader;
+}
 
 // A JSON value with exact numbers. Json{{"item", "bolt"}, {"quantity", 4}} is an object, and Json{}
 // is null.
 class Json : public json::Value {
  public:
-  class Items;
-
   Json() = default;
   Json(json::Value value) : json::Value{std::move(value)}, origin_{Origin::unknown} {}
   Json(std::nullptr_t) {}
@@ -56,7 +62,9 @@ class Json : public json::Value {
   bool flag(std::string_view field, std::optional<bool> otherwise = {}) const;
   WallTime time(std::string_view field, std::optional<WallTime> otherwise = {}) const;
   // Returns a copy of the field, or null if the field is missing. To change the field, use find().
-  Json at(std::string_view field) const;
+  // The copy of a constant is a constant.
+  Json at(std::string_view field) { return std::as_const(*this).at(field); }
+  const Json at(std::string_view field) const;
   // Sets a field. If this value is null, it first becomes an empty object.
   void set(std::string field, Json value) &;
   bool erase(std::string_view field) & { return Value::erase(field); }
@@ -64,7 +72,8 @@ class Json : public json::Value {
   bool is_null() const { return is(json::Type::null); }
   std::string dump() const { return json::to_text(*this); }
 
-  // The accessors of json::Value.
+  // The accessors of json::Value. As with a std::vector, adding or erasing a field invalidates the
+  // pointers and references to that object's fields.
   const std::string& text() const& { return Value::text(); }
   const json::Array& items() const& { return Value::items(); }
   json::Array& items() & { return Value::items(); }
@@ -73,44 +82,40 @@ class Json : public json::Value {
   const json::Value* find(std::string_view field) const& { return Value::find(field); }
   json::Value* find(std::string_view field) & { return Value::find(field); }
 
-  // The same for a temporary, such as the result of at(). The results are read-only. They stay
-  // valid until the turn ends, or outside a turn until the thread ends.
+  // The same for a temporary, such as the result of at(). The results refer to a copy that lasts
+  // until the turn ends, or outside a turn until the thread ends. The compiler cannot tell whether
+  // a program writes through them. It therefore always warns, except for a constant such as a part
+  // of the body, which no program expects to change.
   const std::string& text() const&& { return kept().text(); }
-  const Items& items() const&&;
-  const json::Object& members() const&& { return kept().members(); }
-  const json::Value* find(std::string_view field) const&& { return kept().find(field); }
-  const json::Value& kept() const;
+  json::Array& items() const&& { return kept().items(); }
+  json::Object& members() const&& { return kept().members(); }
+  json::Value* find(std::string_view field) const&& { return kept().find(field); }
+  MAINSTAY_WRITABLE_COPY json::Array& items() && { return kept().items(); }
+  MAINSTAY_WRITABLE_COPY json::Object& members() && { return kept().members(); }
+  MAINSTAY_WRITABLE_COPY json::Value* find(std::string_view field) && { return kept().find(field); }
+  json::Value& kept() const;  // Internal. It returns that copy.
 
   MAINSTAY_LOST_WRITE Json& operator=(Json other) && noexcept { return *this = std::move(other); }
   MAINSTAY_LOST_WRITE void set(std::string field, Json value) && {
     set(std::move(field), std::move(value));
   }
   MAINSTAY_LOST_WRITE bool erase(std::string_view field) && { return erase(field); }
+  MAINSTAY_LOST_WRITE void operator=(Json) const&& noexcept {}
+  MAINSTAY_LOST_WRITE void set(std::string, Json) const&& {}
+  MAINSTAY_LOST_WRITE bool erase(std::string_view field) const&& { return kept().erase(field); }
 
  private:
   friend class Kind;
+  friend class inspection::Reader;
   // Copies and at() pass the origin on. A conversion from json::Value cannot know it.
   enum class Origin : std::uint8_t { elsewhere, body, unknown };
 
-  // Returns whether this value is the turn's body or a part of it.
-  bool comes_from(const Json& body, const Json& state) const;
+  Json copy_of(const json::Value& part) const;  // The copy has this value's origin.
+  // Returns whether this value is the turn's body or a part of it. `stored` is the state from
+  // before the turn.
+  bool comes_from(const Json& body, const Json& stored) const;
 
   Origin origin_ = Origin::elsewhere;
-};
-
-// The items of a temporary. A copy of them is an ordinary array.
-class Json::Items : public json::Array {
- public:
-  explicit Items(const json::Array& items) : json::Array(items) {}
-
-  using json::Array::clear, json::Array::emplace_back, json::Array::erase, json::Array::insert,
-      json::Array::pop_back, json::Array::push_back;
-  MAINSTAY_LOST_WRITE void clear() const {}
-  MAINSTAY_LOST_WRITE void emplace_back(const json::Value&) const {}
-  MAINSTAY_LOST_WRITE void erase(const_iterator, const_iterator = {}) const {}
-  MAINSTAY_LOST_WRITE void insert(const_iterator, const json::Value&) const {}
-  MAINSTAY_LOST_WRITE void pop_back() const {}
-  MAINSTAY_LOST_WRITE void push_back(const json::Value&) const {}
 };
 
 // A value lacks a field, or has one of the wrong type. If the value comes from the turn's body, the
@@ -138,3 +143,4 @@ inline const Value* find(const actor::Json&& root, std::string_view pointer) {
 }  // namespace mainstay::json
 
 #undef MAINSTAY_LOST_WRITE
+#undef MAINSTAY_WRITABLE_COPY

@@ -1,6 +1,7 @@
 // The parts of Json (json.hpp) that only the actor library itself uses.
 #pragma once
 
+#include <list>
 #include <map>
 #include <optional>
 #include <string>
@@ -15,8 +16,8 @@ std::optional<Decimal> decimal_in(const json::Value& value);
 // Reads the same forms, but only if the number has no fraction.
 std::optional<Decimal::Units> whole_number_in(const json::Value& value);
 
-// Owns the copies of temporaries to which Json's accessors have returned references. Equal values
-// share one copy. The thread's newest KeptValues gets them, and each turn has its own.
+// Owns the copies of temporaries to which Json's accessors have returned references. The thread's
+// newest KeptValues gets them, and each turn has its own.
 class KeptValues {
  public:
   KeptValues() : outer_{std::exchange(newest(), this)} {}
@@ -26,9 +27,8 @@ class KeptValues {
 
   static KeptValues& current();
 
-  // The keys are the values' JSON texts.
-  std::map<std::string, json::Value> values;
-  std::map<std::string, Json::Items> arrays;
+  // The keys are the JSON texts with which the copies began.
+  std::map<std::string, std::list<json::Value>> copies;
 
  private:
   static KeptValues*& newest();

@@ -9,6 +9,8 @@ import unittest
 COMPILER = sys.argv.pop(1)
 START = """#include "runtime/actor/typed.hpp"
 using namespace mainstay::actor;
+using mainstay::json::Array, mainstay::json::Value;
+void sort(Array&);
 struct Goods { int count; };
 bool inspect(auto& f, Goods& x) { return f.object(x).fields(f.field("count", x.count)); }
 constexpr Method<Goods, int> hold{"a", "hold"};
@@ -29,9 +31,15 @@ def compile_lines(lines):
 class CompilerTest(unittest.TestCase):
     def test_a_lost_write_compiles_with_a_warning(self):
         lost = ['plain.state.at("a").set("b", 1);', 'plain.state.at("a").at("b") = 1;', 'plain.state.at("a").erase("b");',
-                'plain.state.at("a").items().push_back(Json(1));', 'plain.get("c", "k").set("b", 1);']
-        right = ['for (auto& one : plain.state.at("a").items()) plain.reply(one);', 'plain.state.find("a")->set("b", Json(1));',
-                 'auto copy = plain.state.at("a"); copy.set("b", 1); copy = 2;', 'auto all = plain.body.at("a").items(); all.clear();']
+                'plain.state.at("a").items().push_back(Json(1));', 'plain.get("c", "k").set("b", 1);',
+                'for (auto& one : plain.state.at("a").items()) one.set("b", Json(1));', 'plain.state.at("a").items()[0] = Json(1);',
+                'for (Value& one : plain.get("c", "k").at("a").items()) one = {};', 'plain.state.at("a").find("b")->erase("c");',
+                'for (auto& [name, one] : plain.state.at("a").members()) one = {};', 'sort(plain.state.at("a").items());',
+                'plain.body.at("a").set("b", 1);', 'plain.body.at("a") = 1;', 'plain.settings.at("a").erase("b");']
+        right = ['for (auto& one : plain.body.at("a").at("b").items()) plain.reply(one);', 'plain.state.find("a")->set("b", Json(1));',
+                 'auto copy = plain.state.at("a"); copy.set("b", 1); copy = 2; sort(copy.items());', 'sort(plain.body.at("a").items());',
+                 'auto all = plain.body.at("a").items(); all = Array{};', 'Value* found = plain.body.at("a").find("b");',
+                 'plain.log(plain.state.at("a").text()); plain.state.at("a").integer("b");']
         self.assertEqual(compile_lines(lost + right), (True, lost))
 
     def test_a_wrong_type_does_not_compile(self):

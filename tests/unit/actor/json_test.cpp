@@ -20,9 +20,14 @@ TEST(ActorJson, ReferencesIntoATemporaryStayValid) {
   EXPECT_EQ(seen + to_text(first) + deep->text(), R"(35linesnote{"n":3}5)");
   EXPECT_EQ(note, "a text on the heap");
   EXPECT_EQ(found->text(), note);
-  auto copy = order.at("a").at("lines").items();
-  copy.push_back(Json(1));
-  EXPECT_EQ(copy.size(), order.at("a").at("lines").items().size() + 1);
+}
+
+TEST(ActorJson, AChangeToOneTemporaryDoesNotReachTheNext) {
+  const Json order = Json::parse(R"({"lines":[3,5]})");
+  EXPECT_EQ(&order.at("lines").items(), &order.at("lines").items());
+  const json::Array taken = std::move(order.at("lines").items());
+  EXPECT_EQ(order.at("lines").items(), taken);
+  EXPECT_EQ(taken.size(), 2U);
 }
 
 TEST(ActorJson, OnlyAWrongFieldOfTheBodyRejectsTheMessage) {
@@ -31,6 +36,13 @@ TEST(ActorJson, OnlyAWrongFieldOfTheBodyRejectsTheMessage) {
       {false, [](Turn& turn) { turn.body.integer("n"); }},
       {false, [](Turn& turn) { turn.body.at("absent").integer("n"); }},
       {false, [first](Turn& turn) { first(turn.body).integer("n"); }},
+      {false, [](Turn& turn) { Json(turn.body.at("lines").items().back()).integer("n"); }},
+      {false, [](Turn& turn) { from_json<Json>(turn.body.at("absent")).integer("n"); }},
+      {false,
+       [first](Turn& turn) {
+         turn.state.set("lines", turn.body.at("lines"));
+         first(turn.body).integer("n");
+       }},
       {true, [](Turn& turn) { turn.state.integer("n"); }},
       {true, [first](Turn& turn) { first(turn.state).integer("n"); }},
       {true, [](Turn& turn) { turn.settings.integer("n"); }},
@@ -43,7 +55,7 @@ TEST(ActorJson, OnlyAWrongFieldOfTheBodyRejectsTheMessage) {
     kind.on("do", handler);
     sandbox.start(kind);
     try {
-      sandbox.call("probe", "A", "do", Json::parse(R"({"lines":[{"new":1},{"old":1}]})"));
+      sandbox.call("probe", "A", "do", Json::parse(R"({"lines":[{"new":1},{"old":1},7]})"));
       ADD_FAILURE() << "the call has succeeded";
     } catch (const Sandbox::Refused& refused) {
       EXPECT_EQ(refused.has_failed, is_failure) << refused.what();

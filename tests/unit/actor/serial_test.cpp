@@ -246,7 +246,8 @@ class ConcurrentRun {
   }
 
   void write_as_client() {
-    const Array step = scripts_.call().steps.items().front().items();
+    const Json steps = scripts_.call().steps;
+    const Array step = steps.items().front().items();
     const auto write = [&](record::Action action) {
       replay_.on_client_write(Json::array({Json::array(step)}),
                               commit(record::single(std::move(action))));
