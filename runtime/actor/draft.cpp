@@ -15,6 +15,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/entry_wording.hpp"
 #include "runtime/record/ledger.hpp"
 
 namespace mainstay::actor {
@@ -139,15 +140,16 @@ Result<void> Draft::remove(const std::string& collection, const std::string& key
 Result<void> Draft::post(const std::string& ledger, const std::string& id,
                          const std::string& entry) {
   TRY_ASSIGN(const auto declared, ledger_of(ledger));
-  TRY_ASSIGN(const auto parsed, record::parse_entry(declared, id, entry));
-  for (const auto& [end, change] : {std::pair{&parsed.from, parsed.quantity.negated()},
-                                    std::pair{&parsed.to, parsed.quantity}}) {
+  const auto parsed = record::parse_entry(declared, id, entry);
+  if (!parsed) return fail(parsed.error().code, record::worded_as_rule(parsed.error().message));
+  for (const auto& [end, change] : {std::pair{&parsed->from, parsed->quantity.negated()},
+                                    std::pair{&parsed->to, parsed->quantity}}) {
     TRY_ASSIGN(const std::string position, record::position_of(declared, *end));
     Decimal& moved = movements_[{ledger, position}];
     TRY_ASSIGN(moved, moved.plus(change));
   }
   // Store the normalized entry, so that later reads see it as it will be stored.
-  write({ledger, id}, Bytes{MUTANT(actor_entry_read_as_posted) ? entry : to_json(parsed)}, true);
+  write({ledger, id}, Bytes{MUTANT(actor_entry_read_as_posted) ? entry : to_json(*parsed)}, true);
   return {};
 }
 

@@ -394,6 +394,12 @@ TEST_F(ActorMailTest, AWrongEffectIsNoAnswerButADeadLetterThatCorrectedCodeHandl
   EXPECT_EQ(std::ranges::count(seen("method"), "checked"), calls);
 }
 
+TEST_F(ActorMailTest, AWrongLedgerEntryNamesItsRule) {
+  commit(record::declare_rows("stock", R"({"kind":"ledger","ledger":{"dimensions":["at"]}})"));
+  on_effect("move", R"({"do":"post","collection":"stock","value":"{\"quantity\":0}"})");
+  EXPECT_THAT(call("move", "1").text, testing::EndsWith("quantity: must be greater than 0"));
+}
+
 TEST_F(ActorMailTest, AFullCollectionFailsATurnButASchemaRejectsIt) {
   commit(record::declare_rows("docks", R"({"limits":{"records":1},"schema":{"type":"number"}})"));
   on_effect("wrong", R"({"do":"put","collection":"docks","key":"A","value":"true"})");
