@@ -1,10 +1,13 @@
 #include "runtime/daemon/definition_files.hpp"
 
+#include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <system_error>
 #include <utility>
 
 #include <dlfcn.h>
+#include <elf.h>
 #include <sys/stat.h>
 
 #include "runtime/base/limits.hpp"
@@ -18,6 +21,28 @@ namespace {
 constexpr std::size_t file_bytes_max = 1 * limits::mib;
 constexpr Millis files_poll_interval{1'000};
 constexpr Millis try_again_every{10'000};
+
+// Returns whether a library ends before its segments do, as it does after an interrupted copy.
+// Loading such a file would crash the node with SIGBUS.
+bool lacks_segments(const std::string& path) {
+  std::ifstream file{path, std::ios::binary | std::ios::ate};
+  const auto size = static_cast<std::uint64_t>(file.tellg());
+  const auto read = [&file](auto& structure, std::uint64_t offset) {
+    file.seekg(static_cast<std::streamoff>(offset));
+    return file.read(reinterpret_cast<char*>(&structure), sizeof structure).good();
+  };
+  Elf64_Ehdr header{};
+  // dlopen() itself rejects other kinds of files, and incomplete headers.
+  if (!read(header, 0) || std::memcmp(header.e_ident, ELFMAG, SELFMAG) != 0 ||
+      header.e_ident[EI_CLASS] != ELFCLASS64)
+    return false;
+  for (std::uint64_t index = 0; index < header.e_phnum; ++index) {
+    Elf64_Phdr segment{};
+    if (!read(segment, header.e_phoff + index * sizeof segment)) return false;
+    if (segment.p_type == PT_LOAD && segment.p_offset + segment.p_filesz > size) return true;
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -98,6 +123,9 @@ Result<std::string> DefinitionFiles::read(const std::string& file) {
 }
 
 Result<void*> open_library(const std::string& path) {
+  if (lacks_segments(path))
+    return fail(Errc::io_error,
+                "library '" + path + "' cannot be loaded: the file is incomplete. Copy it again");
   void* const library = dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library != nullptr) return library;
   const char* why = dlerror();

@@ -124,6 +124,9 @@ TEST_P(RebuiltServiceTest, TheServiceKeepsRunningUnlessAnotherBuildCanBeLoaded) 
   write("liba.so", "not a library");
   EXPECT_EQ(loaded(), first);
   EXPECT_THAT(files->poll()->mistakes.at("a"), HasSubstr("cannot be loaded"));
+  write("liba.so", sys::read_file(EDITION_SERVICE, 1U << 29).value().substr(0, 4'096));
+  EXPECT_EQ(loaded(), first);
+  EXPECT_THAT(files->poll()->mistakes.at("a"), HasSubstr("the file is incomplete"));
   install("edition-2");
   EXPECT_EQ(edition(), "edition-2");
   EXPECT_TRUE(files->poll()->mistakes.empty());
