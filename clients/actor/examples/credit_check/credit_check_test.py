@@ -31,6 +31,22 @@ class CreditCheckTest(unittest.TestCase):
         self.order("A", "1000.00", revision=2, status="cancelled")
         self.assertEqual([True, True], self.is_released("A/2", "B/1"))
 
+    def test_an_increase_needs_credit_and_a_decrease_frees_it(self) -> None:
+        self.order("A", "600.00")
+        self.order("B", "400.00")
+        self.order("A", "700.00", revision=2)
+        self.assertEqual([True, False], self.is_released("A/1", "A/2"))
+        self.order("B", "300.00", revision=2)
+        self.assertEqual([True, True], self.is_released("B/2", "A/2"))
+
+    def test_an_order_that_has_begun_to_ship_does_not_count_again(self) -> None:
+        self.order("A", "600.00")
+        self.order("A", "1200.00", revision=2)
+        self.sandbox.call("credit_check", "C-1", "settle", {"order": "A"})
+        self.order("A", "900.00", revision=3)
+        self.order("B", "1000.00")
+        self.assertEqual([True, True, True], self.is_released("A/2", "A/3", "B/1"))
+
     def test_a_higher_limit_releases_a_held_order(self) -> None:
         self.order("A", "1500.00")
         self.assertEqual(["A"], self.sandbox.call("credit_check", "C-1", "set_limit", {"amount": 1499})["held"])
