@@ -111,7 +111,9 @@ Result<LineListener> LineListener::open(const Path& path) {
   ::unlink(path.c_str());
   TRY_ASSIGN(LineSocket socket, socket_at(path, "create", ::bind));
   LineListener made{std::move(socket), path};
-  if (::chmod(path.c_str(), 0666) != 0 || ::listen(made.descriptor(), waiting_connections_max) != 0)
+  // The directory may belong to another user, who could replace the socket with a symbolic link.
+  if (::fchmodat(AT_FDCWD, path.c_str(), 0666, AT_SYMLINK_NOFOLLOW) != 0 ||
+      ::listen(made.descriptor(), waiting_connections_max) != 0)
     return Failure{system_error("listen at", path, errno)};
   return made;
 }

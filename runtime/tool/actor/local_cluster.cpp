@@ -26,6 +26,7 @@ namespace fs = std::filesystem;
 struct NodeProcess {
   fs::path process;  // /proc/PID
   fs::path data;
+  std::uint32_t user = 0;
 };
 
 std::vector<fs::path> proc_entries(const fs::path& directory) {
@@ -48,8 +49,19 @@ bool names_daemon(const std::string& word) {
   return fs::path{word}.filename().string().starts_with("mainstayd");
 }
 
-// Returns the processes of the cluster's nodes, by node ID.
-std::map<std::uint64_t, NodeProcess> node_processes(const ClusterId& cluster) {
+std::uint32_t effective_user_of(const fs::path& process) {
+  std::ifstream status{process / "status"};
+  std::string word;
+  while (status >> word && word != "Uid:") {
+  }
+  std::uint32_t real = 0, effective = 0;
+  status >> real >> effective;
+  return effective;
+}
+
+// Returns the processes of the cluster's nodes, by node ID. Root sees the processes of all users,
+// and any of them can start one that looks like a node.
+Result<std::map<std::uint64_t, NodeProcess>> node_processes(const ClusterId& cluster) {
   std::map<std::uint64_t, NodeProcess> found;
   for (const fs::path& process : proc_entries("/proc")) {
     if (!is_whole_number(process.filename().string()) ||
@@ -62,21 +74,18 @@ std::map<std::uint64_t, NodeProcess> node_processes(const ClusterId& cluster) {
       if (file.filename() != sys::lock_name || !fs::equivalent(descriptor, file, ignored)) continue;
       const auto stored = sys::read_file(data / "identity.json", limits::identity_bytes_max);
       const json::Value identity = json::parse(stored.value_or("")).value_or(json::Value::object());
-      if (text_of(identity, "cluster") == to_string(cluster))
-        found[number_at(identity, "node")] = {process, data};
+      if (text_of(identity, "cluster") != to_string(cluster)) continue;
+      const NodeProcess own{process, data, effective_user_of(process)};
+      const auto& [id, first] = *found.try_emplace(number_at(identity, "node"), own).first;
+      if (first.user != own.user)
+        return fail(
+            Errc::conflict,
+            fmt::format("the processes {} and {} of different users both claim to be node "
+                        "{}. Run the command as the node's user",
+                        first.process.filename().string(), process.filename().string(), id));
     }
   }
   return found;
-}
-
-std::uint32_t effective_user_of(const fs::path& process) {
-  std::ifstream status{process / "status"};
-  std::string word;
-  while (status >> word && word != "Uid:") {
-  }
-  std::uint32_t real = 0, effective = 0;
-  status >> real >> effective;
-  return effective;
 }
 
 config::Settings environment_of_process(const fs::path& process) {
@@ -116,8 +125,10 @@ Result<LocalNode> local_node_of(std::uint64_t id, const NodeProcess& found) {
   if (::access(actors.c_str(), W_OK) != 0)
     return fail(Errc::forbidden, "you may not write to " + actors.string() +
                                      ". Run the command as the owner of that directory");
-  return LocalNode{id, effective_user_of(found.process), found.data, fs::canonical(actors, ignored),
-                   variable(environment_of_process(found.process), "PATH")};
+  // Another user must not choose the interpreter that this process starts.
+  const fs::path trusted = found.user == ::geteuid() ? found.process : "/proc/self";
+  return LocalNode{id, found.user, found.data, fs::canonical(actors, ignored),
+                   variable(environment_of_process(trusted), "PATH")};
 }
 
 }  // namespace
@@ -139,7 +150,7 @@ Result<LocalCluster> find_local_cluster(Run& run, const std::string& advice) {
   // Only a cluster that serves requests is certain to know its ID and its members.
   TRY(run.get("/v1/services?limit=1"));
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
-  const auto processes = node_processes(view.cluster);
+  TRY_ASSIGN(const auto processes, node_processes(view.cluster));
   LocalCluster local;
   for (const cluster::MemberView& member : view.members) {
     const std::uint64_t id = member.id.value;

@@ -16,7 +16,7 @@ struct LocalNode {
   std::uint64_t id = 0;
   std::uint32_t user = 0;  // The effective user of its process.
   sys::Path data, actors;  // Its data directory, and the directory of its actors' definitions.
-  std::string path;        // Its environment variable PATH.
+  std::string path;        // Its variable PATH, or the tool's own if their users differ.
 };
 
 struct LocalCluster {

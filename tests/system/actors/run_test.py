@@ -126,6 +126,19 @@ class RunTest(ShortLoopTest):
                 self.assertIn("as another user", done.stderr)
         self.assertFalse(self.actors().exists())
 
+    def test_root_does_not_take_another_users_process_for_a_node(self):
+        if os.geteuid() != 0:
+            self.skipTest("running as another user needs root")
+        self.start()
+        self.write("main.py", program(1))
+        self.deploy("main.py")
+        self.write("other/identity.json", next(self.cluster.node_directory(1).rglob("identity.json")).read_text())
+        with open(self.home / "other/lock", "w") as lock:
+            other = subprocess.Popen(["mainstayd", "600"], executable="/bin/sleep", stdout=lock, user=65534, cwd="/")
+        self.addCleanup(other.wait)
+        self.addCleanup(other.kill)
+        self.assertIn("both claim to be node 1", self.deploy("main.py", code=4))
+
     def test_the_kind_must_be_clear(self):
         self.start()
         self.write("main.py", program(kinds=("shop", "till")))
