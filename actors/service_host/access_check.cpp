@@ -54,6 +54,12 @@ void AccessCheck::start(AccessTest test, sys::SuspectPtr suspect) {
   }}.detach();
 }
 
+void AccessCheck::note_latest_pass(WallTime since) {
+  if (since <= latest_pass_) return;
+  latest_pass_ = since;
+  next_login_ = {};
+}
+
 const placement::Access& AccessCheck::result() {
   if (!running_.valid()) return access_;
   if (running_.wait_for(Millis{0}) == std::future_status::ready)

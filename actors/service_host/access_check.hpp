@@ -6,8 +6,8 @@
 // further test starts until that thread has ended.
 //
 // A test that fails with `unauthorized` has had its login rejected, and repeating it could lock the
-// account. It is repeated only after an hour, or when a file that the settings name has changed,
-// such as a password file.
+// account. It is repeated only after an hour, when a file that the settings name has changed (such
+// as a password file), or when another node has begun to pass.
 #pragma once
 
 #include <atomic>
@@ -48,6 +48,9 @@ class AccessCheck {
   bool is_due() const { return !running_.valid() && clock_.monotonic() >= next_test_; }
   // Starts a test. If it crashes the process, `suspect` is blamed. REQUIRES: is_due().
   void start(AccessTest test, sys::SuspectPtr suspect);
+  // Reports the latest time at which any node began to pass. Each later time allows one more login,
+  // because the account may have been repaired on the server.
+  void note_latest_pass(WallTime since);
   // Returns the latest result. It never waits.
   const placement::Access& result();
 
@@ -69,6 +72,7 @@ class AccessCheck {
   // After a rejected login, the state of the files at that time, and when to try anyway.
   std::string rejected_files_;
   MonotonicTime next_login_{};
+  WallTime latest_pass_{};
   placement::Access access_;
   std::optional<Errc> error_;  // The code of `access_.problem`.
 };

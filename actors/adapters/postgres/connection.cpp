@@ -117,7 +117,9 @@ Table result_table(PGresult* result) {
 struct Connection::Impl {
   ConnectionOptions options;
   ConnectionHandle handle;
-  bool was_password_refused = false;
+  bool shows_sqlstate = false;  // If set, the text of a failed login includes its SQLSTATE.
+  // True if the server refused the last connection after it had asked for the password.
+  bool was_refused_after_password = false;
 
   std::optional<SqlFailure> connect();
   void start(const Hosts& hosts);
@@ -144,8 +146,9 @@ std::optional<SqlFailure> Connection::Impl::connect() {
   while (true) {
     start(hosts);
     if (!handle || PQstatus(handle.get()) == CONNECTION_BAD) return broken();
+    if (shows_sqlstate) PQsetErrorVerbosity(handle.get(), PQERRORS_VERBOSE);
     const Attempt attempt = finish_connecting();
-    was_password_refused =
+    was_refused_after_password =
         attempt == Attempt::refused && PQconnectionUsedPassword(handle.get()) != 0;
     if (attempt == Attempt::connected) break;
     if (attempt == Attempt::refused) return broken();
@@ -317,8 +320,16 @@ Result<bool> Connection::wait_for_notification(Millis longest) {
   }
 }
 
-bool Connection::was_password_refused() const {
-  return impl_->was_password_refused;
+Result<void> Connection::test_login() {
+  impl_->shows_sqlstate = true;
+  Answer answer = run("select 1");
+  if (answer) return {};
+  std::string& message = answer.error().message;
+  // The server checks its connection limits (SQLSTATE 53300) after it has accepted the password.
+  const bool is_rejected =
+      impl_->was_refused_after_password && message.find("53300: ") == std::string::npos;
+  message = message.substr(0, message.rfind("LOCATION:"));  // A line in the server's source code.
+  return fail(is_rejected ? Errc::unauthorized : Errc::unavailable, to_string(answer.error()));
 }
 
 bool Connection::in_transaction() const {

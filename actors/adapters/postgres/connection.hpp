@@ -56,8 +56,10 @@ class Connection {
   // cause.
   Result<bool> wait_for_notification(Millis longest);
 
-  // Returns whether the server refused the last connection after it had asked for the password.
-  bool was_password_refused() const;
+  // Logs in and runs a trivial query. Errors: unauthorized if the server rejects the login, and
+  // otherwise unavailable.
+  Result<void> test_login();
+
   bool in_transaction() const;
   // Closes the connection. The server rolls back any open transaction.
   void close();

@@ -91,7 +91,7 @@ class PostgresAdapter final : public Adapter,
   EffectResult apply(const Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const Effect& effect) override;
   Result<void> probe() override;
-  Result<void> test_access() override;
+  Result<void> test_access() override { return calls_.test_login(); }
   Result<std::vector<SetupCheck>> check_source() override {
     return check_tables(source_, settings_.outboxes);
   }
@@ -281,13 +281,6 @@ Result<void> PostgresAdapter::probe() {
   if (calls_.in_transaction()) calls_.close();
   if (const Answer answer = calls_.run("select 1"); !answer) return failed(answer.error());
   return {};
-}
-
-Result<void> PostgresAdapter::test_access() {
-  const Answer answer = calls_.run("select 1");
-  if (answer) return {};
-  return fail(calls_.was_password_refused() ? Errc::unauthorized : Errc::unavailable,
-              to_string(answer.error()));
 }
 
 // --- reconciliation ---

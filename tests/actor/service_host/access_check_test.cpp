@@ -65,6 +65,21 @@ TEST_F(AccessCheckTest, ARejectedLoginIsRepeatedAfterAnHourOrWithAnotherPassword
   EXPECT_TRUE(run(15s).has_passed());
 }
 
+TEST_F(AccessCheckTest, ARejectedLoginIsRepeatedOnceWhenAnotherNodeBeginsToPass) {
+  result = fail(Errc::unauthorized, "the account is locked");
+  check.note_latest_pass(WallTime{1h});
+  run(1min);
+  check.note_latest_pass(WallTime{1h});
+  run(1min);
+  EXPECT_EQ(tests, 1);
+  check.note_latest_pass(WallTime{2h});
+  run(1min);
+  EXPECT_EQ(tests, 2);
+  result = {};
+  check.note_latest_pass(WallTime{3h});
+  EXPECT_TRUE(run(15s).has_passed());
+}
+
 TEST_F(AccessCheckTest, WorkWithoutATestHasNoResult) {
   result = fail(Errc::unsupported, "");
   EXPECT_EQ(run(60s), placement::Access{});
