@@ -48,6 +48,7 @@ class DeployTest(ShortLoopTest):
             self.assertEqual("deployed shop on 3 nodes\n", self.deploy("main.py"))
             self.assertEqual({version}, self.on_all_shards())
             (self.home / "shop.toml").unlink(missing_ok=True)
+        self.wait_until_spread("shop")
         self.assertEqual(3, len(self.on_all_shards(method="pid")), "a program without a definition keeps the installed settings")
         self.assertEqual(others, [self.call(kind, "pid") for kind in ("copied", "neighbour")])
         self.assertEqual(2, len(list((self.actors(2) / "shop.program").iterdir())))

@@ -52,6 +52,7 @@ class RunTest(ShortLoopTest):
         probe = os.path.abspath(f"{OPTIONS.build}/tests/system/actors/probe_actor")
         self.write("probe/probe.toml", f'shards = 3\nsettings.program = ["{probe}"]')
         self.deploy("probe")
+        self.wait_until_spread("probe")
         epochs = [json.loads(line)["epoch"] for line in self.tool("service", "list", "--json").splitlines()]
         gdb = Terminal(self, "actor", "run", "--", "gdb", "-nx", "-q", "-iex", "set debuginfod enabled off", probe)
         gdb.type("set confirm off", "set breakpoint pending on", "break mainstay::actor::Kind::run", "run")

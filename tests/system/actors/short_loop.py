@@ -8,6 +8,7 @@ import unittest
 
 from tests.system.lab import scratch
 from tests.system.lab.cluster import Cluster
+from tests.system.lab.process import wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
 
@@ -39,7 +40,8 @@ class ShortLoopTest(unittest.TestCase):
         self.cluster.prepare()
         for node in self.cluster.ids:
             self.actors(node).parent.mkdir()
-            self.cluster.write_configuration(node, {"services.directory": str(self.actors(node).parent)})
+            self.cluster.write_configuration(node, {"services.directory": str(self.actors(node).parent),
+                                                    "cluster.failback_delay": "1s"})
         self.cluster.start()
         self.environment = {**os.environ, "PATH": f"{self.cluster.tool.parent}:{os.environ['PATH']}",
                             "MAINSTAY_ENDPOINTS": ",".join(self.cluster.endpoints)}
@@ -59,6 +61,13 @@ class ShortLoopTest(unittest.TestCase):
 
     def deploy(self, *words, code=0):
         return self.tool("actor", "deploy", *words, code=code)
+
+    def wait_until_spread(self, kind):
+        """The node that first loads a kind may get all three shards. Moving them replaces their workers."""
+        def nodes():
+            services = map(json.loads, self.tool("service", "list", "--json").splitlines())
+            return {one["node"] for one in services if one["service"].split(".")[0] == kind and one["state"] == "running"}
+        wait_until(lambda: len(nodes()) == 3, 60, f"each node runs a shard of {kind}")
 
     def call(self, kind="shop", method="ask", key="A"):
         return json.loads(self.tool("actor", "call", kind, key, method))
