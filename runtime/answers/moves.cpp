@@ -121,14 +121,14 @@ std::string reversed_key(std::string_view key, const Move& entry) {
 
 bool Reversals::add(const record::StateReader& view, const std::string& ledger,
                     std::string_view key, const record::Record& stored) {
-  if (!may_be_reversal(stored)) return false;
+  // The search for the end of the word "reverses" avoids parsing most entries.
+  if (stored.value.view().find("verses") == std::string_view::npos) return false;
   Move entry;
   entry.read(stored.value.view());
   const std::string original = reversed_key(key, entry);
   if (original.empty() || original.size() > limits::record_key_bytes_max ||
-      !view.find_record(ledger, original))
+      !view.find_record(ledger, original) || !originals_.emplace(key, original).second)
     return false;
-  originals_.emplace(key, original);
   by_original_.emplace(original, std::pair{std::string{key}, entry.quantity()});
   return true;
 }

@@ -43,17 +43,12 @@ bool names_unit(std::string_view dimension);
 // The ledger's own field `reverses` does not allow a partial correction. For that case, mappings
 // put the original's number into `data.extension.reverses` or `data.note`.
 std::string reversed_key(std::string_view key, const Move& entry);
-// Returns false if the entry is certainly no reversal, without parsing it. The test searches the
-// stored text for the end of the word "reverses", so it may return true for other entries too.
-inline bool may_be_reversal(const record::Record& entry) {
-  return entry.value.view().find("verses") != std::string_view::npos;
-}
 
 // Records which ledger entries reverse which others. Entries are immutable, so a reversal is the
 // only way to resolve a problem that a query reports about an entry.
 class Reversals {
  public:
-  // Remembers the entry if it reverses an existing entry of the ledger. Returns true in that case,
+  // Remembers the entry if it reverses an existing entry of the ledger. Returns true if it is new,
   // so that the caller can account for the memory.
   bool add(const record::StateReader& view, const std::string& ledger, std::string_view key,
            const record::Record& stored);
@@ -77,6 +72,10 @@ using integration::is_outside;
 enum class Place : std::uint8_t { untyped, stock, transit, production, supplier, customer, loss };
 inline bool is_on_hand(Place place) {
   return place == Place::untyped || place == Place::stock;
+}
+// Goods on hand or in transit belong to the plant.
+inline bool is_own(Place place) {
+  return is_on_hand(place) || place == Place::transit;
 }
 
 // The hierarchy and the types of the stock locations.

@@ -4,12 +4,13 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 
 #include "runtime/answers/lot_books.hpp"
-#include "runtime/answers/question.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/order_lines.hpp"
+#include "runtime/record/draft.hpp"
 
 namespace mainstay::answers {
 
@@ -84,25 +85,116 @@ Result<void> apply_item(const std::string& item, const MovedItem& moved, std::ve
   return {};
 }
 
-}  // namespace
-
+// Returns true if the move takes goods to a customer, or back from one.
 bool concerns_delivery(const StockMove& move) {
   const Role source = move.from.role;
   return move.to.role == Role::departure || source == Role::returned || source == Role::provided ||
          source == Role::correction;
 }
 
-void apply_moves(Value& order, const integration::Facts& shipments,
-                 const std::vector<StockMove>& moves, integration::ItemUnits& units) {
-  if (items_at(order, "lines").empty()) return;
+bool may_have_open_lines(const Value& order) {
+  const std::string status = text_of(order, "status");
+  return status != "draft" && status != "closed" && status != "cancelled" &&
+         std::ranges::any_of(items_at(order, "lines"), [](const Value& line) {
+           return integration::amount_in(line, "shipped").value_or(Decimal{}) <
+                  integration::amount_in(line, "quantity").value_or(Decimal{});
+         });
+}
+
+}  // namespace
+
+// The ledger's indexes find the returns, corrections and reversals, and later the other moves of an
+// order. Without them, the whole ledger is scanned.
+void OrderMoves::plan_moves() {
+  is_planned_ = true;
+  if (!asker().may_see("stock_moves")) return;
+  if (asker().may_see("locations")) then_read_locations(locations_);
+  const auto note = [this](std::string_view key, const record::Record& stored) {
+    const StockMove move = move_of(key, stored);
+    if (!concerns_delivery(move)) return;
+    for (const std::string* name : {&move.order, &move.order_key, &move.shipment}) {
+      if (name->empty()) continue;
+      keep(name->size() + key.size());
+      moves_.emplace(*name, key);
+    }
+  };
+  const auto reason = index_of("stock_moves", "reason", "/data");
+  const auto reverses = index_of("stock_moves", "reverses", "/data/extension");
+  has_indexes_ = reason && reverses && index_of("stock_moves", "order", "/data") &&
+                 index_of("stock_moves", "order_key", "/data/extension");
+  if (!has_indexes_) return then_scan("stock_moves", note);
+  for (const char* name : {"return", "correction"})
+    then_scan_index("stock_moves", reason, name, note);
+  for (const std::uint16_t index : {*reverses, record::reversal_index})
+    then_scan_index("stock_moves", index, "", note);
+}
+
+StockMove OrderMoves::move_of(std::string_view key, const record::Record& stored) {
+  entry_.read(stored.value.view());
+  return classified(view(), locations_, key, stored, entry_);
+}
+
+// Returns the order's moves to and from its customer. A number identifies the order only if
+// `is_unique`, and a shipment only if all its lines belong to the order. A finished order without
+// returns or corrections needs no moves.
+std::vector<StockMove> OrderMoves::moves_of(const std::string& key, const Value& order,
+                                            const integration::Facts& shipments, bool is_unique) {
+  const std::string number = text_of(order, "order");
+  std::set<std::string> keys;
+  const auto add_noted = [&](const std::string& name) {
+    for (auto [at, end] = moves_.equal_range(name); at != end; ++at) keys.insert(at->second);
+  };
+  add_noted(number);
+  add_noted(key);
+  for (const integration::Fact& one : shipments) add_noted(text_of(one.value, "shipment"));
+  if (keys.empty() && !(has_indexes_ && may_have_open_lines(order))) return {};
+  for (const auto& [field, parent, name] :
+       {std::tuple{"order", "/data", &number}, std::tuple{"order_key", "/data/extension", &key}})
+    if (const auto index = index_of("stock_moves", field, parent))
+      for (std::string& one : keys_in("stock_moves", *index, string_value(*name)))
+        keys.insert(std::move(one));
+  std::map<std::string, bool> is_whole;  // By shipment number.
+  for (const integration::Fact& one : shipments)
+    is_whole[text_of(one.value, "shipment")] = std::ranges::all_of(
+        items_at(one.value, "lines"),
+        [&](const Value& line) { return integration::order_of_line(one.value, line) == number; });
+  std::vector<StockMove> moves;
+  for (const std::string& one : keys) {
+    const auto stored = view().find_record("stock_moves", one);
+    if (!stored) continue;
+    spend(row_cost + stored->value.size());
+    StockMove move = move_of(one, *stored);
+    const auto shipment = is_whole.find(move.shipment);
+    const bool is_shipped = shipment != is_whole.end();
+    const bool is_named = move.order.empty() ? is_shipped && shipment->second
+                                             : move.order == number && (is_unique || is_shipped);
+    if (concerns_delivery(move) && (move.order_key.empty() ? is_named : move.order_key == key))
+      moves.push_back(std::move(move));
+  }
+  return moves;
+}
+
+void OrderMoves::apply_moves(const std::string& key, Value& order,
+                             const integration::Facts& shipments, bool is_unique) {
+  const std::vector<StockMove> moves = moves_of(key, order, shipments, is_unique);
+  if (moves.empty() || items_at(order, "lines").empty()) return;
   for (const auto& [item, moved] : moved_items(shipments, moves)) {
     std::vector<Value*> lines;
     for (Value& line : order.find("lines")->items())
       if (text_of(line, "item") == item) lines.push_back(&line);
     // If the moves cannot be converted to the unit of the lines, the shipments stand.
     if (!lines.empty())
-      static_cast<void>(apply_item(item, moved, std::move(lines), !shipments.empty(), units));
+      static_cast<void>(apply_item(item, moved, std::move(lines), !shipments.empty(), units(key)));
   }
+}
+
+bool OrderMoves::apply_at_once(const record::StateReader& state, const std::string& key,
+                               Value& order, const integration::Facts& shipments, bool is_unique) {
+  then([&] {
+    if (!is_planned_) plan_moves();
+    then([&] { apply_moves(key, order, shipments, is_unique); });
+  });
+  return advance(state, SIZE_MAX).has_value();
 }
 
 }  // namespace mainstay::answers

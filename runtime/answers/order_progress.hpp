@@ -2,13 +2,13 @@
 // the order was shipped, and when the rest is due. A Fact is a record with its key and time.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/base/result.hpp"
 #include "runtime/integration/canonical/order_lines.hpp"
 
 namespace mainstay::answers {
@@ -28,8 +28,13 @@ double approximately(const Decimal& number);
 // is 0 once the line is closed. For example, a line of 10 with 6 shipped has 4 open. If it is then
 // closed, it has 0 open and is "closed short".
 struct Progress {
-  // One result row per order line.
-  json::Array lines;
+  struct Line {
+    json::Value value;
+    std::optional<integration::LineProgress> sums;  // It is unset if a quantity is invalid.
+    std::string due;
+    bool is_overdue = false;
+  };
+  std::vector<Line> lines;
   // `is_known` is false if the progress cannot be determined. The other flags are true if any line
   // has a shipped quantity, has an open quantity, or is closed short.
   bool is_known = true, has_shipped = false, has_open = false, is_closed_short = false;
@@ -50,11 +55,9 @@ struct Progress {
   std::vector<std::string> differing;  // The keys of documents that differ from their copies.
 
   // Adds one order line. If `status` is "closed" or "cancelled", the line has no open quantity.
-  void add(const json::Value& line, std::string_view status);
-  // Sets the row's quantities, and adds them to the order's progress.
-  Result<void> fill(json::Value& row, const json::Value& line, std::string_view status);
-  // Sets the field "overdue" in the row of an open line, and updates `first_due` and `lacks_due`.
-  void note_due(json::Value& row);
+  void add(json::Value line, std::string_view status);
+  // Returns one result row per order line.
+  json::Array line_rows() const;
   // Returns the name of the progress, such as "partial", for an order with this stored status.
   std::string name(const std::string& status) const;
   const std::string& due() const { return first_due.empty() ? requested : first_due; }

@@ -9,7 +9,6 @@
 // as incomplete, and gives the reason. A Fact is a record with its key and time.
 #include <algorithm>
 #include <iterator>
-#include <tuple>
 #include <unordered_map>
 
 #include "runtime/answers/order_moves.hpp"
@@ -23,7 +22,6 @@
 #include "runtime/integration/canonical/order_lines.hpp"
 #include "runtime/integration/canonical/order_references.hpp"
 #include "runtime/integration/canonical/origin.hpp"
-#include "runtime/record/draft.hpp"
 
 namespace mainstay::answers {
 
@@ -42,25 +40,13 @@ Value shipment_rows(const integration::Facts& shipments) {
   return Value::array(std::move(rows));
 }
 
-bool may_have_open_lines(const Value& order) {
-  const std::string status = text_of(order, "status");
-  return status != "draft" && status != "closed" && status != "cancelled" &&
-         std::ranges::any_of(items_at(order, "lines"), [](const Value& line) {
-           return amount_in(line, "shipped").value_or(Decimal{}) <
-                  amount_in(line, "quantity").value_or(Decimal{});
-         });
-}
-
-class Orders final : public Question {
+class Orders final : public OrderMoves {
  public:
-  Orders(Asker who, OrderQuery query) : Question{std::move(who)}, query_{std::move(query)} {
+  Orders(Asker who, OrderQuery query) : OrderMoves{std::move(who)}, query_{std::move(query)} {
     set_columns({"key", "order", "customer", "customer_reference", "ordered", "requested", "status",
                  "progress", "is_open", "percent", "line", "item", "unit", "quantity", "shipped",
                  "cancelled", "open"});
-    then([this] {
-      plan();
-      return true;
-    });
+    then([this] { plan(); });
   }
 
  private:
@@ -101,7 +87,6 @@ class Orders final : public Question {
       set("next", has_more_ ? string_value(last_) : Value{});
       if (has_more_) add_gap({"limit", "These collections have more matches"}, "orders");
       then_check_sources({"orders", "shipments", "order_responses"}, subjects_);
-      return true;
     });
   }
 
@@ -114,80 +99,6 @@ class Orders final : public Question {
     then_check_marks("orders", [this](const record::Record& mark) {
       return may_be_in_period(Raw{mark.value.view()}["ordered"].text());
     });
-  }
-
-  // Schedules the search for the moves that take goods back from customers. The ledger's indexes
-  // find them, and later the other moves of an order. Without them, the whole ledger is scanned.
-  void plan_moves() {
-    if (!asker().may_see("stock_moves")) return;
-    if (asker().may_see("locations"))
-      then_scan("locations", [this](std::string_view key, const record::Record& stored) {
-        keep(key.size());
-        locations_.add(Raw{stored.value.view()});
-      });
-    const auto note = [this](std::string_view key, const record::Record& stored) {
-      const StockMove move = move_of(key, stored);
-      if (!concerns_delivery(move)) return;
-      for (const std::string* name : {&move.order, &move.order_key, &move.shipment}) {
-        if (name->empty()) continue;
-        keep(name->size() + key.size());
-        moves_.emplace(*name, key);
-      }
-    };
-    const auto reason = index_of("stock_moves", "reason", "/data");
-    const auto reverses = index_of("stock_moves", "reverses", "/data/extension");
-    has_move_indexes_ = reason && reverses && index_of("stock_moves", "order", "/data") &&
-                        index_of("stock_moves", "order_key", "/data/extension");
-    if (!has_move_indexes_) return then_scan("stock_moves", note);
-    for (const char* name : {"return", "correction"})
-      then_scan_index("stock_moves", *reason, name, note);
-    for (const std::uint16_t index : {*reverses, record::reversal_index})
-      then_scan_index("stock_moves", index, "", note);
-  }
-
-  StockMove move_of(std::string_view key, const record::Record& stored) {
-    entry_.read(stored.value.view());
-    return classified(view(), locations_, key, stored, entry_);
-  }
-
-  // Returns the order's moves to and from its customer. A number identifies the order only if
-  // `is_unique`, and a shipment only if all its lines belong to the order. A finished order without
-  // returns or corrections needs no moves.
-  std::vector<StockMove> moves_of(const std::string& key, const Value& order,
-                                  const integration::Facts& shipments, bool is_unique) {
-    const std::string number = text_of(order, "order");
-    std::set<std::string> keys;
-    const auto add_noted = [&](const std::string& name) {
-      for (auto [at, end] = moves_.equal_range(name); at != end; ++at) keys.insert(at->second);
-    };
-    add_noted(number);
-    add_noted(key);
-    for (const integration::Fact& one : shipments) add_noted(text_of(one.value, "shipment"));
-    if (keys.empty() && !(has_move_indexes_ && may_have_open_lines(order))) return {};
-    for (const auto& [field, parent, name] :
-         {std::tuple{"order", "/data", &number}, std::tuple{"order_key", "/data/extension", &key}})
-      if (const auto index = index_of("stock_moves", field, parent))
-        for (std::string& one : keys_in("stock_moves", *index, string_value(*name)))
-          keys.insert(std::move(one));
-    std::map<std::string, bool> is_whole;  // By shipment number.
-    for (const integration::Fact& one : shipments)
-      is_whole[text_of(one.value, "shipment")] = std::ranges::all_of(
-          items_at(one.value, "lines"),
-          [&](const Value& line) { return integration::order_of_line(one.value, line) == number; });
-    std::vector<StockMove> moves;
-    for (const std::string& one : keys) {
-      const auto stored = view().find_record("stock_moves", one);
-      if (!stored) continue;
-      spend(row_cost + stored->value.size());
-      StockMove move = move_of(one, *stored);
-      const auto shipment = is_whole.find(move.shipment);
-      const bool is_shipped = shipment != is_whole.end();
-      const bool is_named = move.order.empty() ? is_shipped && shipment->second
-                                               : move.order == number && (is_unique || is_shipped);
-      if (concerns_delivery(move) && (move.order_key.empty() ? is_named : move.order_key == key))
-        moves.push_back(std::move(move));
-    }
-    return moves;
   }
 
   // If the order is a copy that cannot be found through the index on `customer_reference`,
@@ -231,7 +142,7 @@ class Orders final : public Question {
         collection, [this, &links, collection](std::string_view key, const record::Record& record) {
           const std::string_view stored = record.value.view();
           // An indexed shipment matters here only if it has an order key, or a line has an `order`.
-          const bool has_keys = stored.find("_key\"") != stored.npos;
+          const bool has_keys = stored.find("key\"") != stored.npos;
           if (links.is_indexed && !has_keys &&
               stored.find("order\"", stored.find("lines\"")) == stored.npos)
             return;
@@ -251,9 +162,11 @@ class Orders final : public Question {
         });
   }
 
-  integration::Fact fact_of(std::string_view collection, const std::string& key,
-                            Value value) const {
+  // Reads a record. Its value is null if it has just been deleted.
+  integration::Fact fact_of(std::string_view collection, const std::string& key) {
     const record::Record stored = view().find_record(collection, key).value_or(record::Record{});
+    spend(row_cost + parse_cost_factor * stored.value.size());
+    Value value = json::parse(stored.value.view()).value_or(Value{});
     const WallTime time = integration::fact_time(value, stored);
     return {key, std::move(value), time, stored.created_revision};
   }
@@ -275,9 +188,9 @@ class Orders final : public Question {
     if (collection == "orders") keys.erase(order_key);
     integration::Facts facts;
     for (const std::string& key : keys)
-      if (Value value = read(collection, key);
-          collection == "shipments" || text_of(value, "order") == number)
-        facts.push_back(fact_of(collection, key, std::move(value)));
+      if (integration::Fact one = fact_of(collection, key);
+          collection == "shipments" || text_of(one.value, "order") == number)
+        facts.push_back(std::move(one));
     return facts;
   }
 
@@ -297,7 +210,7 @@ class Orders final : public Question {
   void add_shipments(const std::string& number, const std::string& key, Progress& progress) {
     for (integration::Fact& one : linked("shipments", number, key)) {
       if (const auto original = integration::original_of(view(), "shipments", one.key, one.value)) {
-        if (!copy_agrees("shipments", *original, one, *units_))
+        if (!copy_agrees("shipments", *original, one, units(key)))
           progress.differing.push_back(original->key);
         continue;
       }
@@ -309,7 +222,8 @@ class Orders final : public Question {
   // A warehouse may use the web shop's order number instead of the ERP's.
   void add_original(const integration::Fact& original, const integration::Fact& copy,
                     Progress& progress) {
-    if (!copy_agrees("orders", original, copy, *units_)) progress.differing.push_back(original.key);
+    if (!copy_agrees("orders", original, copy, units(copy.key)))
+      progress.differing.push_back(original.key);
     const std::string number = text_of(original.value, "order");
     Progress of_original;
     add_shipments(number, original.key, of_original);
@@ -323,15 +237,8 @@ class Orders final : public Question {
     std::set<std::string> seen;
     std::erase_if(progress.shipments,
                   [&seen](const auto& one) { return !seen.insert(one.key).second; });
-    const auto rename = [&](Value& part) {
-      if (text_of(part, "order") == number)
-        part.set("order", string_value(text_of(copy.value, "order")));
-    };
-    for (integration::Fact& shipment : progress.shipments) {
-      rename(shipment.value);
-      if (!items_at(shipment.value, "lines").empty())
-        std::ranges::for_each(shipment.value.find("lines")->items(), rename);
-    }
+    for (integration::Fact& shipment : progress.shipments)
+      integration::rename_order(shipment.value, number, text_of(copy.value, "order"));
   }
 
   // Computes the delivery progress of the order `stored` from its shipments and order responses. If
@@ -339,8 +246,6 @@ class Orders final : public Question {
   Progress progress_of(const std::string& key, const Value& stored,
                        const std::optional<integration::Fact>& original) {
     const std::string number = text_of(stored, "order"), status = text_of(stored, "status");
-    if (!units_) units_.emplace(view(), key, asker().may_see("items"));
-    units_->use_view(view(), key);
     Progress progress;
     progress.requested = text_of(stored, "requested");
     progress.today = query_.today;
@@ -356,7 +261,7 @@ class Orders final : public Question {
       return !integration::order_keys_of(one.value).empty();
     });
     if (!rivals.empty() || has_keys) {
-      const integration::Fact own = fact_of("orders", key, stored);
+      const integration::Fact own = fact_of("orders", key);
       progress.is_known =
           keep_own_facts(own, rivals, progress.shipments) && keep_own_facts(own, rivals, responses);
     }
@@ -370,16 +275,16 @@ class Orders final : public Question {
       // as the best evidence.
       if (is_derived && links_.contains("shipments")) integration::forget_lines(order);
       integration::Uncounted uncounted;
-      if (!progress.shipments.empty()) fill_lines(order, progress.shipments, *units_, uncounted);
+      if (!progress.shipments.empty()) fill_lines(order, progress.shipments, units(key), uncounted);
       progress.is_known = uncounted.empty();
       if (!uncounted.empty()) progress.doubt = uncounted.front();
       if (progress.is_known && links_.contains("shipments"))
-        apply_moves(order, progress.shipments,
-                    moves_of(key, order, progress.shipments, rivals.empty()), *units_);
+        apply_moves(key, order, progress.shipments, rivals.empty());
     }
-    const json::Array& lines = items_at(order, "lines");
+    const json::Array& lines = items_at(stored, "lines");
     for (std::size_t i = 0; i < lines.size(); ++i)
-      progress.add(lines[i], integration::deciding_status(stored, items_at(stored, "lines")[i]));
+      progress.add(std::move(order.find("lines")->items()[i]),
+                   integration::deciding_status(stored, lines[i]));
     const bool may_lack_start = status == "partial" && !progress.erp_counts && progress.has_shipped;
     if (progress.is_known && progress.has_open &&
         ((may_lack_start && began_partial(key, progress.shipments)) ||
@@ -410,7 +315,7 @@ class Orders final : public Question {
     Value order = stored;
     integration::Uncounted uncounted;
     integration::forget_lines(order);
-    fill_lines(order, earlier, *units_, uncounted);
+    fill_lines(order, earlier, units(key), uncounted);
     for (std::size_t i = 0; i < lines.size(); ++i)
       if (json::find(lines[i], "/extension/shipped") == nullptr &&
           shipped(items_at(order, "lines")[i]) < erp_rounding * shipped(lines[i]))
@@ -450,7 +355,7 @@ class Orders final : public Question {
     const Value& counted = copy.empty() ? order : copied;
     const std::string& counted_key = copy.empty() ? key : copy;
     const auto original = integration::original_of(view(), "orders", counted_key, counted);
-    Progress progress = progress_of(counted_key, counted, original);
+    const Progress progress = progress_of(counted_key, counted, original);
     const std::string name = progress.name(text_of(counted, "status"));
     if (!select(key, order, name, progress) || query_.only_count) return;
     Value row = Value::object({{"key", string_value(key)}});
@@ -505,7 +410,7 @@ class Orders final : public Question {
   }
 
   // Adds the order to the result. JSON gets one row with nested lines, and CSV one row per line.
-  void list(Value row, const Value& order, const std::string& name, Progress& progress) {
+  void list(Value row, const Value& order, const std::string& name, const Progress& progress) {
     for (const char* field :
          {"order", "customer", "customer_reference", "ordered", "requested", "status"})
       row.set(field, string_value(text_of(order, field)));
@@ -520,9 +425,10 @@ class Orders final : public Question {
     }
     if (!query_.key.empty() && !asker().wants_csv)
       row.set("shipments", shipment_rows(progress.shipments));
-    if (!asker().wants_csv) row.set("lines", Value::array(std::exchange(progress.lines, {})));
-    if (progress.lines.empty()) add_row(row);
-    for (Value& line : progress.lines) {
+    json::Array lines = progress.line_rows();
+    if (!asker().wants_csv) row.set("lines", Value::array(std::exchange(lines, {})));
+    if (lines.empty()) add_row(row);
+    for (Value& line : lines) {
       if (!asker().wants_name_columns)
         for (const char* field : {"due", "overdue"}) line.erase(field);
       json::merge(row, line);
@@ -537,7 +443,6 @@ class Orders final : public Question {
   };
 
   const OrderQuery query_;
-  std::optional<integration::ItemUnits> units_;
   bool finds_copies_ = false;  // True if `customer_reference` has an index.
   // Maps an original's key to its copy's key, for the copies that no index finds.
   std::unordered_map<std::string, std::string> copies_;
@@ -545,12 +450,6 @@ class Orders final : public Question {
   // number. If the set is empty, all dead letters are relevant.
   std::set<std::string> subjects_;
   std::map<std::string, Links> links_;  // One entry for each collection that the caller may read.
-  Locations locations_;
-  Move entry_;
-  // The keys of the moves that plan_moves() has found, by each order, order key and shipment that
-  // they name.
-  std::unordered_multimap<std::string, std::string> moves_;
-  bool has_move_indexes_ = false;
   // The keys of the orders to evaluate.
   std::vector<std::string> keys_;
   // The number of matching orders for each progress name, such as "partial".

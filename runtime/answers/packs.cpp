@@ -8,25 +8,20 @@ namespace mainstay::answers {
 
 bool Packs::add(const Move& move, WallTime at, const Locations& locations,
                 integration::ItemUnits& units) {
-  const auto type_at = [&](const char* end) {
-    return locations.type_of(move.dimension(end, "location"));
-  };
-  // Goods in stock or in transit belong to the plant.
-  const auto is_own = [](const std::string& type) {
-    return !is_outside(type) || type == "transit";
+  const auto place_at = [&](const char* end) {
+    return locations.place_of(move.dimension(end, "location"));
   };
   const auto is_kept = [&](const char* name) {
     return move.dimension("from", name) == move.dimension("to", name);
   };
-  const std::string source = type_at("from"), reason = move.field("data")["reason"].text();
-  const bool is_back =
-      source == "customer" || reason == "return" || move.field("reverses").is_string();
+  const bool is_back = place_at("from") == Place::customer || move.field("reverses").is_string() ||
+                       move.field("data")["reason"].text() == "return";
   // True if existing boxes are only moved or relabelled, and so keep their size.
-  const bool keeps_boxes = is_own(source) && is_kept("item") && is_kept("unit");
+  const bool keeps_boxes = is_own(place_at("from")) && is_kept("item") && is_kept("unit");
   const std::size_t known = lots_.size();
   for (const bool is_source : {true, false}) {
     const char* end = is_source ? "from" : "to";
-    if (!is_own(type_at(end))) continue;
+    if (!is_own(place_at(end))) continue;
     const std::string item = move.dimension(end, "item");
     Flows& flows = lots_[{item, move.dimension(end, "lot")}][move.dimension(end, "unit")]
                         [units.period_of(item, at)];

@@ -110,26 +110,30 @@ Result<bool> Question::advance(const record::StateReader& view, std::size_t budg
     if (!spend(row_cost)) break;
   }
   view_ = nullptr;
-  if (error_) return Failure{*error_};
-  return steps_.empty();
+  if (!error_) return steps_.empty();
+  steps_.clear();
+  return Failure{*error_};
+}
+
+bool Question::continue_scan(const std::string& collection, std::string& after,
+                             const Visit& visit) {
+  view().scan_records(collection, "", std::exchange(after, {}),
+                      [&](std::string_view key, const record::Record& record) {
+                        if (!record.tombstone) visit(key, record);
+                        if (!spend(row_cost + record.value.size())) after = key;
+                        return after.empty();
+                      });
+  return after.empty();
 }
 
 void Question::then_scan(std::string collection, Visit visit) {
-  // `after` is the key at which the previous slice stopped. It stays empty when the scan has ended.
   then([this, name = std::move(collection), take = std::move(visit),
         after = std::string{}]() mutable {
-    if (!may_read(name)) return true;
-    view().scan_records(name, "", std::exchange(after, {}),
-                        [&](std::string_view key, const record::Record& record) {
-                          if (!record.tombstone) take(key, record);
-                          if (!spend(row_cost + record.value.size())) after = key;
-                          return after.empty();
-                        });
-    return after.empty();
+    return !may_read(name) || continue_scan(name, after, take);
   });
 }
 
-void Question::then_scan_index(std::string collection, std::uint16_t index,
+void Question::then_scan_index(std::string collection, std::optional<std::uint16_t> index,
                                const std::string& value, Visit visit) {
   const std::string wanted =
       value.empty() ? "" : record::index_key(string_value(value)).value_or("");
@@ -137,54 +141,37 @@ void Question::then_scan_index(std::string collection, std::uint16_t index,
   then([this, name = std::move(collection), index, wanted, take = std::move(visit), from = wanted,
         after = std::string{}]() mutable {
     const auto row = view().find_collection(name);
-    if (!row) return true;
-    std::vector<std::string> keys;
+    if (!row || !index) return !row || continue_scan(name, after, take);
     bool has_more = false;
-    view().scan_index(row->id, index, std::string{from}, std::string{after},
+    view().scan_index(row->id, *index, std::string{from}, std::string{after},
                       [&](std::string_view at, std::string_view key) {
                         if (!wanted.empty() && at != wanted) return false;
-                        keys.emplace_back(key);
                         from = at;
                         after = key;
+                        const auto record = view().find_record(name, key);
+                        if (record && !record->tombstone) take(after, *record);
                         has_more = !spend(parse_cost_factor * row_cost);
                         return !has_more;
                       });
-    for (const std::string& key : keys)
-      if (const auto record = view().find_record(name, key); record && !record->tombstone)
-        take(key, *record);
     return !has_more;
   });
 }
 
-void Question::then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit) {
-  // Each call reads one dead letter. The index `open` lists the unresolved dead letters by adapter,
-  // so `adapter` and `after` together are the cursor.
-  then([this, take = std::move(visit), adapter = std::string{}, after = std::string{}]() mutable {
-    const char* letters = integration::hub::letters;
-    const auto collection = view().find_collection(letters);
-    if (!collection) return true;
-    std::string key;
-    if (const auto index = index_of(letters, "open"))
-      view().scan_index(collection->id, *index, std::string{adapter}, after,
-                        [&](std::string_view value, std::string_view next) {
-                          adapter = value;
-                          key = next;
-                          return false;
-                        });
-    else
-      view().scan_records(letters, "", after, [&key](std::string_view next, const record::Record&) {
-        key = next;
-        return false;
-      });
-    if (key.empty()) return true;
-    after = key;
-    const auto stored = view().find_record(letters, key);
-    if (!stored || stored->tombstone) return false;
-    spend(parse_cost_factor * stored->value.size());
-    const Raw letter{stored->value.view()};
-    if (letter["direction"].text() == "in" && letter["open"].is_string()) take(key, letter);
-    return false;
+void Question::then_read_locations(Locations& locations) {
+  then_scan("locations", [this, &locations](std::string_view key, const record::Record& stored) {
+    keep(key.size());
+    locations.add(Raw{stored.value.view()});
   });
+}
+
+void Question::then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit) {
+  then_scan_index(integration::hub::letters, index_of(integration::hub::letters, "open"), "",
+                  [this, take = std::move(visit)](std::string_view key, const record::Record& row) {
+                    spend(parse_cost_factor * row.value.size());
+                    const Raw letter{row.value.view()};
+                    if (letter["direction"].text() == "in" && letter["open"].is_string())
+                      take(std::string{key}, letter);
+                  });
 }
 
 // Schedules the checks for missing input: a delayed region, stopped adapters, dead letters and
@@ -209,7 +196,6 @@ void Question::then_check_sources(std::vector<std::string> collections,
           add_gap(stopped_gap, adapter,
                   "if it is retired, run `mainstay flow forget " + adapter + "`");
       }
-    return true;
   });
   if (MUTANT(rule_letters_leave_no_gap)) return;
   then_scan_letters([this, collections, words = Subjects{subjects, only_without_lot}](
@@ -226,7 +212,6 @@ void Question::then_check_sources(std::vector<std::string> collections,
   });
   then([this, collections] {
     if (!gaps_.contains(letters_gap.code)) check_quarantines(collections);
-    return true;
   });
 }
 
@@ -275,14 +260,16 @@ bool Question::may_read(const std::string& collection) {
 }
 
 void Question::then_check_marks(std::string collection,
-                                std::function<bool(const record::Record& mark)> matters) {
+                                std::function<bool(const record::Record& mark)> matters,
+                                std::string_view prefix) {
   if (!asker_.may_see(collection)) return;
-  then([this, name = std::move(collection), counts = std::move(matters),
+  const std::string marks = collection + "/" + integration::key_part(prefix);
+  then([this, name = std::move(collection), counts = std::move(matters), marks,
         after = std::string{}]() mutable {
     view().scan_records(
-        "hub-purged", name + "/", std::exchange(after, {}),
+        "hub-purged", marks, std::exchange(after, {}),
         [&](std::string_view key, const record::Record& mark) {
-          if (!mark.tombstone && counts(mark) && is_still_purged(view(), name, key)) {
+          if (!mark.tombstone && (!counts || counts(mark)) && is_still_purged(view(), name, key)) {
             add_gap(purged_gap, name);
             return false;
           }
@@ -293,29 +280,18 @@ void Question::then_check_marks(std::string collection,
   });
 }
 
-// Adds a gap if a record with this key prefix was purged, which its "mark" in hub-purged shows. The
-// scan runs in one go and cannot pause, so it gives up after `marks_max` marks and then also
-// reports a gap.
-void Question::check_purged(const std::string& collection, std::string_view prefix) {
-  constexpr std::size_t marks_max = 20'000;
-  std::size_t marks = 0;
-  if (!asker_.may_see(collection)) return;
-  view().scan_records(
-      "hub-purged", collection + "/" + integration::key_part(prefix), "",
-      [&](std::string_view key, const record::Record& mark) {
-        if (++marks <= marks_max && (mark.tombstone || !is_still_purged(view(), collection, key)))
-          return true;
-        add_gap(purged_gap, collection);
-        return false;
-      });
-}
-
 void Question::check_purged_key(const std::string& collection, std::string_view key) {
   if (!asker_.may_see(collection)) return;
   const std::string name = collection + "/" + integration::key_part(key);
   const auto mark = view().find_record("hub-purged", name);
   if (mark && !mark->tombstone && is_still_purged(view(), collection, name))
     add_gap(purged_gap, collection);
+}
+
+integration::ItemUnits& Question::units(const std::string& order_key) {
+  if (!item_units_) item_units_.emplace(view(), order_key, asker_.may_see("items"));
+  item_units_->use_view(view(), order_key);
+  return *item_units_;
 }
 
 Value Question::read(std::string_view collection, std::string_view key) {

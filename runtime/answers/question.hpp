@@ -14,16 +14,19 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "runtime/answers/code_names.hpp"
+#include "runtime/answers/moves.hpp"
 #include "runtime/answers/raw.hpp"
 #include "runtime/answers/sheet.hpp"
 #include "runtime/base/decimal.hpp"
-#include "runtime/base/json.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
+#include "runtime/integration/canonical/item_units.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::integration {
@@ -94,9 +97,18 @@ class Question {
  protected:
   using Visit = std::function<void(std::string_view key, const record::Record& record)>;
 
-  // The functions named then*() each append a step to the query's plan. Steps run in order, and
-  // `step` is called repeatedly until it returns true.
-  void then(std::function<bool()> step) { steps_.push_back(std::move(step)); }
+  // The functions named then*() each append a step to the query's plan. Steps run in order. A step
+  // that returns nothing runs once, and any other is called until it returns true.
+  template <class Step>
+  void then(Step step) {
+    if constexpr (std::is_void_v<std::invoke_result_t<Step&>>)
+      steps_.emplace_back([once = std::move(step)] {
+        once();
+        return true;
+      });
+    else
+      steps_.emplace_back(std::move(step));
+  }
   // Visits the collection's records except tombstones, if the client may read the collection.
   void then_scan(std::string collection, Visit visit);
   // Calls `take` for each element of `items`, which may still grow until the step ends.
@@ -108,9 +120,12 @@ class Question {
     });
   }
   // Visits the records that the index lists for the text `value`, or for any value if it is empty.
-  void then_scan_index(std::string collection, std::uint16_t index, const std::string& value,
-                       Visit visit);
+  // Without an index, it visits all records. The client's permissions are not checked.
+  void then_scan_index(std::string collection, std::optional<std::uint16_t> index,
+                       const std::string& value, Visit visit);
+  void then_read_locations(Locations& locations);
   // Visits the unresolved dead letters of inbound messages, regardless of the client's permissions.
+  // Call this function and the next one from inside a step.
   void then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit);
   // Marks the answer as incomplete if an adapter that writes these collections has stopped, or has
   // a dead letter that may mention one of the codes in `subjects`. If `subjects` is empty, every
@@ -118,10 +133,11 @@ class Question {
   // name a lot are ignored.
   void then_check_sources(std::vector<std::string> collections,
                           const std::set<std::string>& subjects, bool only_without_lot = false);
-  // A purged record leaves a summary, called a mark. This step marks the answer as incomplete if
-  // `matters` returns true for the mark of any purged record of the collection.
+  // A purged record leaves a summary, called a mark. This step marks the answer as incomplete if a
+  // record whose key begins with `prefix` was purged, unless `matters` returns false for its mark.
   void then_check_marks(std::string collection,
-                        std::function<bool(const record::Record& mark)> matters);
+                        std::function<bool(const record::Record& mark)> matters = {},
+                        std::string_view prefix = {});
 
   // The remaining functions may be called from inside a step.
   const record::StateReader& view() const { return *view_; }
@@ -133,9 +149,11 @@ class Question {
   // Returns false if the collection does not exist or the client may not read it. The latter also
   // marks the answer as incomplete.
   bool may_read(const std::string& collection);
-  // Marks the answer as incomplete if records of the collection with this key prefix were purged.
-  void check_purged(const std::string& collection, std::string_view prefix = {});
+  // Marks the answer as incomplete if the record with this key was purged.
   void check_purged_key(const std::string& collection, std::string_view key);
+  // Returns the items' conversion factors. `order_key` names the order whose quantities are
+  // converted, if there is one.
+  integration::ItemUnits& units(const std::string& order_key = {});
   // Returns the record's parsed value, or null if the record does not exist.
   json::Value read(std::string_view collection, std::string_view key);
   // Returns the ID of the usable index that is named after the field, or nullopt if there is none.
@@ -165,10 +183,14 @@ class Question {
     bool has_more = false, may_miss = false;
   };
 
+  // Continues a scan after the key `after`. Returns true at its end. If the slice's budget is spent
+  // first, it sets `after` and returns false.
+  bool continue_scan(const std::string& collection, std::string& after, const Visit& visit);
   void check_quarantines(const std::vector<std::string>& collections);
 
   Asker asker_;
   CodeNames names_{asker_.may_see};
+  std::optional<integration::ItemUnits> item_units_;
   std::deque<std::function<bool()>> steps_;
   const record::StateReader* view_ = nullptr;
   // The work left in this slice, the bytes passed to keep(), and the number of JSON rows.
@@ -184,9 +206,7 @@ class Question {
 };
 using QuestionPtr = std::shared_ptr<Question>;
 
-inline json::Value string_value(std::string_view text) {
-  return json::Value::string(std::string{text});
-}
+using json::string_value;
 // Returns the quantity as a JSON string, without trailing zeros after the decimal point.
 json::Value quantity_value(const Decimal& quantity);
 

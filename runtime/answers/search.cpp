@@ -95,12 +95,7 @@ class Search final : public Question {
         if (!record::is_internal(name) && asker().may_see(name)) plan(std::string{name});
         return true;
       });
-      then([this] { return search_next_item(); });
-      then([this] {
-        plan_scans();
-        return true;
-      });
-      return true;
+      then([this] { plan_scans(); });
     });
   }
 
@@ -122,7 +117,6 @@ class Search final : public Question {
       walked_ = 0;
       for (const std::string& number : spellings_) search_keys(collection, number);
       search_indexes(collection);
-      return true;
     });
     then([this, collection] { return search_next_system(collection); });
   }
@@ -131,37 +125,15 @@ class Search final : public Question {
   // all documents can be skipped. That is not the case if the number is also a lot, or consists
   // only of digits and could be anything.
   bool is_identified() const {
-    return !all_digits(name_) && !is_lot_ &&
+    const auto names_document = [](const Hit& hit) {
+      return hit.match <= Match::index &&
+             (hit.collection == "orders" || hit.collection == "shipments");
+    };
+    integration::LedgerLots ledger{view()};
+    const auto is_lot = [&](const std::string& number) { return !ledger.items_of(number).empty(); };
+    return !all_digits(name_) && std::ranges::any_of(hits_, names_document) &&
            std::ranges::count(hits_, std::string{"lot"}, &Hit::index) == 0 &&
-           std::ranges::any_of(hits_, [](const Hit& hit) {
-             return hit.match <= Match::index &&
-                    (hit.collection == "orders" || hit.collection == "shipments");
-           });
-  }
-
-  // Checks whether the number is a lot, by searching the stock balances of one more item. The first
-  // scan finds the next item, and the second scan looks for the lot under it. Returns true when the
-  // lot was found or no items remain.
-  bool search_next_item() {
-    // This search is needed only if the hits identify an order or a shipment. Otherwise, all
-    // documents are scanned anyway, and that scan finds the lot.
-    if (last_item_.empty() && !(is_identified() && asker().may_see("stock_moves"))) return true;
-    // A balance's key starts with the item and the lot, each followed by a zero byte. Appending
-    // 0xff skips the remaining balances of the last item.
-    const std::string after = last_item_.empty() ? "" : std::exchange(last_item_, {}) + '\xff';
-    view().scan_balances("stock_moves", "", after,
-                         [this](std::string_view position, const record::Balance&) {
-                           last_item_ = position.substr(0, position.find('\0') + 1);
-                           return false;
-                         });
-    for (const std::string& lot : spellings_)
-      if (last_item_.size() + lot.size() < limits::record_key_bytes_max)
-        view().scan_balances("stock_moves", (last_item_ + lot).append(1, '\0'), "",
-                             [this](std::string_view, const record::Balance&) {
-                               is_lot_ = true;
-                               return false;
-                             });
-    return is_lot_ || last_item_.empty();
+           !(asker().may_see("stock_moves") && std::ranges::any_of(spellings_, is_lot));
   }
 
   // Schedules the scans of the fields that have no index and of the dead letters, and then the
@@ -180,7 +152,6 @@ class Search final : public Question {
     then([this] {
       std::ranges::stable_sort(hits_, {}, &Hit::match);
       check_missing();
-      return true;
     });
     then_each(hits_, [this](const Hit& hit) { list(hit); });
   }
@@ -271,7 +242,7 @@ class Search final : public Question {
     // For a user-defined collection, the index names do not reveal which kind of value they hold.
     const auto scanned = searched_fields().find(collection);
     if (meant.empty() || (scanned == searched_fields().end() && !fields.empty()))
-      return check_purged(collection);
+      return then_check_marks(collection);
     if (scanned == searched_fields().end()) return;
     for (const std::string_view path : scanned->second)
       fields.emplace(path.substr(path.find('/') + 1));
@@ -279,7 +250,7 @@ class Search final : public Question {
     if (fields.empty()) return;
     // A purged record leaves a summary (a mark) that lists its lots. A search for a lot can check
     // these marks, whereas any other field may have been in any purged record.
-    if (fields.size() > fields.count("lot")) return check_purged(collection);
+    if (fields.size() > fields.count("lot")) return then_check_marks(collection);
     then_check_marks(collection, [this](const record::Record& mark) {
       const Raw marked{mark.value.view()}, lots = marked["lots"];
       bool is_named = !lots.is_array() || spellings_.contains(marked["lot"].text());
@@ -303,7 +274,7 @@ class Search final : public Question {
       if (is_whole)
         check_purged_key(collection, prefix);
       else
-        check_purged(collection, prefix);
+        then_check_marks(collection, {}, prefix);
     const std::set<std::string> meant = meanings();
     if (hits_.empty() || hits_.front().match != Match::key ||
         std::ranges::any_of(hits_, occurs_in_other_records))
@@ -422,9 +393,6 @@ class Search final : public Question {
   std::map<std::string, std::set<std::string>> listed_;           // The keys, by collection.
   // The searched pairs of collection and key prefix.
   std::vector<std::pair<std::string, std::string>> prefixes_;
-  // The balance key prefix of the item that search_next_item() last checked.
-  std::string last_item_;
-  bool is_lot_ = false;
   // The progress of the key walk in the current collection.
   std::string after_;
   std::size_t walked_ = 0;

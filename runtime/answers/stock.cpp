@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <set>
 
+#include "runtime/base/time_text.hpp"
+
 namespace mainstay::answers {
 
 namespace {
@@ -18,44 +20,42 @@ std::string_view take_value(std::string_view& values) {
   return value;
 }
 
+integration::Amounts sums_by_unit(const integration::DatedAmounts& amounts) {
+  integration::Amounts sums;
+  for (const auto& one : amounts)
+    sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
+  return sums;
+}
+
+// Returns true if goods were issued in a different unit than they were received in.
+bool is_mixed(const integration::DatedAmounts& amounts) {
+  if (amounts.size() < 2) return false;
+  integration::Amounts sums = sums_by_unit(amounts);
+  std::erase_if(sums, [](const auto& one) { return one.second.is_zero(); });
+  return sums.size() > 1 &&
+         std::ranges::any_of(sums, [](const auto& one) { return one.second.is_negative(); });
+}
+
 }  // namespace
 
 Stock::Stock(Asker who, StockQuery query, CutOff cut_off)
     : Question{std::move(who)}, query_{std::move(query)}, cut_off_{std::move(cut_off)} {
   plan_dimensions();
-  then_scan("locations", [this](std::string_view key, const record::Record& record) {
-    keep(key.size());
-    locations_.add(Raw{record.value.view()});
-  });
+  then_read_locations(locations_);
   if (query_.at.empty()) then([this] { return sum_balances(); });
-  then([this] {
-    plan_openings();
-    then([this] {
-      plan_entries();
-      plan_rows();
-      return true;
-    });
-    return true;
-  });
-}
-
-integration::ItemUnits& Stock::units() {
-  if (!units_) units_.emplace(view(), "", asker().may_see("items"));
-  units_->use_view(view());
-  return *units_;
+  then([this] { plan_openings(); });
 }
 
 void Stock::plan_rows() {
-  then([this] {
-    report_openings();
-    return true;
-  });
+  if (!query_.at.empty()) {
+    set("until", string_value(time_text(WallTime{cut_off_.until})));
+    set("late", Value::number(late_));
+    set("undated", Value::number(undated_));
+  }
+  report_openings();
   sums_.reserve(order_.size());
   then_each(order_, [this](Holdings::value_type* one) { add_to_rows(one->first, one->second); });
-  then([this] {
-    add_up_rows();
-    return true;
-  });
+  then([this] { add_up_rows(); });
   then_each(sums_, [this](const Sum& sum) {
     if (!sum.second.is_zero()) add_row(row_of(sum));
   });
@@ -169,26 +169,13 @@ void Stock::add(integration::DatedAmounts& amounts, const Decimal& quantity, Wal
     give_up(added.error());
 }
 
-// Returns true if goods were issued in a different unit than they were received in.
-bool Stock::is_mixed(const integration::DatedAmounts& amounts) {
-  if (amounts.size() < 2) return false;
-  integration::Amounts sums;
-  for (const auto& one : amounts)
-    sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
-  std::erase_if(sums, [](const auto& one) { return one.second.is_zero(); });
-  return sums.size() > 1 &&
-         std::ranges::any_of(sums, [](const auto& one) { return one.second.is_negative(); });
-}
-
 // Sums the holding again, using the pack size that applies to each lot.
 void Stock::apply_sizes(Holding& holding) {
   holding.amounts.clear();
   const std::string base = units().base_unit(holding.item);
   for (auto& [lot_key, amounts] : holding.lots) {
     spend(parse_cost_factor * row_cost);
-    integration::Amounts sums;
-    for (const auto& one : amounts)
-      sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
+    const integration::Amounts sums = sums_by_unit(amounts);
     if (std::ranges::all_of(sums, [](const auto& one) { return one.second.is_zero(); })) continue;
     // Skips a lot whose amounts in different units add up to zero, as when it was repacked and then
     // issued in full.

@@ -74,12 +74,15 @@ class Stock final : public Question {
     // The net quantity of the entries dated before the opening stock, and the ID of one such entry.
     Decimal stock_before;
     std::string earlier_move;
+
+    // Returns the ID of one unreversed entry for each time. Entries with one time are the lines of
+    // one count.
+    std::map<Millis, std::string> counts(const Reversals& reversals) const;
   };
   using Holdings = std::unordered_map<std::string, Holding>;
 
   // These functions schedule the query, sum the balances, convert units and build the rows.
   // stock.cpp explains them.
-  integration::ItemUnits& units();
   void plan_rows();
   void plan_dimensions();
   bool sum_balances();
@@ -87,7 +90,6 @@ class Stock final : public Question {
   void note_netted_locations();
   Holding* holding_at(std::string_view position);
   void add(integration::DatedAmounts& amounts, const Decimal& quantity, WallTime period);
-  static bool is_mixed(const integration::DatedAmounts& amounts);
   void apply_sizes(Holding& holding);
   void convert(Holding& holding);
   void add_to_rows(const std::string& group, Holding& holding);
@@ -98,6 +100,7 @@ class Stock final : public Question {
   // These functions sum the ledger's entries, and check their times against the cut-off and the
   // opening stock. stock_entries.cpp explains them.
   void plan_entries();
+  Visit reversal_visitor();
   void note_packs(const record::Record& entry);
   void recount_entry(const record::Record& entry);
   Holding* add_end(std::string_view end, const record::Record& entry);
@@ -109,6 +112,7 @@ class Stock final : public Question {
   void note_earlier_move(std::string_view id, const record::Record& entry, const TimeParts& time);
   void plan_openings();
   void note_opening(std::string_view id, const record::Record& entry);
+  bool has_repeated_openings() const;
   void report_openings();
   void note_undated(std::string_view id);
   std::string_view position_at(std::string_view end);
@@ -123,7 +127,6 @@ class Stock final : public Question {
   // Whether units may be converted, and whether the scan of the entries has been scheduled.
   bool converts_ = false, reads_entries_ = false;
   bool may_net_locations_ = false;  // A row may mix locations inside and outside the plant.
-  std::optional<integration::ItemUnits> units_;
   // The holdings that are being summed. The key joins the item and the values of the result's
   // dimensions, except for the unit.
   Holdings holdings_;

@@ -12,30 +12,17 @@
 #include <chrono>
 
 #include "runtime/answers/stock.hpp"
-#include "runtime/base/time_text.hpp"
+#include "runtime/record/draft.hpp"
 
 namespace mainstay::answers {
 
-namespace {
-
-using json::Value;
-
-}  // namespace
-
-// Schedules the scans of the ledger's entries that the query needs. The first finds the reversals,
-// and the second adds up the quantities. Entries are immutable, so every time slice reads the same
-// entries up to `revision_`.
+// Schedules the scans of the ledger's entries that the query needs, and then the rows. The first
+// scan finds the reversals, and the second adds up the quantities. Entries are immutable, so every
+// time slice reads the same entries up to `revision_`.
 void Stock::plan_entries() {
   reads_entries_ = !query_.at.empty() || !recounted_.empty();
-  const auto is_repeated = [](const auto& one) {
-    return one.second.entries.front().time != one.second.entries.back().time;
-  };
-  if (reads_entries_ || std::ranges::any_of(openings_, is_repeated))
-    then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
-      if (entry.revision <= revision_ && reversals_.add(view(), query_.ledger, id, entry))
-        keep(row_cost);
-    });
-  if (!reads_entries_) return;
+  if (reads_entries_ || has_repeated_openings()) then_scan(query_.ledger, reversal_visitor());
+  if (!reads_entries_) return then([this] { plan_rows(); });
   for (auto& [group, holding] : holdings_) {
     holding.has_periods = query_.at.empty() ? recounted_.contains(holding.item)
                                             : units().has_several_factors(holding.item);
@@ -50,13 +37,14 @@ void Stock::plan_entries() {
     else
       sum_entry(id, entry);
   });
-  if (query_.at.empty()) return;
-  then([this] {
-    set("until", string_value(time_text(WallTime{cut_off_.until})));
-    set("late", Value::number(late_));
-    set("undated", Value::number(undated_));
-    return true;
-  });
+  then([this] { plan_rows(); });
+}
+
+Stock::Visit Stock::reversal_visitor() {
+  return [this](std::string_view id, const record::Record& entry) {
+    if (entry.revision <= revision_ && reversals_.add(view(), query_.ledger, id, entry))
+      keep(row_cost);
+  };
 }
 
 // Passes the current entry to `packs_`, which determines the pack size of each lot.
@@ -183,22 +171,27 @@ Millis Stock::latest_moment(const TimeParts& time) const {
          (time.unix_time() % day == Millis{0} ? day - Millis{1} : Millis{0});
 }
 
-// Schedules the search for the opening stock. Without the index, it has to scan the ledger.
+// Schedules the search for the opening stock, and then the rest of the query. If a position has
+// several openings, the indexes usually show that the outdated ones are reversed, which saves the
+// scan in plan_entries().
 void Stock::plan_openings() {
   revision_ = view().counters().revision;
   times_ = record::read_time_state(view());
-  if (query_.ledger != "stock_moves") return;
-  const auto note = [this](std::string_view id, const record::Record& entry) {
-    if (entry.revision <= revision_ && entry.value.view().find("opening\"") != std::string::npos)
-      note_opening(id, entry);
-  };
-  if (const auto index = index_of(query_.ledger, "reason", "/data"))
-    then_scan_index(query_.ledger, *index, "opening", note);
-  else
-    then_scan(query_.ledger, note);
+  if (query_.ledger != "stock_moves") return plan_entries();
+  then_scan_index(query_.ledger, index_of(query_.ledger, "reason", "/data"), "opening",
+                  [this](std::string_view id, const auto& entry) { note_opening(id, entry); });
+  then([this] {
+    const auto mapped = index_of(query_.ledger, "reverses", "/data/extension");
+    if (mapped && has_repeated_openings())
+      for (const std::uint16_t index : {*mapped, record::reversal_index})
+        then_scan_index(query_.ledger, index, "", reversal_visitor());
+    then([this] { plan_entries(); });
+  });
 }
 
 void Stock::note_opening(std::string_view id, const record::Record& entry) {
+  if (entry.revision > revision_ || entry.value.view().find("opening\"") == std::string::npos)
+    return;
   move_.read(entry.value.view());
   if (holding_at(position_at("to")) == nullptr) return;
   const StockMove move = classified(view(), locations_, id, entry, move_);
@@ -242,8 +235,21 @@ void Stock::note_earlier_move(std::string_view id, const record::Record& entry,
   }
 }
 
+std::map<Millis, std::string> Stock::Opening::counts(const Reversals& reversals) const {
+  std::map<Millis, std::string> ids;
+  for (const Entry& one : entries)
+    if (!reversals.is_out_of_force(one.id, one.quantity)) ids.emplace(one.time, one.id);
+  return ids;
+}
+
+bool Stock::has_repeated_openings() const {
+  return std::ranges::any_of(openings_, [this](const auto& one) {
+    return one.second.entries.size() > 1 && one.second.counts(reversals_).size() > 1;
+  });
+}
+
 // Reports the entries that precede an opening stock, and the positions whose opening stock was
-// loaded twice, as after a rehearsal. Entries with one time are the lines of one count.
+// loaded twice, as after a rehearsal.
 void Stock::report_openings() {
   for (const auto& [position, opening] : openings_) {
     if (!opening.stock_before.is_zero() && !opening.earlier_move.empty())
@@ -252,9 +258,7 @@ void Stock::report_openings() {
                "If it does, reverse them",
                Effect::excess},
               opening.earlier_move);
-    std::map<Millis, std::string> counts;  // The ID of one entry for each time.
-    for (const Opening::Entry& one : opening.entries)
-      if (!reversals_.is_out_of_force(one.id, one.quantity)) counts.emplace(one.time, one.id);
+    const auto counts = opening.counts(reversals_);
     if (counts.size() < 2) continue;
     std::string name = position;
     std::ranges::replace(name, '\0', '/');

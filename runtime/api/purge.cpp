@@ -14,6 +14,8 @@
 #include "runtime/api/purge.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <memory>
 #include <set>
 
 #include <fmt/format.h>
@@ -21,6 +23,7 @@
 
 #include "runtime/answers/filter.hpp"
 #include "runtime/answers/moves.hpp"
+#include "runtime/answers/order_moves.hpp"
 #include "runtime/api/audit.hpp"
 #include "runtime/api/author.hpp"
 #include "runtime/api/body.hpp"
@@ -110,8 +113,7 @@ std::function<bool(const std::string&)> stock_locations_in(const record::StateRe
                       return true;
                     });
   return [locations = std::move(locations)](const std::string& code) {
-    const std::string type = locations.type_of(code);
-    return !answers::is_outside(type) || type == "transit";
+    return answers::is_own(locations.place_of(code));
   };
 }
 
@@ -124,6 +126,11 @@ Result<integration::PurgeSelection> purge_selection_of(const Call& call,
       call.backend().cluster().cluster_version >= integration::marked_lots_version;
   // The status of a lot that is still in stock must not be purged.
   if (selection.collection == "lot_status") selection.holds_stock = stock_locations_in(view);
+  // An order that its stock moves have reopened stays, even if the caller may not read them.
+  answers::Asker node;
+  node.may_see = [](std::string_view) { return true; };
+  selection.apply_moves = std::bind_front(&answers::OrderMoves::apply_at_once,
+                                          std::make_shared<answers::OrderMoves>(std::move(node)));
   TRY(check_writable(selection.collection));
   // The records of these related collections are purged too, so the caller needs access to them.
   for (const std::string& facts : integration::fact_collections(selection.collection))

@@ -42,7 +42,7 @@ mainstay_library(integration
     hub/outbound/written_form.cpp hub/outbound/finished.cpp hub/outbound/export_remap.cpp hub/outbound/export_operations.cpp
     canonical/due.cpp
     hub/outbound/call_window.cpp hub/outbound/results.cpp hub/inbound/overlaps.cpp
-    hub/purge/actor_mail.cpp
+    hub/purge/actor_mail.cpp hub/purge/finished_status.cpp
     hub/inbound/update_doubts.cpp hub/outbound/undone.cpp
     hub/contract.cpp hub/inbound/content_hash.cpp hub/inbound/contract_decision.cpp hub/inbound/intake_repeats.cpp
     hub/inbound/replaced_document.cpp hub/inbound/updated_record.cpp

@@ -227,6 +227,16 @@ std::optional<Fact> copy_of_order(const record::StateReader& view, std::string_v
   return copy;
 }
 
+void rename_order(json::Value& shipment, const std::string& original, const std::string& copy) {
+  const auto rename = [&](json::Value& part) {
+    if (text_of(part, "order") == original) part.set("order", json::string_value(copy));
+  };
+  if (original.empty()) return;
+  rename(shipment);
+  if (!json::items_at(shipment, "lines").empty())
+    std::ranges::for_each(shipment.find("lines")->items(), rename);
+}
+
 bool copy_agrees(std::string_view collection, const Fact& original, const Fact& copy,
                  ItemUnits& units) {
   const bool are_orders = collection == "orders";

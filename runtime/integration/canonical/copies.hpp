@@ -8,6 +8,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "runtime/base/json.hpp"
@@ -29,6 +30,10 @@ bool may_be_copy(std::string_view stored);
 // order's number.
 std::optional<Fact> copy_of_order(const record::StateReader& view, std::string_view key,
                                   const json::Value& order);
+
+// Replaces an order's number in the shipment's header and lines. A warehouse may use the number of
+// the original order, whereas its shipments count for the ERP's copy.
+void rename_order(json::Value& shipment, const std::string& original, const std::string& copy);
 
 // Returns true if the original and the copy have the same quantity of each item, and of each lot if
 // both name lots. A copy of a shipment that is not marked as shipped yet also agrees, because the

@@ -25,6 +25,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/purge/actor_mail.hpp"
+#include "runtime/integration/hub/purge/finished_status.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -55,48 +56,9 @@ constexpr Ownership ownerships[] = {{"orders", "shipments", "order"},
                                     {"production_orders", "production_reports", "order"},
                                     {"lot_status", "quality_results", "lot"}};
 
-bool has_status(const Value& value, std::initializer_list<std::string_view> statuses) {
-  return std::ranges::find(statuses, std::string_view{text_of(value, "status")}) != statuses.end();
-}
-
-// Returns whether the line still has an open quantity. The shipped quantity from the order's own
-// system overrides the hub's, because only that system accounts for returns.
-bool awaits_delivery(Value line, std::string_view status) {
-  if (const Value* stated = json::find(line, "/extension/shipped");
-      stated != nullptr && stated->is(json::Type::string))
-    line.erase("shipped");
-  const auto progress = line_progress(line, status);
-  return !progress || !progress->open.is_zero();
-}
-
-// Returns whether the order still expects deliveries. `counted` is the stored order with its
-// progress filled in.
-bool awaits_deliveries(const Value& stored, const Value& counted) {
-  const json::Array& lines = json::items_at(stored, "lines");
-  for (std::size_t i = 0; i < lines.size(); ++i)
-    if (awaits_delivery(json::items_at(counted, "lines")[i], deciding_status(stored, lines[i])))
-      return true;
-  return has_status(stored, {"partial"});
-}
-
-bool is_finished_document(const std::string& collection, const Value& value) {
-  if (collection == "shipments") return has_status(value, {"shipped", "delivered", "cancelled"});
-  if (collection == "receipts") return has_status(value, {"received", "put_away", "cancelled"});
-  if (collection == "lot_status") return has_status(value, {"released"});
-  if (collection == "production_orders")
-    return has_status(value, {"completed", "closed", "aborted"}) ||
-           json::flag_at(value, "finished");
-  if (collection != "orders" && collection != "purchase_orders") return true;
-  const auto is_closed = [](const Value& part) {
-    return has_status(part, {"closed", "cancelled"});
-  };
-  const json::Array& lines = json::items_at(value, "lines");
-  // With `derived` set, the hub has calculated the line statuses. If goods are still due, those
-  // statuses are ignored, and only the order's own status counts.
-  if (collection == "orders" && json::flag_at(value, "derived") && awaits_deliveries(value, value))
-    return is_closed(value);
-  return is_closed(value) || (!lines.empty() && std::ranges::all_of(lines, is_closed));
-}
+// What the shipments and stock moves say about an order. `reopened` means that the shipments are
+// complete, but goods have come back or did not leave.
+enum class OrderDelivery : std::uint8_t { incomplete, complete, reopened };
 
 class PurgePlanner {
  public:
@@ -163,24 +125,24 @@ class PurgePlanner {
     for (const char* master : {"items", "locations", "parties"})
       if (version.collection == master && selection_.key.empty() && !selection_.where)
         return selection_.any_status;
-    return selection_.any_status || is_finished_document(version.collection, version.value()) ||
-           (version.collection == "orders" && has_shipped(version));
+    if (selection_.any_status) return true;
+    const Value value = version.value();
+    const bool is_finished = is_finished_document(version.collection, value);
+    if (version.collection != "orders" || has_status(value, {"closed", "cancelled"}))
+      return is_finished;
+    const OrderDelivery delivery = delivery_of(version, value);
+    if (is_finished) return delivery != OrderDelivery::reopened;
+    return delivery == OrderDelivery::complete && !has_status(value, {"draft", "exception"});
   }
-  // Returns whether the order is completely shipped. The progress is computed here, because the
-  // stored lines show it only while an adapter exports the orders.
-  bool has_shipped(const RecordVersion& version) const {
-    const Value stored = version.value();
+  // Computes the order's progress, because the stored lines show it only while an adapter exports
+  // the orders, and never count the stock moves.
+  OrderDelivery delivery_of(const RecordVersion& version, const Value& stored) const {
     Value order = without_derived("orders", stored);
     const std::string number = text_of(order, "order");
-    if (number.empty() || has_status(order, {"draft", "exception", "partial"}) || copy_of(version))
-      return false;
     Group group;
-    if (!add_to(group, version)) return false;
+    if (number.empty() || copy_of(version) || !add_to(group, version))
+      return OrderDelivery::incomplete;
     const std::string alias = alias_of(original_with(version));
-    const auto rename = [&](Value& part) {
-      if (!alias.empty() && text_of(part, "order") == alias)
-        part.set("order", Value::string(number));
-    };
     Facts shipments, responses;
     std::set<std::string> seen;
     each_fact(group, [&](const RecordVersion& fact) {
@@ -189,9 +151,7 @@ class PurgePlanner {
         responses.push_back({fact.key, value});
       if (fact.collection != "shipments" || !seen.insert(fact.key).second) return true;
       if (original_of(view_, fact.collection, fact.key, value)) return true;
-      rename(value);
-      if (!json::items_at(value, "lines").empty())
-        std::ranges::for_each(value.find("lines")->items(), rename);
+      rename_order(value, alias, number);
       shipments.push_back(
           {fact.key, value, fact_time(value, fact.record), fact.record.created_revision});
       return true;
@@ -201,9 +161,15 @@ class PurgePlanner {
     apply_responses(order, responses);
     fill_lines(order, shipments, units, uncounted);
     const json::Array& lines = json::items_at(order, "lines");
-    return uncounted.empty() && !lines.empty() && !awaits_deliveries(stored, order) &&
-           std::ranges::none_of(lines,
-                                [](const Value& line) { return line.find("quantity") == nullptr; });
+    const auto lacks_quantity = [](const Value& line) { return line.find("quantity") == nullptr; };
+    if (!uncounted.empty() || lines.empty() || awaits_deliveries(stored, order) ||
+        std::ranges::any_of(lines, lacks_quantity))
+      return OrderDelivery::incomplete;
+    const bool is_applied =
+        !selection_.apply_moves ||
+        selection_.apply_moves(view_, version.key, order, shipments, rivals_of(version).empty());
+    return is_applied && !awaits_deliveries(stored, order) ? OrderDelivery::complete
+                                                           : OrderDelivery::reopened;
   }
   // Returns the number of the original order, which a warehouse may use instead of the number of
   // the ERP's copy. Returns "" if that number is not unique.

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/integration/canonical/from_facts.hpp"
 #include "runtime/integration/hub/purge/open_work.hpp"
 #include "runtime/integration/hub/purge/order_links.hpp"
 
@@ -35,6 +36,11 @@ struct PurgeSelection {
   // Returns whether goods at a location are still the plant's stock. The status of a lot that is in
   // stock is kept. If this function is unset, stock is ignored.
   std::function<bool(const std::string& location)> holds_stock = {};
+  // Corrects the shipped quantities of an order by its stock moves, as the order query does.
+  // Returns false if it cannot, and the order then stays. If it is unset, moves are ignored.
+  std::function<bool(const record::StateReader& view, const std::string& key, json::Value& order,
+                     const Facts& shipments, bool has_unique_number)>
+      apply_moves = {};
 };
 
 struct PurgePage {
