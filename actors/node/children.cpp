@@ -20,6 +20,7 @@
 #include "actors/kit/errors.hpp"
 #include "actors/node/actors.hpp"
 #include "runtime/base/log.hpp"
+#include "runtime/integration/canonical/ledger_indexes.hpp"
 #include "runtime/integration/hub/name_clashes.hpp"
 #include "runtime/metrics/history.hpp"
 #include "runtime/store/commit_note.hpp"
@@ -142,10 +143,14 @@ service_host::HostParts Node::Impl::adapter_host_parts() {
   host.collections = adapter_host::collections();
   // The host calls `upkeep` periodically. When an item's unit conversion factors change, the old
   // factors remain only in the item's history, which expires. save_factors() stores them before
-  // that. `cursor` holds its position between calls.
+  // that. `cursor` holds its position between calls. The upkeep also completes the ledger's
+  // indexes.
   host.upkeep = [cluster = host.cluster,
                  cursor = std::string{}](const record::StateReader& view) mutable {
-    return adapter_host::save_factors(*cluster, view, cursor);
+    auto commands = adapter_host::save_factors(*cluster, view, cursor);
+    if (auto patch = integration::add_ledger_indexes(view, cluster->standing().cluster_version))
+      commands.push_back(*std::move(patch));
+    return commands;
   };
   if (parts.adapters)
     host.services = adapter_host::services_of(

@@ -32,7 +32,8 @@ mainstay_library(integration
     hub/inbound/rejections.cpp hub/inbound/open_documents.cpp
     hub/remap/edits.cpp hub/remap/export_scan.cpp hub/remap/newest_messages.cpp hub/remap/record_remap.cpp hub/remap/remap_run.cpp
     hub/remap/source_remap.cpp
-    canonical/copies.cpp canonical/item_factors.cpp canonical/lookup.cpp hub/move_check.cpp hub/reconcile/pass_units.cpp
+    canonical/copies.cpp canonical/ledger_indexes.cpp canonical/item_factors.cpp canonical/lookup.cpp
+    hub/move_check.cpp hub/reconcile/pass_units.cpp
     hub/status/notices.cpp hub/status/setup.cpp hub/status/backlog.cpp hub/status/renamed.cpp
     hub/inbound/beginning.cpp hub/inbound/drift.cpp hub/inbound/intake_entries.cpp hub/inbound/intake_letters.cpp
     hub/inbound/intake_parts.cpp hub/inbound/later_changes.cpp hub/inbound/letter_search.cpp hub/inbound/look_back.cpp

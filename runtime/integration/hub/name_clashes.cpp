@@ -69,7 +69,8 @@ DefinitionsPtr without_clashing(const DefinitionsPtr& given, const record::State
     const record::Declaration standard = record::parse_declaration(canonical.declaration).value();
     const std::string clash = clash_of(stored, standard);
     if (clash.empty()) {
-      warn_of_missing_indexes(canonical.name, stored, standard);
+      // No adapter needs the ledger's indexes, and the leader adds them by itself.
+      if (!standard.ledger) warn_of_missing_indexes(canonical.name, stored, standard);
       continue;
     }
     const std::string error = fmt::format(

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "runtime/integration/canonical/ledger_indexes.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/placement/rows.hpp"
@@ -39,6 +40,31 @@ class PartialAnswerTest : public QuestionTest {
   void hide_the_hub() {
     caller = new_caller(backend, Role::reader,
                         std::vector<std::string>{"locations", "stock_moves", "items"});
+  }
+  // Declares the ledger as an earlier release did. `more` adds JSON fields to the declaration.
+  void declare_standard_ledger(const std::string& more = "") {
+    backend.declare("stock_moves", R"({"kind":"ledger",
+        "ledger":{"dimensions":["item","lot","location","unit"],"scale":3},
+        "schema":{"$id":"urn:mainstay:record:stock_moves"})" +
+                                       more + "}");
+  }
+  // Runs the leader's upkeep, and lets the node build the indexes.
+  void add_indexes() {
+    backend.cluster_view.cluster_version = 5;
+    auto patch = integration::add_ledger_indexes(*backend.state, 5);
+    ASSERT_TRUE(patch);
+    patch->operation = backend.make_operation_id();
+    ASSERT_FALSE(backend.apply(*patch).refused);
+    backend.tick();
+    EXPECT_FALSE(integration::add_ledger_indexes(*backend.state, 5));
+  }
+  // Returns how many orders a purge would take.
+  std::string purgeable_orders() {
+    backend.cluster_view.cluster_version = 5;
+    const char* body = R"({"before":"2099-01-01T00:00:00Z","dry_run":true})";
+    const auto plan = post("/v1/collections/orders/purge", body, caller);
+    EXPECT_EQ(plan.status, 200) << plan.body.view();
+    return at(plan, "/parts/0/records").empty() ? "0" : at(plan, "/parts/0/records");
   }
   std::string found(const std::string& text) {
     return rows("search?q=" + text, {"collection", "key", "match"});
@@ -116,13 +142,47 @@ TEST_F(PartialAnswerTest, TheMovesOfAnOrderCorrectItsShipments) {
   EXPECT_EQ(progress(), "shipped 100;") << "the return is credited";
   book("4", "K", "CUSTOMER", "W", R"({"reason":"return","shipment":"S"})");
   EXPECT_EQ(gaps("orders") + progress(), "partial 60;");
-  backend.declare("stock_moves", R"({"kind":"ledger","ledger":
-      {"dimensions":["item","lot","location","unit"],"scale":3},"indexes":[
-      {"name":"reason","pointer":"/data/reason"},{"name":"order","pointer":"/data/order"},
-      {"name":"order_key","pointer":"/data/extension/order_key"},
-      {"name":"reverses","pointer":"/data/extension/reverses"}]})");
-  backend.tick();
+  declare_standard_ledger();
+  add_indexes();
   EXPECT_EQ(gaps("orders") + progress(), "partial 60;");
+}
+
+TEST_F(PartialAnswerTest, APurgeKeepsAnOrderWhileItsMovesReopenIt) {
+  order("O");
+  ship_part("10");
+  const char* sale = R"({"reason":"ship","order":"O","shipment":"S"})";
+  book("10", "L", "W", "CUSTOMER", sale);
+  EXPECT_EQ(progress() + purgeable_orders(), "shipped 100;1");
+  book("10", "L", "CUSTOMER", "W", "{}", R"(,"reverses":"m1")");
+  EXPECT_EQ(progress() + purgeable_orders(), "unshipped 0;0");
+  declare_standard_ledger();
+  add_indexes();
+  EXPECT_EQ(progress() + purgeable_orders(), "unshipped 0;0");
+  book("10", "K", "W", "CUSTOMER", sale);
+  book("2", "K", "CUSTOMER", "W", R"({"reason":"return","order":"O"})");
+  EXPECT_EQ(progress() + purgeable_orders(), "shipped 100;1") << "the return is credited";
+  book("4", "K", "CUSTOMER", "W", R"({"reason":"return","shipment":"S"})");
+  EXPECT_EQ(progress() + purgeable_orders(), "partial 60;0");
+  order("O", R"(,"derived":true)", R"(,"status":"closed","shipped":"10")");
+  EXPECT_EQ(progress() + purgeable_orders(), "partial 60;0") << "an export has closed the line";
+  order("O", R"(,"status":"closed")");
+  EXPECT_EQ(progress() + purgeable_orders(), "closed 60;1");
+}
+
+TEST_F(PartialAnswerTest, OnlyAStandardLedgerGetsItsMissingIndexesAndKeepsItsSettings) {
+  EXPECT_FALSE(integration::add_ledger_indexes(*backend.state, 5));
+  declare_standard_ledger(R"(,"description":"Ours","indexes":[{"name":"order","pointer":"/lot"}])");
+  EXPECT_FALSE(integration::add_ledger_indexes(*backend.state, 3));
+  add_indexes();
+  const char* target = "collections/stock_moves";
+  EXPECT_EQ(at(query(target), "/declaration/description"), "Ours");
+  EXPECT_EQ(rows(target, {"name", "pointer"}, "declaration/indexes"),
+            "order /lot;reason /data/reason;order_key /data/extension/order_key;"
+            "reverses /data/extension/reverses;");
+  std::string own = R"({"name":"i0","pointer":"/lot"})";
+  for (int i = 1; i < 16; ++i) own += fmt::format(R"(,{{"name":"i{}","pointer":"/lot"}})", i);
+  declare_standard_ledger(R"(,"indexes":[)" + own + "]");
+  EXPECT_FALSE(integration::add_ledger_indexes(*backend.state, 5)) << "no room is left";
 }
 
 TEST_F(PartialAnswerTest, AShipmentWithAnOrderKeyCountsForThatOrderAlone) {
@@ -142,6 +202,13 @@ TEST_F(PartialAnswerTest, TheStockNamesAPositionWithOpeningsOfTwoTimes) {
   EXPECT_EQ(gaps("stock?item=B") + gaps("stock?at=2023-01&zone=UTC"), "");
   book("5", "L", "W", "SUPPLIER", "{}", R"(,"reverses":"m3")");
   EXPECT_EQ(gaps("stock"), "");
+  declare_standard_ledger();
+  add_indexes();
+  EXPECT_EQ(gaps("stock"), "");
+  book("5", "L", "SUPPLIER", "W", R"({"reason":"opening","time":"2023-03-31T16:00:00Z"})");
+  EXPECT_EQ(gaps("stock"), R"(repeated_openings ["A/L/W"];)");
+  book("5", "L", "W", "SUPPLIER", R"({"note":"reverses m5"})");
+  EXPECT_EQ(gaps("stock"), "") << "no index finds this reversal";
 }
 
 TEST_F(PartialAnswerTest, ALineMayNotStateMoreThanItsShipmentsExplain) {

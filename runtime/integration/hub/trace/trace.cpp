@@ -232,7 +232,7 @@ class Tracer {
   // field inside an array has no index. If an adapter exports the collection `relation.to`, the hub
   // lists such references in `hub-references`, which avoids a scan.
   std::vector<std::string> parts_of(const Relation& relation, const std::string& name) {
-    // A trace finds moves through their messages. The ledger of an older cluster has no indexes.
+    // A trace finds moves through their messages. The ledger may lack its indexes.
     if (relation.from.collection == "stock_moves") return {};
     if (!relation.from.index.empty()) return keys_at(relation.from, name);
     if (facts_of(relation.to.collection) != relation.from.collection) return {};
