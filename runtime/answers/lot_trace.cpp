@@ -30,10 +30,7 @@ constexpr Gap use_variance{unissued_gap.code, nullptr}, at_line_rest{"left_in_pr
 
 LotTrace::LotTrace(Asker who, const std::string& item, const std::string& number)
     : Question{std::move(who)} {
-  then_scan("locations", [this](std::string_view key, const record::Record& stored) {
-    keep(key.size());
-    locations_.add(Raw{stored.value.view()});
-  });
+  then_read_locations(locations_);
   then_scan("stock_moves", [this](std::string_view key, const record::Record& stored) {
     entry_.read(stored.value.view());
     const StockMove move = classified(view(), locations_, key, stored, entry_);
@@ -51,7 +48,6 @@ LotTrace::LotTrace(Asker who, const std::string& item, const std::string& number
   then([this, item, number] {
     graph_.finish();
     start(item, number);
-    return true;
   });
   then([this] { return follow(); });
   then([this] {
@@ -59,14 +55,7 @@ LotTrace::LotTrace(Asker who, const std::string& item, const std::string& number
       if (step.doubt == &shared_job_gap && affected_.at(step.to)->doubt != nullptr)
         add_gap(shared_job_gap, step.to->number, step.document);
     check_trail();
-    return true;
   });
-}
-
-integration::ItemUnits& LotTrace::units() {
-  if (!units_) units_.emplace(view(), "", asker().may_see("items"));
-  units_->use_view(view());
-  return *units_;
 }
 
 void LotTrace::add_to(Decimal& sum, const Decimal& more) {

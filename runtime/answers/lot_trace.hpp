@@ -91,7 +91,6 @@ class LotTrace : public Question {
   Trace& trace() { return trace_; }
   LotGraph& graph() { return graph_; }
   const Locations& locations() const { return locations_; }
-  integration::ItemUnits& units();
 
   // Converts a quantity of the lot to its item's common unit. Returns the unit, which is the stated
   // one if a factor is missing, and the quantity. `document` is named in that gap.
@@ -188,7 +187,6 @@ class LotTrace : public Question {
   Trace trace_;
   Move entry_;
   Packs packs_;
-  std::optional<integration::ItemUnits> units_;
   std::unordered_map<std::string, std::string> common_units_;      // By item.
   std::map<std::pair<const Lot*, std::string>, Decimal> factors_;  // The factors used, by unit.
   std::unordered_map<const Lot*, Affected*> affected_;

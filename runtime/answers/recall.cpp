@@ -77,7 +77,6 @@ Recall::Recall(Asker who, const std::string& item, const std::string& number)
                 shipment);
     plan_customers();
     plan_rows();
-    return true;
   });
 }
 
@@ -176,7 +175,6 @@ void Recall::plan_rows() {
     std::ranges::stable_sort(entries_, {}, [](const Entry& entry) {
       return std::tie(entry.kind, entry.flow->key, entry.flow->position);
     });
-    return true;
   });
   then_each(entries_, [this](const Entry& entry) { list(entry); });
   then([this] {
@@ -189,7 +187,6 @@ void Recall::plan_rows() {
     if (!trace().is_known && asker().wants_csv)
       add_gap({"unknown_lot", "No record names this lot"}, trace().lots.front().lot->number);
     if (!asked_orders_.empty()) then_check_sources({"orders"}, asked_orders_);
-    return true;
   });
   std::set<std::string> shipments;
   for (const auto& [number, lots] : trace().by_number) shipments.insert(number);
