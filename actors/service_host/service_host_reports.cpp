@@ -45,13 +45,15 @@ cluster::Branch branch_of(std::string name, std::string parent, const kit::Child
 WallTime latest_pass_of(const record::StateReader& view, const placement::Tables& tables,
                         const std::string& service) {
   WallTime latest{};
-  record::scan_rows(view, tables.nodes, "", [&](std::string_view, const json::Value& row) {
-    const placement::Node node = placement::node_of(tables, row).value_or(placement::Node{});
-    for (const placement::Candidate& one : node.candidates)
-      if (one.name == service && one.content.access.has_passed())
-        latest = std::max(latest, one.content.access.since);
-    return true;
-  });
+  record::scan_rows(view, tables.nodes, "",
+                    [&tables, &service, &latest](std::string_view, const json::Value& row) {
+                      const placement::Node node =
+                          placement::node_of(tables, row).value_or(placement::Node{});
+                      for (const placement::Candidate& one : node.candidates)
+                        if (one.name == service && one.content.access.has_passed())
+                          latest = std::max(latest, one.content.access.since);
+                      return true;
+                    });
   return latest;
 }
 
