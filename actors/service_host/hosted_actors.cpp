@@ -76,6 +76,7 @@ void Hosted::supervise_children() {
 
 void Hosted::on_spawned(const caf::actor& child) {
   auto& local = static_cast<caf::local_actor&>(*caf::actor_cast<caf::abstract_actor*>(child));
+  const std::string label = label_of(local);
   // CAF's default handler leaves the exception's text out of the exit reason. The handler is
   // wrapped instead of replaced, because the child's constructor may have set its own.
   if (auto* scheduled = dynamic_cast<caf::scheduled_actor*>(&local)) {
@@ -87,7 +88,7 @@ void Hosted::on_spawned(const caf::actor& child) {
       return lacks_text ? kit::failure(text) : reason;
     };
   }
-  instance_->adopt(child, label_of(local));
+  instance_->adopt(child, label);
 }
 
 bool Hosted::consume_end_of_child(caf::type_erased_tuple& content) {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "actors/adapters/file/parts.hpp"
@@ -66,4 +67,13 @@ Result<json::Array> csv_rows(std::string_view body, const CsvForm& form, bool wh
 Result<std::string> write_csv(const json::Value& document, const std::string& rows,
                               const CsvForm& form);
 
+}  // namespace mainstay::adapters
+
+// This function remains only for programs that were written against earlier releases. The adapter
+// gives no warnings about stray quotes.
+namespace mainstay::adapters {
+inline std::vector<std::pair<std::uint64_t, std::string>> row_doubts(const SharedText&,
+                                                                     const CsvForm&) {
+  return {};
+}
 }  // namespace mainstay::adapters

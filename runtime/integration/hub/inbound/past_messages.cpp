@@ -95,12 +95,6 @@ bool has_dead_letter(const record::StateReader& view, const InboxRow& message,
          (letter->edited || letter->body == body || letter->body_hash == message.hash);
 }
 
-// Returns whether the message's version is only a hash of its content.
-bool has_hash_version(const InboxRow& message) {
-  return message.version.size() == message.hash.size() &&
-         message.version.find_first_not_of("0123456789abcdef") == std::string::npos;
-}
-
 std::string read_file_key(const std::string& adapter, const std::string& name) {
   return "%file/" + adapter + "/" + key_part(name);
 }
@@ -129,6 +123,11 @@ bool has_forgotten(const record::StateReader& view, const std::string& adapter) 
 }
 
 }  // namespace
+
+bool has_hash_version(const InboxRow& message) {
+  return message.version.size() == message.hash.size() &&
+         message.version.find_first_not_of("0123456789abcdef") == std::string::npos;
+}
 
 std::vector<Action> expire_row(const char* collection, std::string_view key, const Value& row) {
   if (collection == std::string_view{hub::states}) {

@@ -51,6 +51,9 @@ Reuse reuse_of(const record::StateReader& view, const InboxRow& message, const M
 // Whether the message has a dead letter that is open or discarded.
 bool has_unresolved_letter(const record::StateReader& view, const InboxRow& message);
 
+// Returns whether the message's version is only a hash of its content.
+bool has_hash_version(const InboxRow& message);
+
 // Looks a message up in the inbox, like remembered(), but also counts a digest or a dead letter as
 // proof that the message was received.
 Remembered remembered_ever(const record::StateReader& view, const AdapterDefinition& definition,

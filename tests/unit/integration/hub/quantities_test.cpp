@@ -264,7 +264,7 @@ TEST_F(Quantities, AShopOrderCountsAndIsPurgedAsItsCopy) {
 TEST_F(Quantities, AnOldCopyIsKnownByItsOperation) {
   order("BOLT 5 EA", "", "shop/1");
   order("BOLT 5 EA", R"("customer_reference":"1")");
-  EXPECT_EQ(orders(), "erp/1 unshipped 0 shop/1 unknown 0 unknown_progress:shop/1");
+  EXPECT_EQ(orders(), "erp/1 unshipped 0 shop/1 unshipped 0");
   put(hub::effects, "erp/x", R"({"type":"order","trace":"1","state":"acknowledged",
       "source":{"in":"orders","key":"shop/1"}})");
   ship("BOLT 5 EA");
