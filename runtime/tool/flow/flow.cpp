@@ -236,16 +236,18 @@ Result<int> move(Run& run, const FlowOptions& options) {
                 "adapter " + options.adapter + " goes to " + where);
 }
 
-// Returns a second line for the commands that people try after they have corrected a mapping.
-std::string remap_hint(const FlowOptions& options) {
-  return "\nthis does not apply a corrected mapping to existing records. For that, run `mainstay "
-         "flow remap " +
-         options.adapter + "`";
+// People try a backfill, a resync or a repair after they have corrected a mapping.
+void point_to_remap(Run& run, const FlowOptions& options) {
+  if (run.plan || run.json) return;
+  print_notice(
+      run,
+      "this does not apply a corrected mapping to existing records. For that, run `mainstay "
+      "flow remap " +
+          options.adapter + "`");
 }
 
 std::string progress_hint(const FlowOptions& options) {
-  return "to follow the progress, read the record hub-commands/" + options.adapter + "/…" +
-         remap_hint(options);
+  return "to follow the progress, read the record hub-commands/" + options.adapter + "/…";
 }
 
 Result<int> backfill(Run& run, const FlowOptions& options) {
@@ -253,12 +255,14 @@ Result<int> backfill(Run& run, const FlowOptions& options) {
   add(body, "type", options.type);
   add(body, "from", options.from);
   add(body, "to", options.to);
+  point_to_remap(run, options);
   return ask(run, options, "/backfill", body, "run a backfill on", progress_hint(options));
 }
 
 Result<int> sweep(Run& run, const FlowOptions& options) {
   json::Value body = json::Value::object();
   add(body, "type", options.type);
+  point_to_remap(run, options);
   return ask(run, options, "/sweep", body, "run a full resync on", progress_hint(options));
 }
 
@@ -269,10 +273,10 @@ Result<int> reconcile(Run& run, const FlowOptions& options) {
   add(body, "name", options.name);
   if (options.repair) body.set("repair", json::Value::boolean(true));
   add(body, "key", options.key);
+  if (options.repair) point_to_remap(run, options);
   return ask(run, options, "/reconcile", body,
              options.repair ? "repair discrepancies on" : "run reconciliation on",
-             "run `mainstay flow reconciliations " + options.adapter + "` to see the result" +
-                 (options.repair ? remap_hint(options) : ""));
+             "run `mainstay flow reconciliations " + options.adapter + "` to see the result");
 }
 
 Result<int> explain(Run& run, const FlowOptions& options) {

@@ -24,6 +24,7 @@
 
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/content_hash.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"

@@ -214,7 +214,9 @@ TEST_F(FlowTest, WhatAnAdapterDoesNotDoIsTold) {
   const Ran done = run_tool(arguments, environment, "", false, answer("done"));
   EXPECT_EQ(done.code, 0) << done.err;
   EXPECT_THAT(done.out, HasSubstr("done; "));
-  EXPECT_THAT(tool({"flow", "sweep", "wms"}).err, HasSubstr("has not started the request yet"));
+  EXPECT_THAT(
+      tool({"flow", "sweep", "wms"}).err,
+      testing::AllOf(HasSubstr("has not started the request yet"), HasSubstr("flow remap wms")));
 }
 
 TEST_F(FlowTest, HeartbeatsAndBreakersAreShown) {
