@@ -41,10 +41,12 @@ void add_changed_fields(const Value& before, const Value& after, const std::stri
     const Value none;
     for (const auto& [name, value] : after.members()) {
       const Value* old = before.find(name);
-      add_changed_fields(old != nullptr ? *old : none, value, pointer + "/" + name, fields);
+      add_changed_fields(old != nullptr ? *old : none, value, fmt::format("{}/{}", pointer, name),
+                         fields);
     }
     for (const auto& [name, old] : before.members())
-      if (after.find(name) == nullptr) add_changed_fields(old, none, pointer + "/" + name, fields);
+      if (after.find(name) == nullptr)
+        add_changed_fields(old, none, fmt::format("{}/{}", pointer, name), fields);
   } else if (before.is(Type::array) && after.is(Type::array) &&
              before.items().size() == after.items().size()) {
     for (std::size_t i = 0; i < after.items().size(); ++i)
