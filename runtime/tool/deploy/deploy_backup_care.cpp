@@ -139,7 +139,7 @@ Result<void> confirm_drill(const Run& run, const DeployedSite& site,
   TRY_ASSIGN(const SiteClient client, SiteClient::open(run, site.directory));
   const std::string drill = drill_name_for(site.directory, backup);
   print_notice(run, "waiting for a drill");
-  const auto passed =
+  auto passed =
       retry_for(run, first_drill_max, [&] { return check_drill_passed(client.run(), drill); });
   if (!passed && passed.error().code != Errc::not_ready) return passed;
   print_notice(run, passed ? "a drill has restored the backup"

@@ -34,7 +34,7 @@ void DecimalMarks::learn(const std::string& column, const std::string& cell) {
 
 Result<std::string> DecimalMarks::number_of(const std::string& column, const std::string& cell,
                                             std::uint64_t line, bool is_quantity) {
-  const auto point = number_with_mark(cell, '.'), comma = number_with_mark(cell, ',');
+  auto point = number_with_mark(cell, '.'), comma = number_with_mark(cell, ',');
   // Programs write a measured value as 1.5e+06. A spreadsheet writes 1.5E+06 when it drops digits.
   if (!point && json::is_number(cell) && declared_ != "comma")
     return text::is_cut_number(cell) ? point : Result<std::string>{cell};
