@@ -36,6 +36,7 @@ class UnstampedTable final : public Adapter, public ReadsListedItems {
   Result<std::vector<RawMessage>> read_items(const std::string&,
                                              const std::set<std::string>& ids) override {
     std::vector<RawMessage> found;
+    found.reserve(ids.size());
     for (const std::string& id : ids) found.push_back(rows_.at(id));
     pages.push_back(ids.size());
     after_read();
