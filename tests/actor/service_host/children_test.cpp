@@ -73,6 +73,7 @@ TEST_F(ChildrenTest, AServiceThatMonitorsItsChildReplacesItItself) {
   break_child(child);
   EXPECT_EQ(seen.made, 1);
   EXPECT_THAT(tree(), ElementsAre("tally/actor-1 running 2 bad frame"));
+  parent().set_down_handler(caf::scheduled_actor::down_handler{});  // It refers to `child`.
 }
 
 TEST_F(ChildrenTest, AServiceThatTrapsExitsKeepsRunning) {
