@@ -1,5 +1,6 @@
 // Fuzz targets for the definition files that operators write, and for the small values inside
 // definitions and messages.
+#include <map>
 #include <sstream>
 
 #include "actors/adapters/folder/names.hpp"
@@ -21,6 +22,7 @@
 #include "runtime/backup/format/keys.hpp"
 #include "runtime/backup/storage/s3_address.hpp"
 #include "runtime/backup/storage/s3_storage.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/cluster/sla_report.hpp"
@@ -35,6 +37,7 @@
 #include "runtime/record/schema/schema.hpp"
 #include "runtime/remote/sftp.hpp"
 #include "runtime/remote/ssh_keys.hpp"
+#include "runtime/sys/file.hpp"
 #include "runtime/sys/service_unit.hpp"
 #include "runtime/tls/identity.hpp"
 #include "tests/fuzz/parsers.hpp"
@@ -64,15 +67,36 @@ Samples definitions_below(const std::string& folder, const std::string& first_li
   return definitions;
 }
 
+// A contract must fit its mapping, so the definition gets the mappings of the first example folder
+// with which it is valid.
+std::optional<integration::AdapterDefinition> with_example_mappings(const json::Value& table) {
+  static const auto folders = [] {
+    std::map<std::string, std::map<std::string, std::string>> all;
+    for (const auto& file :
+         std::filesystem::recursive_directory_iterator{MAINSTAY_SOURCE "/config/examples/adapters"})
+      if (file.path().extension() == ".json")
+        all[file.path().parent_path()][file.path().filename()] =
+            sys::read_file(file.path(), limits::mib).value();
+    return all;
+  }();
+  for (const auto& folder : folders) {
+    auto definition = integration::parse_definition(
+        "a", table, [&folder](const std::string& name) -> Result<std::string> {
+          const auto found = folder.second.find(name);
+          if (found == folder.second.end()) return fail(Errc::not_found, name);
+          return found->second;
+        });
+    if (definition) return *std::move(definition);
+  }
+  return std::nullopt;
+}
+
 // Like --check-config, this creates the adapter without starting it. It loads no library.
 bool feed_adapter(const std::string& text) {
   const auto table = config::read_table("a.toml", text);
   if (!table) return false;
   integration::definition_without_secrets(*table);
-  const auto definition = integration::parse_definition("a", *table, [](const std::string&) {
-    return Result<std::string>{
-        R"({"mapping":"m","version":1,"records":[{"collection":"c","key":"/k","value":{}}]})"};
-  });
+  const auto definition = with_example_mappings(*table);
   integration::AdapterKinds kinds;
   daemon::add_built_in_kinds(kinds);
   return definition && kinds.make(definition->kind, {"a", definition->settings,

@@ -17,6 +17,7 @@ bool has_section(const std::string& link) {
     if (!line.starts_with("##")) continue;
     std::string anchor = lower(line.substr(line.find(' ') + 1));
     std::ranges::replace(anchor, ' ', '-');
+    std::erase(anchor, '\'');
     if (anchor == link.substr(hash + 1)) return true;
   }
   return false;

@@ -15,7 +15,7 @@ TEST_F(AnswerCommandTest, ARecallKeepsItsSummaryOutOfTheTableOfShipments) {
       "customers":[{"customer":"C1",
                     "totals":[{"item":"GLUE","shipped":"5","returned":"1","unit":"kg"}]}],
       "totals":[{"item":"GLUE","lot":"L1","shipped":"5","returned":"1","in_transit":"2",
-                 "on_hand":"3","unit":"kg"}],
+                 "on_hand":"3","unit":"kg","in_production":"6","written_off":"7"}],
       "remainders":[{"item":"TAPE","lot":"L2","quantity":"4","unit":"m","code":"lost",
                      "document":"D1"}]})")});
   const Ran ran = exits(0, {"recall", "L1", "--names"});
@@ -24,7 +24,8 @@ TEST_F(AnswerCommandTest, ARecallKeepsItsSummaryOutOfTheTableOfShipments) {
             "S1 sent C1 Acme O1 GLUE Glue L1 5 kg\n");
   EXPECT_EQ(ran.err,
             "CUSTOMER ITEM SHIPPED RETURNED UNIT\nC1 (Acme) GLUE (Glue) 5 1 kg\n\n"
-            "ITEM LOT SHIPPED RETURNED IN_TRANSIT ON_HAND UNIT\nGLUE (Glue) L1 5 1 2 3 kg\n\n"
+            "ITEM LOT SHIPPED RETURNED IN_TRANSIT ON_HAND UNIT IN_PRODUCTION WRITTEN_OFF\n"
+            "GLUE (Glue) L1 5 1 2 3 kg 6 7\n\n"
             "ITEM LOT REMAINDER UNIT CAUSE DOCUMENT\nTAPE L2 4 m lost D1\n\n");
 }
 
