@@ -35,7 +35,7 @@ set(embed_console ${CMAKE_SOURCE_DIR}/config/cmake/embed_console.py)
 set(console_files ${CMAKE_CURRENT_BINARY_DIR}/console_files.cpp)
 file(GLOB_RECURSE console_sources CONFIGURE_DEPENDS ${console}/src/*)
 file(GLOB console_manual CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/docs/*.md ${CMAKE_SOURCE_DIR}/docs/integration/*.md
-     ${CMAKE_SOURCE_DIR}/docs/zh-CN/*.md)
+     ${CMAKE_SOURCE_DIR}/docs/zh-CN/*.md ${CMAKE_SOURCE_DIR}/docs/zh-CN/integration/*.md)
 add_custom_command(OUTPUT ${console_files}
                    COMMAND Python3::Interpreter -B ${embed_console} ${console}/build.sh ${console_files}
                    DEPENDS ${embed_console} ${console}/build.sh ${console}/build.json ${console}/tsconfig.json ${console_sources}

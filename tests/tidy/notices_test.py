@@ -13,7 +13,8 @@ SOURCES = ("runtime/integration", "actors/adapters", "actors/adapter_host")
 INTRODUCTION = """# Notices
 
 A notice names a document, file or table that a person should check. Unlike a [dead letter](dead-letters.md), it blocks nothing and sends no
-alert. To list and dismiss notices, use [`mainstay flow notices`](api.md#notices).
+alert. To list and dismiss notices, use [`mainstay flow notices`](dead-letters.md#check-notices). A dismissed notice returns if its text
+changes.
 
 This page is generated from `runtime/integration/hub/status/notices.def`.
 """

@@ -4,7 +4,7 @@ import { Card, Load, Page, defineTexts, href, request, url, useLanguage, useLoad
 import { Markdown, sectionOf } from './markdown';
 
 /** The pages that build.sh copies. */
-const translated = ['alerts', 'disaster-recovery', 'operations', 'sites', 'upgrade', 'upgrade-notes'];
+const translated = ['alerts', 'dead-letters', 'disaster-recovery', 'operations', 'sites', 'upgrade', 'upgrade-notes'];
 const builtIn = [...translated, 'api', 'backup', 'definition', 'doctor', 'reconciliation', 'runbooks', 'troubleshooting', 'zones'];
 
 const useTexts = defineTexts(

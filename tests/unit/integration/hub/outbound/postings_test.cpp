@@ -1,5 +1,5 @@
 // Tests what the hub sends when a rejected step of an outbound operation is replayed. The rules are
-// in docs/integration/dead-letters.md.
+// in docs/integration/hub-rules.md.
 #include <string>
 
 #include <fmt/format.h>

@@ -1,4 +1,5 @@
-// Tests the rules of "Operations that the restore has undone" in docs/integration/hub.md.
+// Tests the rules of "Operations that the restore has undone" in
+// docs/integration/hub-rules.md.
 #include "runtime/integration/hub/outbound/undone.hpp"
 
 #include <map>

@@ -1,4 +1,4 @@
-// Tests the rules of "Read the results" in docs/integration/reconciliation.md.
+// Tests the rules of "Reconciliation results" in docs/integration/hub-rules.md.
 #include "runtime/integration/hub/reconcile/pass.hpp"
 
 #include <optional>
