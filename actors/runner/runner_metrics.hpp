@@ -1,5 +1,6 @@
 // Publishes the metrics of one shard of durable actors, whose names begin with
-// mainstay_service_actor_. docs/actors.md lists them. Use it only on the runner's thread.
+// mainstay_service_actor_. docs/actor-reference.md lists them. Use it only on the runner's
+// thread.
 #pragma once
 
 #include <cstddef>

@@ -22,7 +22,7 @@ add_dependencies(mainstay_product mainstayd mainstay ${MAINSTAY_INSTALL_TARGETS}
 # The programs install themselves, beside where they are made.
 install(TARGETS ${MAINSTAY_INSTALL_TARGETS} EXPORT mainstay-targets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
 # Headers keep their path from the top of the tree: "runtime/base/result.hpp" reads the same inside and outside.
-# Only listed headers are installed, because each installed path is a promise (docs/cpp-interface.md).
+# Only listed headers are installed, because each installed path is a promise (CONTRIBUTING.md).
 foreach(kind supported internal)
   set(list_file ${CMAKE_CURRENT_LIST_DIR}/headers-${kind}.txt)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${list_file})

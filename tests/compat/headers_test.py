@@ -1,4 +1,4 @@
-"""Checks the lists of installed headers against the rules in docs/cpp-interface.md. tests/system/install compiles code with them.
+"""Checks the lists of installed headers against the rules in CONTRIBUTING.md. tests/system/install compiles code with them.
 
     python3 -m tests.compat.headers_test
 """

@@ -1,4 +1,4 @@
-// Keeps the numbers and timestamps inside record values exact in a client from NSwag. See "Generate a client" in docs/api.md.
+// Keeps the numbers and timestamps inside record values exact in a client from NSwag. See docs/generate-a-client.md.
 using Newtonsoft.Json;
 
 namespace Plant

@@ -69,7 +69,7 @@ class SnippetTest(unittest.TestCase):
     """The demo's test runs the README's commands."""
 
     def load(self, *sources):
-        names = {name: mainstay_actor.Kind(name) for name in ("order", "credit", "shift")}
+        names = {name: mainstay_actor.Kind(name) for name in ("order", "credit", "shift", "counter")}
         with mock.patch("mainstay_actor.serve"):
             exec("\n".join(sources), names)
         return Sandbox(*(one for one in names.values() if isinstance(one, mainstay_actor.Kind)))
@@ -96,6 +96,13 @@ class SnippetTest(unittest.TestCase):
         sandbox.call("shift", "early", "schedule")
         sandbox.run(91 * 86400)
         self.assertEqual([sandbox.get("shifts", f"2030-03-{day}")["start"][11:16] for day in (30, 31)], ["05:00", "04:00"])
+
+    def test_a_state_changes_its_form(self):
+        sandbox = self.load(*blocks("docs/actor-code.md", "python"))
+        sandbox.put("counter", "old", {"total": 5})
+        for key, expected in (("old", 7), ("old", 9), ("new", 2)):
+            sandbox.call("counter", key, "add", {"amount": 2})
+            self.assertEqual(sandbox.get("counter", key), {"sum": expected})
 
 
 if __name__ == "__main__":
