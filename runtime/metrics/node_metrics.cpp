@@ -46,7 +46,7 @@ std::string metrics_document() {
   text +=
       "\nA service can add its own metrics, named `mainstay_service_<kind>_<name>`. See "
       "[CAF services](services.md).\n"
-      "[Durable actors](actors.md#metrics) have metrics for each kind and method.\n";
+      "[Durable actors](actor-reference.md#metrics) have metrics for each kind and method.\n";
   return text;
 }
 

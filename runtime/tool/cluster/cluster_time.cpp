@@ -180,8 +180,9 @@ void add_time_commands(CLI::App& app, Run& run) {
       "Set the time stored in the cluster back to match the nodes' clocks. If those clocks were "
       "ahead, correct them first. After the reset, new writes get correct timestamps again.");
   reset->add_flag("--raise-version", options->raise_version,
-                  "Raise the cluster version (the version of its data formats) to 3, which the "
-                  "reset requires. Release 0.5 cannot run in a cluster of version 3.");
+                  "Raise the cluster version (the version of its data formats) if the reset "
+                  "requires it. This can end the way back to an older release, as the upgrade "
+                  "notes explain.");
   reset->add_flag("--force", options->force,
                   "Reset the time even if the cluster time differs from this machine's clock.");
   add_plan(run, reset);
