@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <regex>
 #include <set>
 
 #include "tests/tidy/rules.hpp"
@@ -178,10 +179,9 @@ std::vector<std::size_t> offsets_of(const std::string& prose, std::string_view p
 }
 
 // The pages and folders of the manual that may name old releases.
-constexpr std::array<std::string_view, 6> pages_with_history{
+constexpr std::array<std::string_view, 5> pages_with_history{
     "docs/upgrade-notes.md",        // Older releases are its subject.
     "docs/zh-CN/upgrade-notes.md",  // It translates that page.
-    "docs/cpp-interface.md",        // Its promise covers the headers of specific releases.
     "docs/contributing",            // Tests and benchmarks run specific releases.
     "docs/decisions",               // A decision records the circumstances in which it was made.
     "docs/formats",                 // The current release still reads the older formats.
@@ -193,9 +193,10 @@ bool is_guide(const std::string& path) {
                       [&](std::string_view place) { return in_folder(path, place); });
 }
 
-// For the folder tests/compat/released/1.2.3, returns "1.2.3" and "release 1.2". A bare "1.2" could
-// be any number.
-std::set<std::string> names_of_releases(const Tree& tree) {
+// For the folder tests/compat/released/1.2.3, returns "1.2.3" and "1.2". The page of measurements
+// is full of such short numbers, so only "release 1.2" counts there.
+std::set<std::string> names_of_releases(const Tree& tree, const std::string& page) {
+  const std::string before_short_name = page == "docs/benchmarks.md" ? "release " : "";
   constexpr std::string_view folder = "tests/compat/released/";
   std::set<std::string> names;
   for (const SourceFile& file : tree) {
@@ -203,7 +204,7 @@ std::set<std::string> names_of_releases(const Tree& tree) {
     if (!file.path.starts_with(folder) || end == std::string::npos) continue;
     const std::string release = file.path.substr(folder.size(), end - folder.size());
     names.insert(release);
-    names.insert("release " + release.substr(0, release.rfind('.')));
+    names.insert(before_short_name + release.substr(0, release.rfind('.')));
   }
   return names;
 }
@@ -212,6 +213,20 @@ std::set<std::string> names_of_releases(const Tree& tree) {
 bool is_in_longer_number(const std::string& prose, std::size_t begin, std::size_t end) {
   return (begin > 0 && prose[begin - 1] == '.') ||
          (prose[end] == '.' && std::isdigit(static_cast<unsigned char>(prose[end + 1])) != 0);
+}
+
+// The offsets of phrases that give a cluster version its number, in English or Chinese. Examples
+// are "cluster version 4", "cluster version below 4" and "cluster of version 4".
+std::vector<std::size_t> numbered_cluster_versions(const std::string& prose) {
+  static const std::string gap = "( |\n *)([a-z]+( |\n *))?";
+  static const std::regex phrase{"clusters?" + gap + "versions?" + gap +
+                                 "[0-9]|集群版本((?!。|，)[^ \n]){0,9} [0-9]"};
+  std::vector<std::size_t> offsets;
+  for (const std::string_view start : {"cluster", "集群版本"})
+    for (auto at = prose.find(start); at != std::string::npos; at = prose.find(start, at + 1))
+      if (std::regex_search(prose.c_str() + at, phrase, std::regex_constants::match_continuous))
+        offsets.push_back(at);
+  return offsets;
 }
 
 // The prose of a document in lower case, without the targets of its links.
@@ -259,16 +274,19 @@ Findings check_terms(const SourceFile& file) {
 }
 
 Findings check_old_releases(const Tree& tree) {
-  const std::set<std::string> names = names_of_releases(tree);
   Findings findings;
   for (const SourceFile& file : tree) {
     if (!is_guide(file.path)) continue;
     const std::string prose = words_of(file);
-    for (const std::string& name : names)
+    const auto report = [&](std::size_t at, const std::string& what) {
+      findings.push_back({file.path, line_at(prose, at), "old releases",
+                          what + ": move this to docs/upgrade-notes.md"});
+    };
+    for (const std::string& name : names_of_releases(tree, file.path))
       for (const std::size_t at : offsets_of(prose, name))
         if (!is_in_longer_number(prose, at, phrase_end(prose, at, name)))
-          findings.push_back({file.path, line_at(prose, at), "old releases",
-                              "'" + name + "': move this to docs/upgrade-notes.md"});
+          report(at, "'" + name + "'");
+    for (const std::size_t at : numbered_cluster_versions(prose)) report(at, "a cluster version");
   }
   return findings;
 }

@@ -294,25 +294,48 @@ Findings old_releases_in(const char* path, const char* text) {
 TEST(OldReleases, AreFoundInTheProseOfGuides) {
   EXPECT_THAT(
       texts(old_releases_in("docs/a.md", "# A\n\nUse release 0.7.0.\n\nRelease\n0.7 fails.\n")),
-      ElementsAre("docs/a.md:3: [old releases] '0.7.0': move this to docs/upgrade-notes.md",
-                  "docs/a.md:5: [old releases] 'release 0.7': move this to "
-                  "docs/upgrade-notes.md"));
+      ElementsAre("docs/a.md:6: [old releases] '0.7': move this to docs/upgrade-notes.md",
+                  "docs/a.md:3: [old releases] '0.7.0': move this to docs/upgrade-notes.md"));
   for (const char* path : {"README.md", "README.zh-CN.md", "docs/upgrade.md", "docs/zh-CN/a.md"})
     EXPECT_EQ(old_releases_in(path, "从 0.7.0 起。\n").size(), 1u) << path;
 }
 
-TEST(OldReleases, AreNotConfusedWithCodeOrOtherNumbers) {
+TEST(OldReleases, AreFoundByTheirShortNames) {
+  for (const char* text :
+       {"Since 0.7, it works.\n", "Nodes of 0.7.x fail.\n", "It needs 0.7.\n", "在 0.7 中。\n"})
+    EXPECT_EQ(old_releases_in("docs/a.md", text).size(), 1u) << text;
+  EXPECT_THAT(old_releases_in("docs/benchmarks.md", "It takes 0.7 s.\n"), IsEmpty());
+  EXPECT_EQ(old_releases_in("docs/benchmarks.md", "Release 0.7 and 0.7.0 differ.\n").size(), 2u);
+}
+
+TEST(OldReleases, IncludeNumberedClusterVersions) {
+  EXPECT_THAT(texts(old_releases_in("docs/a.md", "# A\n\n- It needs cluster\n  version 4.\n")),
+              ElementsAre("docs/a.md:3: [old releases] a cluster version: move this to "
+                          "docs/upgrade-notes.md"));
+  for (const char* text :
+       {"Before the cluster had version 5.\n", "Cluster versions below 3 fail.\n",
+        "需要集群版本 3。\n", "集群版本低于 4 时。\n"})
+    EXPECT_EQ(old_releases_in("docs/a.md", text).size(), 1u) << text;
   EXPECT_THAT(old_releases_in("docs/a.md",
-                              "Release 0.9.0 takes 0.7 s at 10.0.7.0, 0.7.0.1 or 10.7.0.\n"
-                              "Release 0.70 runs `--to 0.7.0`, [see](0.7.0.md).\n"
-                              "```sh\napt remove mainstay-0.7.0\n```\n"),
+                              "## Raise the cluster version\n\n1. The cluster version rises.\n"
+                              "2. The cluster keeps the record at version 2.\n"
+                              "3. 提升集群版本。共 3 步。\n"),
               IsEmpty());
+}
+
+TEST(OldReleases, AreNotConfusedWithCodeOrOtherNumbers) {
+  EXPECT_THAT(
+      old_releases_in("docs/a.md",
+                      "Release 0.9.0 takes 0.70 s or 10.7 s at 10.0.7.0, 0.7.0.1 or 10.7.0.\n"
+                      "Release 0.70 runs `--to 0.7.0`, [see](0.7.0.md).\n"
+                      "```sh\napt remove mainstay-0.7.0\n```\n"),
+      IsEmpty());
 }
 
 TEST(OldReleases, AreAllowedInPagesAboutHistory) {
   for (const char* path : {"CHANGELOG.md", "docs/upgrade-notes.md", "docs/zh-CN/upgrade-notes.md",
-                           "docs/cpp-interface.md", "docs/contributing/a.md", "docs/decisions/a.md",
-                           "docs/formats/a.md", "tests/compat/README.md"})
+                           "docs/contributing/a.md", "docs/decisions/a.md", "docs/formats/a.md",
+                           "tests/compat/README.md"})
     EXPECT_THAT(old_releases_in(path, "Release 0.7.0 differs.\n"), IsEmpty()) << path;
 }
 
