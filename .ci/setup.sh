@@ -77,7 +77,7 @@ explain_container_route() {
 
   docker run --rm -it --network host --volume '$top':/mainstay:z --workdir /mainstay debian:12 ./$(realpath --relative-to="$top" "$0")
 
-You can also run the archive of a release, which needs no build. See \"Install from the archive\" in docs/install.md."
+You can also run the archive of a release, which needs no build. See \"Install from the archive\" in docs/install-manually.md."
 }
 
 # Installs them.

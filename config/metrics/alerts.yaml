@@ -1,6 +1,7 @@
 # Prometheus alert rules for Mainstay, as printed by `mainstay metrics alerts`. For the setup, see docs/monitoring.md.
 # Use one Prometheus job for each cluster, with a job name that starts with "mainstay".
 # The annotation `runbook` names the section of the manual that explains how to respond to the alert.
+# That section is generated from the alert's comment "Procedure".
 # Add new alerts at the end of the first group, because scripts may rely on the order.
 # Ranges such as [1m] catch conditions that come and go between two evaluations.
 groups:
@@ -8,6 +9,7 @@ groups:
     rules:
       # Cluster
       - alert: MainstayDown
+        # Procedure: docs/troubleshooting.md#no-node-responds
         expr: sum by (job) (up{job=~"mainstay.*"}) == 0
         for: 1m
         labels: {severity: critical}
@@ -16,6 +18,7 @@ groups:
             Prometheus cannot reach any node of cluster {{ $labels.job }}. Run `mainstay status` to check whether the cluster is down.
           runbook: docs/runbooks.md#mainstaydown
       - alert: MainstayNoLeader
+        # Procedure: docs/troubleshooting.md#the-cluster-has-no-leader
         expr: max by (job) (mainstay_consensus_leader) == 0
         for: 30s
         labels: {severity: critical}
@@ -25,6 +28,7 @@ groups:
             Run `mainstay status` to see which nodes respond.
           runbook: docs/runbooks.md#mainstaynoleader
       - alert: MainstayNodeUnreachable
+        # Procedure: docs/troubleshooting.md#a-node-is-down
         expr: min by (job, peer) (min_over_time(mainstay_link_up[1m])) == 0
         for: 2m
         labels: {severity: warning}
@@ -34,6 +38,7 @@ groups:
             cluster. Run `mainstay doctor` to find the cause.
           runbook: docs/runbooks.md#mainstaynodeunreachable
       - alert: MainstayReplicaDiffers
+        # Procedure: docs/troubleshooting.md#a-node-has-diverged
         expr: sum by (job) (increase(mainstay_replicas_differed_total[1h])) > 0
         labels: {severity: warning}
         annotations:
@@ -42,6 +47,7 @@ groups:
             memory may be faulty. Run `mainstay doctor` to check the cluster.
           runbook: docs/runbooks.md#mainstayreplicadiffers
       - alert: MainstayNoHashMajority
+        # Procedure: docs/troubleshooting.md#no-majority-has-the-same-data
         expr: max by (job) (mainstay_state_hash_no_majority) == 1
         labels: {severity: critical}
         annotations:
@@ -50,6 +56,7 @@ groups:
             directory. Run `mainstay debug bundle --config /etc/mainstay/mainstayd.toml` on each host.
           runbook: docs/runbooks.md#mainstaynohashmajority
       - alert: MainstayWritesUnknown
+        # Procedure: docs/troubleshooting.md#the-outcome-of-a-write-is-unknown
         expr: sum by (job) (increase(mainstay_writes_unknown_total[5m])) > 0
         labels: {severity: warning}
         annotations:
@@ -60,6 +67,7 @@ groups:
 
       # Upgrades
       - alert: MainstayUpgradeWaits
+        # Procedure: docs/troubleshooting.md#an-upgrade-does-not-finish
         expr: max by (job) (mainstay_upgrade_waits) == 1
         labels: {severity: warning}
         annotations:
@@ -68,6 +76,7 @@ groups:
             see the reason.
           runbook: docs/runbooks.md#mainstayupgradewaits
       - alert: MainstayReleasesMixed
+        # Procedure: docs/troubleshooting.md#an-upgrade-does-not-finish
         expr: count by (job) (count by (job, version) (mainstay_build_info)) > 1
         for: 1h
         labels: {severity: warning}
@@ -79,6 +88,7 @@ groups:
 
       # Backups
       - alert: MainstayBackupOld
+        # Procedure: docs/troubleshooting.md#backups-fail
         expr: time() - max by (job, service) (mainstay_service_backup_restorable_until_timestamp_seconds) > 60
         for: 1m
         labels: {severity: critical}
@@ -89,6 +99,7 @@ groups:
             reason.
           runbook: docs/runbooks.md#mainstaybackupold
       - alert: MainstayDrillFailed
+        # Procedure: docs/troubleshooting.md#restore-drills-fail
         expr: >-
           max by (job, service) (mainstay_service_drill_failed_timestamp_seconds)
           unless max by (job, service) (mainstay_service_drill_failed_timestamp_seconds)
@@ -102,6 +113,7 @@ groups:
 
       # Hosts
       - alert: MainstayDiskLow
+        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: mainstay_disk_low == 1
         for: 1m
         labels: {severity: critical}
@@ -111,6 +123,7 @@ groups:
             writes. Run `df -h /var/lib/mainstay` on that host and free some space.
           runbook: docs/runbooks.md#mainstaydisklow
       - alert: MainstayDiskSlow
+        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: rate(mainstay_log_write_seconds_sum[5m]) / rate(mainstay_log_write_seconds_count[5m]) > 0.1
         for: 2m
         labels: {severity: warning}
@@ -120,6 +133,7 @@ groups:
             `iostat -x 1` on that host to check the disk load.
           runbook: docs/runbooks.md#mainstaydiskslow
       - alert: MainstayDiskStalls
+        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: max_over_time(mainstay_log_write_slowest_seconds[5m]) > 0.3
         labels: {severity: warning}
         annotations:
@@ -128,6 +142,7 @@ groups:
             `journalctl -k` on that host to look for disk errors.
           runbook: docs/runbooks.md#mainstaydiskstalls
       - alert: MainstayStorageDamaged
+        # Procedure: docs/troubleshooting.md#a-data-directory-is-corrupted
         expr: mainstay_storage_damaged == 1
         labels: {severity: critical}
         annotations:
@@ -136,6 +151,7 @@ groups:
             automatically. Run `mainstay status` to check, and then test the disk.
           runbook: docs/runbooks.md#mainstaystoragedamaged
       - alert: MainstayHostStarved
+        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: rate(mainstay_ticks_late_total[5m]) / rate(mainstay_tick_lateness_seconds_count[5m]) > 0.25
         for: 2m
         labels: {severity: warning}
@@ -145,6 +161,7 @@ groups:
             to see what uses the CPU.
           runbook: docs/runbooks.md#mainstayhoststarved
       - alert: MainstayActorRestarts
+        # Procedure: docs/troubleshooting.md#a-node-or-a-component-keeps-restarting
         expr: increase(mainstay_actor_restarts_total[15m]) > 2
         labels: {severity: warning}
         annotations:
@@ -153,6 +170,7 @@ groups:
             that host to see the error.
           runbook: docs/runbooks.md#mainstayactorrestarts
       - alert: MainstayCertificateExpires
+        # Procedure: docs/security.md#renew-a-node-certificate
         expr: >-
           (mainstay_certificate_expires_timestamp_seconds > 0) - time() < 30 * 86400
           unless mainstay_certificate_expires_timestamp_seconds == mainstay_ca_certificate_expires_timestamp_seconds
@@ -163,6 +181,7 @@ groups:
             `mainstay certs rotate NODE --directory DIR` to renew it, and copy the new files to the node.
           runbook: docs/runbooks.md#mainstaycertificateexpires
       - alert: MainstayApiCertificateExpires
+        # Procedure: docs/security.md#renew-the-api-certificate
         expr: (mainstay_api_certificate_expires_timestamp_seconds > 0) - time() < 30 * 86400
         labels: {severity: warning}
         annotations:
@@ -173,6 +192,7 @@ groups:
 
       # Clients
       - alert: MainstayClientsSlow
+        # Procedure: docs/troubleshooting.md#clients-exhaust-a-node
         expr: increase(mainstay_http_timeouts_total[10m]) > 10
         labels: {severity: warning}
         annotations:
@@ -181,6 +201,7 @@ groups:
             `ss -tn 'sport = :7400'` on that host to list the clients.
           runbook: docs/runbooks.md#mainstayclientsslow
       - alert: MainstayHandshakesFail
+        # Procedure: docs/troubleshooting.md#a-client-cannot-connect
         expr: increase(mainstay_http_handshakes_failed_total[10m]) > 10
         labels: {severity: warning}
         annotations:
@@ -189,6 +210,7 @@ groups:
             Run `openssl s_client -connect {{ $labels.instance }}` to inspect the certificate.
           runbook: docs/runbooks.md#mainstayhandshakesfail
       - alert: MainstayConnectionsRefused
+        # Procedure: docs/troubleshooting.md#clients-exhaust-a-node
         expr: increase(mainstay_http_connections_refused_total[10m]) > 0
         labels: {severity: warning}
         annotations:
@@ -199,6 +221,7 @@ groups:
 
       # Services and adapters
       - alert: MainstayServiceDown
+        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (max_over_time(mainstay_service_down[1m])) == 1
         for: 2m
         labels: {severity: warning}
@@ -208,6 +231,7 @@ groups:
             `mainstay service list` to see the reason.
           runbook: docs/runbooks.md#mainstayservicedown
       - alert: MainstayCounterpartDown
+        # Procedure: docs/troubleshooting.md#an-adapter-exchanges-no-data
         expr: min by (job, adapter) (mainstay_adapter_source_up) == 0
         for: 5m
         labels: {severity: warning}
@@ -217,6 +241,7 @@ groups:
             Run `mainstay flow status {{ $labels.adapter }}` to see the reason.
           runbook: docs/runbooks.md#mainstaycounterpartdown
       - alert: MainstayEffectsWait
+        # Procedure: docs/troubleshooting.md#an-adapter-exchanges-no-data
         expr: max by (job, adapter) (mainstay_adapter_effects_oldest_seconds) > 600
         labels: {severity: warning}
         annotations:
@@ -225,6 +250,7 @@ groups:
             {{ $value | humanizeDuration }}. Run `mainstay flow status {{ $labels.adapter }}` to see the reason.
           runbook: docs/runbooks.md#mainstayeffectswait
       - alert: MainstayDeadLetters
+        # Procedure: docs/troubleshooting.md#an-adapter-exchanges-no-data
         # Releases up to 0.6.0 have only the counters.
         expr: >-
           (max by (job, adapter) (mainstay_adapter_dead_letters)
@@ -240,6 +266,7 @@ groups:
 
       # Missing data. The other rules are silent if their series are missing, so these rules require them.
       - alert: MainstayNotMonitored
+        # Procedure: docs/troubleshooting.md#prometheus-has-no-data
         expr: |-
           max by (job) (max_over_time(up{job=~"mainstay.*"}[1d])) unless max by (job) (up)
           or absent_over_time(up{job=~"mainstay.*"}[1d])
@@ -251,6 +278,7 @@ groups:
             `mainstay status` to check the cluster, and correct the scrape configuration.
           runbook: docs/runbooks.md#mainstaynotmonitored
       - alert: MainstayNodeNotMonitored
+        # Procedure: docs/troubleshooting.md#prometheus-has-no-data
         expr: max by (job) (mainstay_voters) > count by (job) (up)
         for: 10m
         labels: {severity: warning}
@@ -260,6 +288,7 @@ groups:
             nodes, and add the missing ones to the scrape configuration.
           runbook: docs/runbooks.md#mainstaynodenotmonitored
       - alert: MainstayScrapeFails
+        # Procedure: docs/troubleshooting.md#prometheus-has-no-data
         expr: up{job=~"mainstay.*"} == 0 and on (job) max by (job) (up) == 1
         for: 5m
         labels: {severity: warning}
@@ -269,6 +298,7 @@ groups:
             whether the node is down.
           runbook: docs/runbooks.md#mainstayscrapefails
       - alert: MainstayMetricsMissing
+        # Procedure: docs/troubleshooting.md#prometheus-has-no-data
         expr: |-
           up{job=~"mainstay.*"} == 1 unless on (job, instance) (
             mainstay_consensus_leader and mainstay_consensus_role and mainstay_consensus_commit_index and mainstay_applied_index
@@ -294,6 +324,7 @@ groups:
 
       # Redundancy
       - alert: MainstayLostWrites
+        # Procedure: docs/troubleshooting.md#acknowledged-writes-were-lost
         expr: mainstay_lost_writes == 1
         labels: {severity: critical}
         annotations:
@@ -302,6 +333,7 @@ groups:
             serving. Keep its data directory. Run `mainstay doctor` for the recovery steps.
           runbook: docs/runbooks.md#mainstaylostwrites
       - alert: MainstayLogConflict
+        # Procedure: docs/troubleshooting.md#acknowledged-writes-were-lost
         expr: mainstay_log_conflict == 1
         for: 1m
         labels: {severity: critical}
@@ -311,6 +343,7 @@ groups:
             keep every data directory. Run `mainstay doctor` to check the cluster.
           runbook: docs/runbooks.md#mainstaylogconflict
       - alert: MainstayNoFaultTolerance
+        # Procedure: docs/troubleshooting.md#a-node-is-down
         expr: min by (job) (mainstay_voter_failures_tolerated and mainstay_voters > 1) < 1
         for: 10m
         labels: {severity: warning}
@@ -320,6 +353,7 @@ groups:
             see which voters do not take part.
           runbook: docs/runbooks.md#mainstaynofaulttolerance
       - alert: MainstayNodeNotReady
+        # Procedure: docs/troubleshooting.md#a-node-is-not-ready
         expr: mainstay_ready == 0
         for: 10m
         labels: {severity: warning}
@@ -329,6 +363,7 @@ groups:
           runbook: docs/runbooks.md#mainstaynodenotready
       # A follower's own commit index lags with it, so the comparison uses the leader's.
       - alert: MainstayFollowerLags
+        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           mainstay_applied_index + 10
           < on (job) group_left max by (job) (mainstay_consensus_commit_index offset 1m and mainstay_consensus_role offset 1m == 3)
@@ -341,6 +376,7 @@ groups:
           runbook: docs/runbooks.md#mainstayfollowerlags
       # An election usually counts twice. Each restart of a node explains three changes.
       - alert: MainstayLeaderChangesOften
+        # Procedure: docs/troubleshooting.md#the-leader-changes-often
         expr: |-
           max by (job) (increase(mainstay_leader_changes_total[30m])) > 6
           unless max by (job) (increase(mainstay_leader_changes_total[30m])) <= 6 + 3 * sum by (job) (resets(mainstay_uptime_seconds[30m]))
@@ -352,6 +388,7 @@ groups:
             slow disk, a CPU shortage or network problems.
           runbook: docs/runbooks.md#mainstayleaderchangesoften
       - alert: MainstayNodeRestarts
+        # Procedure: docs/troubleshooting.md#a-node-or-a-component-keeps-restarting
         expr: resets(mainstay_uptime_seconds[30m]) > 3
         labels: {severity: warning}
         annotations:
@@ -362,6 +399,7 @@ groups:
 
       # Clocks
       - alert: MainstayStoredTimeAhead
+        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: max by (job) (mainstay_stored_time_ahead_seconds) > 60
         for: 1m
         labels: {severity: critical}
@@ -371,6 +409,7 @@ groups:
             times. Run `mainstay time status` to compare the clocks.
           runbook: docs/runbooks.md#mainstaystoredtimeahead
       - alert: MainstayClocksJumped
+        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: max by (job) (abs(mainstay_clock_jump_seconds)) > 0
         labels: {severity: warning}
         annotations:
@@ -379,6 +418,7 @@ groups:
             `mainstay time status` to compare the clocks.
           runbook: docs/runbooks.md#mainstayclocksjumped
       - alert: MainstayTimeDiffers
+        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: |-
           max by (job) (
             abs(mainstay_cluster_time_seconds - timestamp(mainstay_cluster_time_seconds)) and changes(mainstay_cluster_time_seconds[5m]) > 0
@@ -391,6 +431,7 @@ groups:
             `mainstay time status` to see which is wrong.
           runbook: docs/runbooks.md#mainstaytimediffers
       - alert: MainstayTimeUnconfirmed
+        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: |-
           max by (job) (mainstay_clock_confirmed) == 0
           and max by (job) (mainstay_consensus_leader) > 0 unless on (job) mainstay_build_info{version=~"0[.]5[.].*"}
@@ -401,6 +442,7 @@ groups:
             No majority of the clocks in cluster {{ $labels.job }} agrees on the time. Run `mainstay time status` to compare the clocks.
           runbook: docs/runbooks.md#mainstaytimeunconfirmed
       - alert: MainstayClockSkew
+        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: abs(mainstay_clock_difference_seconds) > 2
         for: 5m
         labels: {severity: warning}
@@ -412,6 +454,7 @@ groups:
 
       # Backups that are missing or untested
       - alert: MainstayBackupMissing
+        # Procedure: docs/troubleshooting.md#backups-fail
         expr: |-
           max by (job) (up{job=~"mainstay.*"}) == 1
           unless on (job) mainstay_service_backup_restorable_until_timestamp_seconds
@@ -423,6 +466,7 @@ groups:
             whether the service is defined.
           runbook: docs/runbooks.md#mainstaybackupmissing
       - alert: MainstayBackupProblem
+        # Procedure: docs/troubleshooting.md#backups-fail
         expr: max by (job, service) (mainstay_service_backup_problem) == 1
         for: 5m
         labels: {severity: warning}
@@ -432,6 +476,7 @@ groups:
             it.
           runbook: docs/runbooks.md#mainstaybackupproblem
       - alert: MainstayDrillMissing
+        # Procedure: docs/troubleshooting.md#restore-drills-fail
         expr: |-
           max by (job) (mainstay_service_backup_restorable_until_timestamp_seconds)
           unless on (job) mainstay_service_drill_passed_timestamp_seconds
@@ -443,6 +488,7 @@ groups:
             `mainstay service list` to see whether the service is defined.
           runbook: docs/runbooks.md#mainstaydrillmissing
       - alert: MainstayDrillOld
+        # Procedure: docs/troubleshooting.md#restore-drills-fail
         expr: |-
           time() - max by (job, service) (mainstay_service_drill_passed_timestamp_seconds) > 8 * 86400
           or max by (job, service) (mainstay_service_drill_passed_timestamp_seconds) == 0
@@ -456,6 +502,7 @@ groups:
 
       # Forecasts. The short range ignores a single drop in free space, such as a snapshot transfer, because it is shorter than `for`.
       - alert: MainstayDiskFullSoon
+        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: predict_linear(mainstay_disk_free_bytes[1h], 4 * 3600) < 0 and predict_linear(mainstay_disk_free_bytes[10m], 4 * 3600) < 0
         for: 15m
         labels: {severity: critical}
@@ -465,6 +512,7 @@ groups:
             that host and free some space.
           runbook: docs/runbooks.md#mainstaydiskfullsoon
       - alert: MainstayDiskFillingUp
+        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: predict_linear(mainstay_disk_free_bytes[6h], 24 * 3600) < 0 and predict_linear(mainstay_disk_free_bytes[1h], 24 * 3600) < 0
         for: 70m
         labels: {severity: warning}
@@ -474,6 +522,7 @@ groups:
             that host and free some space.
           runbook: docs/runbooks.md#mainstaydiskfillingup
       - alert: MainstayDiskAlmostFull
+        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: mainstay_disk_free_bytes / (mainstay_disk_size_bytes > 0) < 0.05
         for: 10m
         labels: {severity: warning}
@@ -483,6 +532,7 @@ groups:
             that host and free some space.
           runbook: docs/runbooks.md#mainstaydiskalmostfull
       - alert: MainstayStoreNearLimit
+        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: |-
           mainstay_records_used_bytes / (mainstay_records_map_bytes > 0) > 0.6
           or mainstay_log_used_bytes / (mainstay_log_map_bytes > 0) > 0.5
@@ -494,6 +544,7 @@ groups:
             Run `mainstay doctor`, and raise storage.record_map_max or storage.log_map_max.
           runbook: docs/runbooks.md#mainstaystorenearlimit
       - alert: MainstayFileDescriptorsLow
+        # Procedure: docs/troubleshooting.md#clients-exhaust-a-node
         expr: mainstay_process_open_fds / (mainstay_process_max_fds > 0) > 0.8
         for: 10m
         labels: {severity: warning}
@@ -503,6 +554,7 @@ groups:
             host to list the clients.
           runbook: docs/runbooks.md#mainstayfiledescriptorslow
       - alert: MainstayBuffersFull
+        # Procedure: docs/troubleshooting.md#clients-exhaust-a-node
         expr: increase(mainstay_http_buffer_refusals_total[10m]) > 0
         labels: {severity: warning}
         annotations:
@@ -511,6 +563,7 @@ groups:
             `ss -tn 'sport = :7400'` on that host to list the clients.
           runbook: docs/runbooks.md#mainstaybuffersfull
       - alert: MainstayCaCertificateExpires
+        # Procedure: docs/security.md#replace-the-certificate-authority
         expr: (min by (job) (mainstay_ca_certificate_expires_timestamp_seconds > 0)) - time() < 90 * 86400
         labels: {severity: warning}
         annotations:
@@ -521,6 +574,7 @@ groups:
 
       # Error budget for the availability target of 99.99%. The limits are 14.4 and 6 times the budget of 0.01%.
       - alert: MainstayErrorBudgetBurnsFast
+        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           max by (job) (
             sum_over_time(job_cause:mainstay_requests_failed:rate5m[1h]) / sum_over_time(job_cause:mainstay_requests:rate5m[1h]) > 0.00144
@@ -535,6 +589,7 @@ groups:
             second. At this rate, a month's error budget lasts two days or less. Run `mainstay doctor` to find the cause.
           runbook: docs/runbooks.md#mainstayerrorbudgetburnsfast
       - alert: MainstayErrorBudgetBurnsSlowly
+        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           max by (job) (
             sum_over_time(job_cause:mainstay_requests_failed:rate5m[6h]) / sum_over_time(job_cause:mainstay_requests:rate5m[6h]) > 0.0006
@@ -551,6 +606,7 @@ groups:
           runbook: docs/runbooks.md#mainstayerrorbudgetburnsslowly
       # The baseline is the hour around this time last week (167h30m ago). Without data for that hour, it is the previous day.
       - alert: MainstayWriteLatencyUnusual
+        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           (histogram_quantile(0.95, sum by (job, le) (rate(mainstay_write_seconds_bucket[10m]))) > 0.005)
           > 3 * (
@@ -566,6 +622,7 @@ groups:
             {{ $value | humanizeDuration }}. Run `mainstay doctor` to find the cause.
           runbook: docs/runbooks.md#mainstaywritelatencyunusual
       - alert: MainstayReadLatencyUnusual
+        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           (histogram_quantile(0.95, sum by (job, le) (rate(mainstay_read_barrier_seconds_bucket[10m]))) > 0.005)
           > 3 * (
@@ -581,6 +638,7 @@ groups:
             {{ $value | humanizeDuration }}. Run `mainstay doctor` to find the cause.
           runbook: docs/runbooks.md#mainstayreadlatencyunusual
       - alert: MainstayFlushTimeUnusual
+        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           (histogram_quantile(0.95, sum by (job, instance, le) (rate(mainstay_log_write_seconds_bucket[10m]))) > 0.005)
           > 3 * (
@@ -598,6 +656,7 @@ groups:
 
       # Faulty services and adapters
       - alert: MainstayServiceQuarantined
+        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (mainstay_service_quarantined) == 1
         labels: {severity: critical}
         annotations:
@@ -606,6 +665,7 @@ groups:
             `mainstay service list` to see the reason.
           runbook: docs/runbooks.md#mainstayservicequarantined
       - alert: MainstayAdapterQuarantined
+        # Procedure: docs/troubleshooting.md#an-adapter-exchanges-no-data
         expr: max by (job, adapter) (mainstay_adapter_quarantined) == 1
         labels: {severity: critical}
         annotations:
@@ -614,6 +674,7 @@ groups:
             `mainstay doctor` to see the reason.
           runbook: docs/runbooks.md#mainstayadapterquarantined
       - alert: MainstayServiceDeadLetters
+        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (mainstay_service_dead_letters) > 0
         labels: {severity: warning}
         annotations:
@@ -622,6 +683,7 @@ groups:
             `mainstay service dead-letters {{ $labels.service }}` to list them.
           runbook: docs/runbooks.md#mainstayservicedeadletters
       - alert: MainstayServiceWritesRejected
+        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: sum by (job, service) (increase(mainstay_service_rejected_writes_total[15m])) > 0
         labels: {severity: warning}
         annotations:
@@ -630,6 +692,7 @@ groups:
             reason.
           runbook: docs/runbooks.md#mainstayservicewritesrejected
       - alert: MainstayServiceStuck
+        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (mainstay_service_stuck) == 1
         for: 5m
         labels: {severity: warning}
@@ -639,6 +702,7 @@ groups:
             see the reason.
           runbook: docs/runbooks.md#mainstayservicestuck
       - alert: MainstayServiceLags
+        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (mainstay_service_lag_seconds) > 300
         for: 5m
         labels: {severity: warning}
@@ -650,6 +714,7 @@ groups:
 
       # Zones and regions. Every node reports the state of its region, and the leader's report is the most recent one.
       - alert: MainstayZoneDown
+        # Procedure: docs/site-incidents.md#a-zone-is-lost
         expr: |-
           quantile by (job, zone) (0.5, mainstay_zone_voters_connected) == 0
           and max by (job, zone) (mainstay_zone_voters) > 0
@@ -661,6 +726,7 @@ groups:
             `mainstay status` to see which nodes respond.
           runbook: docs/runbooks.md#mainstayzonedown
       - alert: MainstayZoneLayoutUnsafe
+        # Procedure: docs/sites.md#set-up-zones
         expr: |-
           min by (job, zone) (mainstay_zone_loss_tolerated) == 0
           and on (job) count by (job) (max by (job, zone) (mainstay_zone_voters) > 0) > 1
@@ -672,6 +738,7 @@ groups:
             are distributed.
           runbook: docs/runbooks.md#mainstayzonelayoutunsafe
       - alert: MainstayZoneLinkSlow
+        # Procedure: docs/site-incidents.md#a-link-between-zones-is-slow-or-down
         expr: |-
           max by (job) (
             (mainstay_link_rtt_seconds > on (job, instance) group_left mainstay_election_timeout_seconds / 5)
@@ -685,6 +752,7 @@ groups:
             election timeout. Run `mainstay doctor` to see which zones are affected.
           runbook: docs/runbooks.md#mainstayzonelinkslow
       - alert: MainstayRegionLinkStopped
+        # Procedure: docs/site-incidents.md#the-link-has-stopped
         expr: max by (job) (mainstay_region_link_stopped == 1 and on (job, instance) mainstay_consensus_role == 3)
         for: 1m
         labels: {severity: critical}
@@ -694,6 +762,7 @@ groups:
             `mainstay region status` to see the cause.
           runbook: docs/runbooks.md#mainstayregionlinkstopped
       - alert: MainstayRegionLags
+        # Procedure: docs/site-incidents.md#the-link-is-cut
         expr: |-
           max by (job) (
             (mainstay_region_lag_seconds > 60 or mainstay_region_unacknowledged_seconds > 60)
@@ -707,6 +776,7 @@ groups:
             cut, or the other region may be lost. Run `mainstay region status` to see the reason.
           runbook: docs/runbooks.md#mainstayregionlags
       - alert: MainstayRegionLeaseExpired
+        # Procedure: docs/site-incidents.md#the-lease-has-expired
         expr: |-
           max by (job) (
             mainstay_region_lease_valid == 0
@@ -721,6 +791,7 @@ groups:
             `mainstay region status` to see why the peer does not renew the lease.
           runbook: docs/runbooks.md#mainstayregionleaseexpired
       - alert: MainstayRegionHoldLow
+        # Procedure: docs/site-incidents.md#the-link-is-cut
         expr: |-
           max by (job) (
             (mainstay_region_hold_remaining_seconds < mainstay_region_unacknowledged_seconds)
@@ -734,6 +805,7 @@ groups:
             join again from a backup. Run `mainstay region status` to see why the link is down.
           runbook: docs/runbooks.md#mainstayregionholdlow
       - alert: MainstayRegionNotJoined
+        # Procedure: docs/site-incidents.md#the-peer-has-not-joined
         expr: max by (job) (mainstay_region_peer_joined == 0 and on (job, instance) mainstay_consensus_role == 3)
         for: 6h
         labels: {severity: warning}
@@ -742,6 +814,7 @@ groups:
             Cluster {{ $labels.job }} is still waiting for its second region to join. Run `mainstay region status` to see what is missing.
           runbook: docs/runbooks.md#mainstayregionnotjoined
       - alert: MainstayRegionConflicts
+        # Procedure: docs/site-incidents.md#settle-conflicts
         expr: max by (job) (mainstay_region_conflicts_undecided > 0 and on (job, instance) mainstay_consensus_role == 3)
         for: 5m
         labels: {severity: warning}
@@ -751,6 +824,7 @@ groups:
             them.
           runbook: docs/runbooks.md#mainstayregionconflicts
       - alert: MainstayRegionClockOffset
+        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: max by (job) (abs(mainstay_region_clock_offset_seconds) > 0.5 and on (job, instance) mainstay_consensus_role == 3)
         for: 10m
         labels: {severity: warning}
@@ -760,6 +834,7 @@ groups:
             `mainstay time status` in both regions to find the wrong clocks.
           runbook: docs/runbooks.md#mainstayregionclockoffset
       - alert: MainstayRegionArbiterDown
+        # Procedure: docs/site-incidents.md#the-arbiter-is-down
         expr: |-
           max by (job) (
             mainstay_region_arbiter_ready == 0
@@ -774,6 +849,7 @@ groups:
           runbook: docs/runbooks.md#mainstayregionarbiterdown
       # Every finding of the doctor. A drain and a mix of releases are normal for an hour.
       - alert: MainstayFinding
+        # Procedure: docs/troubleshooting.md#first-steps
         expr: |-
           max by (job, code, severity, subject) (
             mainstay_finding{severity=~"critical|warning", code!~"version-mix|forgotten-drain"}

@@ -383,7 +383,7 @@ Result<json::Value> Notifier::send_samples() {
   if (!*loaded)
     return fail(Errc::not_found, "node " + to_string(parts_.node) +
                                      " has no alert definition. Set services.directory, and save "
-                                     "alerts.conf there, as described in docs/alerts.md");
+                                     "alerts.conf there, as described in docs/monitoring.md");
   const Definition& definition = **loaded;
   std::map<std::string, std::future<Delivery>> deliveries;
   for (const Channel& channel : definition.channels)

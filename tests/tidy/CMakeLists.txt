@@ -16,6 +16,9 @@ mainstay_add_test(tidy_site_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tests/tidy
 # The Chinese pages have the commands, figures and structure of the English pages.
 mainstay_add_test(tidy_translation_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tests/tidy/translation_test.py)
 
+# The page of runbooks is made from the alert rules.
+mainstay_add_test(tidy_runbooks_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tests/tidy/runbooks_test.py)
+
 # The console translates each cause of a dead letter.
 mainstay_add_test(tidy_causes_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tests/tidy/causes_test.py)
 

@@ -12,10 +12,12 @@ import urllib.parse
 from markdown_it import MarkdownIt
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
-TRANSLATED = ["README.md", "docs/quick-start.md", "docs/high-availability.md", "docs/disaster-recovery.md", "docs/operations.md",
+TRANSLATED = ["docs/install.md", "docs/install-manually.md", "docs/backup.md", "docs/backup-manually.md", "docs/troubleshooting.md",
+              "docs/site-incidents.md", "docs/sites-manually.md", "docs/operations-reference.md",
+              "README.md", "docs/quick-start.md", "docs/high-availability.md", "docs/disaster-recovery.md", "docs/operations.md",
               "docs/console.md", "docs/integration/README.md", "docs/purge.md", "docs/java.md", "docs/dotnet.md",
               "docs/upgrade.md", "docs/service-levels.md", "docs/integration/erp.md", "docs/integration/mes.md", "docs/integration/wms.md",
-              "docs/answers.md", "docs/sites.md", "docs/sign-in.md", "docs/alerts.md", "docs/actors.md", "docs/data-model.md",
+              "docs/answers.md", "docs/sites.md", "docs/sign-in.md", "docs/monitoring.md", "docs/actors.md", "docs/data-model.md",
               "docs/actor-reference.md", "docs/answer-reference.md",
               "docs/integration/csv-to-database.md", "docs/actor-code.md", "docs/integration/reporting.md", "docs/integration/opcua.md",
               "docs/integration/contracts.md", "docs/integration/dead-letters.md",

@@ -33,7 +33,7 @@ zones:
   priorities: {}
 
 # Definition files and mappings, as file name: content. The nodes load changes without a restart.
-# To send alerts, add the file alerts.conf to the services. See docs/alerts.md. For single sign-on, add sign-in.conf.
+# To send alerts, add the file alerts.conf to the services. See docs/monitoring.md. For single sign-on, add sign-in.conf.
 services: {}
 adapters: {}
 # The files of the subdirectory `actors` of the services. Adding or removing a file restarts the pods.

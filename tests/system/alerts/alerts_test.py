@@ -105,7 +105,8 @@ class AlertsTest(unittest.TestCase):
         self.prepare(1, "starttls")
         self.cluster.start()
         self.assertIn("no alert definition", self.failed_test(3))
-        example, session = map(textwrap.dedent, re.findall(r"(?s)```\w+\n(.*?) *```", pathlib.Path("docs/alerts.md").read_text("utf-8")))
+        section = pathlib.Path("docs/monitoring.md").read_text("utf-8").split("\n## Set up alerts\n")[1].split("\n## ")[0]
+        example, command, output = map(textwrap.dedent, re.findall(r"(?s)```\w+\n(.*?) *```", section))
         ca = str(self.cluster.directory / "certs/ca.pem")
         local, count = re.subn(r"server = .*\n", settings(server=self.mail.address, ca_file=ca), example)
         self.assertEqual(count, 1)
@@ -114,8 +115,7 @@ class AlertsTest(unittest.TestCase):
         for name, text in {"mail.password": "correct horse", "dingtalk.url": self.web.url("dingtalk"), "dingtalk.secret": SIGNING_SECRET,
                            "watchdog.url": self.web.url("heartbeat"), "wrong": "hidden"}.items():
             write_whole(self.services / name, text + "\n")
-        command, output = session.split("\n", 1)
-        self.assertEqual(self.cluster.run_tool(*command.split()[2:]), output)
+        self.assertEqual(self.cluster.run_tool(*command.split()[1:]), output)
         self.assertEqual(self.mail.messages()[0]["Subject"], "[Mainstay lab] Test message")
 
         plain, implicit = self.mail_server("none"), self.mail_server("implicit")

@@ -24,8 +24,9 @@ from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, Process, free_ports, wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
-GUIDE, RUNBOOK = "docs/backup.md", "docs/disaster-recovery.md"
-SET_UP = "Set up backups"
+GUIDE, BY_HAND, RUNBOOK = "docs/backup.md", "docs/backup-manually.md", "docs/disaster-recovery.md"
+SET_UP = "Back up to a network share"
+REMOTE = ("Use an S3 bucket", "Back up to S3", "Back up to SFTP")  # The tests in tests/system/s3 follow these.
 ALL_AT_ONCE = "Restore all nodes at once"
 MOMENT, END = "2036-05-04 14:05", "2036-05-04 14:10"
 GOOD, BAD = '{"bin":"A4"}', '{"bin":"X9"}'
@@ -45,7 +46,9 @@ class ManualTest(unittest.TestCase):
         self.addCleanup(self.cluster.stop)
         self.cluster.start()
         self.client = Client(self.cluster.endpoints)
-        self.guide = procedures(GUIDE)
+        by_hand = procedures(BY_HAND)
+        in_order = {SET_UP: by_hand[SET_UP]} | procedures(GUIDE) | by_hand
+        self.guide = {heading: procedure for heading, procedure in in_order.items() if heading not in REMOTE}
         home = self.cluster.node_directory(1)
         self.repository = self.place / "backups"
         self.stands_for = {"/etc/mainstay/mainstayd.toml": str(home / "mainstayd.toml"),
@@ -169,8 +172,7 @@ class ManualTest(unittest.TestCase):
         self.lose_two_nodes()
         self.follow(runbook.pop("Recover from the loss of two nodes"), {"runuser": self.bring_repository_back})
         self.follow(runbook.pop("Restore the cluster"), {"mainstay member list": self.start_others})
-        self.follow(runbook.pop("What changes after a restore"))
-        self.follow(runbook.pop("Issue certificates for new addresses"))
+        self.follow(runbook.pop("Limits"))
         runbook.pop(ALL_AT_ONCE)
         runbook.pop("Restore after a ransomware attack")  # tests/system/s3/real_servers_test.py follows it
         self.assertEqual({}, runbook, "procedures that were not followed")

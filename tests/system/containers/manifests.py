@@ -95,7 +95,7 @@ def as_documented() -> list[dict[str, Any]]:
 
 def judge_node(pod: dict[str, Any], restore: dict[str, Any]) -> list[str]:
     """Checks the hook that protects the quorum, and that the page and the restore job agree with the node's variables."""
-    node, page = pod["containers"][0], pathlib.Path("docs/kubernetes.md").read_text(encoding="utf-8")
+    node, page = pod["containers"][0], pathlib.Path("docs/operations-reference.md").read_text(encoding="utf-8")
     wait = re.search(r"mainstay can-stop --wait (\d+)m", " ".join(node["lifecycle"]["preStop"]["exec"]["command"]))
     wrong = [] if wait and int(wait[1]) * 60 + 60 <= pod["terminationGracePeriodSeconds"] else [
         "the preStop hook must run `mainstay can-stop`, and the grace period must outlast its wait"]

@@ -21,7 +21,7 @@ from tests.system.lab.cases import run_tests
 from tests.system.lab.process import SLOWNESS, wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
-PAGE = shell_procedures("docs/sites.md")
+PAGE = shell_procedures("docs/sites.md") | shell_procedures("docs/site-incidents.md")
 NORTH, SOUTH, SPARE = ([f"10.{site}.0.{node}" for node in (1, 2, 3)] for site in (0, 1, 3))
 ARBITER = "10.2.0.1"
 ACTORS = "north/services/actors"
@@ -132,7 +132,7 @@ class PairTest(unittest.TestCase):
 
     def test_a_destroyed_site_is_rebuilt_from_its_backups(self):
         (install,) = commands_of(shell_procedures("docs/install.md")["Install with mainstay deploy"])
-        self.assertEqual([install], commands_of(shell_procedures("docs/backup.md")["Set up backups with mainstay deploy"]))
+        self.assertEqual([install], commands_of(shell_procedures("docs/backup.md")["Set up backups"]))
         rebuild, resume = commands_of(shell_procedures("docs/disaster-recovery.md")["Recover from the loss of the site"])
         self.machines.boot(*NORTH)
         self.add_actor("plant/services/actors")

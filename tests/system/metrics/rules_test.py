@@ -95,9 +95,9 @@ class RulesTest(unittest.TestCase):
                 self.assertRegex(runbooks[rule["alert"]], r"\]\([\w/-]+\.md#", "link to the section with the procedure")
 
     def test_the_commands_that_the_operator_is_told_to_run_exist(self) -> None:
-        for name in ("runbooks", "troubleshooting", "operations", "monitoring", "sites"):
+        for name in ("runbooks", "troubleshooting", "operations", "monitoring", "sites", "site-incidents", "sites-manually"):
             page = pathlib.Path(f"docs/{name}.md").read_text(encoding="utf-8")
-            if name == "sites":  # No other test runs its blocks of commands.
+            if name.startswith("site"):  # No other test runs its blocks of commands.
                 page = re.sub(r"mainstay --context \w+ ([^`\n]*)", r"`mainstay \1`", page)
             for command in set(re.findall(r"`mainstay ([a-z][^`]*)`", page)):
                 with self.subTest(page=name, command=command):

@@ -1,4 +1,4 @@
-"""Runs the shell blocks of docs/sites.md on two regions of one node each, and causes the failures that they are for.
+"""Runs the shell blocks of the pages on sites with two regions of one node each, and causes the failures that they are for.
 
     python3 -m tests.system.region_link.manual_test --build DIR [-k name]
 
@@ -22,7 +22,7 @@ from tests.system.lab.process import wait_until
 from tests.system.lab.regions import PATIENCE_SECONDS, SHORT_LEASE, Regions
 
 OPTIONS = argparse.Namespace(build="build/check")
-PAGE = shell_procedures("docs/sites.md")
+PAGE = shell_procedures("docs/sites.md") | shell_procedures("docs/site-incidents.md") | shell_procedures("docs/sites-manually.md")
 EXIT_UNHEALTHY = 5
 # These fail without changing anything until the link, the lease or the silence is ready.
 REPEATABLE = re.compile(r"region (status|compare|home|hand-over|take-over|resume)\b")
@@ -112,7 +112,7 @@ class SitesManualTest(unittest.TestCase):
         self.follow(PAGE["Give a collection its own home"])
         self.write(self.south, "stock-south", "own")
 
-        self.follow(PAGE["Add an arbiter"])
+        self.follow(PAGE["Add an arbiter manually"])
         self.pair.arbiter.token_file.write_bytes((self.place / "arbiter.token").read_bytes())
         for region, settings in self.arbiter_settings.items():
             region.arbiter_settings = settings

@@ -80,7 +80,7 @@ test('failures: the console works behind nginx under a path prefix, and tells a 
   await act(member(page, 3), 'Drain');
   await act(member(page, 3), 'End drain');
   await visit(page, '#/manual/runbooks/mainstaynoleader');
-  await see(page, 'Writes and linearizable reads fail');
+  await see(page, 'This alert is critical');
   await visit(page, '#/integration/trace/SO-000001');
   await see(page, /wms/i);
   await lab.kill(1);

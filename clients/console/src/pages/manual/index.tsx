@@ -4,8 +4,11 @@ import { Card, Load, Page, defineTexts, href, request, url, useLanguage, useLoad
 import { Markdown, sectionOf } from './markdown';
 
 /** The pages that build.sh copies. */
-const translated = ['alerts', 'dead-letters', 'disaster-recovery', 'operations', 'sites', 'upgrade', 'upgrade-notes'];
-const builtIn = [...translated, 'api', 'backup', 'definition', 'doctor', 'reconciliation', 'runbooks', 'troubleshooting', 'zones'];
+const translated = [
+  'backup', 'dead-letters', 'disaster-recovery', 'monitoring', 'operations', 'operations-reference', 'site-incidents', 'sites',
+  'troubleshooting', 'upgrade', 'upgrade-notes',
+];
+const builtIn = [...translated, 'alerts', 'api', 'definition', 'doctor', 'reconciliation', 'runbooks', 'zones'];
 
 const useTexts = defineTexts(
   { title: 'Runbook', overview: 'Overview', language: '' },
