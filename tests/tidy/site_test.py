@@ -72,8 +72,9 @@ class SiteTest(unittest.TestCase):
         self.assertIn(index["docnames"].index("upgrade"), index["terms"]["rollback"] + index["titleterms"]["upgrad"])
         self.assertRegex((self.site / "zh-CN/upgrade.html").read_text(encoding="utf-8"), '<html [^>]*lang="zh-CN"')
         self.assertRegex((self.site / "upgrade.html").read_text(encoding="utf-8"), '<html [^>]*lang="en"')
-        for query, page in (("回滚", "upgrade"), ("影子读", "upgrade"), ("集群灾难恢复", "disaster-recovery"), ("排空节点", "operations"),
-                            ("导入期初库存", "integration/wms"), ("脑裂", "high-availability"), ("plc网关", "integration/mes")):
+        for query, page in (("回滚", "upgrade"), ("影子读", "operations-reference"), ("集群灾难恢复", "disaster-recovery"),
+                            ("排空节点", "operations"), ("导入期初库存", "integration/wms"), ("脑裂", "high-availability"),
+                            ("plc网关", "integration/mes")):
             found = self.search(index, query)
             self.assertIn(f"zh-CN/{page}", found, query)
             self.assertNotIn("zh-CN/service-levels", found, query)
