@@ -53,6 +53,7 @@ class Month:
         self.open_warehouse()
         plant.start()
         plant.rest()
+        self.go_live()
         with plant.office_hours():
             self._enter(late)
             office.remove_first_lines(self._amended(self.stories))
@@ -76,6 +77,9 @@ class Month:
         self.plant.rest()
 
     def open_warehouse(self):
+        pass
+
+    def go_live(self):
         pass
 
     def take_back(self):
@@ -142,6 +146,15 @@ class WarehouseMonth(Month):
             for item, lot, quantity in story.opening:
                 gone = sum(pick.quantity for shipment in story.earlier for pick in shipment.picks if pick.lot == lot)
                 self._move(story, item, lot, quantity - gone, item.other_unit, "SUPPLIER", item.bin, "opening")
+
+    def go_live(self):
+        """The MES has never heard of the demo's jobs that already run in Tryton. A notice must name each, and the planner dismisses it."""
+        plant = self.plant
+        running = [] if plant.is_early else self.office.rows("production", ["number"], ("state", "=", "running"))
+        documents = {f"production_orders/erp/{job['number']} (mes-job)" for job in running}
+        plant.wait(lambda: documents <= {notice["document"] for notice in plant.notices()}, "the notices about running jobs")
+        for document in documents:
+            plant.cluster.run_tool("flow", "notices", "mes", "--document", document, "--dismiss")
 
     def move_goods(self):
         for story in self.stories:
