@@ -27,7 +27,7 @@ class Hub:
 
     def __init__(self, make):
         self.make, self.adapter = make, make()
-        self.inbox, self.position, self.restarts, self.last = {}, "", 0, None
+        self.inbox, self.position, self.restarts = {}, "", 0
 
     def step(self):
         try:
@@ -37,7 +37,6 @@ class Hub:
                 raise
             return 0
         for message in page["messages"]:
-            self.last = message
             self.inbox.setdefault((message["type"], message["id"], message["version"]), message)
         self.position = page["position"]
         if page["messages"]:
@@ -61,6 +60,9 @@ class Hub:
 
     def documents(self, kind):
         return [json.loads(message["body"]) for (type_, _, _), message in list(self.inbox.items()) if type_ == kind]
+
+    def newest(self, kind):
+        return next(json.loads(message["body"]) for message in reversed(self.inbox.values()) if message["type"] == kind)
 
     def produced(self):
         """Maximum of each session, summed over the sessions."""
@@ -226,7 +228,7 @@ class CountersTest(MosquittoCase):
         began, many = time.monotonic(), 5000
         for _ in range(many):
             edge.produce()
-        hub.until(lambda: json.loads(hub.last["body"])["good"] == edge.good, 30, "all is read")
+        hub.until(lambda: hub.newest("production")["good"] == edge.good, 30, "all is read")
         tell(f"said to fetched: p50 {percentile(taken, 0.5):.2f} ms, p99 {percentile(taken, 0.99):.2f} ms of {len(taken)}; "
              f"{many} messages in {time.monotonic() - began:.1f} s")
 
