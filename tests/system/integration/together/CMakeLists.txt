@@ -4,6 +4,8 @@ mainstay_system_test(integration_together_test MODULE tests.system.integration.t
 foreach(owner wms tryton)
   mainstay_system_test(integration_oracle_${owner}_test MODULE tests.system.integration.together.oracle ARGS --owner ${owner}
                        LABELS integration TIMEOUT 2400)
+  mainstay_system_test(integration_oracle_${owner}_released_examples_test MODULE tests.system.integration.together.oracle
+                       ARGS --owner ${owner} --examples 0.8.0 LABELS integration TIMEOUT 2400)
 endforeach()
 mainstay_system_test(integration_released_plant_test MODULE tests.system.integration.together.released_test LABELS integration TIMEOUT 2400)
 

@@ -1,6 +1,5 @@
 """Runs a seeded, untidy plant through the guides' examples, and lets a real Tryton judge the hub. See docs/contributing/oracle.md."""
 import argparse
-import pathlib
 import sys
 
 from .judge import Finding, Judge
@@ -79,7 +78,8 @@ def main():
     add("--seed", type=int, default=0, help="Start with this seed.")
     add("--seeds", type=int, default=20, help="Play this many seeds in one plant.")
     add("--traits", nargs="*", choices=HABITS + EPISODES + MISHAPS, metavar="TRAIT", help="Use these traits instead of those of the seeds.")
-    add("--released", type=pathlib.Path, help="Use release 0.7.0 from this build directory, with its examples.")
+    add("--examples", metavar="RELEASE", help="Use the examples of this release.")
+    add("--programs", metavar="RELEASE", help="Use the programs of this release, from build/released.")
     add("--mutants", nargs="*", choices=MUTANTS, metavar="NAME", help="Check that these planted bugs are caught. The default is all.")
     options = parser.parse_args()
     if options.seeds < 1:
@@ -88,7 +88,7 @@ def main():
         return any([survives(mutant, options.build) for mutant in options.mutants or MUTANTS])
     stories = [Story(seed, traits_of(seed) if options.traits is None else options.traits)
                for seed in range(options.seed, options.seed + options.seeds)]
-    return bool(run(Plant(options.owner, options.build, options.released), stories))
+    return bool(run(Plant(options.owner, options.build, options.examples, options.programs), stories))
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@ import pathlib
 import re
 import shutil
 
+from tests.compat.releases import build_of, unpack_source
 from tests.system.flows.hub_view import HubView
 from tests.system.integration.mosquitto.broker import Broker
 from tests.system.integration.mosquitto.plant import Mes
@@ -33,11 +34,13 @@ observe = [{kind = "stock", directory = "levels", pattern = "*.json", format = "
 
 
 class Plant(contextlib.ExitStack):
-    """`owner` is "wms" or "tryton". `released` is the build directory of 0.7.0, if the plant uses its programs and examples."""
+    """`owner` is "wms" or "tryton". `examples` and `programs` name the releases that these come from. The default is this tree."""
 
-    def __init__(self, owner, build, released=None):
+    def __init__(self, owner, build, examples=None, programs=None):
         super().__init__()
-        self.owner, self.build, self.released = owner, build, released
+        self.owner, self.build, self.examples, self.programs = owner, build, examples, programs
+        self.is_early = examples == "0.7.0"  # That release has neither [units] nor notices.
+        self._definitions = {}
         self.warehouse, self._markers = None, itertools.count()
 
     def install(self):
@@ -47,6 +50,8 @@ class Plant(contextlib.ExitStack):
         self.directory = pathlib.Path(self.enter_context(scratch.directory("oracle"))).resolve()
         self.adapters = self.directory / "adapters"
         self.adapters.mkdir()
+        if self.examples:
+            unpack_source(self.examples, self.directory / "source")
         self._connect_erp()
         # Without `subject`, which is optional, a row's ordering key is its position in the file.
         self._connect_partner("shop", "file/shop.toml", *[(r"\nsubject = .*", "")] * (self.owner == "wms"))
@@ -54,7 +59,8 @@ class Plant(contextlib.ExitStack):
             self._connect_partner(supplier.lower(), "edi/supplier.toml", ('"SUPPLIER"', f'"{supplier}"'))
         if self.owner == "wms":
             self._connect_floor()
-        self.cluster = Cluster(self.directory / "cluster", 1, self.released or self.build, {"adapters.directory": str(self.adapters)})
+        build = build_of(self.programs) if self.programs else self.build
+        self.cluster = Cluster(self.directory / "cluster", 1, build, {"adapters.directory": str(self.adapters)})
         self.callback(self.cluster.stop)
         self.hub = HubView(self.cluster.endpoints)
 
@@ -63,8 +69,15 @@ class Plant(contextlib.ExitStack):
         for name in ("supplier_answers", "edi_acknowledgements"):
             self.cluster.declare(name)
 
+    def update_examples(self):
+        """Replaces all definitions and mappings with those of this tree, which declare contracts."""
+        self.examples = None
+        for name, (example, changes) in self._definitions.items():
+            self._define(name, example, *changes)
+
     def _define(self, name, example, *changes):
-        path = (self.released.parents[1] if self.released else pathlib.Path()) / "config/examples/adapters" / example
+        self._definitions[name] = example, changes
+        path = (self.directory / "source" if self.examples else pathlib.Path()) / "config/examples/adapters" / example
         for mapping in path.parent.glob("*.json"):
             shutil.copy(mapping, self.adapters)
         text = path.read_text(encoding="utf-8")
@@ -80,10 +93,10 @@ class Plant(contextlib.ExitStack):
                    ('settle = "30s"', 'settle = "30s"\ncall_timeout = "2m"')]
         if self.owner == "tryton":
             changes += [(r"models = \[", 'models = ["stock.move", '), (r'\[\[export]]\ncollection = "stock_moves"\n(.+\n)+', "")]
-        if not self.released:
+        if not self.is_early:
             changes.append((r"\n\[units]\n", '\n[units]\nbx = "BX"\n'))
         self._define("erp", "tryton/erp.toml", *changes)
-        for path in self.adapters.glob("erp_*.json") if self.released else ():
+        for path in self.adapters.glob("erp_*.json") if self.is_early else ():
             mapping = json.loads(path.read_text(encoding="utf-8"))
             for table, row in (("units", {"bx": "BX"}), ("symbols", {"BX": "bx"})):
                 mapping.get("tables", {}).get(table, {}).update(row)
@@ -154,7 +167,7 @@ class Plant(contextlib.ExitStack):
 
     def notices(self):
         """Those of all adapters, each with the name of its adapter."""
-        adapters = [] if self.released else [one["adapter"] for one in self.hub.ask("/v1/adapters")["adapters"]]
+        adapters = [] if self.is_early else [one["adapter"] for one in self.hub.ask("/v1/adapters")["adapters"]]
         return [{**one, "adapter": name} for name in adapters for one in self.hub.ask(f"/v1/adapters/{name}/notices?limit=1000")["notices"]]
 
     def rest(self):
