@@ -11,7 +11,7 @@ from typing import Any
 from bench.measure import command, disk
 from bench.measure.load import Load, Running, measure
 from bench.measure.statistics import median, quantile
-from bench.peers.ours import Mainstay
+from bench.peers.ours import BUILD, Mainstay
 from bench.peers.peer import Side, tree
 from clients.demo.api import Api
 from clients.demo.hub_view import HubView
@@ -26,6 +26,8 @@ SHARDS = ("cell", "cell.1", "cell.2")
 WAIT_SECONDS = 90
 SPREAD_SOON: dict[str, Any] = {"cluster.failback_delay": "1s"}  # Shards then spread sooner after a start.
 KEYED = ("--idempotency-keys", "ordered")
+ORDERS = ("--values", "orders")
+CELL = "bench/actor_runs/mainstay-bench-cell"
 # The warm-up covers two windows: one for a receipt, and one for its tombstone.
 RETENTION_SECONDS = 2
 FILL_CLIENTS, FILL_STEPS = 384, 4
@@ -66,13 +68,14 @@ def path_of(method: str, key: str = "{}") -> str:
 
 
 def calls(cluster: Mainstay | restate.Restate, path: str, load: Load) -> tuple[Side, Load]:
-    side = Side(cluster, cluster.name, "call", lambda: cluster.endpoints)
+    token = cluster.client_token() if isinstance(cluster, Mainstay) else None
+    side = Side(cluster, cluster.name, "call", lambda: cluster.endpoints, token=token)
     return side, dataclasses.replace(load, extra=(*load.extra, "--path", path, *KEYED))
 
 
 def nodes_of_shards(ours: Mainstay) -> list[int]:
     """Has one item for each running shard."""
-    status, body = Api(ours.endpoints).request("GET", "/v1/services")
+    status, body = Api(ours.endpoints, token=ours.cluster.token).request("GET", "/v1/services")
     services = json.loads(body)["services"] if status == 200 else []
     return [one["node"] for one in services if one["service"] in SHARDS and one["state"] == "running"]
 
@@ -82,8 +85,9 @@ def wait_spread(ours: Mainstay) -> None:
 
 
 def deploy_cells(place: pathlib.Path, cluster: Cluster) -> None:
-    """Call it before the cluster starts."""
-    program = json.dumps([str((cluster.build / "bench/actor_runs/mainstay-bench-cell").resolve(strict=True))])
+    """Call it before the cluster starts. A build without the benchmarks' programs runs the actors of the command's build."""
+    build = cluster.build if (cluster.build / CELL).exists() else pathlib.Path(BUILD["directory"])
+    program = json.dumps([str((build / CELL).resolve(strict=True))])
     (place / "services/actors").mkdir(parents=True, exist_ok=True)
     (place / "services/actors/cell.toml").write_text(f"shards = {len(SHARDS)}\n[settings]\nprogram = {program}\n", encoding="utf-8")
     options: dict[str, Any] = cluster.options
@@ -180,8 +184,8 @@ def pause_ms(ours: Mainstay, kills_node: bool) -> float:
             ours.cluster.start_node(node)
     ours.cluster.wait_ready(WAIT_SECONDS)
     wait_spread(ours)
-    hub, leader, keys = HubView(ours.endpoints), ours.cluster.leader(), itertools.count()
-    actor = wait_until(lambda: (one := hub.ask(f"/v1/actors/cell/{next(keys)}")) and one["node"] == leader and one,
+    api, leader, keys = Api(ours.endpoints, token=ours.cluster.token), ours.cluster.leader(), itertools.count()
+    actor = wait_until(lambda: (one := api.get(f"/v1/actors/cell/{next(keys)}")) and one["node"] == leader and one,
                        WAIT_SECONDS, "an actor runs on the leader")
     replies: list[int] = []
 
@@ -196,7 +200,7 @@ def pause_ms(ours: Mainstay, kills_node: bool) -> float:
             ours.cluster.kill(leader)
         else:
             daemons = [process.pid for process in ours.processes.values()]
-            wait_until(lambda: kill_worker(hub.ask("/v1/nodes")["nodes"], actor["shard"], daemons), WAIT_SECONDS, "a worker is shown")
+            wait_until(lambda: kill_worker(api.get("/v1/nodes")["nodes"], actor["shard"], daemons), WAIT_SECONDS, "a worker is shown")
         wait_for_replies()
         return float(running.stop()["client_gap_ms"])
     finally:

@@ -24,11 +24,15 @@ std::string_view quote_for(std::string_view value) {
   return value.starts_with('{') ? "" : "\"";
 }
 
+// Returns the value of the Host header. If there is a token, the Authorization header is appended.
+std::string host_and_token(std::string_view host, std::string_view token) {
+  if (token.empty()) return std::string{host};
+  return fmt::format("{}\r\nAuthorization: Bearer {}", host, token);
+}
+
 class Mainstay final : public Dialect {
  public:
-  Mainstay(std::string_view host, std::string_view token)
-      : host_{token.empty() ? std::string{host}
-                            : fmt::format("{}\r\nAuthorization: Bearer {}", host, token)} {}
+  Mainstay(std::string_view host, std::string_view token) : host_{host_and_token(host, token)} {}
 
   std::string write_request(std::uint64_t key, std::string_view value,
                             std::string_view idempotency_key) const override {
@@ -62,14 +66,14 @@ class Mainstay final : public Dialect {
   bool read_done(unsigned status) const override { return status == 200 || status == 404; }
 
  private:
-  // The value of the Host header. If there is a token, the Authorization header is appended.
   std::string host_;
 };
 
 // Calls an actor with a POST request. The same request works for Mainstay and for Restate.
 class ActorCall final : public Dialect {
  public:
-  ActorCall(std::string_view host, std::string_view path) : host_{host}, path_{path} {}
+  ActorCall(std::string_view host, std::string_view token, std::string_view path)
+      : host_{host_and_token(host, token)}, path_{path} {}
 
   std::string write_request(std::uint64_t key, std::string_view value,
                             std::string_view idempotency_key) const override {
@@ -130,7 +134,7 @@ std::string Dialect::write_many_request(std::uint64_t, std::uint64_t, const Next
 
 std::unique_ptr<Dialect> make_dialect(std::string_view name, std::string_view host,
                                       std::string_view token, std::string_view path) {
-  if (name == "call") return std::make_unique<ActorCall>(host, path);
+  if (name == "call") return std::make_unique<ActorCall>(host, token, path);
   if (name == "mainstay") return std::make_unique<Mainstay>(host, token);
   if (name == "etcd") return std::make_unique<Etcd>(host);
   return nullptr;

@@ -25,7 +25,7 @@ def wait_for_checkpoints(ours: Mainstay) -> None:
     def indexes(name: str) -> Iterator[float]:
         for node in ours.ids:
             with contextlib.closing(ours.cluster.client([node])) as client:
-                text = client.request("GET", "/metrics").body.decode()
+                text = client.request("GET", "/metrics", headers=ours.cluster.authorization()).body.decode()
             yield float(re.findall(rf"^mainstay_{name}_index (\S+)$", text, re.MULTILINE)[0])
     applied = max(indexes("applied"))
     wait_until(lambda: min(indexes("durable_applied")) >= applied, 60, "all writes are in the record files", pause=0.2)

@@ -12,9 +12,9 @@ WINDOW_SECONDS = 10
 EXPIRY_SECONDS_MAX = 900
 
 
-def expiring_after(seconds: float) -> dict[str, str]:
-    """The environment of the lab's daemon. The released daemon keeps history for at least two hours."""
-    return {"LAB_RETENTION_WINDOW_MS": str(round(1000 * seconds))}
+def expiring_after(seconds: float) -> dict[str, str] | None:
+    """The environment of the lab's daemon. 0 selects the released daemon, which keeps history for at least two hours."""
+    return {"LAB_RETENTION_WINDOW_MS": str(round(1000 * seconds))} if seconds else None
 
 
 def _ask(ours: Mainstay, method: str, path: str, body: str | None = None) -> Any:
@@ -32,6 +32,8 @@ def expired_revision(ours: Mainstay) -> int:
 
 def wait_expired(ours: Mainstay) -> None:
     """Call it after a fill. Otherwise a run would start by expiring the fill, at several times its own write rate."""
+    if not ours.cluster.environment:
+        return  # The released daemon expires nothing during a run.
     filled = newest_revision(ours)
 
     def has_expired() -> bool:

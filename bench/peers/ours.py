@@ -25,8 +25,9 @@ class Mainstay:
             setattr(self, action, getattr(self.cluster, action))
 
     @classmethod
-    def version(cls):
-        said = subprocess.run([f"{BUILD['directory']}/bin/mainstayd", "--version"], capture_output=True, text=True, timeout=10).stdout
+    def version(cls, build=None):
+        daemon = f"{build or BUILD['directory']}/bin/mainstayd"
+        said = subprocess.run([daemon, "--version"], capture_output=True, text=True, timeout=10).stdout
         return "Mainstay " + (said.split() or ["?"])[-1]
 
     @property
@@ -39,13 +40,13 @@ class Mainstay:
 
     def sides(self):
         return [Side(self, "Mainstay", "mainstay", lambda: self.endpoints, "HTTP and JSON, clients spread over the nodes",
-                     self._token(), self.cluster.ca)]
+                     self.client_token(), self.cluster.ca)]
 
     def leader_side(self):
         return Side(self, "Mainstay at the leader", "mainstay", lambda: [self.endpoint(self.leader())], "HTTP and JSON",
-                    self._token(), self.cluster.ca, at_leader=True)
+                    self.client_token(), self.cluster.ca, at_leader=True)
 
-    def _token(self):
+    def client_token(self):
         if self.cluster.token and not self._client_token:
             self._client_token = self.cluster.make_token("admin")
         return self._client_token

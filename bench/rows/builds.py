@@ -6,7 +6,7 @@ import time
 from argparse import Namespace
 from collections.abc import Iterator
 
-from bench.actor_runs.runs import KEYED, pause_ms
+from bench.actor_runs.runs import KEYED, ORDERS, calls, path_of, pause_ms
 from bench.measure import disk, history
 from bench.measure.load import Load, Running, measure
 from bench.measure.statistics import quantile
@@ -20,6 +20,7 @@ from .state import probe_lag
 
 READ_SHARE = 0.8
 LIGHT_RATE = 100
+CALLERS = 64
 PROBE_PAUSE_SECONDS = 0.004
 
 Figures = dict[str, float]
@@ -61,23 +62,34 @@ def speed(ours: Mainstay, options: Namespace) -> Figures:
     return found
 
 
+def _warmup(options: Namespace) -> float:
+    """After one retention window, a load expires as many writes as it makes."""
+    return float(options.window_seconds or options.seconds)
+
+
 def _acceptance(options: Namespace, seconds: float, warmup: float, rate: float = 0) -> Load:
     return Load("mixed", options.pool, seconds, warmup, rate, VALUE_BYTES, options.large_records, options.seed,
-                ("--read-share", READ_SHARE, *KEYED, *(("--by-due", "--pool") if rate else ())))
+                ("--read-share", READ_SHARE, *KEYED, *ORDERS, *(("--by-due", "--pool") if rate else ())))
 
 
 def capacity(ours: Mainstay, options: Namespace) -> Figures:
     with _sampled_memory(ours) as memory:
-        figures = measure(ours.sides()[0], _acceptance(options, 2 * options.seconds, options.window_seconds))
+        figures = measure(ours.sides()[0], _acceptance(options, 2 * options.seconds, _warmup(options)))
     return {**_throughput(figures), "peak MiB of a node": max(memory),
             "seconds of history left": history.retained_seconds(ours, (1 - READ_SHARE) * figures["ops_per_s"])}
+
+
+def actor_calls(ours: Mainstay, options: Namespace) -> Figures:
+    load = Load("write", CALLERS, options.seconds, _warmup(options), keys=options.records, seed=options.seed)
+    figures = _throughput(measure(*calls(ours, path_of("set"), load)))
+    return {**figures, "µs CPU of the nodes and actors": figures["µs CPU"] - figures["µs CPU of the generator"]}
 
 
 def lag(ours: Mainstay, options: Namespace) -> Figures:
     def probe(case: str, seconds: float) -> Figures:
         leader = ours.cluster.leader()
-        lags = [probe_lag(ours.cluster.endpoint(leader), ours.cluster.endpoint(node), seconds, PROBE_PAUSE_SECONDS)
-                for node in ours.ids if node != leader]
+        lags = [probe_lag(ours.cluster.endpoint(leader), ours.cluster.endpoint(node), seconds, PROBE_PAUSE_SECONDS,
+                          ours.cluster.authorization()) for node in ours.ids if node != leader]
         return {f"{case}, {name} ms": max(quantile(of_node, share) for of_node in lags) for name, share in (("p50", 0.5), ("longest", 1))}
     counting = threading.Event()
     running = Running(ours.sides()[0], _acceptance(options, 60 + options.seconds, options.seconds / 5, options.rate),
@@ -105,7 +117,7 @@ def _written_beside_log(pid: int) -> int:
 def record_bytes(ours: Mainstay, options: Namespace) -> Figures:
     before = sum(map(_written_beside_log, _pids(ours)))
     seconds = 1.8 * options.seconds  # The wait for the second checkpoint is then short.
-    load = Load("write", 4, seconds, 0, LIGHT_RATE, VALUE_BYTES, options.large_records, options.seed, ("--by-due", *KEYED))
+    load = Load("write", 4, seconds, 0, LIGHT_RATE, VALUE_BYTES, options.large_records, options.seed, ("--by-due", *KEYED, *ORDERS))
     writes = measure(ours.sides()[0], load)["ops"]
     disk.wait_for_checkpoints(ours)
     written = (sum(map(_written_beside_log, _pids(ours))) - before) / len(ours.ids)

@@ -36,19 +36,19 @@ def _p99(values):
     return sorted(values)[max(0, int(len(values) * 0.99) - 1)] if values else 0.0
 
 
-def probe_lag(leader, follower, seconds, pause=0.0):
+def probe_lag(leader, follower, seconds, pause=0.0, headers=None):
     """Milliseconds from the leader's acknowledgement of a write until the follower has shown it to a local read; one probe after the other.
     The read's own time is in it: rather too much than too little. `pause` is the time between two requests, in seconds."""
     writer, reader = _connect(leader), _connect(follower)
     lags, number, ends = [], random.getrandbits(48), time.monotonic() + seconds
     while time.monotonic() < ends:
         number += 1
-        if _ask(writer, "PUT", "/v1/collections/bench/records/lag-probe", str(number))[0] >= 300:
+        if _ask(writer, "PUT", "/v1/collections/bench/records/lag-probe", str(number), headers)[0] >= 300:
             time.sleep(pause)
             continue
         acknowledged = time.perf_counter()
         while True:
-            status, body = _ask(reader, "GET", "/v1/collections/bench/records/lag-probe?level=local")
+            status, body = _ask(reader, "GET", "/v1/collections/bench/records/lag-probe?level=local", None, headers)
             shown = time.perf_counter()
             if status == 200 and json.loads(body) == number:
                 break
@@ -69,8 +69,8 @@ def _connect(endpoint):
     return http.client.HTTPConnection(host, int(port), timeout=10)
 
 
-def _ask(connection, method, path, body=None):
-    connection.request(method, path, body, {"Content-Type": "application/json"} if body else {})
+def _ask(connection, method, path, body=None, headers=None):
+    connection.request(method, path, body, {**(headers or {}), **({"Content-Type": "application/json"} if body else {})})
     answer = connection.getresponse()
     return answer.status, answer.read()
 

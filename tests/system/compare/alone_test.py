@@ -141,7 +141,7 @@ class AloneTest(unittest.TestCase):
     def test_builds_are_compared_in_every_row(self):
         rows = self.compare_builds("--all")
         for name in ("capacity: requests/s", "capacity: peak MiB of a node", "lag: under load, longest ms", "pause: actors, ms",
-                     "idle: % of one core", "failover: kill, ms", "overload: writes/s in time"):
+                     "idle: % of one core", "failover: kill, ms", "overload: writes/s in time", "calls: µs CPU of the nodes and actors"):
             self.assertGreater(rows[name]["ratio"], 0, name)
         self.assertGreater(rows["bytes: per write and node"]["this"], 512)
 

@@ -272,7 +272,7 @@ class BuildsTest(unittest.TestCase):
 
     def test_a_failed_measurement_costs_no_other(self):
         found = self.run_builds(lambda row, build, count: (row, count) == ("overload", 1) or (row, build) == ("bytes", "old"))
-        self.assertEqual((1, {"capacity": 5, "lag": 5, "pause": 5, "idle": 5, "failover": 5, "overload": 4}), found)
+        self.assertEqual((1, {"capacity": 5, "lag": 5, "calls": 5, "pause": 5, "idle": 5, "failover": 5, "overload": 4}), found)
         self.assertIn("missing from the results: round 1, this, overload", self.errors.getvalue())
 
     def test_idle_nodes_are_measured_before_any_flood(self):
@@ -334,7 +334,7 @@ class RowsTest(unittest.TestCase):
         clock = SimpleNamespace(now=0.0, monotonic=lambda: clock.now, perf_counter=lambda: clock.now, sleep=lambda _: None)
         values = [str(2**60)]  # An earlier probe has left this value.
 
-        def ask(_, method, path, body=None):
+        def ask(_, method, path, body=None, headers=None):
             clock.now += 0.005
             if method == "PUT":
                 values.append(body)
