@@ -21,6 +21,7 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/base/json_validate.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/base/utf8.hpp"
@@ -130,8 +131,8 @@ Result<void> check_json(std::string_view text, std::string_view what, std::size_
   if (text.size() > bytes_max)
     return fail(Errc::too_large, fmt::format("the {} is {} bytes long, but the limit is {} bytes",
                                              what, text.size(), bytes_max));
-  if (const auto value = json::parse(text); !value)
-    return fail(Errc::invalid_argument, fmt::format("the {} is {}", what, value.error().message));
+  if (const auto valid = json::validate(text); !valid)
+    return fail(Errc::invalid_argument, fmt::format("the {} is {}", what, valid.error().message));
   return {};
 }
 

@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/json_validate.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/record/declaration_change.hpp"
@@ -79,8 +80,8 @@ Failure wrong(std::string message) {
 }
 
 Result<void> check_json(std::string_view text, std::string_view what) {
-  if (const auto value = json::parse(text); !value)
-    return wrong("the " + std::string{what} + " is " + value.error().message);
+  if (const auto valid = json::validate(text); !valid)
+    return wrong("the " + std::string{what} + " is " + valid.error().message);
   return {};
 }
 

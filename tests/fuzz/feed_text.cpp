@@ -2,6 +2,7 @@
 
 #include "runtime/base/assert.hpp"
 #include "runtime/base/json.hpp"
+#include "runtime/base/json_validate.hpp"
 #include "runtime/config/config.hpp"
 #include "runtime/config/options.hpp"
 #include "runtime/http/request_reader.hpp"
@@ -140,7 +141,10 @@ int feed_http(std::string_view bytes) {
 
 bool feed_json(std::string_view text) {
   const auto value = json::parse(text);
+  const auto valid = json::validate(text);
+  ASSERT_MSG(valid.has_value() == value.has_value(), "validate() accepts what parse() accepts");
   if (!value) {
+    ASSERT_MSG(valid.error().message == value.error().message, "both give the same reason");
     ASSERT_MSG(!value.error().message.empty(), "a refusal says why");
     return false;
   }
@@ -214,6 +218,7 @@ std::vector<std::string> json_samples() {
       R"({"item":"A-1","quantity":"5.000","tags":["x","y"],"deep":{"a":[{"b":null}]},"on":true})",
       R"([0,-0,1.0,1e3,1E-7,-12.50e+2,123456789012345678901234567890,0.1])",
       R"(["\u0000\"\\\/\b\f\n\r\t\ud83d\ude00\u00e9", "é€😀", ""])",
+      R"({"a":1,"\u0062":{"a":2,"c":3},"ab":[{"\u0063":4,"d":5}],"c":6})",
       R"( { "a" : { } , "b" : [ ] , "" : false } )",
       "[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]]",
   };
