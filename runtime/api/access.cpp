@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "runtime/api/times.hpp"
 #include "runtime/base/ascii.hpp"
@@ -386,6 +387,22 @@ std::string to_json(const TokenRecord& token) {
   return start + token_members(stored) + ",\"region\":true}";
 }
 
+namespace {
+
+// Parses a token's row, unless this thread has parsed the same bytes before. The caller reads the
+// row for every request, so a change or a revocation takes effect at once. The result is valid
+// until the thread's next call.
+Result<const TokenRecord*> parsed_token(std::string_view row) {
+  constexpr std::size_t rows_max = 1024;
+  thread_local std::map<std::string, TokenRecord, std::less<>> parsed;
+  if (const auto known = parsed.find(row); known != parsed.end()) return &known->second;
+  TRY_ASSIGN(TokenRecord token, parse_token_record(row));
+  if (parsed.size() == rows_max) parsed.clear();
+  return &parsed.emplace(row, std::move(token)).first->second;
+}
+
+}  // namespace
+
 Result<Principal> authenticate(const TokenLookup& look_up, std::string_view token,
                                const AuthOptions& options) {
   const std::string hash = hash_of_token(token);
@@ -396,7 +413,8 @@ Result<Principal> authenticate(const TokenLookup& look_up, std::string_view toke
   TRY_ASSIGN(const auto record, look_up(std::string{*id}));
   if (!record || record->tombstone)
     return fail(Errc::not_found, "the token is unknown or has been revoked");
-  TRY_ASSIGN(TokenRecord kept, parse_token_record(record->value.view()));
+  TRY_ASSIGN(const TokenRecord* const parsed, parsed_token(record->value.view()));
+  const TokenRecord& kept = *parsed;
   if (!tls::same_secret(hash, kept.hash)) return unknown_token();
   if (kept.expires) {
     TRY_ASSIGN(const std::uint64_t expires, millis_of_time(*kept.expires));
@@ -408,18 +426,18 @@ Result<Principal> authenticate(const TokenLookup& look_up, std::string_view toke
       !options.provider->still_grants(kept.grants))
     return fail(Errc::unauthorized,
                 "a group of this session was changed or removed in sign-in.conf. Sign in again");
-  return Principal{.name = std::move(kept.name),
+  return Principal{.name = kept.name,
                    .role = kept.role,
-                   .collections = std::move(kept.collections),
-                   .expires = std::move(kept.expires),
+                   .collections = kept.collections,
+                   .expires = kept.expires,
                    .id = std::string{*id},
-                   .read = std::move(kept.read),
+                   .read = kept.read,
                    .audit = kept.audit,
                    .is_person = !kept.subject.empty(),
-                   .calls = std::move(kept.calls),
+                   .calls = kept.calls,
                    .person = kept.subject.empty() ? kept.creator_subject : kept.subject,
-                   .write = std::move(kept.write),
-                   .operate = std::move(kept.operate)};
+                   .write = kept.write,
+                   .operate = kept.operate};
 }
 
 Result<std::string> bearer_of(const http::Request& request) {

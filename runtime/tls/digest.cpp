@@ -12,10 +12,10 @@ namespace {
 
 std::string hex(const unsigned char* bytes, std::size_t size) {
   constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
+  std::string text(2 * size, '0');
   for (std::size_t i = 0; i < size; ++i) {
-    text += digits[bytes[i] >> 4];
-    text += digits[bytes[i] & 15];
+    text[2 * i] = digits[bytes[i] >> 4];
+    text[2 * i + 1] = digits[bytes[i] & 15];
   }
   return text;
 }
@@ -34,7 +34,9 @@ Result<void> check_digests() {
 std::string sha256_hex(std::string_view text) {
   unsigned char digest[EVP_MAX_MD_SIZE];
   unsigned int size = 0;
-  const int done = EVP_Digest(text.data(), text.size(), digest, &size, EVP_sha256(), nullptr);
+  // With EVP_sha256(), OpenSSL would search its providers in each call.
+  static const EVP_MD* const sha256 = EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  const int done = EVP_Digest(text.data(), text.size(), digest, &size, sha256, nullptr);
   ASSERT_MSG(done == 1 && size == 32, "SHA-256 is always there");
   return hex(digest, size);
 }

@@ -344,6 +344,35 @@ TEST(Tokens, HaveOneForm) {
     EXPECT_FALSE(token_id_of(text)) << text;
 }
 
+TEST(Tokens, EveryChangeOfTheirRowCountsAtOnce) {
+  const std::string text = std::string{"mst_aaaaaaaa_"} + secret;
+  TokenRecord kept{"wms", hash_of_token(text), Role::writer, {}, "2023-01-01T00:00:00.000Z", {}};
+  record::Record row;
+  const auto judge = [&](const std::string& shown) {
+    row.value = Bytes{to_json(kept)};
+    AuthOptions options;
+    options.now_millis = 1'700'000'000'000;
+    return authenticate([&row](const std::string&) { return std::optional{row}; }, shown, options);
+  };
+  EXPECT_EQ(judge(text).value().role, Role::writer);
+  EXPECT_FALSE(judge(text.substr(0, text.size() - 1) + "x"));
+  // These are more rows than a thread keeps.
+  for (int i = 0; i < 1100; ++i) {
+    kept.name = std::to_string(i);
+    ASSERT_EQ(judge(text).value().name, kept.name);
+  }
+  kept.role = Role::reader;
+  EXPECT_EQ(judge(text).value().role, Role::reader);
+  row.tombstone = true;
+  EXPECT_EQ(judge(text).error().code, Errc::not_found);
+  row.tombstone = false;
+  kept.expires = "2023-01-02T00:00:00.000Z";
+  EXPECT_EQ(judge(text).error().code, Errc::unauthorized);
+  kept.expires.reset();
+  kept.hash = hash_of_token("another secret");
+  EXPECT_EQ(judge(text).error().code, Errc::unauthorized);
+}
+
 TEST(Tokens, ComeBackFromTheirRecord) {
   for (const TokenRecord& kept :
        {TokenRecord{"a \"b\"", "sha256:00", Role::operating, {}, "2023", {}},
