@@ -114,15 +114,15 @@ bool has_version(const record::Condition& condition, record::Version version) {
 }
 
 // Returns the response for a record that exists: 412 if If-Match fails, 304 if If-None-Match
-// matches, and otherwise the value. `instance` is the request's path, for the error document.
-Response value_response(const record::Record& record, const ReadRequest& read,
-                        const std::string& instance) {
+// matches, and otherwise the value.
+Response value_response(const Call& call, const record::Record& record, const ReadRequest& read) {
   Response response;
+  response.headers.reserve(4);  // These are the author, the ETag, the revision and the session.
   if (read.condition.version_is && *read.condition.version_is != record.version) {
     response = failure_response(Error{Errc::precondition_failed,
                                       "the record is at version " + std::to_string(record.version) +
                                           ", which does not match If-Match"},
-                                "", instance);
+                                "", call.instance());
   } else if (has_version(read.condition, record.version)) {
     response.status = 304;
   } else {
@@ -142,7 +142,7 @@ bool answer_newest(const Call& call, const ReadRequest& read, const Result<recor
   // If a person wrote the record, the author's name is stored separately, and reading it needs a
   // view.
   if (!record::person_key(found->record->author).empty()) return false;
-  Response response = value_response(*found->record, read, call.instance());
+  Response response = value_response(call, *found->record, read);
   response.headers.emplace_back(session_header, session_of(found->revision));
   call.answer(std::move(response));
   return true;
@@ -156,7 +156,7 @@ void answer_on_http_thread(const Call& call, const ReadRequest& read) {
   read_view(call, [&](const record::StateReader& view) -> Result<Response> {
     TRY_ASSIGN(const record::Record record,
                live_record_at(call.backend(), view, read.collection, read.key, read.moment));
-    return value_response(with_name(view, record), read, call.instance());
+    return value_response(call, with_name(view, record), read);
   });
 }
 

@@ -1,10 +1,7 @@
 #include "runtime/daemon/request_meter.hpp"
 
-#include <algorithm>
-#include <iterator>
 #include <map>
 #include <mutex>
-#include <set>
 #include <utility>
 
 #include "runtime/metrics/families.hpp"
@@ -12,19 +9,6 @@
 namespace mainstay::daemon {
 
 namespace {
-
-std::vector<std::string_view> segments_of(std::string_view path) {
-  std::vector<std::string_view> segments;
-  if (path == "/") return segments;
-  segments.reserve(8);
-  while (!path.empty()) {
-    path.remove_prefix(1);  // Skip the slash.
-    const std::size_t end = path.find('/');
-    segments.push_back(path.substr(0, end));
-    path.remove_prefix(std::min(end, path.size()));
-  }
-  return segments;
-}
 
 // The web console marks its requests, so that its polling does not count as the clients' load.
 constexpr std::string_view console_header = "Mainstay-Console";
@@ -40,17 +24,7 @@ struct RequestMeter::Route {
   Route(metrics::NodeMetrics& metrics, std::string route_pattern)
       : pattern{std::move(route_pattern)},
         serves_data{is_data_route(pattern)},
-        seconds{metrics::http_seconds(metrics.registry, pattern)} {
-    for (const std::string_view segment : segments_of(pattern))
-      segments.emplace_back(segment.starts_with('{') ? std::string_view{} : segment);
-  }
-
-  bool fits(const std::vector<std::string_view>& given) const {
-    return std::equal(segments.begin(), segments.end(), given.begin(), given.end(),
-                      [](const std::string& wanted, std::string_view segment) {
-                        return wanted.empty() || wanted == segment;
-                      });
-  }
+        seconds{metrics::http_seconds(metrics.registry, pattern)} {}
 
   void count(metrics::NodeMetrics& metrics, http::Method method, int status) {
     const std::lock_guard lock{mutex};
@@ -66,7 +40,6 @@ struct RequestMeter::Route {
 
   const std::string pattern;
   const bool serves_data;
-  std::vector<std::string> segments;  // A parameter such as {key} is stored as "".
   metrics::Histogram seconds;
   std::mutex mutex;
   std::map<std::pair<http::Method, int>, metrics::Counter> counters;
@@ -122,9 +95,7 @@ class RequestMeter::Metered final : public http::Exchange {
 RequestMeter::RequestMeter(const http::Router& router, metrics::NodeMetrics& metrics,
                            const sys::Clock& clock)
     : router_{router}, metrics_{metrics}, clock_{clock} {
-  std::set<std::string> patterns;
-  for (http::Router::Route& route : router.routes()) patterns.insert(std::move(route.pattern));
-  for (const std::string& pattern : patterns)
+  for (const std::string& pattern : router.patterns())
     routes_.push_back(std::make_unique<Route>(metrics, pattern));
   routes_.push_back(std::make_unique<Route>(metrics, "other"));
 }
@@ -132,16 +103,9 @@ RequestMeter::RequestMeter(const http::Router& router, metrics::NodeMetrics& met
 RequestMeter::~RequestMeter() = default;
 
 void RequestMeter::operator()(http::Request request, const http::Responder& responder) const {
-  const auto exchange =
-      std::make_shared<Metered>(*this, responder, request, route_of(request.path()));
-  router_(std::move(request), http::Responder{exchange});
-}
-
-RequestMeter::Route& RequestMeter::route_of(std::string_view path) const {
-  const std::vector<std::string_view> segments = segments_of(path);
-  const auto last = std::prev(routes_.end());
-  return **std::find_if(routes_.begin(), last,
-                        [&segments](const auto& route) { return route->fits(segments); });
+  const std::size_t found = router_.find(request.path());
+  const auto exchange = std::make_shared<Metered>(*this, responder, request, *routes_.at(found));
+  router_.dispatch(found, std::move(request), http::Responder{exchange});
 }
 
 }  // namespace mainstay::daemon

@@ -26,14 +26,12 @@ class RequestMeter {
   class Metered;
   struct Route;
 
-  // Returns the route that matches the path, or the route "other". A path chosen by a client thus
-  // never becomes a metric label.
-  Route& route_of(std::string_view path) const;
-
   const http::Router& router_;
   metrics::NodeMetrics& metrics_;
   const sys::Clock& clock_;
-  std::vector<std::unique_ptr<Route>> routes_;  // The last route is "other".
+  // One route for each of the router's patterns, and then the route "other". A path chosen by a
+  // client thus never becomes a metric label.
+  std::vector<std::unique_ptr<Route>> routes_;
 };
 
 }  // namespace mainstay::daemon

@@ -42,15 +42,17 @@ std::pair<std::string_view, std::string_view> Headers::at(std::size_t position) 
           text.substr(span.begin + span.name_size, span.value_size)};
 }
 
+// Most names differ in size, so find() and count() compare the sizes before they fetch a field.
 std::optional<std::string_view> Headers::find(std::string_view name) const {
   for (std::size_t i = 0; i < spans_.size(); ++i)
-    if (const auto field = at(i); same_name(field.first, name)) return field.second;
+    if (spans_[i].name_size == name.size() && same_name(at(i).first, name)) return at(i).second;
   return std::nullopt;
 }
 
 std::size_t Headers::count(std::string_view name) const {
   std::size_t found = 0;
-  for (std::size_t i = 0; i < spans_.size(); ++i) found += same_name(at(i).first, name) ? 1 : 0;
+  for (std::size_t i = 0; i < spans_.size(); ++i)
+    if (spans_[i].name_size == name.size() && same_name(at(i).first, name)) ++found;
   return found;
 }
 

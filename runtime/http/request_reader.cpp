@@ -15,6 +15,9 @@ using boost::system::error_code;
 
 namespace {
 
+// The header of a usual request fits into this much memory, which is reserved at once.
+constexpr std::size_t usual_fields = 8, usual_field_bytes = 384;
+
 Method method_of(beast_http::verb verb) {
   switch (verb) {
     case beast_http::verb::get:
@@ -36,8 +39,6 @@ Method method_of(beast_http::verb verb) {
   }
 }
 
-using Message = beast_http::request<beast_http::string_body>;
-
 // Returns the path and query of a request target. Proxies send the target with a scheme and a host
 // in front (RFC 9112, section 3.2.2).
 std::string path_of(std::string_view target) {
@@ -50,43 +51,33 @@ std::string path_of(std::string_view target) {
   return std::string{target};
 }
 
-Headers headers_of(const Message& message) {
-  std::size_t fields = 0, bytes = 0;
-  for (const auto& field : message) {
-    ++fields;
-    bytes += field.name_string().size() + field.value().size();
-  }
-  Headers headers;
-  headers.reserve(fields, bytes);
-  for (const auto& field : message) {
-    const auto name = field.name_string();
-    const auto value = field.value();
-    headers.add({name.data(), name.size()}, {value.data(), value.size()});
-  }
-  return headers;
+// Returns true if the first field of this name lists `token`.
+bool lists_token(const Headers& headers, std::string_view name, std::string_view token) {
+  const auto value = headers.find(name);
+  return value && beast_http::token_list{*value}.exists(token);
 }
 
 }  // namespace
 
 RequestReader::RequestReader(const RequestLimits& limits) : limits_{limits} {
-  parser_.header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
-  parser_.body_limit(limits.body_bytes_max);
-  parser_.eager(false);  // Stop after the header, so that it is checked before the body is parsed.
+  header_limit(static_cast<std::uint32_t>(limits.header_bytes_max));
+  body_limit(limits.body_bytes_max);
+  eager(false);  // Stop after the header, so that it is checked before the body is parsed.
 }
 
 std::size_t RequestReader::put(boost::asio::const_buffer bytes) {
   std::size_t taken = 0;
-  while (bytes.size() > 0 && !parser_.is_done() && !bad_ &&
-         !must_wait_for_more(parser_, bytes.size())) {
+  while (bytes.size() > 0 && !basic_parser::is_done() && !bad_ &&
+         !must_wait_for_more<basic_parser>(*this, bytes.size())) {
     error_code error;
-    const std::size_t used = parser_.put(bytes, error);
+    const std::size_t used = basic_parser::put(bytes, error);
     bytes += used;
     taken += used;
     if (error && error != beast_http::error::need_more)
       reject_for_parser_error(error);
     else if (error || used == 0)
       break;
-    if (!bad_ && !has_header_ && parser_.is_header_done()) take_header();
+    if (!bad_ && !has_header_ && is_header_done()) take_header();
   }
   return taken;
 }
@@ -106,48 +97,67 @@ void RequestReader::reject_for_parser_error(error_code error) {
         Error{Errc::invalid_argument, "the request is not valid HTTP/1.1: " + error.message()}};
 }
 
+void RequestReader::on_request_impl(beast_http::verb verb, Text, Text target, int version, Code&) {
+  request_.method = method_of(verb);
+  request_.target = path_of(target);
+  request_.headers.reserve(usual_fields, usual_field_bytes);
+  traits_.http_1_0 = version < 11;
+  traits_.head = verb == beast_http::verb::head;
+}
+
+void RequestReader::on_field_impl(beast_http::field, Text name, Text value, Code&) {
+  if (!has_header_) request_.headers.add(name, value);
+}
+
+// The parser has already checked the announced size against the limit.
+void RequestReader::on_body_init_impl(const boost::optional<std::uint64_t>& bytes, Code&) {
+  body_.reserve(bytes.value_or(0));
+}
+
+std::size_t RequestReader::on_body_impl(Text piece, Code&) {
+  body_.append(piece.data(), piece.size());
+  return piece.size();
+}
+
+std::size_t RequestReader::on_chunk_body_impl(std::uint64_t, Text piece, Code& code) {
+  return on_body_impl(piece, code);
+}
+
 void RequestReader::take_header() {
-  const Message& message = parser_.get();
+  const Headers& headers = request_.headers;
   has_header_ = true;
   bad_ = wrong_header();
-  request_.method = method_of(message.method());
-  request_.target = path_of({message.target().data(), message.target().size()});
-  request_.headers = headers_of(message);
-  traits_.http_1_0 = message.version() < 11;
-  traits_.keep_alive = message.keep_alive();
-  traits_.head = message.method() == beast_http::verb::head;
-  beast_http::token_list expected{message[beast_http::field::expect]};
-  traits_.expects_continue = !traits_.http_1_0 && expected.exists("100-continue");
+  traits_.keep_alive = traits_.http_1_0 ? lists_token(headers, "Connection", "keep-alive")
+                                        : !lists_token(headers, "Connection", "close");
+  traits_.expects_continue = !traits_.http_1_0 && lists_token(headers, "Expect", "100-continue");
 }
 
 std::optional<BadRequest> RequestReader::wrong_header() const {
-  const Message& message = parser_.get();
+  const Headers& headers = request_.headers;
   const auto wrong = [](std::string why) {
     return BadRequest{Error{Errc::invalid_argument, std::move(why)}};
   };
   // Several Host headers would be ambiguous (RFC 9112, section 3.2).
-  if (message.version() >= 11 && message.count(beast_http::field::host) != 1)
+  if (!traits_.http_1_0 && headers.count("Host") != 1)
     return wrong("the request must have exactly one Host header");
-  const std::size_t codings = message.count(beast_http::field::transfer_encoding);
+  const std::size_t codings = headers.count("Transfer-Encoding");
   if (codings == 0) return std::nullopt;
   // The end of the body must be unambiguous, or its remainder would be read as the next request
   // (RFC 9112, sections 6.1 and 6.3).
-  if (message.version() < 11)
+  if (traits_.http_1_0)
     return wrong("an HTTP/1.0 request must not have a Transfer-Encoding header");
-  const auto coding = message[beast_http::field::transfer_encoding];
-  if (codings != 1 || !boost::beast::iequals(coding, "chunked"))
+  if (codings != 1 || !boost::beast::iequals(*headers.find("Transfer-Encoding"), "chunked"))
     return wrong("Transfer-Encoding: only 'chunked' is supported");
   return std::nullopt;
 }
 
 std::optional<std::uint64_t> RequestReader::body_bytes() const {
-  if (parser_.chunked()) return std::nullopt;
-  return parser_.content_length().value_or(0);
+  if (chunked()) return std::nullopt;
+  return content_length().value_or(0);
 }
 
 std::pair<Request, RequestTraits> RequestReader::take() {
-  Message message = parser_.release();
-  if (!message.body().empty()) request_.body = Bytes{std::move(message.body())};
+  if (!body_.empty()) request_.body = Bytes{std::move(body_)};
   return {std::move(request_), traits_};
 }
 

@@ -3,10 +3,10 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include <boost/asio/buffer.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
+#include <boost/beast/http/basic_parser.hpp>
 
 #include "runtime/base/result.hpp"
 #include "runtime/http/message.hpp"
@@ -31,8 +31,9 @@ struct BadRequest {
   int status = 0;  // 0 selects the usual status for the error code.
 };
 
-// Reads one request.
-class RequestReader {
+// Reads one request. Beast's parser passes each part of it to an override, which stores it directly
+// in the Request.
+class RequestReader final : private boost::beast::http::basic_parser<true> {
  public:
   explicit RequestReader(const RequestLimits& limits);
 
@@ -40,8 +41,8 @@ class RequestReader {
   // is_done() is true or bad() is set.
   std::size_t put(boost::asio::const_buffer bytes);
   const std::optional<BadRequest>& bad() const { return bad_; }
-  bool is_done() const { return !bad_ && parser_.is_done(); }
-  bool is_header_done() const { return parser_.is_header_done(); }
+  bool is_done() const { return !bad_ && basic_parser::is_done(); }
+  using basic_parser::is_header_done;
   bool expects_continue() const { return traits_.expects_continue; }
   // The next two functions require is_header_done().
   const Request& head() const { return request_; }
@@ -52,18 +53,32 @@ class RequestReader {
   std::pair<Request, RequestTraits> take();
 
  private:
+  using Code = boost::system::error_code;
+  using Text = boost::beast::string_view;
+
+  void on_request_impl(boost::beast::http::verb verb, Text method, Text target, int version,
+                       Code& code) override;
+  void on_field_impl(boost::beast::http::field field, Text name, Text value, Code& code) override;
+  void on_body_init_impl(const boost::optional<std::uint64_t>& bytes, Code& code) override;
+  std::size_t on_body_impl(Text piece, Code& code) override;
+  std::size_t on_chunk_body_impl(std::uint64_t remaining, Text piece, Code& code) override;
+  void on_response_impl(int, Text, int, Code&) override {}
+  void on_header_impl(Code&) override {}
+  void on_chunk_header_impl(std::uint64_t, Text, Code&) override {}
+  void on_finish_impl(Code&) override {}
+
   // Sets `bad_` from an error of the parser.
-  void reject_for_parser_error(boost::system::error_code error);
+  void reject_for_parser_error(Code error);
   void take_header();
   // Returns an error if the Host or Transfer-Encoding header is not acceptable.
   std::optional<BadRequest> wrong_header() const;
 
   const RequestLimits limits_;
-  boost::beast::http::request_parser<boost::beast::http::string_body> parser_;
   bool has_header_ = false;
   // Built from the header alone. Trailer fields after a chunked body are not treated as header
   // fields (RFC 9110, section 6.5.1).
   Request request_;
+  std::string body_;
   RequestTraits traits_;
   std::optional<BadRequest> bad_;
 };

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <boost/container/static_vector.hpp>
+
 #include "runtime/base/assert.hpp"
 #include "runtime/http/problem.hpp"
 #include "runtime/http/target.hpp"
@@ -13,10 +15,12 @@ namespace {
 // No pattern has this many segments, so a longer path is not split further and matches nothing.
 constexpr std::size_t segments_max = 16;
 
-std::vector<std::string_view> split(std::string_view path) {
-  std::vector<std::string_view> segments;
-  if (path == "/") return segments;
-  segments.reserve(8);
+using Segments = boost::container::static_vector<std::string_view, segments_max>;
+
+// REQUIRES: the path starts with '/'.
+Segments split(std::string_view path) {
+  Segments segments;
+  if (path.size() == 1) return segments;
   path.remove_prefix(1);
   while (segments.size() < segments_max) {
     const auto slash = path.find('/');
@@ -33,7 +37,7 @@ bool is_capture(std::string_view segment) {
 
 // Decodes captures and query into the request.
 Result<void> decode(Request& request, const std::vector<std::string>& pattern,
-                    const std::vector<std::string_view>& segments) {
+                    const Segments& segments) {
   request.captures.reserve(2);
   for (std::size_t i = 0; i < pattern.size(); ++i) {
     if (!pattern[i].empty()) continue;
@@ -64,19 +68,26 @@ void Router::add(Method method, std::string_view pattern, Handler handler) {
   at->handlers.emplace_back(method, std::move(handler));
 }
 
-const Router::Resource* Router::find(const std::vector<std::string_view>& segments) const {
+std::size_t Router::find(std::string_view path) const {
+  if (!path.starts_with('/')) return resources_.size();
+  const Segments segments = split(path);
   for (const Resource& resource : resources_) {
     if (resource.segments.size() != segments.size()) continue;
     const bool matches = std::equal(segments.begin(), segments.end(), resource.segments.begin(),
                                     [](std::string_view given, const std::string& wanted) {
                                       return wanted.empty() ? !given.empty() : given == wanted;
                                     });
-    if (matches) return &resource;
+    if (matches) return static_cast<std::size_t>(&resource - resources_.data());
   }
-  return nullptr;
+  return resources_.size();
 }
 
 void Router::operator()(Request request, const Responder& responder) const {
+  const std::size_t found = find(request.path());
+  dispatch(found, std::move(request), responder);
+}
+
+void Router::dispatch(std::size_t found, Request request, const Responder& responder) const {
   const std::string_view path = request.path();
   if (path.empty() || path.front() != '/') {
     responder.answer(
@@ -89,13 +100,12 @@ void Router::operator()(Request request, const Responder& responder) const {
     details.instance = path;
     return problem(error, details);
   };
-  const std::vector<std::string_view> segments = split(path);
-  const Resource* resource = find(segments);
-  if (resource == nullptr) {
+  if (found == resources_.size()) {
     responder.answer(refusal(Error{
         Errc::not_found, "there is no resource at this path. See /v1/openapi.json for all paths"}));
     return;
   }
+  const Resource* resource = &resources_.at(found);
   const Method wanted = request.method == Method::head ? Method::get : request.method;
   auto at = std::find_if(resource->handlers.begin(), resource->handlers.end(),
                          [&](const auto& known) { return known.first == wanted; });
@@ -111,11 +121,17 @@ void Router::operator()(Request request, const Responder& responder) const {
     responder.answer(std::move(response));
     return;
   }
-  if (auto decoded = decode(request, resource->segments, segments); !decoded) {
+  if (auto decoded = decode(request, resource->segments, split(path)); !decoded) {
     responder.answer(refusal(decoded.error()));
     return;
   }
   at->second(request, responder);
+}
+
+std::vector<std::string> Router::patterns() const {
+  std::vector<std::string> all;
+  for (const Resource& resource : resources_) all.push_back(resource.pattern);
+  return all;
 }
 
 std::vector<Router::Route> Router::routes() const {

@@ -30,6 +30,13 @@ class Router {
   // and an Allow header, or with `invalid_argument` for an invalid percent-encoding.
   void operator()(Request request, const Responder& responder) const;
 
+  // These two functions are the steps of operator(), for a caller that needs to know the pattern.
+  // find() returns the position in patterns() of the pattern that matches the path, or the number
+  // of patterns if none matches. `found` must be that result for the request's path.
+  std::size_t find(std::string_view path) const;
+  void dispatch(std::size_t found, Request request, const Responder& responder) const;
+
+  std::vector<std::string> patterns() const;
   std::vector<Route> routes() const;
 
  private:
@@ -38,8 +45,6 @@ class Router {
     std::vector<std::string> segments;  // A parameter such as {key} is stored as "".
     std::vector<std::pair<Method, Handler>> handlers;
   };
-
-  const Resource* find(const std::vector<std::string_view>& segments) const;
 
   std::vector<Resource> resources_;
 };

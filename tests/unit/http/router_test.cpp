@@ -55,6 +55,15 @@ class RouterTest : public testing::Test {
   Request seen_;
 };
 
+TEST_F(RouterTest, FindsThePatternOfAPath) {
+  EXPECT_THAT(router_.patterns(), ElementsAre("/v1/c/{c}/r/{k}", "/v1/c/{c}/r", "/v1/members"));
+  EXPECT_EQ(router_.find("/v1/c/orders/r/1"), 0U);
+  EXPECT_EQ(router_.find("/v1/members"), 2U);
+  for (const std::string& path :
+       std::vector<std::string>{"", "*", "/", "/v1/c//r", std::string(100, '/')})
+    EXPECT_EQ(router_.find(path), 3U) << path;
+}
+
 TEST_F(RouterTest, CapturesAreDecodedAfterTheSplit) {
   EXPECT_EQ(ask(router_, Method::get, "/v1/c/orders/r/a%2Fb%20c?level=local&x=1").body.view(),
             "\"get\"");
