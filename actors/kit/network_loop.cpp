@@ -13,6 +13,9 @@
 #include <caf/io/scribe.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
 
+#include "actors/kit/stand_in.hpp"
+#include "runtime/base/assert.hpp"
+
 namespace mainstay::kit {
 
 namespace {
@@ -29,7 +32,7 @@ class LoopKeeper final : public network::multiplexer::supervisor {
  public:
   explicit LoopKeeper(NetworkLoop& loop) : loop_{loop} {}
   ~LoopKeeper() override {
-    loop_.post([&loop = loop_] { loop.context().stop(); });
+    loop_.post([&loop = loop_] { loop.end(); });
   }
 
  private:
@@ -67,6 +70,17 @@ NetworkLoop& NetworkLoop::of(caf::actor_system& system) {
 void NetworkLoop::at_end_of_turn(std::function<void()> work) {
   at_end_.push_back(std::move(work));
   want_turn(std::unique_lock{mutex_});
+}
+
+void NetworkLoop::step_aside(std::function<void()> work) {
+  ASSERT(can_step_aside());
+  aside_ = std::move(work);
+  context_->stop();
+}
+
+void NetworkLoop::end() {
+  is_running_ = false;
+  context_->stop();
 }
 
 void NetworkLoop::exec_later(caf::resumable* job) {
@@ -122,7 +136,15 @@ network::multiplexer::supervisor_ptr NetworkLoop::make_supervisor() {
 // shut down.
 void NetworkLoop::run() {
   const auto work = boost::asio::make_work_guard(*context_);
-  context_->run();
+  StandIn stand_in{*context_};
+  is_running_ = true;
+  do {
+    context_->restart();
+    context_->run();
+    if (!aside_) return;
+    stand_in.cover(aside_);
+    aside_ = nullptr;
+  } while (is_running_);
 }
 
 void NetworkLoop::run_once() {

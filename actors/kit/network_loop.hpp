@@ -4,6 +4,10 @@
 // runs every runnable actor, including the actors that become runnable during the turn. Their
 // output is then sent together at the end of the turn.
 //
+// Work that may wait for the disk can run on the network thread too, but outside the loop. If it
+// does wait, another thread runs the loop meanwhile (stand_in.hpp). For all other code, "the
+// network thread" is the thread that runs the loop at the moment.
+//
 // The loop opens no connections. actors/peer_link supplies connections that are already
 // authenticated.
 #pragma once
@@ -34,6 +38,15 @@ class NetworkLoop final : public caf::io::network::multiplexer {
   // Runs `work` at the end of the turn, after the runnable actors. Call it only on the network
   // thread.
   void at_end_of_turn(std::function<void()> work);
+
+  // Leaves the loop after the current handler, and runs `work` on the same thread. If `work` takes
+  // long, the loop continues without it, so it must touch nothing that belongs to the loop.
+  // REQUIRES: can_step_aside().
+  void step_aside(std::function<void()> work);
+  // Returns false until earlier work has returned. Call both functions only on the network thread.
+  bool can_step_aside() const { return is_running_ && !aside_; }
+  // Makes run() return. Call it only on the network thread.
+  void end();
 
   // May be called from any thread.
   void exec_later(caf::resumable* job) override;
@@ -66,6 +79,8 @@ class NetworkLoop final : public caf::io::network::multiplexer {
   const std::size_t messages_max_;  // An actor yields after it has handled this many messages.
   std::vector<caf::resumable*> running_;
   std::vector<std::function<void()>> at_end_;
+  bool is_running_ = false;      // True from run() until end().
+  std::function<void()> aside_;  // Set from step_aside() until the work has returned.
 
   std::mutex mutex_;                      // Guards `waiting_` and `turn_due_`.
   std::vector<caf::resumable*> waiting_;  // Each entry holds a reference count on its job.

@@ -71,7 +71,9 @@ void Node::Impl::wire_up() {
   storage_listeners->send = send_body;
 
   replica_ports->log_writer = log_writer;
-  replica_ports->applier = applier;
+  replica_ports->applier = [to = applier](storage::ApplyEntries request) {
+    if (const caf::actor handle = to.get()) storage::Applier::deliver(handle, std::move(request));
+  };
   replica_ports->installer = applier;
   replica_ports->snapshots = snapshots;
   replica_ports->send = send_frame;

@@ -4,6 +4,8 @@
 //   InstallSnapshot  Replaces the records with a snapshot from another node.
 //   SyncTick         Syncs the records, and then calls maintain_log().
 //
+// The replica passes entries through deliver(), which may bypass the mailbox.
+//
 // Results go out through `listeners_` to the replica (the actor that runs Raft) and the gateway
 // (the actor that answers this node's clients). `shared_` holds atomic values that other threads
 // read and set. A "hold" is a request, for example by a service, to keep the log from a given index
@@ -22,9 +24,13 @@
 #include <iterator>
 #include <utility>
 
+#include <caf/send.hpp>
+
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
 #include "actors/kit/mailbox.hpp"
+#include "actors/kit/network_loop.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/stagger.hpp"
 #include "runtime/consensus/row_offer.hpp"
@@ -42,6 +48,16 @@ constexpr Millis install_patience{60'000};
 constexpr Millis next_copy_after{30'000};
 // A snapshot file is kept for this long after a member last needed it.
 constexpr Millis snapshot_kept_for{30'000};
+
+// The largest entry that the network thread applies. An entry with the writes of many clients is
+// larger, and is better applied while that thread serves their next requests.
+constexpr std::size_t small_entry_bytes_max = 2 * limits::kib;
+
+// Entries of other kinds change the cluster or convert rows, and no lone write waits for them.
+bool is_one_small_batch(const std::vector<consensus::Entry>& entries) {
+  return entries.size() == 1 && entries.front().kind == consensus::EntryKind::batch &&
+         entries.front().payload.size() <= small_entry_bytes_max;
+}
 
 double seconds_since(MonotonicTime start) {
   return std::chrono::duration<double>(sys::system_clock().monotonic() - start).count();
@@ -92,6 +108,38 @@ void Applier::on_exit() {
   options_.copier = nullptr;
 }
 
+// CAF runs all handlers and on_exit() within this function.
+caf::resumable::resume_result Applier::resume(caf::execution_unit* unit, std::size_t messages_max) {
+  const std::lock_guard guard{owner_};
+  return caf::event_based_actor::resume(unit, messages_max);
+}
+
+void Applier::deliver(const caf::actor& applier, ApplyEntries request) {
+  auto& self = dynamic_cast<Applier&>(*caf::actor_cast<caf::abstract_actor*>(applier));
+  if (!self.claim_for(request)) return caf::anon_send(applier, std::move(request));
+  // The copy of `applier` keeps the actor alive.
+  kit::NetworkLoop::of(self.system())
+      .step_aside(
+          [applier, &self, entries = std::move(request.entries)] { self.apply_claimed(entries); });
+}
+
+// The entries keep their order. CAF blocks the mailbox only while the running actor has handled all
+// its messages, so nothing earlier is outstanding. Any later message waits for `owner_`.
+bool Applier::claim_for(const ApplyEntries& request) {
+  if (!is_one_small_batch(request.entries) || !system().has_middleman()) return false;
+  if (!kit::NetworkLoop::of(system()).can_step_aside() || !owner_.try_lock()) return false;
+  if (mailbox().blocked() && network_share_.is_open(sys::system_clock().monotonic())) return true;
+  owner_.unlock();
+  return false;
+}
+
+void Applier::apply_claimed(const std::vector<consensus::Entry>& entries) {
+  const std::lock_guard guard{owner_, std::adopt_lock};
+  const MonotonicTime began = sys::system_clock().monotonic();
+  apply(entries);
+  network_share_.spend(began, sys::system_clock().monotonic());
+}
+
 void Applier::on_apply_entries(ApplyEntries& request) {
   const bool is_first = queued_.empty();
   queued_.insert(queued_.end(), std::make_move_iterator(request.entries.begin()),
@@ -104,7 +152,12 @@ void Applier::on_apply_entries(ApplyEntries& request) {
 
 void Applier::on_apply_queued() {
   if (queued_.empty()) return;  // A snapshot installation has cleared the queue.
-  const std::vector<consensus::Entry> entries = std::exchange(queued_, {});
+  apply(std::exchange(queued_, {}));
+}
+
+// This function also runs on the network thread, so it must not use the actor's own functions, such
+// as send().
+void Applier::apply(const std::vector<consensus::Entry>& entries) {
   const auto start = sys::system_clock().monotonic();
   auto result = records_.apply(entries, store::Flush::later);
   if (!result) return fatal_(result.error());

@@ -8,16 +8,19 @@
 // point, which is either the entire log, or a snapshot and the log after it. The previous release
 // can rebuild the records from that.
 //
-// The actor has its own thread. If it fails, the process stops.
+// The actor has its own thread. Only a small entry that finds the actor idle is applied on the
+// network thread, which saves a lone write two thread switches. If it fails, the process stops.
 #pragma once
 
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <vector>
 
 #include <caf/event_based_actor.hpp>
 
 #include "actors/storage/storage_api.hpp"
+#include "runtime/http/loop_share.hpp"
 #include "runtime/metrics/node_metrics.hpp"
 #include "runtime/replica/log_keeper.hpp"
 #include "runtime/store/fatal.hpp"
@@ -60,8 +63,17 @@ class Applier final : public caf::event_based_actor {
   caf::behavior make_behavior() override;
   const char* name() const override { return "applier"; }
   void on_exit() override;
+  resume_result resume(caf::execution_unit* unit, std::size_t messages_max) override;
+
+  // Has the entries applied, either by sending them to `applier` or on the calling thread. Only the
+  // replica may call this. It must also be the only sender of ApplyEntries and InstallSnapshot.
+  static void deliver(const caf::actor& applier, ApplyEntries request);
 
  private:
+  // Locks `owner_` and returns true if the network thread may apply the entries now.
+  bool claim_for(const ApplyEntries& request);
+  // Applies the entries on the network thread, and unlocks `owner_`.
+  void apply_claimed(const std::vector<consensus::Entry>& entries);
   void on_apply_entries(ApplyEntries& request);
   void on_apply_queued();
   void on_install_snapshot(const InstallSnapshot& request);
@@ -69,6 +81,7 @@ class Applier final : public caf::event_based_actor {
   void on_snapshot_lost(const SnapshotLost& event);
   void on_sync_tick();
 
+  void apply(const std::vector<consensus::Entry>& entries);
   Result<void> install(const consensus::SnapshotMeta& snapshot);
   // Reports applied entries. `jumped` means that a snapshot installation has skipped entries.
   void publish_result(store::ApplyResult result, bool jumped);
@@ -97,6 +110,11 @@ class Applier final : public caf::event_based_actor {
   // previous release could rebuild the records.
   void show_rollback_point();
 
+  // The thread that holds this mutex owns the following members and may write to the record store.
+  // The actor's thread holds it whenever it handles messages.
+  std::mutex owner_;
+  // Limits the share of the network thread's time that applying may take.
+  http::LoopShare network_share_;
   ApplierOptions options_;
   store::RecordStore& records_;
   metrics::NodeMetrics& metrics_;

@@ -1,7 +1,7 @@
 // Limits how much of a borrowed event loop the HTTP clients may use. A borrowed loop belongs to
 // another component (its "owner"), and serves small HTTP requests in its idle time. The owner has
-// time-critical work of its own, which neither the disk nor the clients may delay. This header is
-// internal to runtime/http. The class does no I/O.
+// time-critical work of its own, which neither the disk nor the clients may delay. The applier has
+// a share of the same kind, for the entries that it applies on that loop. The class does no I/O.
 #pragma once
 
 #include <algorithm>

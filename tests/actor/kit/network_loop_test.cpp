@@ -13,6 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/kit/actor_system.hpp"
+#include "runtime/base/time.hpp"
 
 namespace mainstay::kit {
 namespace {
@@ -61,6 +62,53 @@ TEST_F(NetworkLoopTest, work_without_an_end_lets_turns_end_and_sockets_be_served
   });
   EXPECT_TRUE(is_done());
   busy_ = false;
+}
+
+TEST_F(NetworkLoopTest, the_loop_goes_on_while_work_beside_it_waits) {
+  std::promise<void> served;
+  loop_.post([&] {
+    loop_.step_aside([&] {
+      loop_.post([&] {
+        EXPECT_FALSE(loop_.can_step_aside());
+        served.set_value();
+      });
+      const auto status = served.get_future().wait_for(std::chrono::seconds{20});
+      EXPECT_EQ(status, std::future_status::ready);
+      loop_.post([this] { done_.set_value(); });
+    });
+  });
+  EXPECT_TRUE(is_done());
+}
+
+// The work ends before, around and after the moment at which the stand-in takes over.
+TEST_F(NetworkLoopTest, only_one_thread_runs_the_loop_while_the_two_change_places) {
+  std::atomic<int> inside = 0;
+  int steps = 0;
+  std::function<void()> job = [&] {
+    EXPECT_EQ(++inside, 1);
+    std::this_thread::yield();
+    const bool is_last = steps == 60 && loop_.can_step_aside();
+    if (!is_last && loop_.can_step_aside())
+      loop_.step_aside([time = ++steps * Micros{250}] { std::this_thread::sleep_for(time); });
+    --inside;
+    is_last ? done_.set_value() : loop_.post(job);
+  };
+  loop_.post(job);
+  EXPECT_TRUE(is_done());
+}
+
+TEST_F(NetworkLoopTest, a_loop_that_ends_during_work_beside_it_waits_for_that_work) {
+  NetworkLoop loop{&system_};
+  auto keeper = loop.make_supervisor();
+  loop.post([&] {
+    loop.step_aside([&] {
+      keeper.reset();
+      while (!loop.context().stopped()) std::this_thread::yield();
+      order_ += "work ";
+    });
+  });
+  loop.run();
+  EXPECT_EQ(order_ + "end", "work end");
 }
 
 // At shutdown, the last job on the loop stops the broker of CAF's network protocol (BASP). The

@@ -13,5 +13,7 @@ mainstay_system_test(system_faults_test MODULE tests.system.faults.faults_test
 mainstay_system_test(system_rollback_test MODULE tests.system.faults.rollback_test EACH_CASE LABELS system)
 # Disks that fill up and get room again.
 mainstay_system_test(system_disk_test MODULE tests.system.faults.disk_test LABELS system)
+# Reads and flushes of the records that wait for the disk.
+mainstay_system_test(system_stall_test MODULE tests.system.faults.stall_test LABELS system)
 # More writes than a node can apply.
 mainstay_system_test(system_overload_test MODULE tests.system.faults.overload_test LABELS system)

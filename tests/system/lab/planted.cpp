@@ -6,12 +6,19 @@
 //   LAB_WRONG=read   A read at a given revision returns the state of the previous revision.
 //   LAB_WRONG=actor  The upgrader actor fails four times.
 //   LAB_SLOWER       Each read and write takes three times as long, and 20 ms more.
+//
+// LAB_STALLS simulates a stalled disk instead, and names a directory. While the file `reads` exists
+// there, every read from the record file waits. While `flushes` exists, every commit to it waits.
 #include <atomic>
 #include <cstdint>
 #include <cstdlib>
+#include <filesystem>
 #include <stdexcept>
 #include <string_view>
+#include <thread>
 #include <utility>
+
+#include <lmdb.h>
 
 #include "runtime/base/json.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -30,6 +37,10 @@ decltype(record::record_at) real_record_at asm("__real_" RECORD_AT), record_at
     asm("__wrap_" RECORD_AT);
 decltype(upgrade::installed) real_installed asm("__real_" INSTALLED), installed
     asm("__wrap_" INSTALLED);
+using ReadRow = int(MDB_cursor*, MDB_val*, MDB_val*, MDB_cursor_op);
+using Commit = int(MDB_txn*);
+ReadRow real_read_row asm("__real_" READ_ROW), read_row asm("__wrap_" READ_ROW);
+Commit real_commit asm("__real_" COMMIT), commit asm("__wrap_" COMMIT);
 // These wrap member functions, so the object is the first parameter.
 using AddRead = void(requests::ReadBatcher&, MonotonicTime, requests::ReadHandler);
 using AddWrite = void(requests::WriteQueues&, requests::WriteClass, requests::QueuedWrite,
@@ -53,6 +64,15 @@ const bool is_slower = *variable("LAB_SLOWER") != 0;
 // would also delay the node's heartbeats.
 requests::RevisionWaiters* timers = nullptr;
 
+const std::filesystem::path stalls = variable("LAB_STALLS");
+
+void wait_while_stalled(MDB_txn* txn, const char* kind) {
+  const char* directory = "";
+  mdb_env_get_path(mdb_txn_env(txn), &directory);
+  if (!std::string_view{directory}.ends_with("/records")) return;
+  while (std::filesystem::exists(stalls / kind)) std::this_thread::sleep_for(Millis{10});
+}
+
 template <class Answer>
 std::function<void(Answer)> delayed(std::function<void(Answer)> done) {
   if (!is_slower) return done;
@@ -65,6 +85,16 @@ std::function<void(Answer)> delayed(std::function<void(Answer)> done) {
 }
 
 }  // namespace
+
+int read_row(MDB_cursor* cursor, MDB_val* key, MDB_val* value, MDB_cursor_op operation) {
+  if (!stalls.empty()) wait_while_stalled(mdb_cursor_txn(cursor), "reads");
+  return real_read_row(cursor, key, value, operation);
+}
+
+int commit(MDB_txn* txn) {
+  if (!stalls.empty()) wait_while_stalled(txn, "flushes");
+  return real_commit(txn);
+}
 
 void merge(json::Value& target, const json::Value& patch) {
   if (wrong != "patch") real_merge(target, patch);
