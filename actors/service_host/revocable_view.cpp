@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/kit/service.hpp"
+#include "runtime/record/index_prefix.hpp"
 
 namespace mainstay::service_host {
 
@@ -68,10 +69,13 @@ class ForwardingView final : public RevocableView {
   }
   void scan_index(std::uint32_t collection, std::uint16_t index, Text from, Text after_key,
                   const IndexVisitor& visit) const override {
+    const Text prefix = record::value_prefix_of(visit);
     scan_in_pages<std::string>(
-        [this, collection, index, from, after_key](const auto* last, const IndexVisitor& collect) {
+        [this, collection, index, from, after_key, prefix](const auto* last,
+                                                           const IndexVisitor& collect) {
           pin()->scan_index(collection, index, last ? Text{last->first} : from,
-                            last ? Text{last->second} : after_key, collect);
+                            last ? Text{last->second} : after_key,
+                            record::PrefixVisitor{prefix, collect});
         },
         visit);
   }

@@ -33,6 +33,7 @@
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/shards.hpp"
 #include "runtime/record/index_key.hpp"
+#include "runtime/record/index_prefix.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::actor {
@@ -50,9 +51,9 @@ constexpr Millis held_call_pause{5}, held_call_margin{100}, failed_barrier_pause
 constexpr Millis rules_agree_within{30'000};
 
 // Returns the shard's slots that have rows of the type `lane`. An index seek in an empty slot is
-// slow, because it must skip all recently erased rows up to the next stored row. The function
-// therefore remembers the row that a seek found (`next`), and needs no seek for the slots before
-// it.
+// slow, because it must skip the lane's recently erased rows up to the next stored row. The
+// function therefore remembers the row that a seek found (`next`), and needs no seek for the slots
+// before it.
 std::bitset<mail::slots> used_slots(const record::StateReader& view, const ShardOptions& options,
                                     mail::Lane lane) {
   std::bitset<mail::slots> used;
@@ -60,16 +61,21 @@ std::bitset<mail::slots> used_slots(const record::StateReader& view, const Shard
       view.find_collection(mail::collection_of(options.kind)).value_or(record::Collection{});
   const auto index = std::ranges::find(stored.indexes, "queue", &record::IndexState::name);
   if (index == stored.indexes.end()) return used;
+  const auto index_value = [](std::string queue) {
+    return record::index_key(json::Value::string(std::move(queue))).value_or("");
+  };
+  const std::string lane_prefix = index_value(queue_prefix(lane));
   std::string next;
+  const record::StateReader::IndexVisitor take_first = [&next](std::string_view value,
+                                                               std::string_view) {
+    next = value;
+    return false;
+  };
   for (std::uint32_t slot = options.shard; slot < mail::slots; slot += options.shards) {
-    const std::string from =
-        record::index_key(json::Value::string(queue_prefix(lane, slot))).value_or("");
+    const std::string from = index_value(queue_prefix(lane, slot));
     if (next < from)
       view.scan_index(stored.id, index->id, from, "",
-                      [&next](std::string_view value, std::string_view) {
-                        next = value;
-                        return false;
-                      });
+                      record::PrefixVisitor{lane_prefix, take_first});
     if (next < from) break;
     used[slot] = next.starts_with(from);
   }

@@ -29,6 +29,7 @@
 #include "runtime/cluster/mail_order.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/index_key.hpp"
+#include "runtime/record/index_prefix.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"
 
@@ -259,6 +260,7 @@ void rename(Answer& answer) {
 // nested too deeply to be embedded as a JSON value.
 std::string to_text(const Row& row) {
   json::Value value = json::Value::object();
+  value.members().reserve(8);
   record::set_if_any(value, "queue", row.queue);
   record::set_if_any(value, "method", row.method);
   if (row.body != "null") record::set_if_any(value, "body", row.body);
@@ -323,11 +325,12 @@ void scan(const record::StateReader& view, std::string_view kind, const std::str
   const auto index = std::ranges::find(collection->indexes, "queue", &record::IndexState::name);
   if (index == collection->indexes.end() || !index->ready) return;
   const std::string from = record::index_key(json::Value::string(prefix)).value_or("");
-  view.scan_index(collection->id, index->id, from, "",
-                  [&](std::string_view value, std::string_view name) {
-                    // An index value starts with a one-byte type tag, which is removed.
-                    return value.starts_with(from) && visit(value.substr(1), name);
-                  });
+  const record::StateReader::IndexVisitor on_row = [&](std::string_view value,
+                                                       std::string_view name) {
+    // An index value starts with a one-byte type tag, which is removed.
+    return visit(value.substr(1), name);
+  };
+  view.scan_index(collection->id, index->id, from, "", record::PrefixVisitor{from, on_row});
 }
 
 std::vector<std::string> stored_kinds(const record::StateReader& view) {

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "runtime/base/mutant.hpp"
+#include "runtime/record/index_prefix.hpp"
 #include "runtime/store/memory_table.hpp"
 #include "runtime/store/sealed_meta.hpp"
 #include "runtime/store/table_keys.hpp"
@@ -314,10 +315,12 @@ template <class I>
 void TableRows<I>::scan_index(std::uint32_t collection, std::uint16_t index, std::string_view from,
                               std::string_view after_key,
                               const record::StateReader::IndexVisitor& visit) const {
-  const TableKey all = index_prefix(collection, index);
+  TableKey all = index_prefix(collection, index);
+  const std::size_t value_at = all.view().size();
+  all.text(record::value_prefix_of(visit));
   const TableKey first = index_row_key(collection, index, from, after_key);
   scan(Table::index, first.view(), all.view(), [&](const Row& row) {
-    const auto split = split_key(row.key.substr(all.view().size()));
+    const auto split = split_key(row.key.substr(value_at));
     if (!split) stop(damaged_key(Table::index));
     need(unseal(row.key, row.value));
     // Skip the row at which the previous scan ended. Here the two parts of `split` are the indexed

@@ -8,6 +8,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/record/index_key.hpp"
+#include "runtime/record/index_prefix.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/store/memory_table.hpp"
 #include "runtime/store/table_keys.hpp"
@@ -210,6 +211,10 @@ void TablesTest::expect_same_scans(const StateReader& a, const StateReader& b) {
       same([&](const StateReader& s, auto visit) {
         s.scan_index(id, static_cast<std::uint16_t>(index), from, some_after, visit);
       });
+  const std::string value_prefix = from.substr(0, random_.between(0, from.size()));
+  same([&](const StateReader& s, const StateReader::IndexVisitor& visit) {
+    s.scan_index(1, 0, from, some_after, record::PrefixVisitor{value_prefix, visit});
+  });
   EXPECT_EQ(a.find_record(name, prefix), b.find_record(name, prefix));
   EXPECT_EQ(a.oldest_version(name, prefix, 0).revision, b.oldest_version(name, prefix, 0).revision);
   EXPECT_EQ(a.find_operation(prefix), b.find_operation(prefix));
@@ -293,6 +298,21 @@ TEST_F(TablesTest, ForgettingLongHistoriesPassesEachErasedVersionOnce) {
   writer.put_history("c", "a", record_of(7), 0);
   EXPECT_EQ(count_until(writer, "a", versions), 1U);
   EXPECT_EQ(writer.oldest_version("c", "a", 0).revision, 7U);
+}
+
+TEST_F(TablesTest, AScanWithAPrefixPassesNoErasedRowBeyondIt) {
+  Txn txn = begin();
+  const auto table = std::make_shared<MemoryTable>(limits::mib);
+  const MemoryRows rows{{table}, {}, {}};
+  TableWriter writer{txn, tables_, fatal_, rows, *table};
+  writer.put_index_row(1, 1, "m/1", "message");
+  for (int i = 0; i < 100; ++i) writer.erase_index_row(1, 1, "r/1", std::to_string(i));
+  writer.put_index_row(1, 1, "r/2", "receipt");
+  const auto found = first_rows(5, [&](const StateReader::IndexVisitor& visit) {
+    writer.scan_index(1, 1, "m/", "", record::PrefixVisitor{"m/", visit});
+  });
+  EXPECT_EQ(found, std::vector<std::string>{"m/1"});
+  EXPECT_EQ(table->erased_passed(), 0U);
 }
 
 TEST_F(TablesTest, NamesThatNoRowCanHaveAreJustNotThere) {
