@@ -23,44 +23,58 @@
 // note (refusal_note.hpp) is hashed as "".
 #include "runtime/record/state_hash.hpp"
 
+#include <array>
+
 #include "runtime/record/refusal_note.hpp"
 
 namespace mainstay::record {
 
 namespace {
 
-// Collects the bytes of one row for hashing. A record's value is hashed separately, so that it is
-// never copied into this buffer.
+// Collects the bytes of one row for hashing. They stay on the stack unless the row is unusually
+// long. A record's value is hashed separately, so that it is never copied into this buffer.
 class Fields {
  public:
-  explicit Fields(char tag) {
-    bytes_.reserve(192);
-    bytes_.push_back(tag);
-  }
+  explicit Fields(char tag) { append({&tag, 1}); }
 
   Fields& text(std::string_view value) {
-    number(value.size(), 4);
-    bytes_ += value;
-    return *this;
+    return u32(static_cast<std::uint32_t>(value.size())).append(value);
   }
-  Fields& u64(std::uint64_t value) { return number(value, 8); }
-  Fields& u32(std::uint32_t value) { return number(value, 4); }
-  Fields& u8(std::uint8_t value) { return number(value, 1); }
-  Fields& flag(bool value) { return number(value ? 1 : 0, 1); }
+  Fields& u64(std::uint64_t value) { return number(value); }
+  Fields& u32(std::uint32_t value) { return number(value); }
+  Fields& u8(std::uint8_t value) { return number(value); }
+  Fields& flag(bool value) { return u8(value ? 1 : 0); }
   Fields& hash(const Hash128& value) { return u64(value[0]).u64(value[1]); }
 
-  void set_tag(char tag) { bytes_[0] = tag; }
+  void set_tag(char tag) { (is_short() ? short_.front() : long_.front()) = tag; }
 
-  Hash128 digest() const { return xxh3_128(bytes_); }
+  Hash128 digest() const { return xxh3_128({is_short() ? short_.data() : long_.data(), size_}); }
 
  private:
-  Fields& number(std::uint64_t value, unsigned bytes) {
-    for (unsigned i = 0; i < bytes; ++i)
-      bytes_.push_back(static_cast<char>(value >> (8 * i) & 0xffu));
+  template <class Number>
+  Fields& number(Number value) {
+    std::array<char, sizeof value> bytes{};
+    for (std::size_t i = 0; i < bytes.size(); ++i)
+      bytes[i] = static_cast<char>(value >> (8 * i) & 0xffu);
+    return append({bytes.data(), bytes.size()});
+  }
+  Fields& append(std::string_view bytes) {
+    if (size_ + bytes.size() <= short_.size())
+      bytes.copy(short_.data() + size_, bytes.size());
+    else
+      append_long(bytes);
+    size_ += bytes.size();
     return *this;
   }
+  [[gnu::noinline]] void append_long(std::string_view bytes) {
+    if (is_short()) long_.assign(short_.data(), size_);
+    long_ += bytes;
+  }
+  bool is_short() const { return size_ <= short_.size(); }
 
-  std::string bytes_;
+  std::array<char, 512> short_;
+  std::string long_;
+  std::size_t size_ = 0;
 };
 
 void add_version(Fields& fields, std::string_view collection, std::string_view key,

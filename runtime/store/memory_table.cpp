@@ -146,6 +146,8 @@ const MemoryTable::Node* MemoryTable::search(Table table, std::string_view key, 
 }
 
 const MemoryTable::Node* MemoryTable::first_from(Table table, std::string_view key) const {
+  // A queue's scan starts at a key that exists, and the hash table finds that key faster.
+  if (const Node* const same = find(table, key)) return same;
   Path path;
   return search(table, key, path);
 }

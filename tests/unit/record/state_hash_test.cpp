@@ -61,6 +61,27 @@ TEST(StateHash, EveryStoredFieldOfAnOperationCounts) {
 
 const Commit a_commit{1, {2, 3}, "op", {{ChangeKind::put, "c", "k", 4, 5}}};
 
+// Short and long rows are collected in different buffers.
+TEST(StateHash, RowsOfEveryLengthHashTheDocumentedBytes) {
+  const auto little = [](std::uint64_t number, int bytes) {
+    std::string text;
+    for (int i = 0; i < bytes; ++i) text += static_cast<char>(number >> (8 * i));
+    return text;
+  };
+  const Record record{Bytes{"v"}, 1, 2, 3, {4, 5}, 6, false};
+  const Hash128 of_value = xxh3_128("v");
+  const std::string numbers = little(1, 8) + little(2, 8) + little(3, 8) + little(4, 8) +
+                              little(5, 4) + little(6, 4) + little(0, 1) + little(1, 8) +
+                              little(of_value[0], 8) + little(of_value[1], 8);
+  for (std::string key; key.size() < 600; key += 'k') {
+    const std::string version =
+        little(1, 4).append("c").append(little(key.size(), 4)).append(key).append(numbers);
+    const MovedHashes hashes = moved_hashes("c", key, record);
+    ASSERT_EQ(hashes.record, xxh3_128('\x01' + version)) << key.size();
+    ASSERT_EQ(hashes.history, xxh3_128('\x03' + version)) << key.size();
+  }
+}
+
 TEST(StateHash, EveryFieldOfACommitCounts) {
   std::set<Hash128> hashes{hash_of(a_commit)};
   std::vector<Commit> changed(10, a_commit);
