@@ -11,6 +11,8 @@ const InternalCollection* find_internal(std::string_view collection) {
   using LowDisk = InternalCollection::LowDisk;
   // clang-format off
   static constexpr InternalCollection table[] = {
+    // This row comes first, because each call of an actor needs it several times.
+    {"hub-mail-*",            Owner::actors,   Scope::primary, LowDisk::refused, 4},
     {"_collections",          Owner::core,     Scope::local,   LowDisk::accepted, 3},
     {"_tokens",               Owner::core,     Scope::shared,  LowDisk::accepted, 3},
     {"_audit",                Owner::core,     Scope::local,   LowDisk::accepted},
@@ -46,7 +48,6 @@ const InternalCollection* find_internal(std::string_view collection) {
     {"hub-removals",          Owner::hub,      Scope::primary, LowDisk::refused},
     {"hub-purged",            Owner::hub,      Scope::primary, LowDisk::accepted},
     {"hub-follows",           Owner::services, Scope::primary, LowDisk::refused},
-    {"hub-mail-*",            Owner::actors,   Scope::primary, LowDisk::refused, 4},
     // Services may use other reserved names.
     {"_*",                    Owner::none,     Scope::local,   LowDisk::accepted},
     {"hub-service*",          Owner::none,     Scope::local,   LowDisk::refused},

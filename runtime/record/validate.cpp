@@ -60,6 +60,7 @@ Result<void> check_record_key(std::string_view key) {
   if (key.size() > limits::record_key_bytes_max)
     return fail(Errc::invalid_argument,
                 "the key is " + size_text(key.size(), limits::record_key_bytes_max));
+  if (std::ranges::all_of(key, [](char c) { return c >= ' ' && c <= '~'; })) return {};
   for (std::size_t at = 0; at < key.size();) {
     const CodePoint point = code_point_at(key, at);
     if (point.bytes == 0)

@@ -39,6 +39,19 @@ bool has_value(const Action& action) {
          action.kind == ActionKind::post;
 }
 
+// Returns `applied` with a `look_up` that reads each declaration only once, because the many
+// actions of a command usually name few collections. The arguments must outlive the result.
+Applied remembering_declarations(const Applied& applied, std::map<std::string, Lookup>& known) {
+  const auto look_up = [&applied, &known](const std::string& collection,
+                                          const std::string& key) -> Result<Lookup> {
+    if (collection != system_collection::collections) return applied.look_up(collection, key);
+    if (const auto at = known.find(key); at != known.end()) return at->second;
+    TRY_ASSIGN(Lookup found, applied.look_up(collection, key));
+    return known[key] = std::move(found);
+  };
+  return {look_up, applied.is_known};
+}
+
 Outcome refused_at(std::size_t position, Error error) {
   Outcome outcome;
   outcome.refused = error.code;
@@ -134,14 +147,16 @@ bool CostGuard::is_free(const Command& command, const Applied& applied) {
 }
 
 Result<Forecast> CostGuard::forecast(const Command& command, const Applied& applied) {
+  std::map<std::string, Lookup> declarations;
+  const Applied state = remembering_declarations(applied, declarations);
   Forecast forecast;
   for (std::size_t i = 0; i < command.actions.size(); ++i) {
     const Action& action = command.actions[i];
     Result<std::size_t> steps = 0;
     if (action.kind == ActionKind::declare)
-      steps = steps_of_declaration(action, applied);
+      steps = steps_of_declaration(action, state);
     else if (has_value(action))
-      steps = steps_of_value(command.operation, action, schema_steps_max - forecast.steps, applied);
+      steps = steps_of_value(command.operation, action, schema_steps_max - forecast.steps, state);
     if (steps) {
       forecast.steps += *steps;
       continue;

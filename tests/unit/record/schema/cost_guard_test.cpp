@@ -31,6 +31,7 @@ class CostGuardTest : public ::testing::Test {
     command.operation = "operation";
     command.actions = actions;
     const auto look_up = [this](const auto& collection, const auto& key) {
+      ++lookups;
       Lookup found;
       if (const auto at = records.find({collection, key}); at != records.end())
         found.record = at->second;
@@ -57,6 +58,7 @@ class CostGuardTest : public ::testing::Test {
   std::map<std::pair<std::string, std::string>, Record> records;
   Revision revision = 0;
   bool carried_out = false;
+  int lookups = 0;
 };
 
 TEST_F(CostGuardTest, ATextThatIsTooMuchWorkForAStoredPatternIsNotProposed) {
@@ -67,6 +69,16 @@ TEST_F(CostGuardTest, ATextThatIsTooMuchWorkForAStoredPatternIsNotProposed) {
             "[a-z]{1,500} [0-9]. Shorten the string, or start the schema's pattern with ^");
   EXPECT_EQ(write(ActionKind::put, "others", noted(1'000'000)), "ok") << "not declared";
   EXPECT_EQ(write(ActionKind::remove, "notes", ""), "ok");
+}
+
+TEST_F(CostGuardTest, ACommandReadsEachDeclarationOnce) {
+  declare("notes", costly);
+  declare("others", "{}");
+  const Action small{ActionKind::put, "notes", "A-1", Bytes{noted(10)}};
+  const Action unchecked{ActionKind::put, "others", "A-1", Bytes{noted(1'000'000)}};
+  const Action large{ActionKind::put, "notes", "A-2", Bytes{noted(1'000'000)}};
+  EXPECT_EQ(forecast({small, unchecked, unchecked, large}).refused.value().position, 3U);
+  EXPECT_EQ(lookups, 2);
 }
 
 TEST_F(CostGuardTest, APatchIsJudgedByWhatItMakes) {
