@@ -6,11 +6,13 @@
 #include "runtime/base/json.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <iterator>
 #include <unordered_map>
 
 #include "runtime/base/json_envelope.hpp"
+#include "runtime/base/json_escapes.hpp"
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/base/json_reading.hpp"
 #include "runtime/base/mutant.hpp"
@@ -42,35 +44,33 @@ const std::string* repeated_name(const Object& members) {
 }
 
 // Builds a Value from the events of the Boost.JSON parser, which enforces the depth limit. `open_`
-// is the stack of unfinished arrays and objects. The parser may deliver a name, a string or a
-// number in several parts, which are collected in `text_`. Each handler returns true to continue
-// parsing.
+// is the stack of unfinished arrays and objects, each of which is already in its parent. The parser
+// may deliver a name, a string or a number in several parts, which are collected in `text_`. Each
+// handler returns true to continue parsing.
 class Builder : public Listener {
  public:
   bool on_object_begin(Code&) { return open(Value::object()); }
   bool on_object_end(std::size_t, Code& code) {
-    const std::string* name = repeated_name(open_.back().value.members());
+    const std::string* name = repeated_name(parent().members());
     if (name != nullptr) {
       repeated_ = "the name '" + *name + "' stands twice in one object";
       code = boost::json::error::incomplete;  // Any error code stops the parser.
       return false;
     }
+    expected_members_[depth_ - 1] = parent().members().size();
     return close();
   }
   bool on_array_begin(Code&) { return open(Value::array()); }
   bool on_array_end(std::size_t, Code&) { return close(); }
   bool on_key_part(Text part, std::size_t, Code&) { return append_part(part); }
   bool on_key(Text part, std::size_t, Code&) {
-    append_part(part);
-    open_.back().name = std::move(text_);
-    text_.clear();
+    Object& members = parent().members();
+    if (members.empty()) members.reserve(expected_members_[depth_ - 1]);
+    members.emplace_back(take_text(part), Value{});
     return true;
   }
   bool on_string_part(Text part, std::size_t, Code&) { return append_part(part); }
-  bool on_string(Text part, std::size_t, Code&) {
-    append_part(part);
-    return add(Value::string(take_text()));
-  }
+  bool on_string(Text part, std::size_t, Code&) { return add(Value::string(take_text(part))); }
   bool on_number_part(Text part, Code&) { return append_part(part); }
   bool on_int64(std::int64_t, Text part, Code&) { return number(part); }
   bool on_uint64(std::uint64_t, Text part, Code&) { return number(part); }
@@ -82,47 +82,42 @@ class Builder : public Listener {
   const std::string& repeated() const { return repeated_; }
 
  private:
-  struct Open {
-    Value value;
-    std::string name;  // The name of the field whose value is parsed next.
-  };
-
   bool append_part(Text part) {
     text_.append(part.data(), part.size());
     return true;
   }
-  std::string take_text() {
-    std::string text = std::move(text_);
-    text_.clear();
-    return text;
+  std::string take_text(Text last_part) {
+    if (text_.empty()) return {last_part.data(), last_part.size()};
+    append_part(last_part);
+    return std::exchange(text_, {});
   }
-  bool number(Text part) {
-    append_part(part);
-    return add(Value::number(take_text()));
+  bool number(Text part) { return add(Value::number(take_text(part))); }
+  Value& parent() { return *open_[depth_ - 1]; }
+  // Stores a value as the root, as the next item, or under the name that was parsed last.
+  Value& place(Value&& value) {
+    if (depth_ == 0) return root_ = std::move(value);
+    if (parent().is(Type::array)) return parent().items().emplace_back(std::move(value));
+    return parent().members().back().second = std::move(value);
   }
-  bool open(Value value) {
-    open_.push_back({std::move(value), {}});
+  bool add(Value&& value) {
+    place(std::move(value));
+    return true;
+  }
+  bool open(Value&& value) {
+    open_.at(depth_) = &place(std::move(value));
+    ++depth_;
     return true;
   }
   bool close() {
-    Value value = std::move(open_.back().value);
-    open_.pop_back();
-    return add(std::move(value));
-  }
-  bool add(Value value) {
-    if (open_.empty()) {
-      root_ = std::move(value);
-      return true;
-    }
-    Open& parent = open_.back();
-    if (parent.value.is(Type::array))
-      parent.value.items().push_back(std::move(value));
-    else
-      parent.value.members().emplace_back(std::move(parent.name), std::move(value));
+    --depth_;
     return true;
   }
 
-  std::vector<Open> open_;
+  std::array<Value*, envelope_depth_max> open_{};
+  // The size of the previous object on each level, which the next one usually shares. The first
+  // entry is a guess for the outermost object.
+  std::array<std::size_t, envelope_depth_max> expected_members_{8};
+  std::size_t depth_ = 0;
   std::string text_;
   Value root_;
   std::string repeated_;
@@ -379,12 +374,9 @@ Result<Value> parse_envelope(std::string_view text) {
 
 void append_string(std::string& out, std::string_view text) {
   constexpr std::string_view hex = "0123456789abcdef";
-  const auto needs_escape = [](char c) {
-    return c == '"' || c == '\\' || static_cast<unsigned char>(c) < 0x20;
-  };
   out += '"';
   for (;;) {
-    const std::string_view plain{text.begin(), std::ranges::find_if(text, needs_escape)};
+    const std::string_view plain = text.substr(0, plain_bytes(text));
     out += plain;
     if (plain.size() == text.size()) break;
     const char c = text[plain.size()];

@@ -26,9 +26,13 @@ CodePoint code_point_at(std::string_view text, std::size_t at) {
 }
 
 std::string well_formed(std::string_view text) {
+  const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
   std::string result;
   std::size_t taken = 0;
   for (std::size_t at = 0; at < text.size();) {
+    at = static_cast<std::size_t>(std::find_if_not(text.begin() + at, text.end(), is_ascii) -
+                                  text.begin());
+    if (at == text.size()) break;
     if (const std::size_t bytes = code_point_at(text, at).bytes; bytes > 0) {
       at += bytes;
       continue;

@@ -22,6 +22,21 @@ TEST(Json, KeepsNumbersAndTheOrderOfMembers) {
   EXPECT_EQ(round(R"("\u00e9\ud83d\ude00")"), "\"\xc3\xa9\xf0\x9f\x98\x80\"");
 }
 
+// Long strings are searched eight bytes at a time, and short ones byte by byte.
+TEST(Json, EscapesEveryByteAlikeAtEveryPosition) {
+  const auto escaped = [](const std::string& text) {
+    const std::string quoted = to_text(Value::string(text));
+    return quoted.substr(1, quoted.size() - 2);
+  };
+  for (const char filler : {' ', '#', '\xff'})
+    for (int byte = 0; byte < 256; ++byte)
+      for (std::size_t at = 0; at < 20; ++at) {
+        const std::string one(1, static_cast<char>(byte));
+        std::string text(20, filler), expected = text;
+        ASSERT_EQ(escaped(text.replace(at, 1, one)), expected.replace(at, 1, escaped(one)));
+      }
+}
+
 TEST(Json, RefusesWhatIsNotJsonAndSaysWhere) {
   for (const char* text : {"", " ", "{", "[1,]", "01", "+1", ".5", "1.", "nul", "'a'", "{\"a\":1}x",
                            "\"\\ud800\"", "\"\xff\"", "\"\n\"", "[1] [2]", "{\"a\" 1}", "NaN"})
