@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "runtime/answers/lot_books.hpp"
-
 namespace mainstay::answers {
 
 namespace {

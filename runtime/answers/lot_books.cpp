@@ -69,18 +69,6 @@ void net_moves(Flows& moves, Flows& corrections) {
 
 }  // namespace
 
-Decimal rounded_sum(const Decimal& sum) {
-  // A value with fewer than twelve places contains no converted quantity, and stays exact.
-  if (sum.scale() < 12) return sum;
-  Decimal::Units step = 1;
-  for (unsigned scale = 6; scale < sum.scale(); ++scale) step *= 10;
-  return {(sum.units() + (sum.is_negative() ? -step : step) / 2) / step, 6};
-}
-
-Decimal excess_of(const Decimal& amount, const Decimal& limit) {
-  return std::max(Decimal{}, sum_of(amount, limit.negated()));
-}
-
 Decimal JobUse::reported() const {
   Decimal largest;
   for (const auto& [step, counters] : readings) {

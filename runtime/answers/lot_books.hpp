@@ -9,30 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "runtime/answers/raw.hpp"
-#include "runtime/base/decimal.hpp"
+#include "runtime/answers/moves.hpp"
 
 namespace mainstay::answers {
-
-// These sums ignore an overflow, because the recall reports it when it adds up its totals.
-inline Decimal sum_of(const Decimal& one, const Decimal& other) {
-  return one.plus(other).value_or(one);
-}
-inline void increase(Decimal& sum, const Decimal& more) {
-  sum = sum_of(sum, more);
-}
-// Returns the quantity in a JSON string, or 0.
-inline Decimal amount_of(Raw field) {
-  return Decimal::parse(field.text()).value_or(Decimal{});
-}
-// Rounds a sum of converted quantities to six decimal places. Unit conversions keep twelve places,
-// so that a sum is rounded only once, by this function.
-Decimal rounded_sum(const Decimal& sum);
-inline bool is_positive(const Decimal& sum) {
-  return rounded_sum(sum) > Decimal{};
-}
-// Returns the part of `amount` that exceeds `limit`, or 0.
-Decimal excess_of(const Decimal& amount, const Decimal& limit);
 
 // How one job used the lot.
 struct JobUse {

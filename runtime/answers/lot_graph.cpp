@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "runtime/answers/lot_books.hpp"
 #include "runtime/base/time_text.hpp"
 
 namespace mainstay::answers {
@@ -29,10 +28,11 @@ WallTime latest_time(const Period& period) {
   return period.is_stated() ? period.to : WallTime::max();
 }
 
-// Returns true if only the moves of its output name the job, as after a typing error.
-bool is_stray_job(const Job* job) {
-  const auto is_output = [](const auto& part) { return part.second.output != nullptr; };
-  return !job->has_order && !job->has_report && std::ranges::all_of(job->parts, is_output);
+bool lacks_material(const Job* job) {
+  return std::ranges::all_of(job->parts, [](const auto& one) {
+    const Job::Part& part = one.second;
+    return part.output && part.issued.empty() && !part.is_consumed;
+  });
 }
 
 // Which records of a job name a lot of one item.
@@ -64,13 +64,22 @@ bool lacks_lot(const Job& job, const Job::Part& bare, const Period& in_stock,
     return !is_explained && bare.use.meets(is_issued ? in_stock : at_line);
   }
   // Without a report or a move, a started job has used what its order lists.
-  Period active = job.events;
-  if (job.stated.is_stated() || active.is_empty()) active.add(job.stated);
   return bare.is_listed && !bare.is_denied && !is_recorded && job.has_started &&
-         active.meets(at_line);
+         job.active().meets(at_line);
 }
 
 }  // namespace
+
+Period Job::active() const {
+  Period period = events;
+  if (stated.is_stated() || period.is_empty()) period.add(stated);
+  return period;
+}
+
+bool Job::has_used_lot(const std::string& item) const {
+  const NamedUses named = named_uses(*this, item);
+  return !item.empty() && (named.is_consumed || named.is_issued);
+}
 
 Lot& LotGraph::lot(const std::string& item, const std::string& number) {
   const auto [at, is_new] = lots_.try_emplace(number + '\0' + item);
@@ -104,10 +113,6 @@ std::vector<Lot*> LotGraph::lots_named(const std::string& number) {
   return lots;
 }
 
-bool LotGraph::has_origin(const std::string& number) {
-  return std::ranges::any_of(lots_named(number), &Lot::has_origin);
-}
-
 Job::Part& LotGraph::part(Job& job, const Lot& lot) {
   const auto [at, is_new] = job.parts.try_emplace(lot.id);
   if (!is_new) return at->second;
@@ -126,21 +131,22 @@ Job::Output& LotGraph::add_maker(Job& job, Lot& lot) {
 }
 
 void LotGraph::add_record(Lot& lot, Lot::Records kind, std::string_view key) {
-  if (lot.number.empty()) return;
+  const std::string entry = static_cast<char>(kind) + std::string{key} + '\0';
+  if (lot.number.empty() || lot.records.ends_with(entry)) return;
   const std::size_t capacity = lot.records.capacity();
-  lot.records.append(1, kind).append(key).push_back('\0');
+  lot.records += entry;
   if (lot.records.capacity() != capacity) keep_(lot.records.capacity() - capacity);
 }
 
 void LotGraph::add_move(std::string_view key, const StockMove& move) {
   Lot& source = lot(move.from.item, move.from.lot);
   Lot& target = move.is_relabel() ? lot(move.to.item, move.to.lot) : source;
-  add_record(source, Lot::moves, key);
-  source.has_moves = target.has_moves = true;
-  source.events.add(move.period);
-  target.events.add(move.period);
+  for (Lot* one : {&source, &target}) {
+    add_record(*one, Lot::moves, key);
+    one->has_moves = true;
+    one->events.add(move.period);
+  }
   if (move.is_relabel()) {
-    add_record(target, Lot::moves, key);
     increase(source.taken, move.quantity);
     if (!source.number.empty() && target.former_names.emplace(source.item, source.number).second)
       keep_(source.item.size() + source.number.size());
@@ -149,6 +155,7 @@ void LotGraph::add_move(std::string_view key, const StockMove& move) {
   add_target(key, move, target);
   if (!move.job.empty()) job(move.job).events.add(move.period);
   if (!move.shipment.empty() && !target.number.empty()) add_shipped(move);
+  if (target.number.empty()) add_bare_departure(key, move);
 }
 
 // Records where the goods of a move came from.
@@ -206,6 +213,17 @@ void LotGraph::add_shipped(const StockMove& move) {
   add_quantity(amounts, leaves ? move.quantity : move.quantity.negated(), move.to.unit);
 }
 
+void LotGraph::add_bare_departure(std::string_view key, const StockMove& move) {
+  const bool leaves = move.to.role == Role::departure;
+  if (!leaves && move.from.role != Role::correction) return;
+  const std::string_view own = move.reverses.empty() ? key : move.reverses;
+  const std::string name{move.shipment.empty() ? own : move.shipment};
+  BareDeparture& departure = bare_departures_[{name, move.to.item}];
+  if (departure.period.is_empty()) keep_(name.size() + sizeof departure);
+  increase(departure.quantity, leaves ? move.quantity : move.quantity.negated());
+  departure.period.add(move.period);
+}
+
 DatedAmounts LotGraph::shipped_with_lot(const std::string& shipment,
                                         const std::string& item) const {
   const auto at = shipped_with_lot_.find(shipment + '\0' + item);
@@ -235,13 +253,12 @@ void LotGraph::add_job(std::string_view key, const record::Record& stored) {
     known.planned_lot = &lot(item, number);
     add_maker(known, *known.planned_lot).is_named = true;
   }
-  std::set<const Lot*> seen;
   order["inputs"].items([&](Raw input) {
     if (states_zero(input)) return;
     Lot& material = lot(input["item"].text(), named_lot(input["lot"].text()));
     part(known, material).is_listed = true;
     if (!material.number.empty()) documented_items_.insert(material.item);
-    if (seen.insert(&material).second) add_record(material, Lot::jobs, key);
+    add_record(material, Lot::jobs, key);
   });
 }
 
@@ -297,11 +314,10 @@ void LotGraph::add_report(std::string_view key, const record::Record& stored) {
     step = {is_counter ? std::max(step.amount, good) : sum_of(step.amount, good),
             report["unit"].text()};
   }
-  std::set<const Lot*> seen;
   report["consumed"].items([&](Raw input) {
     Lot& material = lot(input["item"].text(), named_lot(input["lot"].text()));
     Job::Part& use = part(known, material);
-    if (seen.insert(&material).second) add_record(material, Lot::reports, key);
+    add_record(material, Lot::reports, key);
     use.is_denied = use.is_denied || states_zero(input);
     if (states_zero(input)) return;
     use.is_consumed = material.is_consumed = true;
@@ -313,37 +329,16 @@ void LotGraph::add_report(std::string_view key, const record::Record& stored) {
 
 void LotGraph::finish() {
   for (const auto& [name, lot] : lots_) {
-    // A lot that was only found, only left, or came from a stray job may be any job's output.
-    const bool has_goods = lot.created > Decimal{} || lot.taken > Decimal{};
-    if (has_goods && !lot.number.empty() && !lot.is_supplied() && !lot.is_made_without_job() &&
-        std::ranges::all_of(lot.makers, is_stray_job)) {
-      WallTime& latest = unexplained_lots_[lot.item];
-      latest = std::max(latest, lot.events.is_stated() ? lot.events.from : lot.events.to);
-    }
-    const bool is_assigned = lot.is_bought || (!lot.makers.empty() && !lot.number.empty());
-    if (!lot.is_made_without_job() || is_assigned || lot.created <= Decimal{}) continue;
-    for (const std::string& item : {lot.item, std::string{}}) {
-      WallTime& latest = unassigned_outputs_[item];
-      latest = std::max(latest, lot.made_without_job);
+    const bool is_created = lot.created > Decimal{}, is_bare = lot.number.empty();
+    const WallTime first = lot.events.is_stated() ? lot.events.from : lot.events.to;
+    if (lot.is_made_without_job()) {
+      if (is_created && !lot.is_bought && (is_bare || lot.makers.empty()))
+        orphans_.push_back({&lot, {lot.events.from, lot.made_without_job}});
+    } else if ((is_created || lot.taken > Decimal{}) && !is_bare && !lot.is_supplied() &&
+               std::ranges::all_of(lot.makers, lacks_material)) {
+      orphans_.push_back({&lot, {lot.events.from, first}});
     }
   }
-}
-
-bool LotGraph::may_have_unassigned_output(const Job& job, WallTime since) const {
-  const auto has_later = [](const auto& times, const std::string& item, WallTime start) {
-    const auto at = times.find(item);
-    return at != times.end() && at->second >= start;
-  };
-  const auto has_output = [&](const std::string& item) {
-    return has_later(unassigned_outputs_, item, since) ||
-           has_later(unexplained_lots_, item, job.events.from);
-  };
-  return job.items.empty() ? has_output("") : std::ranges::any_of(job.items, has_output);
-}
-
-bool LotGraph::has_used_lot(const Job& job, const std::string& item) {
-  const NamedUses named = named_uses(job, item);
-  return !item.empty() && (named.is_consumed || named.is_issued);
 }
 
 std::set<std::string> LotGraph::users_without_lot(const std::string& item, const Period& in_stock,

@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-#include "runtime/answers/move_roles.hpp"
+#include "runtime/answers/moves.hpp"
 #include "runtime/integration/canonical/item_units.hpp"
 
 namespace mainstay::answers {
@@ -87,7 +87,27 @@ struct Job {
   bool has_order = false, has_report = false, has_steps = false;
   bool has_started = false, is_finished = false;
   bool has_unnamed_output = false;  // True if a report counts good output of an unknown lot.
+
+  // Returns the period of the job's events, and of its order if that states one.
+  Period active() const;
+  // Returns true if a report or a move shows that the job used a numbered lot of the item.
+  bool has_used_lot(const std::string& item) const;
 };
+
+// Goods whose material no record shows. They came from no job or from a job without material, or
+// they were only found or have only left.
+struct Orphan {
+  const Lot* lot;
+  Period period;  // It covers the times at which the goods appeared.
+};
+
+// The net quantity of an item that left for a customer without a lot.
+struct BareDeparture {
+  Decimal quantity;
+  Period period;
+};
+// The key is the shipment and the item. The move's key stands in for a missing shipment.
+using BareDepartures = std::map<std::pair<std::string, std::string>, BareDeparture>;
 
 class LotGraph {
  public:
@@ -106,16 +126,12 @@ class LotGraph {
   const Lot* find(const std::string& item, const std::string& number) const;
   std::vector<Lot*> lots_named(const std::string& number);
   const std::map<std::string, Lot>& lots() const { return lots_; }
-  bool has_origin(const std::string& number);
 
   bool has_orders() const { return has_orders_; }
   bool books_departures() const { return books_departures_; }
   bool is_product(const std::string& item) const { return products_.contains(item); }
-  // Returns true if goods that no record assigns to a job appeared at `since` or later, and the job
-  // may have made them.
-  bool may_have_unassigned_output(const Job& job, WallTime since) const;
-  // Returns true if a report or a move shows that the job used a numbered lot of the item.
-  static bool has_used_lot(const Job& job, const std::string& item);
+  const std::vector<Orphan>& orphans() const { return orphans_; }
+  const BareDepartures& bare_departures() const { return bare_departures_; }
   // Returns the jobs that used the item without naming its lot. A job with an issue counts if that
   // happened during `in_stock`. Any other job used material that was already at the production
   // line, so `at_line` applies. For an issue that names no job, the result has the move's key.
@@ -133,6 +149,7 @@ class LotGraph {
   void add_source(const StockMove& move, Lot& source, Lot& target);
   void add_target(std::string_view key, const StockMove& move, Lot& target);
   void add_shipped(const StockMove& move);
+  void add_bare_departure(std::string_view key, const StockMove& move);
   std::vector<Lot*> reported_lots(Job& job, const std::string& number);
 
   std::function<void(std::size_t)> keep_;
@@ -143,10 +160,8 @@ class LotGraph {
   std::map<std::string, std::string> bare_issues_;
   std::set<std::string> products_;
   std::set<std::string> documented_items_;  // An order or a report names a lot of these materials.
-  // The latest time of an output that no record assigns to a job, by item. The key "" covers all.
-  std::map<std::string, WallTime> unassigned_outputs_;
-  // The latest time at which a lot appeared without a known origin, by item.
-  std::map<std::string, WallTime> unexplained_lots_;
+  std::vector<Orphan> orphans_;
+  BareDepartures bare_departures_;
   std::unordered_map<std::string, integration::DatedAmounts> shipped_with_lot_;
   bool has_orders_ = false, books_departures_ = false;
 };

@@ -25,7 +25,7 @@ Flow flow_of(const std::string& key, const StockMove& move) {
   flow.time = move.time;
   flow.reverses = move.reverses;
   flow.is_shipped = move.reason == "ship";
-  flow.stated = std::max(move.quantity, move.quantity.negated());
+  flow.stated = move.quantity;
   return flow;
 }
 
@@ -63,6 +63,11 @@ std::pair<std::string, Decimal> LotTrace::convert(const Lot& lot, const Decimal&
   return {unit, quantity};
 }
 
+LotTrace::Balance& LotTrace::balance_in(const std::string& unit) {
+  Account& account = trace_.lots[followed_].accounts[unit];
+  return reading_->balances.try_emplace(unit, Balance{account}).first->second;
+}
+
 void LotTrace::read_next_record(Affected& affected) {
   const Lot& named = *reading_->sources.back();
   std::size_t& offset = reading_->offset;
@@ -77,22 +82,22 @@ void LotTrace::read_next_record(Affected& affected) {
   const auto stored = view().find_record(Lot::collections[kind], key);
   if (!stored || stored->tombstone) return;
   spend(parse_cost_factor * stored->value.size());
-  if (kind == Lot::moves)
-    read_move(affected, key, *stored);
-  else
-    read_document(affected, named, kind, key, *stored);
+  if (kind == Lot::moves) return read_move(affected, key, *stored);
+  read_document(named, kind == Lot::reports, key, *stored);
 }
 
 // Books one stock move, at each of its ends that has this lot.
 void LotTrace::read_move(Affected& affected, const std::string& key, const record::Record& stored) {
   const Lot& lot = *affected.lot;
-  entry_.read(stored.value.view());
-  StockMove move = classified(view(), locations_, key, stored, entry_);
+  StockMove move = classified(view(), "stock_moves", locations(), key, stored);
   if (move.from.role == Role::provided) {
     const bool may_be_return = !move.shipment.empty() || lot.first_departure <= move.period.to ||
                                lot.is_bought || graph_.is_product(lot.item);
     if (may_be_return) move.from.role = Role::returned;
   }
+  // Consumption without a job is a sample or the like, unless some output lacks its material.
+  const bool is_lost = move.from.role == Role::own && move.to.role == Role::write_off;
+  if (is_lost && move.reason == "consumption" && may_be_in_orphan(lot)) move.to.role = Role::issue;
   affected.first_move = std::min(affected.first_move, move.period.to);
   Flow flow = flow_of(key, move);
   for (const StockMove::End* end : {&move.from, &move.to}) {
@@ -102,15 +107,15 @@ void LotTrace::read_move(Affected& affected, const std::string& key, const recor
     flow.item = lot.item;
     flow.stated_unit = end->unit;
     flow.amount = amount;
-    Account& account = affected.accounts[unit];
-    Balance& balance = reading_->balances[unit];
-    book_place(move, *end, account, balance, flow);
+    flow.site = end->location;
+    Balance& balance = balance_in(unit);
+    book_place(move, *end, balance, flow);
     if (end == &move.from) {
-      book_giver(move, account, balance, flow);
+      book_giver(move, balance, flow);
       continue;
     }
     book_arrival(lot, move, balance, amount);
-    book_target(move, account, balance, flow);
+    book_target(move, balance, flow);
     const bool is_bought = move.from.role == Role::receipt && is_positive(amount);
     if (is_bought || move.to.role == Role::loan)
       balance.exchanges.emplace(std::pair{move.period.to, stored.revision},
@@ -119,17 +124,18 @@ void LotTrace::read_move(Affected& affected, const std::string& key, const recor
 }
 
 // Appends a move to `forward`, or to `backward` if it is a reversal.
-void LotTrace::enter(const StockMove& move, const StockMove::End& end, Flow flow, Flows& forward,
-                     Flows& backward) {
-  flow.site = end.location;
+void LotTrace::enter(Flow flow, Flows& forward, Flows& backward) {
+  Flows& flows = flow.stated->is_negative() ? backward : forward;
+  flow.stated = std::max(*flow.stated, flow.stated->negated());
   flow.rest = flow.amount = std::max(flow.amount, flow.amount.negated());
   keep(sizeof flow);
-  (move.quantity.is_negative() ? backward : forward).push_back(std::move(flow));
+  flows.push_back(std::move(flow));
 }
 
 // Books the change of the stock on hand or in transit at one end, as the stock query counts it.
-void LotTrace::book_place(const StockMove& move, const StockMove::End& end, Account& account,
-                          Balance& balance, const Flow& flow) {
+void LotTrace::book_place(const StockMove& move, const StockMove::End& end, Balance& balance,
+                          const Flow& flow) {
+  Account& account = balance.account;
   const bool is_source = &end == &move.from;
   const Decimal change = is_source ? flow.amount.negated() : flow.amount;
   if (!is_on_hand(end.place) && end.place != Place::transit) return;
@@ -139,21 +145,22 @@ void LotTrace::book_place(const StockMove& move, const StockMove::End& end, Acco
     increase(balance.untyped[end.location], change);
   if (end.place != Place::transit || move.from.place == move.to.place) return;
   DeliveryBook& book = account.deliveries;
-  enter(move, end, flow, is_source ? book.arrived : book.sent,
-        is_source ? book.sent : book.arrived);
+  enter(flow, is_source ? book.arrived : book.sent, is_source ? book.sent : book.arrived);
 }
 
 // Books the goods that production or a customer gives up, and the goods that become another lot.
-void LotTrace::book_giver(const StockMove& move, Account& account, Balance& balance,
-                          const Flow& flow) {
-  DeliveryBook& book = account.deliveries;
+void LotTrace::book_giver(const StockMove& move, Balance& balance, const Flow& flow) {
+  DeliveryBook& book = balance.account.deliveries;
   if (move.is_relabel() && move.to.lot.empty()) increase(balance.unnumbered, flow.amount);
-  if (move.is_relabel() && !move.to.lot.empty())
-    increase(reading_->relabeled[&graph_.lot(move.to.item, move.to.lot)], move.quantity);
+  if (move.is_relabel() && !move.to.lot.empty()) {
+    const Lot& next = graph_.lot(move.to.item, move.to.lot);
+    reading_->relabeled[next.id] = {&next,
+                                    sum_of(reading_->relabeled[next.id].second, move.quantity)};
+  }
   const Role role = move.from.role;
-  if (role == Role::returned) enter(move, move.from, flow, book.returns, book.departures);
-  if (role == Role::correction) enter(move, move.from, flow, book.corrections, book.departures);
-  if (role == Role::passed_on) enter(move, move.from, flow, book.passed_on, book.departures);
+  if (role == Role::returned) enter(flow, book.returns, book.departures);
+  if (role == Role::correction) enter(flow, book.corrections, book.departures);
+  if (role == Role::passed_on) enter(flow, book.passed_on, book.departures);
   if (role == Role::unused) balance.issue(move.job, flow.amount.negated());
   if (role == Role::handover) balance.issue("", flow.amount.negated());
   if (role == Role::waste)
@@ -182,17 +189,16 @@ void LotTrace::book_arrival(const Lot& lot, const StockMove& move, Balance& bala
 }
 
 // Books where the goods of a move went.
-void LotTrace::book_target(const StockMove& move, Account& account, Balance& balance,
-                           const Flow& flow) {
-  DeliveryBook& book = account.deliveries;
+void LotTrace::book_target(const StockMove& move, Balance& balance, const Flow& flow) {
+  DeliveryBook& book = balance.account.deliveries;
   const Role role = move.to.role;
   if (move.from.role == Role::used_up) return;
-  if (role == Role::write_off) add_to(account.totals.written_off, flow.amount);
+  if (role == Role::write_off) add_to(balance.account.totals.written_off, flow.amount);
   if (role == Role::staged) increase(balance.staged, flow.amount);
   if (role == Role::staged || role == Role::issue)
     balance.issue(role == Role::issue ? move.job : "", flow.amount);
   if (role == Role::departure) {
-    enter(move, move.to, flow, book.departures, book.corrections);
+    enter(flow, book.departures, book.corrections);
     book.sites[move.shipment].insert(move.to.location);
     if (move.to.place == Place::untyped) add_gap(untyped_place_gap, move.to.location, move.to.lot);
   }
@@ -204,8 +210,8 @@ void LotTrace::book_target(const StockMove& move, Account& account, Balance& bal
   // Picking, and any other move within one warehouse, does not show where a shipment went.
   const bool is_picking = role == Role::own && move.from.role == Role::own &&
                           is_on_hand(move.from.place) && is_on_hand(move.to.place) &&
-                          (move.reason == "pick" ||
-                           !locations_.is_in_other_warehouse(move.from.location, move.to.location));
+                          (move.reason == "pick" || !locations().is_in_other_warehouse(
+                                                        move.from.location, move.to.location));
   const bool takes_goods_away = role != Role::own && role != Role::write_off;
   const bool is_own_transport = role == Role::own && move.from.role == Role::own && !is_picking;
   if (takes_goods_away || is_own_transport || move.from.role == Role::correction)
@@ -214,10 +220,9 @@ void LotTrace::book_target(const StockMove& move, Account& account, Balance& bal
 
 // Books the material that a production order or a report lists. `named` is the lot as the document
 // names it, which may be an alias.
-void LotTrace::read_document(Affected& affected, const Lot& named, Lot::Records kind,
-                             const std::string& key, const record::Record& stored) {
+void LotTrace::read_document(const Lot& named, bool is_report, const std::string& key,
+                             const record::Record& stored) {
   const Raw document{stored.value.view()};
-  const bool is_report = kind == Lot::reports;
   const Job& job = graph_.job(document["order"].is_string() ? document["order"].text() : key);
   if (document["status"].text() == "aborted" && !job.has_started && job.events.is_empty()) return;
   if (!named.item.empty()) trace_.items.insert(named.item);
@@ -225,8 +230,8 @@ void LotTrace::read_document(Affected& affected, const Lot& named, Lot::Records 
   std::map<std::string, Decimal> sums;  // By unit.
   document[is_report ? "consumed" : "inputs"].items([&](Raw line) {
     if (line["lot"].text() != named.number || line["item"].text() != named.item) return;
-    const auto [unit, amount] =
-        convert(*affected.lot, amount_of(line["quantity"]), line["unit"].text(), at, job.number);
+    const auto [unit, amount] = convert(*trace_.lots[followed_].lot, amount_of(line["quantity"]),
+                                        line["unit"].text(), at, job.number);
     increase(sums[unit], amount);
   });
   // Cumulative reports of one machine, session and step are readings of one counter. Any other
@@ -239,7 +244,7 @@ void LotTrace::read_document(Affected& affected, const Lot& named, Lot::Records 
   const bool is_denied =
       part != job.parts.end() && part->second.is_denied && !part->second.is_consumed;
   for (const auto& [unit, amount] : sums) {
-    JobUse& use = reading_->balances[unit].jobs[job.number];
+    JobUse& use = balance_in(unit).jobs[job.number];
     use.is_named = use.is_named || !is_denied;
     Decimal& largest = is_report ? use.readings[step][counter] : use.listed;
     if (is_report || job.has_started) largest = std::max(largest, amount);

@@ -30,21 +30,16 @@ constexpr Gap use_variance{unissued_gap.code, nullptr}, at_line_rest{"left_in_pr
 
 LotTrace::LotTrace(Asker who, const std::string& item, const std::string& number)
     : Question{std::move(who)} {
-  then_read_locations(locations_);
+  then_read_locations();
   then_scan("stock_moves", [this](std::string_view key, const record::Record& stored) {
-    entry_.read(stored.value.view());
-    const StockMove move = classified(view(), locations_, key, stored, entry_);
+    const StockMove move = classified(view(), "stock_moves", locations(), key, stored);
     graph_.add_move(key, move);
     if (units().has_several_factors(move.to.item) &&
-        packs_.add(entry_, integration::fact_time(move.time, stored), locations_, units()))
+        packs_.add(move, integration::fact_time(move.time, stored), units()))
       keep(row_cost);
   });
-  then_scan("production_orders", [this](std::string_view key, const record::Record& stored) {
-    graph_.add_job(key, stored);
-  });
-  then_scan("production_reports", [this](std::string_view key, const record::Record& stored) {
-    graph_.add_report(key, stored);
-  });
+  then_scan("production_orders", std::bind_front(&LotGraph::add_job, &graph_));
+  then_scan("production_reports", std::bind_front(&LotGraph::add_report, &graph_));
   then([this, item, number] {
     graph_.finish();
     start(item, number);
@@ -56,13 +51,6 @@ LotTrace::LotTrace(Asker who, const std::string& item, const std::string& number
         add_gap(shared_job_gap, step.to->number, step.document);
     check_trail();
   });
-}
-
-void LotTrace::add_to(Decimal& sum, const Decimal& more) {
-  if (const auto result = sum.plus(more))
-    sum = *result;
-  else
-    give_up(result.error());
 }
 
 void LotTrace::add_lot_gap(const Gap& gap, Affected& affected) {
@@ -157,18 +145,16 @@ void LotTrace::close_lot(Affected& affected) {
     const auto amount_of_step = [](const auto& step) { return step.second.amount; };
     const auto& good = std::ranges::min_element(steps, {}, amount_of_step)->second;
     const auto [unit, amount] = convert(lot, good.amount, good.unit, good.at, maker->number);
-    increase(reading_->balances[unit].staged, amount);
-    reading_->balances[unit].issue("", amount);
+    increase(balance_in(unit).staged, amount);
+    balance_in(unit).issue("", amount);
   }
   for (auto& [unit, balance] : reading_->balances) {
     balance_production(affected, unit, balance);
     check_stock(affected, unit, balance);
     check_loans(affected, unit, balance);
   }
-  std::map<std::size_t, const Lot*> successors;
-  for (const auto& [next, quantity] : reading_->relabeled)
-    if (is_positive(quantity)) successors.emplace(next->id, next);
-  for (const auto& [id, next] : successors) link({&lot, next, "relabel", ""});
+  for (const auto& [id, next] : reading_->relabeled)
+    if (is_positive(next.second)) link({&lot, next.first, "relabel", ""});
   for (const Job* maker : lot.makers)
     if (maker->parts.at(lot.id).output->is_named && products_of(*maker).has_output_without_lot())
       add_lot_gap(untraced_gap, affected);
@@ -196,7 +182,7 @@ LotTrace::Origin LotTrace::origin_of(const Lot& lot) const {
 
 // Reports stock that is negative, has lost its lot number, or is at a location of unknown type.
 void LotTrace::check_stock(Affected& affected, const std::string& unit, Balance& balance) {
-  const Totals& totals = affected.accounts[unit].totals;
+  const Totals& totals = balance.account.totals;
   add_remainder(untraced_gap, affected, unit, balance.unnumbered, "");
   // Without an arrival, negative stock is expected. The missing origin has its own gap.
   if (affected.origin != Origin::unknown)
@@ -225,7 +211,7 @@ void LotTrace::check_loans(Affected& affected, const std::string& unit, Balance&
 // Follows the lot through its jobs, and accounts for all of it that went to production. Jobs share
 // material at the line, and an issue may name no job, so only the sum has to add up.
 void LotTrace::balance_production(Affected& affected, const std::string& unit, Balance& balance) {
-  Account& account = affected.accounts[unit];
+  Account& account = balance.account;
   // If the lot has another origin, the goods that were handed back are unused material.
   if (is_positive(balance.arrived) || affected.origin == Origin::opening)
     balance.issued = std::min(balance.issued, excess_of(balance.issued, balance.handed_back));
@@ -284,15 +270,14 @@ WallTime LotTrace::start_of(const Affected& affected) {
 }
 
 // Adds the products that the job made of the lot to the recall.
-LotTrace::Outcome LotTrace::follow_use(const Affected& affected, const Job& job,
-                                       const JobUse& use) {
+LotTrace::Outcome LotTrace::follow_use(Affected& affected, const Job& job, const JobUse& use) {
   const Lot& lot = *affected.lot;
   const JobProducts& products = products_of(job);
   trace_.jobs.insert(job.number);
   spend(row_cost * job.parts.size());
   // A worker may have used the planned lot without scanning it, so the job's products count.
   const bool is_recorded = is_positive(use.issued) || !use.readings.empty();
-  const bool is_replaced = !is_recorded && LotGraph::has_used_lot(job, lot.item);
+  const bool is_replaced = !is_recorded && job.has_used_lot(lot.item);
   if (is_replaced) add_gap(replaced_gap, job.number, lot.number);
   const WallTime since = start_of(affected);
   const auto made = products.made_of(lot, since);
@@ -301,13 +286,16 @@ LotTrace::Outcome LotTrace::follow_use(const Affected& affected, const Job& job,
     link({&lot, product.lot, "production", job.number, is_replaced ? &replaced_gap : doubt});
   }
   if (products.has_output_without_lot() && job.planned_lot == nullptr) return Outcome::untraced;
-  if (std::ranges::any_of(made, &JobProducts::Product::exists)) return Outcome::used;
+  if (std::ranges::any_of(made, &JobProducts::Product::exists)) {
+    if (may_have_made_more(job, made, since)) add_lot_gap(untraced_gap, affected);
+    return Outcome::used;
+  }
   if (products.gives_back(lot) || products.creates(lot))
     return job.has_order && !job.is_finished ? Outcome::in_production : Outcome::used;
   if (job.has_unnamed_output && !job.is_finished) begin_unnamed_life(job);
   // If the plant stores its production orders, a job that only moves name may be a typing error.
   const bool is_known_job = job.has_order || job.has_report || !graph_.has_orders();
-  const bool may_lack_output = made.empty() && graph_.may_have_unassigned_output(job, since);
+  const bool may_lack_output = made.empty() && may_have_made(job, since);
   return is_known_job && !job.is_finished && !may_lack_output ? Outcome::in_production
                                                               : Outcome::untraced;
 }

@@ -32,7 +32,7 @@ inline constexpr Gap overdrawn_gap{"overdrawn_lots",
 inline constexpr Gap untraced_gap{"untraced_lots",
                                   "These lots went into a product whose lot is not recorded"};
 inline constexpr Gap untyped_place_gap{
-    untyped_locations_gap.code, "These locations have no clear type, so they count as on hand"};
+    "untyped_locations", "These locations have no clear type, so they count as on hand"};
 inline constexpr Gap unknown_origin_gap{
     "unknown_origins", "No stock move shows how much of these lots was received or made"};
 
@@ -90,14 +90,12 @@ class LotTrace : public Question {
 
   Trace& trace() { return trace_; }
   LotGraph& graph() { return graph_; }
-  const Locations& locations() const { return locations_; }
 
   // Converts a quantity of the lot to its item's common unit. Returns the unit, which is the stated
   // one if a factor is missing, and the quantity. `document` is named in that gap.
   std::pair<std::string, Decimal> convert(const Lot& lot, const Decimal& quantity,
                                           const std::string& unit, WallTime at,
                                           const std::string& document);
-  void add_to(Decimal& sum, const Decimal& more);
   void add_lot_gap(const Gap& gap, Affected& affected);
   // Records a quantity that is unaccounted for, unless it is 0. A Gap without text is not reported.
   void add_remainder(const Gap& gap, Affected& affected, const std::string& unit,
@@ -114,16 +112,17 @@ class LotTrace : public Question {
  private:
   // The working figures of the lot that is being followed, in one unit.
   struct Balance {
-    std::map<std::string, JobUse> jobs;
-    Decimal issued;  // The net quantity that went to production, with or without a job.
-    Decimal staged;  // The part of `issued` that was made there.
+    Account& account;
+    std::map<std::string, JobUse> jobs = {};
+    Decimal issued = {};  // The net quantity that went to production, with or without a job.
+    Decimal staged = {};  // The part of `issued` that was made there.
     // The goods that went to suppliers (positive) or came from them (negative), in the order of
     // time.
-    std::multimap<std::pair<WallTime, record::Revision>, Decimal> exchanges;
-    std::map<std::string, Decimal> untyped;  // The stock at locations without a clear type.
-    Decimal arrived, opening, found;
-    Decimal handed_back;  // Goods that left production with neither a job nor a clear reason.
-    Decimal unnumbered;   // Goods that lost their lot number.
+    std::multimap<std::pair<WallTime, record::Revision>, Decimal> exchanges = {};
+    std::map<std::string, Decimal> untyped = {};  // The stock at locations without a clear type.
+    Decimal arrived = {}, opening = {}, found = {};
+    Decimal handed_back = {};  // Goods that left production with neither a job nor a clear reason.
+    Decimal unnumbered = {};   // Goods that lost their lot number.
 
     void issue(const std::string& job, const Decimal& amount) {
       increase(issued, amount);
@@ -136,7 +135,8 @@ class LotTrace : public Question {
     std::vector<const Lot*> sources;
     std::size_t offset = 0;
     std::map<std::string, Balance> balances;  // By unit.
-    std::map<const Lot*, Decimal> relabeled;  // The net quantity that became each other lot.
+    // The net quantity that became each other lot, by its ID.
+    std::map<std::size_t, std::pair<const Lot*, Decimal>> relabeled;
     WallTime first_arrival = WallTime::max(), first_find = WallTime::max();
   };
   // What has become of the material that a job got.
@@ -160,32 +160,34 @@ class LotTrace : public Question {
   void check_loans(Affected& affected, const std::string& unit, Balance& balance);
   void balance_production(Affected& affected, const std::string& unit, Balance& balance);
   static WallTime start_of(const Affected& affected);
-  Outcome follow_use(const Affected& affected, const Job& job, const JobUse& use);
+  Outcome follow_use(Affected& affected, const Job& job, const JobUse& use);
 
   // lot_records.cpp
+  Balance& balance_in(const std::string& unit);
   void read_next_record(Affected& affected);
   void read_move(Affected& affected, const std::string& key, const record::Record& stored);
-  void book_place(const StockMove& move, const StockMove::End& end, Account& account,
-                  Balance& balance, const Flow& flow);
-  void book_giver(const StockMove& move, Account& account, Balance& balance, const Flow& flow);
+  void book_place(const StockMove& move, const StockMove::End& end, Balance& balance,
+                  const Flow& flow);
+  void book_giver(const StockMove& move, Balance& balance, const Flow& flow);
   void book_arrival(const Lot& lot, const StockMove& move, Balance& balance, const Decimal& amount);
-  void book_target(const StockMove& move, Account& account, Balance& balance, const Flow& flow);
-  void enter(const StockMove& move, const StockMove::End& end, Flow flow, Flows& forward,
-             Flows& backward);
-  void read_document(Affected& affected, const Lot& named, Lot::Records kind,
-                     const std::string& key, const record::Record& stored);
+  void book_target(const StockMove& move, Balance& balance, const Flow& flow);
+  void enter(Flow flow, Flows& forward, Flows& backward);
+  void read_document(const Lot& named, bool is_report, const std::string& key,
+                     const record::Record& stored);
 
   // lot_trail.cpp
   void end_life(const Affected& affected);
   void begin_unnamed_life(const Job& job);
   Period life_at_line(const std::string& item) const;
+  bool may_have_made(const Job& job, WallTime since) const;
+  bool may_have_made_more(const Job& job, const std::vector<JobProducts::Product>& made,
+                          WallTime since) const;
+  bool may_be_in_orphan(const Lot& lot) const;
   void check_trail();
   bool is_missed(const record::Record& mark, bool is_of_job);
 
-  Locations locations_;
   LotGraph graph_{[this](std::size_t bytes) { keep(bytes); }};
   Trace trace_;
-  Move entry_;
   Packs packs_;
   std::unordered_map<std::string, std::string> common_units_;      // By item.
   std::map<std::pair<const Lot*, std::string>, Decimal> factors_;  // The factors used, by unit.

@@ -1,5 +1,6 @@
 // The part of LotTrace that checks where goods may have escaped the trace: in a record without a
-// lot, under a number that never arrived, or in a purged record. lot_trace.hpp defines the terms.
+// lot, under a number that never arrived, in goods without known material, or in a purged record.
+// lot_trace.hpp defines the terms.
 #include <algorithm>
 #include <chrono>
 
@@ -13,6 +14,21 @@ namespace {
 // The time by which a booking may differ from the real event.
 constexpr std::chrono::days booking_delay{7};
 constexpr Period all_times{WallTime::min(), WallTime::max()};
+
+bool is_output(const Orphan& orphan) {
+  return orphan.lot->is_made_without_job() || !orphan.lot->makers.empty();
+}
+
+// Returns true if the goods may come from the job, although no record says so. `items` are its
+// products. If they are unknown, any output that names no job counts.
+bool may_come_from(const Orphan& orphan, const Job& job, const std::set<std::string>& items) {
+  const Lot& lot = *orphan.lot;
+  if (lot.is_made_without_job()) return items.empty() || items.contains(lot.item);
+  // Without an order or a report, the number in the output's move may be a typing error.
+  const auto is_known = [](const Job* maker) { return maker->has_order || maker->has_report; };
+  return items.contains(lot.item) && orphan.period.to >= job.events.from &&
+         std::ranges::none_of(lot.makers, is_known);
+}
 
 }  // namespace
 
@@ -70,8 +86,38 @@ void LotTrace::check_stray_number(const std::string& item, const std::string& nu
   const auto life = lives_.find(item);
   if (life != lives_.end() && life->second.first_move <= period.to &&
       life->second.period.meets(period) && !trace_.by_number.contains(number) &&
-      !graph_.has_origin(number))
+      std::ranges::none_of(graph_.lots_named(number), &Lot::has_origin))
     add_gap(unknown_origin_gap, number);
+}
+
+// Returns true if a job without known output may have made goods at `since` or later.
+bool LotTrace::may_have_made(const Job& job, WallTime since) const {
+  return std::ranges::any_of(graph_.orphans(), [&](const Orphan& one) {
+    return one.period.to >= since && may_come_from(one, job, job.items);
+  });
+}
+
+// Returns true if the job may have made further lots besides `made`, from material that did not
+// exist before `since`.
+bool LotTrace::may_have_made_more(const Job& job, const std::vector<JobProducts::Product>& made,
+                                  WallTime since) const {
+  std::set<std::string> items = job.items;
+  for (const JobProducts::Product& product : made) items.insert(product.lot->item);
+  Period period = job.active().widened(booking_delay);
+  period.from = std::max(period.from, since);
+  if (job.has_order && !job.is_finished) period.to = WallTime::max();
+  return std::ranges::any_of(graph_.orphans(), [&](const Orphan& one) {
+    return one.period.meets(period) && is_output(one) && may_come_from(one, job, items);
+  });
+}
+
+// Returns true if the plant made goods without known material during the lot's time. If the lot is
+// such goods itself, the plant does not record its materials.
+bool LotTrace::may_be_in_orphan(const Lot& lot) const {
+  const Period period{lot.events.from, lot.events.to + booking_delay};
+  const auto counts = [&](const Orphan& one) { return one.period.meets(period) && is_output(one); };
+  return std::ranges::count(graph_.orphans(), &lot, &Orphan::lot) == 0 &&
+         std::ranges::any_of(graph_.orphans(), counts);
 }
 
 void LotTrace::check_trail() {
@@ -114,8 +160,8 @@ bool LotTrace::is_missed(const record::Record& mark, bool is_of_job) {
     const std::string item = listed.text();
     const Period life = is_of_job ? life_at_line(item) : life_of(item);
     if (is_named || !trace_.items.contains(item) || !life.meets(used)) return;
-    is_named = !row["listed_by"].is_string() ||
-               !LotGraph::has_used_lot(graph_.job(row["listed_by"].text()), item);
+    is_named =
+        !row["listed_by"].is_string() || !graph_.job(row["listed_by"].text()).has_used_lot(item);
   });
   return is_named;
 }

@@ -4,9 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
-#include <tuple>
 
-#include "runtime/answers/lot_books.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/order_lines.hpp"
@@ -108,9 +106,9 @@ bool may_have_open_lines(const Value& order) {
 void OrderMoves::plan_moves() {
   is_planned_ = true;
   if (!asker().may_see("stock_moves")) return;
-  if (asker().may_see("locations")) then_read_locations(locations_);
+  if (asker().may_see("locations")) then_read_locations();
   const auto note = [this](std::string_view key, const record::Record& stored) {
-    const StockMove move = move_of(key, stored);
+    const StockMove move = classified(view(), "stock_moves", locations(), key, stored);
     if (!concerns_delivery(move)) return;
     for (const std::string* name : {&move.order, &move.order_key, &move.shipment}) {
       if (name->empty()) continue;
@@ -118,20 +116,15 @@ void OrderMoves::plan_moves() {
       moves_.emplace(*name, key);
     }
   };
-  const auto reason = index_of("stock_moves", "reason", "/data");
-  const auto reverses = index_of("stock_moves", "reverses", "/data/extension");
-  has_indexes_ = reason && reverses && index_of("stock_moves", "order", "/data") &&
-                 index_of("stock_moves", "order_key", "/data/extension");
+  const auto reason = index_of("stock_moves", "data/reason");
+  const auto reverses = index_of("stock_moves", "data/extension/reverses");
+  has_indexes_ = reason && reverses && index_of("stock_moves", "data/order") &&
+                 index_of("stock_moves", "data/extension/order_key");
   if (!has_indexes_) return then_scan("stock_moves", note);
   for (const char* name : {"return", "correction"})
     then_scan_index("stock_moves", reason, name, note);
   for (const std::uint16_t index : {*reverses, record::reversal_index})
     then_scan_index("stock_moves", index, "", note);
-}
-
-StockMove OrderMoves::move_of(std::string_view key, const record::Record& stored) {
-  entry_.read(stored.value.view());
-  return classified(view(), locations_, key, stored, entry_);
 }
 
 // Returns the order's moves to and from its customer. A number identifies the order only if
@@ -148,11 +141,12 @@ std::vector<StockMove> OrderMoves::moves_of(const std::string& key, const Value&
   add_noted(key);
   for (const integration::Fact& one : shipments) add_noted(text_of(one.value, "shipment"));
   if (keys.empty() && !(has_indexes_ && may_have_open_lines(order))) return {};
-  for (const auto& [field, parent, name] :
-       {std::tuple{"order", "/data", &number}, std::tuple{"order_key", "/data/extension", &key}})
-    if (const auto index = index_of("stock_moves", field, parent))
-      for (std::string& one : keys_in("stock_moves", *index, string_value(*name)))
-        keys.insert(std::move(one));
+  const auto add_indexed = [&](const char* field, const std::string& name) {
+    const auto listed = keys_in("stock_moves", index_of("stock_moves", field), string_value(name));
+    keys.insert(listed.begin(), listed.end());
+  };
+  add_indexed("data/order", number);
+  add_indexed("data/extension/order_key", key);
   std::map<std::string, bool> is_whole;  // By shipment number.
   for (const integration::Fact& one : shipments)
     is_whole[text_of(one.value, "shipment")] = std::ranges::all_of(
@@ -163,7 +157,7 @@ std::vector<StockMove> OrderMoves::moves_of(const std::string& key, const Value&
     const auto stored = view().find_record("stock_moves", one);
     if (!stored) continue;
     spend(row_cost + stored->value.size());
-    StockMove move = move_of(one, *stored);
+    StockMove move = classified(view(), "stock_moves", locations(), one, *stored);
     const auto shipment = is_whole.find(move.shipment);
     const bool is_shipped = shipment != is_whole.end();
     const bool is_named = move.order.empty() ? is_shipped && shipment->second

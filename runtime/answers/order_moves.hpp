@@ -10,7 +10,6 @@
 #include <unordered_map>
 #include <vector>
 
-#include "runtime/answers/move_roles.hpp"
 #include "runtime/answers/question.hpp"
 #include "runtime/integration/canonical/from_facts.hpp"
 
@@ -34,12 +33,9 @@ class OrderMoves : public Question {
                    bool is_unique);
 
  private:
-  StockMove move_of(std::string_view key, const record::Record& stored);
   std::vector<StockMove> moves_of(const std::string& key, const json::Value& order,
                                   const integration::Facts& shipments, bool is_unique);
 
-  Locations locations_;
-  Move entry_;
   // The keys of the moves that plan_moves() has found, by each order, order key and shipment that
   // they name.
   std::unordered_multimap<std::string, std::string> moves_;

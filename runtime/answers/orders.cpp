@@ -8,13 +8,12 @@
 // The then*() functions of the base class schedule steps that run later. A "gap" marks the answer
 // as incomplete, and gives the reason. A Fact is a record with its key and time.
 #include <algorithm>
-#include <iterator>
+#include <functional>
 #include <unordered_map>
 
 #include "runtime/answers/order_moves.hpp"
 #include "runtime/answers/order_progress.hpp"
 #include "runtime/answers/questions.hpp"
-#include "runtime/answers/raw.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/time_parts.hpp"
 #include "runtime/base/time_text.hpp"
@@ -29,6 +28,10 @@ namespace {
 
 using integration::amount_in;
 using json::Value;
+
+bool has_order_key(const integration::Fact& shipment) {
+  return !integration::order_keys_of(shipment.value).empty();
+}
 
 Value shipment_rows(const integration::Facts& shipments) {
   json::Array rows;
@@ -56,27 +59,19 @@ class Orders final : public OrderMoves {
     if (!query_.open.value_or(false) && !query_.overdue.value_or(false) &&
         !is_open(query_.progress))
       plan_purged();
-    for (const char* collection : {"orders", "order_responses", "shipments"})
-      plan_links(collection);
+    for (const char* collection : {"orders", "order_responses", "shipments"}) then_link(collection);
+    reads_shipments_ = may_read("shipments");
     plan_moves();
     for (const std::string* subject : {&query_.customer, &query_.item, &query_.key})
       if (!subject->empty()) subjects_.insert(*subject);
     finds_copies_ = index_of("orders", "customer_reference").has_value();
-    if (const auto index = index_of("orders", "customer"); index && !query_.customer.empty()) {
-      keys_ = keys_in("orders", *index, string_value(query_.customer));
-      then_each(keys_, [this](const std::string& key) {
-        if (const auto order = view().find_record("orders", key)) note_copy(key, *order);
-      });
-    } else {
-      then_scan("orders", [this](std::string_view key, const record::Record& order) {
-        if (!query_.customer.empty() &&
-            Raw{order.value.view()}["customer"].text() != query_.customer)
-          return;
-        note_copy(key, order);
-        keep(key.size());
-        keys_.emplace_back(key);
-      });
-    }
+    const auto index = query_.customer.empty() ? std::nullopt : index_of("orders", "customer");
+    then_scan_index("orders", index, query_.customer, [=, this](auto key, const auto& order) {
+      const bool needs_test = !index && !query_.customer.empty();
+      if (needs_test && Raw{order.value.view()}["customer"].text() != query_.customer) return;
+      keep(key.size());
+      note_copy(keys_.emplace_back(key), order);
+    });
     then_each(keys_, [this](const std::string& key) {
       if (key > query_.after && !has_more_ && (query_.key.empty() || key == query_.key)) take(key);
     });
@@ -85,7 +80,7 @@ class Orders final : public OrderMoves {
       set("counts", counts_);
       set("overdue", Value::number(overdue_));
       set("next", has_more_ ? string_value(last_) : Value{});
-      if (has_more_) add_gap({"limit", "These collections have more matches"}, "orders");
+      if (has_more_) add_gap(limit_gap, "orders");
       then_check_sources({"orders", "shipments", "order_responses"}, subjects_);
     });
   }
@@ -104,7 +99,7 @@ class Orders final : public OrderMoves {
   // If the order is a copy that cannot be found through the index on `customer_reference`,
   // remembers it in `copies_`. To avoid parsing most orders, it first searches their text for the
   // last letters of the field names "copy_of" and "customer_reference".
-  void note_copy(std::string_view key, const record::Record& record) {
+  void note_copy(const std::string& key, const record::Record& record) {
     const std::string_view stored = record.value.view();
     if (stored.find("y_of\"") == stored.npos &&
         (finds_copies_ || stored.find("_reference\"") == stored.npos))
@@ -125,73 +120,9 @@ class Orders final : public OrderMoves {
   std::string counted_as(const std::string& key, const Value& order) {
     if (const auto known = copies_.find(key); known != copies_.end()) return known->second;
     const auto index = index_of("orders", "customer_reference");
-    if (!index || keys_in("orders", *index, string_value(text_of(order, "order")), 1).empty())
-      return "";
+    if (keys_in("orders", index, string_value(text_of(order, "order")), 1).empty()) return "";
     spend(parse_cost_factor * row_cost);
     return integration::copy_of_order(view(), key, order).value_or(integration::Fact{}).key;
-  }
-
-  // Schedules a scan that collects the references to orders that no index covers. Shipments are
-  // always scanned, because each of their lines can name a different order.
-  void plan_links(const std::string& collection) {
-    if (!may_read(collection)) return;
-    Links& links = links_[collection];
-    links.is_indexed = index_of(collection, "order").has_value();
-    if (links.is_indexed && collection != "shipments") return;
-    then_scan(
-        collection, [this, &links, collection](std::string_view key, const record::Record& record) {
-          const std::string_view stored = record.value.view();
-          // An indexed shipment matters here only if it has an order key, or a line has an `order`.
-          const bool has_keys = stored.find("key\"") != stored.npos;
-          if (links.is_indexed && !has_keys &&
-              stored.find("order\"", stored.find("lines\"")) == stored.npos)
-            return;
-          const std::string own = Raw{stored}["order"].text();
-          const auto link = [&](const std::string& number) {
-            keep(number.size() + key.size());
-            links.keys.emplace(number, key);
-          };
-          if (!links.is_indexed) link(own);
-          if (has_keys)
-            for (const std::string& order : integration::order_keys_of(read(collection, key)))
-              link(order);
-          Raw{stored}["lines"].items([&](Raw line) {
-            if (const std::string number = line["order"].text(); !number.empty() && number != own)
-              link(number);
-          });
-        });
-  }
-
-  // Reads a record. Its value is null if it has just been deleted.
-  integration::Fact fact_of(std::string_view collection, const std::string& key) {
-    const record::Record stored = view().find_record(collection, key).value_or(record::Record{});
-    spend(row_cost + parse_cost_factor * stored.value.size());
-    Value value = json::parse(stored.value.view()).value_or(Value{});
-    const WallTime time = integration::fact_time(value, stored);
-    return {key, std::move(value), time, stored.created_revision};
-  }
-
-  // Returns the other records of the collection that refer to an order by its number or its key.
-  integration::Facts linked(const std::string& collection, const std::string& number,
-                            const std::string& order_key) {
-    const auto links = links_.find(collection);
-    if (links == links_.end() || number.empty()) return {};
-    std::set<std::string> keys;
-    for (const std::string* name : {&number, &order_key})
-      for (auto [at, end] = links->second.keys.equal_range(*name); at != end; ++at)
-        keys.insert(at->second);
-    if (const auto index = index_of(collection, "order"))
-      for (std::string& key : keys_in(collection, *index, string_value(number)))
-        keys.insert(std::move(key));
-    else if (links->second.is_indexed)
-      give_up({Errc::not_ready, "an index of '" + collection + "' was just changed. Retry"});
-    if (collection == "orders") keys.erase(order_key);
-    integration::Facts facts;
-    for (const std::string& key : keys)
-      if (integration::Fact one = fact_of(collection, key);
-          collection == "shipments" || text_of(one.value, "order") == number)
-        facts.push_back(std::move(one));
-    return facts;
   }
 
   // Returns whether the order passes the filters that do not depend on its progress.
@@ -205,17 +136,17 @@ class Orders final : public OrderMoves {
            (query_.item.empty() || std::ranges::any_of(items_at(order, "lines"), has_item));
   }
 
-  // Adds the order's shipments to `progress`, except those that are the ERP's copies of other
-  // shipments.
-  void add_shipments(const std::string& number, const std::string& key, Progress& progress) {
-    for (integration::Fact& one : linked("shipments", number, key)) {
-      if (const auto original = integration::original_of(view(), "shipments", one.key, one.value)) {
-        if (!copy_agrees("shipments", *original, one, units(key)))
-          progress.differing.push_back(original->key);
-        continue;
-      }
-      progress.shipments.push_back(std::move(one));
-    }
+  // Returns the order's shipments, except those that are the ERP's copies of other shipments.
+  integration::Facts shipments_of(const std::string& number, const std::string& key,
+                                  Progress& progress) {
+    integration::Facts shipments = linked("shipments", number, key);
+    std::erase_if(shipments, [&](const integration::Fact& one) {
+      const auto original = integration::original_of(view(), "shipments", one.key, one.value);
+      if (original && !copy_agrees("shipments", *original, one, units(key)))
+        progress.differing.push_back(original->key);
+      return original.has_value();
+    });
+    return shipments;
   }
 
   // Adds the shipments that refer to the original order, and relabels them with the copy's number.
@@ -225,46 +156,39 @@ class Orders final : public OrderMoves {
     if (!copy_agrees("orders", original, copy, units(copy.key)))
       progress.differing.push_back(original.key);
     const std::string number = text_of(original.value, "order");
-    Progress of_original;
-    add_shipments(number, original.key, of_original);
+    integration::Facts shipments = shipments_of(number, original.key, progress);
     // If another order has the same number, only a key proves that a shipment is the original's.
     if (!linked("orders", number, original.key).empty())
-      std::erase_if(of_original.shipments,
-                    [](const auto& one) { return integration::order_keys_of(one.value).empty(); });
-    keep_own_facts(original, {}, of_original.shipments);
-    std::ranges::move(of_original.shipments, std::back_inserter(progress.shipments));
-    std::ranges::move(of_original.differing, std::back_inserter(progress.differing));
-    std::set<std::string> seen;
-    std::erase_if(progress.shipments,
-                  [&seen](const auto& one) { return !seen.insert(one.key).second; });
+      std::erase_if(shipments, std::not_fn(has_order_key));
+    keep_own_facts(original, {}, shipments);
+    for (integration::Fact& one : shipments)
+      if (std::ranges::count(progress.shipments, one.key, &integration::Fact::key) == 0)
+        progress.shipments.push_back(std::move(one));
     for (integration::Fact& shipment : progress.shipments)
       integration::rename_order(shipment.value, number, text_of(copy.value, "order"));
   }
 
-  // Computes the delivery progress of the order `stored` from its shipments and order responses. If
-  // the order is the ERP's copy, `original` is the order that it was copied from.
-  Progress progress_of(const std::string& key, const Value& stored,
+  // Computes the delivery progress of the order `counted` from its shipments and order responses.
+  // If the order is the ERP's copy, `original` is the order that it was copied from.
+  Progress progress_of(const integration::Fact& counted,
                        const std::optional<integration::Fact>& original) {
+    const std::string& key = counted.key;
+    const Value& stored = counted.value;
     const std::string number = text_of(stored, "order"), status = text_of(stored, "status");
     Progress progress;
     progress.requested = text_of(stored, "requested");
     progress.today = query_.today;
     progress.item = query_.item;
-    add_shipments(number, key, progress);
+    progress.shipments = shipments_of(number, key, progress);
     auto responses = linked("order_responses", number, key);
     // Orders of different systems can have the same number. The shipments, responses and moves must
     // then be assigned to one of them.
     auto rivals = linked("orders", number, key);
     std::erase_if(rivals,
                   [this](const auto& one) { return !counted_as(one.key, one.value).empty(); });
-    const bool has_keys = std::ranges::any_of(progress.shipments, [](const auto& one) {
-      return !integration::order_keys_of(one.value).empty();
-    });
-    if (!rivals.empty() || has_keys) {
-      const integration::Fact own = fact_of("orders", key);
-      progress.is_known =
-          keep_own_facts(own, rivals, progress.shipments) && keep_own_facts(own, rivals, responses);
-    }
+    if (!rivals.empty() || std::ranges::any_of(progress.shipments, has_order_key))
+      progress.is_known = keep_own_facts(counted, rivals, progress.shipments) &&
+                          keep_own_facts(counted, rivals, responses);
     if (original) add_original(*original, {key, stored}, progress);
     const bool is_derived = flag_at(stored, "derived");
     Value order = stored;
@@ -273,12 +197,12 @@ class Orders final : public OrderMoves {
       // A `derived` order has line quantities that the hub computed earlier. They are cleared and
       // computed again. If the caller may not read the shipments, the earlier quantities are kept
       // as the best evidence.
-      if (is_derived && links_.contains("shipments")) integration::forget_lines(order);
+      if (is_derived && reads_shipments_) integration::forget_lines(order);
       integration::Uncounted uncounted;
       if (!progress.shipments.empty()) fill_lines(order, progress.shipments, units(key), uncounted);
       progress.is_known = uncounted.empty();
       if (!uncounted.empty()) progress.doubt = uncounted.front();
-      if (progress.is_known && links_.contains("shipments"))
+      if (progress.is_known && reads_shipments_)
         apply_moves(key, order, progress.shipments, rivals.empty());
     }
     const json::Array& lines = items_at(stored, "lines");
@@ -344,19 +268,19 @@ class Orders final : public OrderMoves {
 
   // Computes the progress of one order, and adds it to the result if it passes all filters.
   void take(const std::string& key) {
-    const Value order = read("orders", key);
+    const integration::Fact own = fact_of("orders", key);
+    const Value& order = own.value;
     if (!fits(order)) return;
     if (!subjects_.empty()) subjects_.insert(text_of(order, "order"));
     const std::string copy = counted_as(key, order);
     if (!copy.empty() && query_.key.empty()) return;
     // If the query names the key of an order that has a copy in the ERP, the result shows the
     // progress of that copy.
-    const Value copied = copy.empty() ? Value{} : read("orders", copy);
-    const Value& counted = copy.empty() ? order : copied;
-    const std::string& counted_key = copy.empty() ? key : copy;
-    const auto original = integration::original_of(view(), "orders", counted_key, counted);
-    const Progress progress = progress_of(counted_key, counted, original);
-    const std::string name = progress.name(text_of(counted, "status"));
+    const integration::Fact copied = copy.empty() ? integration::Fact{} : fact_of("orders", copy);
+    const integration::Fact& counted = copy.empty() ? own : copied;
+    const auto original = integration::original_of(view(), "orders", counted.key, counted.value);
+    const Progress progress = progress_of(counted, original);
+    const std::string name = progress.name(text_of(counted.value, "status"));
     if (!select(key, order, name, progress) || query_.only_count) return;
     Value row = Value::object({{"key", string_value(key)}});
     if (!copy.empty() && !asker().wants_csv) row.set("counted_as", string_value(copy));
@@ -399,9 +323,7 @@ class Orders final : public OrderMoves {
     }
     has_more_ = taken_ == query_.limit;
     if (has_more_) return false;
-    for (const std::string& document : progress.differing)
-      add_gap({"differing_copies", "These documents differ from their copies in the ERP"},
-              document);
+    for (const std::string& document : progress.differing) add_gap(differing_copies_gap, document);
     ++taken_;
     overdue_ += is_overdue(name, progress) ? 1 : 0;
     last_ = key;
@@ -436,12 +358,6 @@ class Orders final : public OrderMoves {
     }
   }
 
-  struct Links {
-    bool is_indexed = false;
-    // Maps an order number to the keys of the records that refer to it.
-    std::unordered_multimap<std::string, std::string> keys;
-  };
-
   const OrderQuery query_;
   bool finds_copies_ = false;  // True if `customer_reference` has an index.
   // Maps an original's key to its copy's key, for the copies that no index finds.
@@ -449,7 +365,7 @@ class Orders final : public OrderMoves {
   // A dead letter is relevant to this query if it mentions one of these codes, such as an order
   // number. If the set is empty, all dead letters are relevant.
   std::set<std::string> subjects_;
-  std::map<std::string, Links> links_;  // One entry for each collection that the caller may read.
+  bool reads_shipments_ = false;
   // The keys of the orders to evaluate.
   std::vector<std::string> keys_;
   // The number of matching orders for each progress name, such as "partial".

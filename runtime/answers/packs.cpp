@@ -1,38 +1,28 @@
 #include "runtime/answers/packs.hpp"
 
 #include <algorithm>
-#include <set>
 #include <vector>
 
 namespace mainstay::answers {
 
-bool Packs::add(const Move& move, WallTime at, const Locations& locations,
-                integration::ItemUnits& units) {
-  const auto place_at = [&](const char* end) {
-    return locations.place_of(move.dimension(end, "location"));
-  };
-  const auto is_kept = [&](const char* name) {
-    return move.dimension("from", name) == move.dimension("to", name);
-  };
-  const bool is_back = place_at("from") == Place::customer || move.field("reverses").is_string() ||
-                       move.field("data")["reason"].text() == "return";
+bool Packs::add(const StockMove& move, WallTime at, integration::ItemUnits& units) {
+  const StockMove::End &from = move.from, &to = move.to;
+  const bool is_back =
+      from.place == Place::customer || !move.reverses.empty() || move.reason == "return";
   // True if existing boxes are only moved or relabelled, and so keep their size.
-  const bool keeps_boxes = is_own(place_at("from")) && is_kept("item") && is_kept("unit");
+  const bool keeps_boxes = is_own(from.place) && from.item == to.item && from.unit == to.unit;
   const std::size_t known = lots_.size();
-  for (const bool is_source : {true, false}) {
-    const char* end = is_source ? "from" : "to";
-    if (!is_own(place_at(end))) continue;
-    const std::string item = move.dimension(end, "item");
-    Flows& flows = lots_[{item, move.dimension(end, "lot")}][move.dimension(end, "unit")]
-                        [units.period_of(item, at)];
-    const Decimal change = is_source ? move.quantity().negated() : move.quantity();
-    flows.net = flows.net.plus(change).value_or(change);
-    flows.has_issues = flows.has_issues || is_source;
-    if (is_source || is_back || (keeps_boxes && is_kept("lot"))) continue;
-    flows.arrived = flows.arrived.plus(change).value_or(change);
+  for (const StockMove::End* end : {&from, &to}) {
+    if (!is_own(end->place)) continue;
+    Flows& flows = lots_[{end->item, end->lot}][end->unit][units.period_of(end->item, at)];
+    const Decimal change = end == &from ? move.quantity.negated() : move.quantity;
+    increase(flows.net, change);
+    flows.has_issues = flows.has_issues || change.is_negative();
+    if (end == &from || is_back || (keeps_boxes && from.lot == to.lot)) continue;
+    increase(flows.arrived, change);
     if (!keeps_boxes) continue;
-    flows.relabelled = flows.relabelled.plus(change).value_or(change);
-    flows.earlier_lots.insert(move.dimension("from", "lot"));
+    increase(flows.relabelled, change);
+    flows.earlier_lots.insert(from.lot);
   }
   return lots_.size() != known;
 }
@@ -79,7 +69,7 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
   std::set<std::string> arriving;  // The units in which goods have arrived.
   for (const auto& [name, periods] : found->second)
     for (const auto& [at, flows] : periods) {
-      stock_by_unit[name] = stock_by_unit[name].plus(flows.net).value_or(flows.net);
+      increase(stock_by_unit[name], flows.net);
       if (!flows.arrived.is_zero()) arriving.insert(name);
     }
   // A negative balance in some unit means that goods left in another unit than they arrived in.
@@ -99,10 +89,9 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
   // several periods, the boxes may come from any of them.
   for (const auto& [at, flows] : found->second.at(unit)) {
     const std::set<WallTime> origins = arrivals_of(item, flows.earlier_lots, unit, at);
-    if (!origins.empty())
-      own[at].arrived = own[at].arrived.minus(flows.relabelled).value_or(Decimal{});
+    if (!origins.empty()) increase(own[at].arrived, flows.relabelled.negated());
     for (const WallTime origin : origins) {
-      own[origin].arrived = own[origin].arrived.plus(flows.relabelled).value_or(flows.relabelled);
+      increase(own[origin].arrived, flows.relabelled);
       is_doubtful = is_doubtful || factor(origin) != factor(at);
     }
   }
@@ -116,7 +105,7 @@ Packs::Size Packs::size_of(const std::string& item, const std::string& lot, cons
     is_doubtful = is_doubtful || issued_later.size() > issued_later.count(size);
     arrived.emplace(size, period->first);
     if (stocked.empty() || rest > Decimal{}) stocked.emplace(size, period->first);
-    if (lot.empty() || lot == "-") rest = rest.minus(period->second.arrived).value_or(rest);
+    if (lot.empty()) increase(rest, period->second.arrived.negated());
   }
   // If all boxes arrived with one pack size, return that size. Otherwise, return the size of the
   // boxes still in stock, if they have only one. Failing that, return no size. That result is also

@@ -32,8 +32,7 @@ class Packs {
   };
 
   // Adds a stock move that happened at `at`. Returns true if that used more memory.
-  bool add(const Move& move, WallTime at, const Locations& locations,
-           integration::ItemUnits& units);
+  bool add(const StockMove& move, WallTime at, integration::ItemUnits& units);
   // Returns the size of the lot's packs in this unit. A lot without moves in that unit gets a
   // default Size.
   Size size_of(const std::string& item, const std::string& lot, const std::string& unit,

@@ -1,11 +1,5 @@
-// Runs a query's steps, builds its answer, and implements the checks for data that the answer may
-// lack. Each such finding is a "gap". The checks look for:
-//
-// - Writes of the other region that have not arrived. record::Pairing describes that replication.
-// - Adapters that have stopped receiving (stopped_sources()). may_write() tells whether an adapter
-//   writes a collection that the query reads.
-// - Dead letters ("letters") that mention the query's codes (Subjects), and quarantined files.
-// - Purged records. Each leaves a summary, called a mark, in the collection hub-purged.
+// Runs a query's steps, reads records for them, and builds the answer. It also checks for purged
+// records, each of which leaves a summary, called a mark, in the collection hub-purged.
 #include "runtime/answers/question.hpp"
 
 #include <algorithm>
@@ -15,16 +9,10 @@
 #include <fmt/ranges.h>
 
 #include "runtime/answers/effects.hpp"
-#include "runtime/answers/missing_messages.hpp"
-#include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/usable_index.hpp"
-#include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/letters/letters.hpp"
-#include "runtime/integration/hub/status/adapter_health.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/index_key.hpp"
-#include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::answers {
 
@@ -32,27 +20,8 @@ using json::Value;
 
 namespace {
 
-// Returns true if the other region's writes may be delayed by more than one lease period. That is
-// so in four cases:
-//
-// - This region was created from the other's backup, and has merged nothing since.
-// - This region has taken over, and the other's last commits may still arrive.
-// - Nothing has been merged for a lease period.
-// - The last merged commit is a lease period behind the other region's clock.
-bool may_lack_peers_writes(const record::Pairing& pairing, WallTime now) {
-  if (!pairing.is_paired()) return false;
-  if (!pairing.has_heard_peer()) return pairing.has_joined();
-  return pairing.awaits_return() ||
-         now >= WallTime{Millis{pairing.heard_millis + pairing.times.lease_ms}} ||
-         pairing.peer_clock_millis >= pairing.position_millis + pairing.times.lease_ms;
-}
-
-constexpr Gap region_gap{"delayed_region",
-                         "Recent writes of the other region may not have arrived"};
-constexpr Gap stopped_gap{"stopped_sources", "Messages are not arriving from these sources"};
 constexpr Gap purged_gap{"purged",
                          "Old records of these collections are only in the purge archives"};
-constexpr Gap letters_gap{"dead_letters", "These rejected messages may change the answer"};
 
 // Reverses the escaping of integration::key_part(). The result is wrong if that function shortened
 // the key.
@@ -77,26 +46,6 @@ bool is_still_purged(const record::StateReader& view, const std::string& collect
   const auto row =
       view.find_record(collection, unescaped_key(mark_key.substr(collection.size() + 1)));
   return !row || row->tombstone;
-}
-
-// Returns the message type from the dead letter of a quarantined file, or "". Quarantine adds a
-// hash to the file's name, which is removed here to find the dead letter.
-std::string type_of_quarantined(const record::StateReader& view, const std::string& adapter,
-                                const std::string& path) {
-  constexpr std::size_t hash_bytes = 1 + 16;  // A dot and 16 hash characters.
-  std::string name = path.substr(path.rfind('/') + 1), type;
-  const std::size_t dot = name.rfind('.');
-  if (dot == name.npos) return type;
-  // The hash is at the end of the name, or directly before the extension.
-  const std::size_t end = name.size() - dot == hash_bytes ? name.size() : dot;
-  if (end < hash_bytes) return type;
-  name.erase(end - hash_bytes, hash_bytes);
-  view.scan_records(integration::hub::letters, integration::letter_key(adapter, "in", name + "@"),
-                    "", [&type](std::string_view, const record::Record& letter) {
-                      if (!letter.tombstone) type = Raw{letter.value.view()}["type"].text();
-                      return type.empty();
-                    });
-  return type;
 }
 
 }  // namespace
@@ -157,85 +106,60 @@ void Question::then_scan_index(std::string collection, std::optional<std::uint16
   });
 }
 
-void Question::then_read_locations(Locations& locations) {
-  then_scan("locations", [this, &locations](std::string_view key, const record::Record& stored) {
+void Question::then_read_locations() {
+  then_scan("locations", [this](std::string_view key, const record::Record& stored) {
     keep(key.size());
-    locations.add(Raw{stored.value.view()});
+    locations_.add(Raw{stored.value.view()});
   });
 }
 
-void Question::then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit) {
-  then_scan_index(integration::hub::letters, index_of(integration::hub::letters, "open"), "",
-                  [this, take = std::move(visit)](std::string_view key, const record::Record& row) {
-                    spend(parse_cost_factor * row.value.size());
-                    const Raw letter{row.value.view()};
-                    if (letter["direction"].text() == "in" && letter["open"].is_string())
-                      take(std::string{key}, letter);
-                  });
-}
-
-// Schedules the checks for missing input: a delayed region, stopped adapters, dead letters and
-// quarantined files. If the client's token may not read the hub's internal collections, the gaps
-// name only the affected collections, and no adapters or dead letters.
-void Question::then_check_sources(std::vector<std::string> collections,
-                                  const std::set<std::string>& subjects, bool only_without_lot) {
-  std::erase_if(collections, [this](const std::string& name) { return !asker_.may_see(name); });
-  then([this, collections] {
-    if (const auto pairing = record::read_pairing(view());
-        may_lack_peers_writes(pairing, asker_.now))
-      add_gap(region_gap, pairing.peer_name);
-    for (const std::string& adapter : stopped_sources(view(), asker_.now))
-      for (const std::string& collection : collections) {
-        if (!may_write(asker_.adapters.get(), adapter, "", collection)) continue;
-        if (!asker_.may_see(integration::hub::adapters))
-          add_gap(stopped_gap, collection);
-        else if (asker_.adapters &&
-                 integration::definition_named(*asker_.adapters, adapter) != nullptr)
-          add_gap(stopped_gap, adapter);
-        else
-          add_gap(stopped_gap, adapter,
-                  "if it is retired, run `mainstay flow forget " + adapter + "`");
-      }
-  });
-  if (MUTANT(rule_letters_leave_no_gap)) return;
-  then_scan_letters([this, collections, words = Subjects{subjects, only_without_lot}](
-                        const std::string& key, Raw letter) {
-    const std::string adapter = letter["adapter"].text(), type = letter["type"].text();
-    const auto affected = std::ranges::find_if(collections, [&](const std::string& name) {
-      return may_write(asker_.adapters.get(), adapter, type, name);
+// Shipments are always scanned, because each of their lines can name a different order.
+void Question::then_link(const std::string& collection) {
+  if (!may_read(collection)) return;
+  Links& links = links_[collection];
+  links.is_indexed = index_of(collection, "order").has_value();
+  if (links.is_indexed && collection != "shipments") return;
+  then_scan(collection, [this, &links, collection](std::string_view key, const auto& record) {
+    const std::string_view stored = record.value.view();
+    // An indexed shipment matters here only if it has an order key, or a line has an `order`.
+    const bool has_keys = stored.find("key\"") != stored.npos;
+    if (links.is_indexed && !has_keys &&
+        stored.find("order\"", stored.find("lines\"")) == stored.npos)
+      return;
+    const std::string own = Raw{stored}["order"].text();
+    const auto link = [&](const std::string& name) {
+      keep(name.size() + key.size());
+      links.keys.emplace(name, key);
+    };
+    if (!links.is_indexed) link(own);
+    if (has_keys)
+      std::ranges::for_each(integration::order_keys_of(read(collection, std::string{key})), link);
+    Raw{stored}["lines"].items([&](Raw line) {
+      if (const std::string number = line["order"].text(); !number.empty() && number != own)
+        link(number);
     });
-    if (affected == collections.end() || !words.may_concern(letter)) return;
-    if (asker_.may_see(integration::hub::letters))
-      add_gap(letters_gap, key, letter["trace"].text());
-    else
-      add_gap(letters_gap, *affected);
-  });
-  then([this, collections] {
-    if (!gaps_.contains(letters_gap.code)) check_quarantines(collections);
   });
 }
 
-// Adds a gap for files that are still in quarantine. Checking dead letters is not enough, because a
-// later file with the same name resolves the dead letter even if it holds other documents.
-void Question::check_quarantines(const std::vector<std::string>& collections) {
-  if (!view().find_collection(integration::hub::adapters)) return;
-  for (const auto& known : integration::adapter_health(view(), asker_.now, {})) {
-    const std::string& adapter = known.first;
-    integration::scan_notices(
-        view(), adapter, "quarantined", [&](std::string_view, const integration::Notice& notice) {
-          if (notice.kind != "quarantined") return false;
-          const std::string type = type_of_quarantined(view(), adapter, notice.document);
-          const auto affected = std::ranges::find_if(collections, [&](const std::string& name) {
-            return may_write(asker_.adapters.get(), adapter, type, name);
-          });
-          if (affected == collections.end()) return true;
-          add_gap({"quarantined_files",
-                   "These unreadable files are still in quarantine, and may change the answer"},
-                  asker_.may_see(integration::hub::letters) ? adapter + "/" + notice.document
-                                                            : *affected);
-          return true;
-        });
-  }
+integration::Facts Question::linked(const std::string& collection, const std::string& number,
+                                    const std::string& order_key) {
+  const auto links = links_.find(collection);
+  if (links == links_.end() || number.empty()) return {};
+  const auto index = index_of(collection, "order");
+  if (!index && links->second.is_indexed)
+    give_up({Errc::not_ready, "an index of '" + collection + "' was just changed. Retry"});
+  const std::vector<std::string> listed = keys_in(collection, index, string_value(number));
+  std::set<std::string> keys{listed.begin(), listed.end()};
+  for (const std::string* name : {&number, &order_key})
+    for (auto [at, end] = links->second.keys.equal_range(*name); at != end; ++at)
+      keys.insert(at->second);
+  if (collection == "orders") keys.erase(order_key);
+  integration::Facts facts;
+  for (const std::string& key : keys)
+    if (integration::Fact one = fact_of(collection, key);
+        collection == "shipments" || text_of(one.value, "order") == number)
+      facts.push_back(std::move(one));
+  return facts;
 }
 
 bool Question::spend(std::size_t cost) {
@@ -252,6 +176,12 @@ void Question::keep(std::size_t bytes) {
              "output of `mainstay export`"});
 }
 
+void Question::add_to(Decimal& sum, const Decimal& more) {
+  const auto result = sum.plus(more);
+  if (!result) return give_up(result.error());
+  sum = *result;
+}
+
 bool Question::may_read(const std::string& collection) {
   if (!view().find_collection(collection)) return false;
   if (asker_.may_see(collection)) return true;
@@ -264,28 +194,22 @@ void Question::then_check_marks(std::string collection,
                                 std::string_view prefix) {
   if (!asker_.may_see(collection)) return;
   const std::string marks = collection + "/" + integration::key_part(prefix);
-  then([this, name = std::move(collection), counts = std::move(matters), marks,
-        after = std::string{}]() mutable {
-    view().scan_records(
-        "hub-purged", marks, std::exchange(after, {}),
-        [&](std::string_view key, const record::Record& mark) {
-          if (!mark.tombstone && (!counts || counts(mark)) && is_still_purged(view(), name, key)) {
-            add_gap(purged_gap, name);
-            return false;
-          }
-          if (!spend(row_cost + mark.value.size())) after = key;
-          return after.empty();
-        });
+  then([=, this, after = std::string{}]() mutable {
+    const auto check = [&](std::string_view key, const record::Record& mark) {
+      const bool counts = !mark.tombstone && (!matters || matters(mark)) &&
+                          is_still_purged(view(), collection, key);
+      if (counts) add_gap(purged_gap, collection);
+      if (!counts && !spend(row_cost + mark.value.size())) after = key;
+      return !counts && after.empty();
+    };
+    view().scan_records(integration::hub::purged, marks, std::exchange(after, {}), check);
     return after.empty();
   });
 }
 
 void Question::check_purged_key(const std::string& collection, std::string_view key) {
-  if (!asker_.may_see(collection)) return;
-  const std::string name = collection + "/" + integration::key_part(key);
-  const auto mark = view().find_record("hub-purged", name);
-  if (mark && !mark->tombstone && is_still_purged(view(), collection, name))
-    add_gap(purged_gap, collection);
+  const auto mark = integration::purge_mark(view(), collection, key);
+  if (mark && !mark->tombstone && asker_.may_see(collection)) add_gap(purged_gap, collection);
 }
 
 integration::ItemUnits& Question::units(const std::string& order_key) {
@@ -294,31 +218,37 @@ integration::ItemUnits& Question::units(const std::string& order_key) {
   return *item_units_;
 }
 
-Value Question::read(std::string_view collection, std::string_view key) {
-  const auto record = view().find_record(collection, key);
-  if (!record || record->tombstone) return {};
-  spend(row_cost + parse_cost_factor * record->value.size());
-  return json::parse(record->value.view()).value_or(Value{});
+Value Question::read(std::string_view collection, const std::string& key) {
+  return fact_of(collection, key).value;
+}
+
+integration::Fact Question::fact_of(std::string_view collection, const std::string& key) {
+  const auto stored = view().find_record(collection, key);
+  if (!stored || stored->tombstone) return {key, {}};
+  spend(row_cost + parse_cost_factor * stored->value.size());
+  Value value = json::parse(stored->value.view()).value_or(Value{});
+  const WallTime time = integration::fact_time(value, *stored);
+  return {key, std::move(value), time, stored->created_revision};
 }
 
 std::optional<std::uint16_t> Question::index_of(const std::string& collection,
-                                                const std::string& field,
-                                                const std::string& parent) {
+                                                const std::string& field) {
   const auto [at, is_new] = indexes_.try_emplace(collection + "/" + field);
   if (!is_new) return at->second;
+  const std::string name = field.substr(field.rfind('/') + 1);
   if (const auto row = view().find_collection(collection))
-    if (const auto* index =
-            integration::usable_index(view(), collection, *row, field, parent + "/" + field))
+    if (const auto* index = integration::usable_index(view(), collection, *row, name, "/" + field))
       at->second = index->id;
   return at->second;
 }
 
-std::vector<std::string> Question::keys_in(const std::string& collection, std::uint16_t index,
-                                           const Value& value, std::size_t most) {
+std::vector<std::string> Question::keys_in(const std::string& collection,
+                                           std::optional<std::uint16_t> index, const Value& value,
+                                           std::size_t most) {
   std::vector<std::string> keys;
   const std::string wanted = record::index_key(value).value_or("");
-  if (const auto row = view().find_collection(collection))
-    view().scan_index(row->id, index, wanted, "", [&](std::string_view at, std::string_view key) {
+  if (const auto row = index ? view().find_collection(collection) : std::nullopt)
+    view().scan_index(row->id, *index, wanted, "", [&](std::string_view at, std::string_view key) {
       if (at == wanted) keys.emplace_back(key);
       return at == wanted && keys.size() < most;
     });
@@ -332,7 +262,7 @@ void Question::add_row(const Value& row) {
   if (asker_.wants_csv) {
     sheet_.add(asker_.wants_name_columns ? names_.beside_codes(view(), row) : row);
   } else {
-    note_names(row);
+    names_.note(view(), row);
     if (count_++ != 0) rows_ += ',';
     json::append_text(rows_, row);
   }
@@ -341,6 +271,11 @@ void Question::add_row(const Value& row) {
   if (bytes > answer_bytes_max)
     give_up({Errc::too_large,
              "the answer would exceed 32 MiB. Add a filter, or use `mainstay export`"});
+}
+
+void Question::set(std::string name, Value value) {
+  names_.note(view(), value);
+  fields_.set(std::move(name), std::move(value));
 }
 
 void Question::add_gap(const Gap& gap, std::string_view name, std::string_view detail) {

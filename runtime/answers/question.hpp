@@ -15,19 +15,18 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "runtime/answers/code_names.hpp"
 #include "runtime/answers/moves.hpp"
-#include "runtime/answers/raw.hpp"
 #include "runtime/answers/sheet.hpp"
-#include "runtime/base/decimal.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/integration/canonical/item_units.hpp"
-#include "runtime/record/state.hpp"
+#include "runtime/integration/canonical/order_references.hpp"
 
 namespace mainstay::integration {
 struct Definitions;
@@ -65,15 +64,9 @@ struct Gap {
 };
 inline constexpr Gap changed_factors_gap{
     "changed_factors", "A unit of these items changed its size while goods were in stock"};
-inline constexpr Gap unknown_locations_gap{
-    "unknown_locations",
-    "These locations are left out, because the collection 'locations' does not say "
-    "where they are"};
-inline constexpr Gap untyped_locations_gap{
-    "untyped_locations",
-    "The collection 'locations' gives no clear type for these locations, so they count "
-    "as on hand",
-    Effect::excess};
+inline constexpr Gap differing_copies_gap{"differing_copies",
+                                          "These documents differ from their copies in the ERP"};
+inline constexpr Gap limit_gap{"limit", "These collections have more matches"};
 
 // A subclass schedules its work as steps, with the then*() functions. The steps produce the answer
 // with add_row(), set() and add_gap(). The caller repeats advance() until it returns true, and then
@@ -111,22 +104,26 @@ class Question {
   }
   // Visits the collection's records except tombstones, if the client may read the collection.
   void then_scan(std::string collection, Visit visit);
-  // Calls `take` for each element of `items`, which may still grow until the step ends.
+  // Calls `take` for each element of `items`, which may still change until the step begins.
   template <class Items, class Take>
-  void then_each(const Items& items, Take take) {
-    then([&items, take, next = std::size_t{0}]() mutable {
-      if (next < items.size()) take(items[next++]);
-      return next == items.size();
+  void then_each(Items& items, Take take) {
+    then([&items, take, next = std::optional<decltype(items.begin())>{}]() mutable {
+      if (!next) next = items.begin();
+      if (*next != items.end()) take(*(*next)++);
+      return *next == items.end();
     });
   }
   // Visits the records that the index lists for the text `value`, or for any value if it is empty.
   // Without an index, it visits all records. The client's permissions are not checked.
   void then_scan_index(std::string collection, std::optional<std::uint16_t> index,
                        const std::string& value, Visit visit);
-  void then_read_locations(Locations& locations);
-  // Visits the unresolved dead letters of inbound messages, regardless of the client's permissions.
-  // Call this function and the next one from inside a step.
-  void then_scan_letters(std::function<void(const std::string& key, Raw letter)> visit);
+  void then_read_locations();
+  // Prepares linked() for the collection, if the client may read it. Call this function and the
+  // next two from inside a step.
+  void then_link(const std::string& collection);
+  // Visits the unresolved dead letters of inbound messages that contain one of the codes in
+  // `words`, regardless of the client's permissions.
+  void then_find_letters(const std::set<std::string>& words, Visit visit);
   // Marks the answer as incomplete if an adapter that writes these collections has stopped, or has
   // a dead letter that may mention one of the codes in `subjects`. If `subjects` is empty, every
   // dead letter of such an adapter counts. With `only_without_lot`, the lines of a dead letter that
@@ -141,11 +138,14 @@ class Question {
 
   // The remaining functions may be called from inside a step.
   const record::StateReader& view() const { return *view_; }
+  const Locations& locations() const { return locations_; }
   // Charges `cost` to the slice's budget. Returns true if the slice may continue.
   bool spend(std::size_t cost);
   // Accounts for `bytes` of memory, and fails the query if it exceeds `kept_bytes_max`.
   void keep(std::size_t bytes);
   void give_up(Error error) { error_ = std::move(error); }
+  // Adds `more` to `sum`, and fails the query if that overflows.
+  void add_to(Decimal& sum, const Decimal& more);
   // Returns false if the collection does not exist or the client may not read it. The latter also
   // marks the answer as incomplete.
   bool may_read(const std::string& collection);
@@ -154,26 +154,29 @@ class Question {
   // Returns the items' conversion factors. `order_key` names the order whose quantities are
   // converted, if there is one.
   integration::ItemUnits& units(const std::string& order_key = {});
-  // Returns the record's parsed value, or null if the record does not exist.
-  json::Value read(std::string_view collection, std::string_view key);
+  // Reads a record. The value is null if the record does not exist.
+  integration::Fact fact_of(std::string_view collection, const std::string& key);
+  json::Value read(std::string_view collection, const std::string& key);
   // Returns the ID of the usable index that is named after the field, or nullopt if there is none.
-  // `parent` is the JSON pointer of the object that has the field.
-  std::optional<std::uint16_t> index_of(const std::string& collection, const std::string& field,
-                                        const std::string& parent = {});
-  // Returns the keys that the index lists for `value`. The index truncates long values, so the
-  // result may include records whose value only begins the same way.
-  std::vector<std::string> keys_in(const std::string& collection, std::uint16_t index,
-                                   const json::Value& value, std::size_t most = SIZE_MAX);
+  // `field` is a path such as "data/order".
+  std::optional<std::uint16_t> index_of(const std::string& collection, const std::string& field);
+  // Returns the keys that the index lists for `value`, or none without an index. The index
+  // truncates long values, so the result may include records whose value only begins the same way.
+  std::vector<std::string> keys_in(const std::string& collection,
+                                   std::optional<std::uint16_t> index, const json::Value& value,
+                                   std::size_t most = SIZE_MAX);
+  // Returns the records that refer to an order by its number or its key. For the collection
+  // `orders`, these are the other orders with the number.
+  integration::Facts linked(const std::string& collection, const std::string& number,
+                            const std::string& order_key);
 
   void set_columns(const std::vector<std::string>& columns) { sheet_ = Sheet{columns}; }
   void add_row(const json::Value& row);
   // Sets a field of the JSON answer. `count` defaults to the number of rows.
-  void set(std::string name, json::Value value) { fields_.set(std::move(name), std::move(value)); }
+  void set(std::string name, json::Value value);
   // Marks the answer as incomplete. `name` is the affected object. `detail` appears only in the
   // gap's text, and not in its list of names.
   void add_gap(const Gap& gap, std::string_view name, std::string_view detail = {});
-  // Looks up the display names of the codes in rows that are not passed to add_row().
-  void note_names(const json::Value& rows) { names_.note(view(), rows); }
 
  private:
   // The occurrences of one Gap.
@@ -183,14 +186,25 @@ class Question {
     bool has_more = false, may_miss = false;
   };
 
+  // The references to orders that no index covers.
+  struct Links {
+    bool is_indexed = false;
+    std::unordered_multimap<std::string, std::string> keys;  // By order number or order key.
+  };
+
   // Continues a scan after the key `after`. Returns true at its end. If the slice's budget is spent
   // first, it sets `after` and returns false.
   bool continue_scan(const std::string& collection, std::string& after, const Visit& visit);
+  // missing_messages.cpp
+  void then_scan_letters(Visit visit);
+  void check_stopped_sources(const std::vector<std::string>& collections);
   void check_quarantines(const std::vector<std::string>& collections);
 
   Asker asker_;
   CodeNames names_{asker_.may_see};
   std::optional<integration::ItemUnits> item_units_;
+  Locations locations_;
+  std::map<std::string, Links> links_;  // By collection.
   std::deque<std::function<bool()>> steps_;
   const record::StateReader* view_ = nullptr;
   // The work left in this slice, the bytes passed to keep(), and the number of JSON rows.

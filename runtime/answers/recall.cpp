@@ -9,6 +9,7 @@
 #include "runtime/answers/questions.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
+#include "runtime/integration/canonical/lookup.hpp"
 
 namespace mainstay::answers {
 
@@ -55,27 +56,28 @@ Recall::Recall(Asker who, const std::string& item, const std::string& number)
     : LotTrace{std::move(who), item, number} {
   set_columns({"shipment", "status", "shipped_at", "order", "customer", "item", "lot", "quantity",
                "unit", "collection", "key"});
-  then([this, next = std::size_t{0}]() mutable {
-    index_moves(trace().lots[next]);
-    return ++next == trace().lots.size();
-  });
+  then_each(trace().lots, [this](Affected& affected) { index_moves(affected); });
+  then([this] { find_bare_moves(); });
   then_scan("shipments", [this](std::string_view key, const record::Record& stored) {
+    explain_bare_moves(Raw{stored.value.view()});
     name_moves(key, Raw{stored.value.view()});
     if (!integration::may_be_copy(stored.value.view())) return take_shipment(key, stored);
     keep(key.size());
     possible_copies_.emplace_back(key);
   });
   then_each(possible_copies_, [this](const std::string& key) { take_possible_copy(key); });
-  then([this, next = std::size_t{0}]() mutable {
-    balance(trace().lots[next]);
-    return ++next == trace().lots.size();
-  });
+  then_each(trace().lots, [this](Affected& affected) { balance(affected); });
   then([this] {
+    for (const auto& [shipment, goods] : bare_moves_) without_lot_[goods].insert(shipment);
     for (const std::string& affected : trace().items)
       for (const std::string& shipment : without_lot_[affected])
         add_gap({"shipments_without_lot", "These shipments have an affected item without a lot"},
                 shipment);
-    plan_customers();
+    const auto needs_order = [](const Entry& entry) {
+      return entry.flow->customer.empty() && !entry.flow->order.empty();
+    };
+    if (std::ranges::any_of(entries_, needs_order)) then_link("orders");
+    then_each(entries_, [this](const Entry& entry) { find_customer(*entry.flow); });
     plan_rows();
   });
 }
@@ -95,8 +97,7 @@ void Recall::balance(Affected& affected) {
     for (Flows* flows : {&book.departures, &book.corrections, &book.returns, &book.lines})
       for (Flow& flow : *flows) {
         spend(row_cost);
-        const auto original =
-            originals_.find(flow.key.substr(0, flow.key.find('/') + 1) + flow.shipment);
+        const auto original = originals_.find(integration::system_prefix(flow.key) + flow.shipment);
         if (original == originals_.end()) continue;
         for (auto* numbers : {&book.delivered, &book.diverted})
           if (numbers->contains(flow.shipment)) numbers->insert(original->second);
@@ -183,7 +184,7 @@ void Recall::plan_rows() {
     set_lots();
     set_customers();
     set_path();
-    set_list("returns", std::move(returns_));
+    set("returns", Value::array(std::move(returns_)));
     if (!trace().is_known && asker().wants_csv)
       add_gap({"unknown_lot", "No record names this lot"}, trace().lots.front().lot->number);
     if (!asked_orders_.empty()) then_check_sources({"orders"}, asked_orders_);
@@ -269,12 +270,6 @@ void Recall::list(const Entry& entry) {
   returns_.push_back(std::move(row));
 }
 
-void Recall::set_list(const char* name, json::Array rows) {
-  Value list = Value::array(std::move(rows));
-  note_names(list);
-  set(name, std::move(list));
-}
-
 void Recall::set_customers() {
   json::Array rows;
   for (const auto& [code, customer] : customers_) {
@@ -289,7 +284,7 @@ void Recall::set_customers() {
                                   {"totals", Value::array(std::move(totals))}}));
     if (!customer.is_certain) mark_row(rows.back(), customer.doubts);
   }
-  set_list("customers", std::move(rows));
+  set("customers", Value::array(std::move(rows)));
 }
 
 // Writes the affected lots, their totals, and the places of their remaining goods.
@@ -330,9 +325,9 @@ void Recall::set_lots() {
                 one);
     for (const auto& one : account.jobs) add_stock("in_production", "production_order", one);
   }
-  set_list("lots", std::move(numbers));
-  set_list("totals", std::move(totals));
-  set_list("stock", std::move(stock));
+  set("lots", Value::array(std::move(numbers)));
+  set("totals", Value::array(std::move(totals)));
+  set("stock", Value::array(std::move(stock)));
 }
 
 // Writes the requested lots, the steps that lead on from them, and the relabels that led to them.
@@ -348,9 +343,9 @@ void Recall::set_path() {
     links.push_back(link_row(*step.from, *step.to, step.via, step.document));
     if (step.doubt != nullptr) mark_row(links.back(), {step.doubt->code});
   }
-  set_list("requested", std::move(requested));
-  set_list("links", std::move(links));
-  set_list("sources", std::move(sources));
+  set("requested", Value::array(std::move(requested)));
+  set("links", Value::array(std::move(links)));
+  set("sources", Value::array(std::move(sources)));
 }
 
 // Writes the quantities that are unaccounted for, and adds their gaps.
@@ -372,7 +367,7 @@ void Recall::set_remainders() {
   }
   set("balanced", Value::boolean(trace().has_moves && rows.empty() && is_all_in_ledger_ &&
                                  !trace().has_untyped_stock));
-  set_list("remainders", std::move(rows));
+  set("remainders", Value::array(std::move(rows)));
 }
 
 QuestionPtr ask_recall(Asker asker, const std::string& lot, const std::string& item) {

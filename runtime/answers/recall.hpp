@@ -50,12 +50,13 @@ class Recall final : public LotTrace {
 
   // recall_shipments.cpp
   void index_moves(Affected& affected);
+  void find_bare_moves();
+  void explain_bare_moves(Raw shipment);
   void name_moves(std::string_view key, Raw shipment);
   Affected* lot_of_line(const std::string& item, const std::string& number);
   void take_shipment(std::string_view key, const record::Record& stored);
   void note_untraced_lines(const Flow& head, const record::Record& stored);
   void take_possible_copy(const std::string& key);
-  void plan_customers();
   void find_customer(Flow& flow);
   std::string customer_of_order(const Flow& flow);
 
@@ -67,7 +68,6 @@ class Recall final : public LotTrace {
   void plan_rows();
   void count(const Entry& entry);
   void list(const Entry& entry);
-  void set_list(const char* name, json::Array rows);
   void set_customers();
   void set_lots();
   void set_path();
@@ -80,6 +80,8 @@ class Recall final : public LotTrace {
   // Maps a copy's system and shipment number to the original's shipment number.
   std::map<std::string, std::string> originals_;
   std::map<std::string, std::set<std::string>> without_lot_;  // Shipment numbers, by item.
+  // The shipment and the item of the departures without a lot that no shipment line explains.
+  std::set<std::pair<std::string, std::string>> bare_moves_;
   std::size_t lines_read_ = 0;
   std::vector<Entry> entries_;
   // False if the ledger lacks the origin of a lot, or the move of a shipment line.
@@ -88,8 +90,6 @@ class Recall final : public LotTrace {
   std::map<std::pair<const Affected*, std::string>, std::set<std::string>> holders_;
   // The quantity that each customer still has, by lot, customer and unit.
   std::map<std::tuple<const Affected*, std::string, std::string>, Decimal> held_;
-  // The customer of each order, by order number and then by the order's record key.
-  std::map<std::string, std::map<std::string, std::string>> of_orders_;
   // The numbers of the orders that were needed to find a customer.
   std::set<std::string> asked_orders_;
   std::map<std::string, Customer> customers_;

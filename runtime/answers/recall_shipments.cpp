@@ -82,6 +82,21 @@ void Recall::index_moves(Affected& affected) {
   }
 }
 
+// Finds the departures without a lot that may have had goods of an affected lot.
+void Recall::find_bare_moves() {
+  for (const auto& [name, departure] : graph().bare_departures())
+    if (trace().items.contains(name.second) && is_positive(departure.quantity) &&
+        life_of(name.second).meets(departure.period))
+      bare_moves_.insert(name);
+}
+
+// The lines of a shipment that has left decide which lots its moves had.
+void Recall::explain_bare_moves(Raw shipment) {
+  if (bare_moves_.empty() || !integration::has_left(shipment["status"].text())) return;
+  const std::string number = shipment["shipment"].text();
+  shipment["lines"].items([&](Raw line) { bare_moves_.erase({number, line["item"].text()}); });
+}
+
 // Gives the moves that name this shipment its order and customer.
 void Recall::name_moves(std::string_view key, Raw shipment) {
   if (moves_.empty()) return;
@@ -199,8 +214,7 @@ void Recall::take_possible_copy(const std::string& key) {
     has_lot = has_lot || lot_of_line(line["item"].text(), line["lot"].text()) != nullptr;
   });
   if (!has_item && !has_lot) return;
-  integration::Fact copy{key, read("shipments", key)};
-  copy.at = integration::fact_time(copy.value, *stored);
+  const integration::Fact copy = fact_of("shipments", key);
   const auto original = integration::original_of(view(), "shipments", key, copy.value);
   if (!original) return take_shipment(key, *stored);
   const std::string number = text_of(original->value, "shipment");
@@ -215,29 +229,11 @@ void Recall::take_possible_copy(const std::string& key) {
                  (trace().items.contains(item) && !graph().shipped_with_lot(number, item).empty());
   }
   if (has_lot && !integration::copy_agrees("shipments", *original, copy, units()))
-    add_gap({"differing_copies", "These documents differ from their copies in the ERP"},
-            original->key, key);
+    add_gap(differing_copies_gap, original->key, key);
   if (has_lot && !is_counted) take_shipment(key, *stored);
 }
 
-// Schedules the steps that find the customers which no shipment names, from the orders.
-void Recall::plan_customers() {
-  bool lacks_customers = false;
-  for (const Entry& entry : entries_) {
-    const Flow& flow = *entry.flow;
-    lacks_customers = lacks_customers || flow.customer.empty();
-    if (flow.customer.empty() && !flow.order.empty()) of_orders_.try_emplace(flow.order);
-  }
-  if (!lacks_customers) return;
-  if (!of_orders_.empty())
-    then_scan("orders", [this](std::string_view key, const record::Record& stored) {
-      const Raw order{stored.value.view()};
-      if (const auto at = of_orders_.find(order["order"].text()); at != of_orders_.end())
-        at->second.emplace(key, order["customer"].text());
-    });
-  then_each(entries_, [this](const Entry& entry) { find_customer(*entry.flow); });
-}
-
+// Takes the customer from the order, if no shipment names it.
 void Recall::find_customer(Flow& flow) {
   if (!flow.customer.empty()) return;
   if (flow.order_key.empty()) {
@@ -255,23 +251,16 @@ void Recall::find_customer(Flow& flow) {
 // Returns the customer of the flow's order, or "" if it is ambiguous. If several systems use the
 // number, the shipments are matched to an order by the same rule as in the query for orders.
 std::string Recall::customer_of_order(const Flow& flow) {
-  const auto fact_at = [this](const char* collection, const std::string& key) {
-    const auto stored = view().find_record(collection, key).value_or(record::Record{});
-    return integration::Fact{key, read(collection, key), {}, stored.created_revision};
-  };
-  const std::map<std::string, std::string>& orders = of_orders_[flow.order];
+  const integration::Facts orders = linked("orders", flow.order, "");
   std::set<std::string> customers;
-  for (const auto& [key, customer] : orders) customers.insert(customer);
+  for (const integration::Fact& order : orders) customers.insert(text_of(order.value, "customer"));
   if (customers.size() > 1) {
     customers.clear();
-    for (const auto& [key, customer] : orders) {
-      integration::Facts rivals, own;
-      for (const auto& other : orders)
-        if (other.first != key) rivals.push_back(fact_at("orders", other.first));
-      for (const std::string& shipment : flow.shipment_keys)
-        own.push_back(fact_at("shipments", shipment));
-      keep_own_facts(fact_at("orders", key), rivals, own);
-      if (!own.empty()) customers.insert(customer);
+    for (const integration::Fact& order : orders) {
+      integration::Facts own;
+      for (const std::string& key : flow.shipment_keys) own.push_back(fact_of("shipments", key));
+      keep_own_facts(order, linked("orders", flow.order, order.key), own);
+      if (!own.empty()) customers.insert(text_of(order.value, "customer"));
     }
   }
   return customers.size() == 1 ? *customers.begin() : "";

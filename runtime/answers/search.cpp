@@ -15,7 +15,6 @@
 // memory. A "gap" marks the answer as incomplete, and gives the reason.
 #include <algorithm>
 
-#include "runtime/answers/missing_messages.hpp"
 #include "runtime/answers/questions.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_members.hpp"
@@ -145,9 +144,8 @@ class Search final : public Question {
         if (scans_documents || is_master_data(collection) || collection == "shipments")
           plan_scan(collection, fields->second);
     if (asker().may_see(integration::hub::letters))
-      then_scan_letters([this, words = Subjects{spellings_}](const std::string& key, Raw letter) {
-        if (words.are_named_by(letter))
-          add_scanned({Match::rejected, integration::hub::letters, key, ""});
+      then_find_letters(spellings_, [this](std::string_view key, const record::Record&) {
+        add_scanned({Match::rejected, integration::hub::letters, std::string{key}, ""});
       });
     then([this] {
       std::ranges::stable_sort(hits_, {}, &Hit::match);
@@ -365,8 +363,7 @@ class Search final : public Question {
     constexpr const char* matches[] = {"key", "index", "field", "rejected", "prefix", "field"};
     std::set<std::string>& keys = listed_[hit.collection];
     if (!keys.insert(hit.key).second) return;
-    if (keys.size() > limit_)
-      return add_gap({"limit", "These collections have more matches"}, hit.collection);
+    if (keys.size() > limit_) return add_gap(limit_gap, hit.collection);
     const auto row = view().find_record(hit.collection, hit.key);
     if (!row || row->tombstone) return;
     Value value = read(hit.collection, hit.key);

@@ -13,6 +13,14 @@ namespace {
 
 using json::Value;
 
+constexpr Gap unknown_locations_gap{
+    "unknown_locations",
+    "These locations are left out, because the collection 'locations' does not say where they are"};
+constexpr Gap untyped_locations_gap{
+    "untyped_locations",
+    "The collection 'locations' gives no clear type for these locations, so they count as on hand",
+    Effect::excess};
+
 // Removes and returns the first value of a list in which each value ends with a zero byte.
 std::string_view take_value(std::string_view& values) {
   const std::string_view value = values.substr(0, values.find('\0'));
@@ -22,8 +30,7 @@ std::string_view take_value(std::string_view& values) {
 
 integration::Amounts sums_by_unit(const integration::DatedAmounts& amounts) {
   integration::Amounts sums;
-  for (const auto& one : amounts)
-    sums[one.unit] = sums[one.unit].plus(one.amount).value_or(one.amount);
+  for (const auto& one : amounts) increase(sums[one.unit], one.amount);
   return sums;
 }
 
@@ -41,7 +48,7 @@ bool is_mixed(const integration::DatedAmounts& amounts) {
 Stock::Stock(Asker who, StockQuery query, CutOff cut_off)
     : Question{std::move(who)}, query_{std::move(query)}, cut_off_{std::move(cut_off)} {
   plan_dimensions();
-  then_read_locations(locations_);
+  then_read_locations();
   if (query_.at.empty()) then([this] { return sum_balances(); });
   then([this] { plan_openings(); });
 }
@@ -53,11 +60,9 @@ void Stock::plan_rows() {
     set("undated", Value::number(undated_));
   }
   report_openings();
-  sums_.reserve(order_.size());
-  then_each(order_, [this](Holdings::value_type* one) { add_to_rows(one->first, one->second); });
-  then([this] { add_up_rows(); });
-  then_each(sums_, [this](const Sum& sum) {
-    if (!sum.second.is_zero()) add_row(row_of(sum));
+  then_each(holdings_, [this](auto& one) { add_to_rows(one.first, one.second); });
+  then_each(sums_, [this](const auto& sum) {
+    if (!sum.second.is_zero()) add_row(row_of(sum.first, sum.second));
   });
   std::set<std::string> subjects;
   for (const auto& [name, value] : query_.filters)
@@ -158,7 +163,6 @@ Stock::Holding* Stock::holding_at(std::string_view position) {
   Holding& holding = at->second;
   if (!is_new) return &holding;
   keep(group_.size() + sizeof holding);
-  order_.push_back(&*at);
   holding.item = item_;
   holding.has_periods = reads_entries_ && units().has_several_factors(holding.item);
   return &holding;
@@ -187,7 +191,7 @@ void Stock::apply_sizes(Holding& holding) {
       if (size.at && !(size.is_only_of_stock && lot_key.second))
         one.at = *size.at;
       else if (size.is_doubtful)
-        add_gap(changed_factors_gap, holding.item, lot_key.first == "-" ? "" : lot_key.first);
+        add_gap(changed_factors_gap, holding.item, lot_key.first);
       unit_ = one.unit;
       add(holding.amounts, one.amount, one.at);
     }
@@ -214,7 +218,7 @@ void Stock::convert(Holding& holding) {
           holding.item);
 }
 
-// Converts the holding's units if necessary, and appends its quantity in each unit to `sums_`.
+// Converts the holding's units if necessary, and adds its quantity in each unit to `sums_`.
 // `group` is the holding's key in `holdings_`.
 void Stock::add_to_rows(const std::string& group, Holding& holding) {
   if (query_.in_base_units || is_mixed(holding.amounts)) convert(holding);
@@ -230,23 +234,12 @@ void Stock::add_to_rows(const std::string& group, Holding& holding) {
       const std::string_view value = one.is_unit ? part.unit : take_value(values);
       if (one.is_kept) group_.append(value).push_back('\0');
     }
-    if (!part.amount.is_zero()) sums_.emplace_back(group_, part.amount);
+    if (!part.amount.is_zero()) add_to(sums_[group_], part.amount);
   }
   if (is_doubtful && !holding.undated.empty())
     add_gap({"undated_entries",
              "These entries have no time and arrived later, but may belong to the period"},
             holding.undated);
-}
-
-// Merges the sums of each result row. The last sum gets the total, and the others become 0.
-void Stock::add_up_rows() {
-  std::ranges::sort(sums_, {}, &Sum::first);
-  for (std::size_t i = 1; i < sums_.size(); ++i) {
-    if (sums_[i].first != sums_[i - 1].first) continue;
-    const auto total = sums_[i].second.plus(std::exchange(sums_[i - 1].second, {}));
-    if (!total) return give_up(total.error());
-    sums_[i].second = *total;
-  }
 }
 
 // Returns whether stock at the location is part of the result. It must lie within the requested
@@ -255,28 +248,27 @@ bool Stock::is_location_included(const std::string& location) {
   const auto [at, is_new] = counted_.try_emplace(location);
   if (!is_new) return at->second;
   keep(location.size());
-  if (!area_.empty() && !locations_.is_within(location, area_)) {
-    if (locations_.may_be_within(location, area_)) add_gap(unknown_locations_gap, location);
+  if (!area_.empty() && !locations().is_within(location, area_)) {
+    if (locations().may_be_within(location, area_)) add_gap(unknown_locations_gap, location);
     return false;
   }
-  if (query_.all_locations || location == area_ || is_outside(locations_.type_of(area_)))
+  if (query_.all_locations || location == area_ || !is_on_hand(locations().place_of(area_)))
     return at->second = true;
-  const Place place = locations_.place_of(location);
+  const Place place = locations().place_of(location);
   if (place == Place::untyped) add_gap(untyped_locations_gap, location);
   return at->second = is_on_hand(place);
 }
 
-Value Stock::row_of(const Sum& sum) const {
+Value Stock::row_of(std::string_view group, const Decimal& quantity) const {
   Value row = Value::object();
   row.members().reserve(dimensions_.size() + 2);
-  std::string_view group = sum.first;
   for (const Dimension& one : dimensions_) {
     if (!one.is_kept) continue;
     const std::string value{take_value(group)};
     row.set(one.name, string_value(value));
-    if (one.is_location) row.set("location_type", string_value(locations_.type_of(value)));
+    if (one.is_location) row.set("location_type", string_value(locations().type_of(value)));
   }
-  row.set("quantity", quantity_value(sum.second));
+  row.set("quantity", quantity_value(quantity));
   return row;
 }
 

@@ -25,11 +25,9 @@
 #include <vector>
 
 #include "runtime/answers/cut_off.hpp"
-#include "runtime/answers/move_roles.hpp"
 #include "runtime/answers/packs.hpp"
 #include "runtime/answers/questions.hpp"
 #include "runtime/base/time_parts.hpp"
-#include "runtime/integration/canonical/item_units.hpp"
 #include "runtime/record/time_state.hpp"
 
 namespace mainstay::answers {
@@ -39,8 +37,6 @@ class Stock final : public Question {
   Stock(Asker who, StockQuery query, CutOff cut_off);
 
  private:
-  // A result row's dimension values, each followed by a zero byte, and a quantity for that row.
-  using Sum = std::pair<std::string, Decimal>;
   // One dimension of the ledger. `wanted` is the value that the query filters by, or "". `is_kept`
   // means that the dimension is a column of the result. `is_item` and `is_unit` are set only if
   // units may be converted.
@@ -74,12 +70,7 @@ class Stock final : public Question {
     // The net quantity of the entries dated before the opening stock, and the ID of one such entry.
     Decimal stock_before;
     std::string earlier_move;
-
-    // Returns the ID of one unreversed entry for each time. Entries with one time are the lines of
-    // one count.
-    std::map<Millis, std::string> counts(const Reversals& reversals) const;
   };
-  using Holdings = std::unordered_map<std::string, Holding>;
 
   // These functions schedule the query, sum the balances, convert units and build the rows.
   // stock.cpp explains them.
@@ -93,35 +84,38 @@ class Stock final : public Question {
   void apply_sizes(Holding& holding);
   void convert(Holding& holding);
   void add_to_rows(const std::string& group, Holding& holding);
-  void add_up_rows();
   bool is_location_included(const std::string& location);
-  json::Value row_of(const Sum& sum) const;
+  json::Value row_of(std::string_view group, const Decimal& quantity) const;
 
   // These functions sum the ledger's entries, and check their times against the cut-off and the
   // opening stock. stock_entries.cpp explains them.
   void plan_entries();
-  Visit reversal_visitor();
-  void note_packs(const record::Record& entry);
-  void recount_entry(const record::Record& entry);
-  Holding* add_end(std::string_view end, const record::Record& entry);
+  void note_reversal(std::string_view id, const record::Record& entry);
+  bool is_out_of_force(std::string_view id, const Decimal& quantity) const;
+  void read_entry(const record::Record& entry);
+  std::string dimension(Raw end, std::string_view name) const;
+  Holding* holding_of(Raw end);
+  WallTime factor_time(const record::Record& entry) const;
+  void note_packs(std::string_view id, const record::Record& entry);
+  void recount_entry(std::string_view id, const record::Record& entry);
+  bool add_end(Raw end, const Decimal& change, const record::Record& entry);
   bool is_in_force(std::string_view id);
   std::optional<TimeParts> time_of_entry(std::string_view id, Raw data);
   void sum_entry(std::string_view id, const record::Record& entry);
-  std::string lot_location(const char* end) const;
+  std::string lot_location(Raw end) const;
   Millis latest_moment(const TimeParts& time) const;
   void note_earlier_move(std::string_view id, const record::Record& entry, const TimeParts& time);
   void plan_openings();
   void note_opening(std::string_view id, const record::Record& entry);
+  std::map<Millis, std::string> counts_of(const Opening& opening) const;
   bool has_repeated_openings() const;
   void report_openings();
   void note_undated(std::string_view id);
-  std::string_view position_at(std::string_view end);
 
   const StockQuery query_;
   const CutOff cut_off_;
   std::vector<Dimension> dimensions_;
   std::string area_;  // The location in the query's filter, or "".
-  Locations locations_;
   // The cached results of is_location_included(), by location.
   std::unordered_map<std::string, bool> counted_;
   // Whether units may be converted, and whether the scan of the entries has been scheduled.
@@ -129,15 +123,16 @@ class Stock final : public Question {
   bool may_net_locations_ = false;  // A row may mix locations inside and outside the plant.
   // The holdings that are being summed. The key joins the item and the values of the result's
   // dimensions, except for the unit.
-  Holdings holdings_;
-  // The holdings, in the order of their creation.
-  std::vector<Holdings::value_type*> order_;
+  std::unordered_map<std::string, Holding> holdings_;
   std::unordered_set<std::string> recounted_;  // Items that must be summed from their entries.
   Packs packs_;
-  Reversals reversals_;
-  std::map<std::string, Opening> openings_;  // By lot_location().
+  // Entries are immutable, so a reversal is the only way to resolve a gap about an entry.
+  std::set<std::string, std::less<>> reversals_;
+  std::map<std::string, Decimal, std::less<>> reversed_;  // The net reversed quantity, by entry.
+  std::map<std::string, Opening> openings_;               // By lot_location().
   Millis last_opening_ = Millis::min();
-  std::vector<Sum> sums_;
+  // The quantity of each result row, by its dimension values, each followed by a zero byte.
+  std::map<std::string, Decimal> sums_;
   // The position at which sum_balances() continues in the next slice.
   std::string after_;
   // The store's revision when the scan of the entries was planned. Entries that were committed
@@ -149,8 +144,10 @@ class Stock final : public Question {
   std::size_t late_ = 0, undated_ = 0;
   // The state of the ledger entry or balance that is being read. These buffers are reused for each
   // of them.
-  Move move_;
-  std::optional<record::Record> original_;  // The entry that `move_` reverses.
+  std::vector<std::pair<std::string, Raw>> fields_;
+  Raw from_, to_, data_;
+  Decimal quantity_;
+  std::vector<Original> originals_;  // The entries that it reverses.
   std::string position_, group_;
   std::string_view item_, unit_;
 };

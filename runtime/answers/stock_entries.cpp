@@ -6,8 +6,7 @@
 //   factors have changed. All other items keep the sums of their balances.
 //
 // An entry has two ends. It subtracts its quantity at "from", and adds it at "to". The "current
-// entry" is in `move_`, and `original_` is the entry that it reverses, if any. holding_at() returns
-// the Holding for a position, or null if the query leaves that position out.
+// entry" is the one that read_entry() has read last.
 #include <algorithm>
 #include <chrono>
 
@@ -21,7 +20,8 @@ namespace mainstay::answers {
 // time slice reads the same entries up to `revision_`.
 void Stock::plan_entries() {
   reads_entries_ = !query_.at.empty() || !recounted_.empty();
-  if (reads_entries_ || has_repeated_openings()) then_scan(query_.ledger, reversal_visitor());
+  if (reads_entries_ || has_repeated_openings())
+    then_scan(query_.ledger, std::bind_front(&Stock::note_reversal, this));
   if (!reads_entries_) return then([this] { plan_rows(); });
   for (auto& [group, holding] : holdings_) {
     holding.has_periods = query_.at.empty() ? recounted_.contains(holding.item)
@@ -30,63 +30,105 @@ void Stock::plan_entries() {
   }
   then_scan(query_.ledger, [this](std::string_view id, const record::Record& entry) {
     if (entry.revision > revision_) return;
-    move_.read(entry.value.view());
-    original_ = reversals_.original_of(view(), query_.ledger, id);
+    read_entry(entry);
+    originals_.clear();
+    if (reversals_.contains(id)) originals_ = originals_of(view(), query_.ledger, id, entry);
     if (query_.at.empty())
-      recount_entry(entry);
+      recount_entry(id, entry);
     else
       sum_entry(id, entry);
   });
   then([this] { plan_rows(); });
 }
 
-Stock::Visit Stock::reversal_visitor() {
-  return [this](std::string_view id, const record::Record& entry) {
-    if (entry.revision <= revision_ && reversals_.add(view(), query_.ledger, id, entry))
-      keep(row_cost);
-  };
+void Stock::note_reversal(std::string_view id, const record::Record& entry) {
+  const std::vector<Original> chain = originals_of(view(), query_.ledger, id, entry);
+  if (chain.empty() || entry.revision > revision_ || !reversals_.emplace(id).second) return;
+  keep(row_cost);
+  // The reversal of a reversal restores the quantity.
+  const Decimal quantity = entry_quantity(Raw{entry.value.view()}["quantity"]);
+  increase(reversed_[chain.back().key], chain.size() % 2 == 1 ? quantity : quantity.negated());
+}
+
+// Returns true if the entry is a reversal, or if its whole `quantity` is reversed.
+bool Stock::is_out_of_force(std::string_view id, const Decimal& quantity) const {
+  const auto at = reversed_.find(id);
+  return reversals_.contains(id) || (at != reversed_.end() && at->second == quantity);
+}
+
+void Stock::read_entry(const record::Record& entry) {
+  fields_.clear();
+  data_ = {};
+  Raw{entry.value.view()}.fields([this](std::string_view name, Raw value) {
+    if (name == "from") from_ = value;
+    if (name == "to") to_ = value;
+    if (name == "data") data_ = value;
+    if (name == "quantity") quantity_ = entry_quantity(value);
+    if (value.is_string()) fields_.emplace_back(name, value);
+  });
+}
+
+// Returns a dimension at one end of the current entry. A dimension with the same value at both ends
+// is stored only once, at the top level.
+std::string Stock::dimension(Raw end, std::string_view name) const {
+  for (const auto& [shared, value] : fields_)
+    if (shared == name) return value.text();
+  return end[name].text();
+}
+
+// Returns the holding of one end of the current entry, or null if it is not part of the result.
+Stock::Holding* Stock::holding_of(Raw end) {
+  position_.clear();
+  for (const Dimension& one : dimensions_) {
+    if (one.is_kept || one.is_location || one.is_item || !one.wanted.empty())
+      position_ += dimension(end, one.name);
+    position_ += '\0';
+  }
+  return holding_at(position_);
+}
+
+// A reversal uses its original's factor, so that it cancels the same number of pieces.
+WallTime Stock::factor_time(const record::Record& entry) const {
+  const record::Record& fact = originals_.empty() ? entry : originals_.front().stored;
+  return integration::fact_time(Raw{fact.value.view()}["data"]["time"].text(), fact);
 }
 
 // Passes the current entry to `packs_`, which determines the pack size of each lot.
-void Stock::note_packs(const record::Record& entry) {
-  if (!converts_ || !units().has_several_factors(move_.dimension("to", "item"))) return;
-  const record::Record& fact = original_ ? *original_ : entry;
-  const WallTime at = integration::fact_time(Raw{fact.value.view()}["data"]["time"].text(), fact);
-  if (packs_.add(move_, at, locations_, units())) keep(row_cost);
+void Stock::note_packs(std::string_view id, const record::Record& entry) {
+  if (!converts_ || !units().has_several_factors(dimension(to_, "item"))) return;
+  const StockMove move = classified(view(), query_.ledger, locations(), id, entry);
+  if (packs_.add(move, factor_time(entry), units())) keep(row_cost);
 }
 
 // Adds those ends of the current entry whose item is in `recounted_`.
-void Stock::recount_entry(const record::Record& entry) {
-  if (recounted_.contains(move_.dimension("to", "item"))) note_packs(entry);
-  for (const char* end : {"from", "to"})
-    if (recounted_.contains(move_.dimension(end, "item"))) add_end(end, entry);
+void Stock::recount_entry(std::string_view id, const record::Record& entry) {
+  if (recounted_.contains(dimension(from_, "item"))) add_end(from_, quantity_.negated(), entry);
+  if (!recounted_.contains(dimension(to_, "item"))) return;
+  note_packs(id, entry);
+  add_end(to_, quantity_, entry);
 }
 
-// Adds one end of the current entry. Returns null if that end is not part of the result.
-Stock::Holding* Stock::add_end(std::string_view end, const record::Record& entry) {
-  Holding* holding = holding_at(position_at(end));
-  if (holding == nullptr) return nullptr;
+// Adds one end of the current entry. Returns false if that end is not part of the result.
+bool Stock::add_end(Raw end, const Decimal& change, const record::Record& entry) {
+  Holding* holding = holding_of(end);
+  if (holding == nullptr) return false;
   WallTime period = WallTime::max();
-  const Decimal change = end == "to" ? move_.quantity() : move_.quantity().negated();
   if (holding->has_periods) {
-    // A reversal uses its original's factor, so that it cancels the same number of pieces.
-    const record::Record& fact = original_ ? *original_ : entry;
-    const Raw data = Raw{fact.value.view()}["data"];
-    period = units().period_of(holding->item, integration::fact_time(data["time"].text(), fact));
-    auto& part = holding->lots[{move_.dimension(end, "lot"),
-                                is_outside(locations_.type_of(move_.dimension(end, "location")))}];
+    period = units().period_of(holding->item, factor_time(entry));
+    const bool is_outside = !is_on_hand(locations().place_of(dimension(end, "location")));
+    auto& part = holding->lots[{named_lot(dimension(end, "lot")), is_outside}];
     if (part.empty()) keep(2 * sizeof(integration::DatedAmount));
     add(part, change, period);
   }
   add(holding->amounts, change, period);
-  return holding;
+  return true;
 }
 
 // Returns true if the current entry affects the result, is not a reversal, and is not fully
 // reversed. Only such entries are reported in gaps.
 bool Stock::is_in_force(std::string_view id) {
-  return !reversals_.is_out_of_force(id, move_.quantity()) &&
-         (holding_at(position_at("from")) != nullptr || holding_at(position_at("to")) != nullptr);
+  return !is_out_of_force(id, quantity_) &&
+         (holding_of(from_) != nullptr || holding_of(to_) != nullptr);
 }
 
 // Returns the time that an entry states in its `data`, or nullopt if the commit time applies. The
@@ -127,15 +169,13 @@ std::optional<TimeParts> Stock::time_of_entry(std::string_view id, Raw data) {
 // or else from its commit. A reversal without a time counts from the time of its original.
 void Stock::sum_entry(std::string_view id, const record::Record& entry) {
   const Millis committed{static_cast<Millis::rep>(times_.time_of(entry))};
-  auto time = time_of_entry(id, move_.field("data"));
-  // `posted` is the time from which the entry counts if it states no time. It is the entry's commit
-  // time. For a reversal, it is the commit time of the reversed entry, unless the query goes by
-  // commit times.
-  const Millis posted = original_ && !query_.by_commit_time
-                            ? Millis{static_cast<Millis::rep>(times_.time_of(*original_))}
-                            : committed;
-  if (original_) {
-    const auto own = time_of_entry(id, Raw{original_->value.view()}["data"]);
+  auto time = time_of_entry(id, data_);
+  // The entry counts from `posted` if it states no time.
+  Millis posted = committed;
+  if (!originals_.empty() && !query_.by_commit_time) {
+    const record::Record& original = originals_.front().stored;
+    posted = Millis{static_cast<Millis::rep>(times_.time_of(original))};
+    const auto own = time_of_entry(id, Raw{original.value.view()}["data"]);
     // A reversal without a time takes its original's time. If the original has no time and was
     // committed after the cut-off, the reversal's own time is ignored too, so that the reversal
     // does not count without its original.
@@ -145,23 +185,20 @@ void Stock::sum_entry(std::string_view id, const record::Record& entry) {
     if (!time && !query_.by_commit_time) note_undated(id);
     return;
   }
-  note_packs(entry);
+  note_packs(id, entry);
   // Without a dimension "location", both ends may fall into one holding and cancel out. That is
   // reported as a gap.
-  if (may_net_locations_)
-    if (const Holding* source = holding_at(position_at("from"));
-        source != nullptr && source == holding_at(position_at("to")))
-      note_netted_locations();
-  Holding *source = add_end("from", entry), *target = add_end("to", entry);
-  if (source == nullptr && target == nullptr) return;
+  if (may_net_locations_ && holding_of(to_) != nullptr && holding_of(to_) == holding_of(from_))
+    note_netted_locations();
+  const bool has_source = add_end(from_, quantity_.negated(), entry);
+  if (!add_end(to_, quantity_, entry) && !has_source) return;
   if (time && latest_moment(*time) < last_opening_) note_earlier_move(id, entry, *time);
   late_ += committed >= cut_off_.until ? 1 : 0;
   undated_ += time ? 0 : 1;
 }
 
-std::string Stock::lot_location(const char* end) const {
-  return move_.dimension(end, "item") + '\0' + move_.dimension(end, "lot") + '\0' +
-         move_.dimension(end, "location");
+std::string Stock::lot_location(Raw end) const {
+  return dimension(end, "item") + '\0' + dimension(end, "lot") + '\0' + dimension(end, "location");
 }
 
 // Returns the latest moment that `time` can mean. Exactly midnight may stand for the whole day.
@@ -178,13 +215,13 @@ void Stock::plan_openings() {
   revision_ = view().counters().revision;
   times_ = record::read_time_state(view());
   if (query_.ledger != "stock_moves") return plan_entries();
-  then_scan_index(query_.ledger, index_of(query_.ledger, "reason", "/data"), "opening",
-                  [this](std::string_view id, const auto& entry) { note_opening(id, entry); });
+  then_scan_index(query_.ledger, index_of(query_.ledger, "data/reason"), "opening",
+                  std::bind_front(&Stock::note_opening, this));
   then([this] {
-    const auto mapped = index_of(query_.ledger, "reverses", "/data/extension");
+    const auto mapped = index_of(query_.ledger, "data/extension/reverses");
     if (mapped && has_repeated_openings())
       for (const std::uint16_t index : {*mapped, record::reversal_index})
-        then_scan_index(query_.ledger, index, "", reversal_visitor());
+        then_scan_index(query_.ledger, index, "", std::bind_front(&Stock::note_reversal, this));
     then([this] { plan_entries(); });
   });
 }
@@ -192,12 +229,11 @@ void Stock::plan_openings() {
 void Stock::note_opening(std::string_view id, const record::Record& entry) {
   if (entry.revision > revision_ || entry.value.view().find("opening\"") == std::string::npos)
     return;
-  move_.read(entry.value.view());
-  if (holding_at(position_at("to")) == nullptr) return;
-  const StockMove move = classified(view(), locations_, id, entry, move_);
+  read_entry(entry);
+  if (holding_of(to_) == nullptr) return;
+  const StockMove move = classified(view(), query_.ledger, locations(), id, entry);
   if (move.from.role != Role::opening || move.to.role != Role::own) return;
-  const Raw data = move_.field("data");
-  const std::string day = data["extension"]["day"].text();
+  const std::string day = data_["extension"]["day"].text();
   const auto time = time_parts_of(day.empty() ? move.time : day);
   const Millis at = !time               ? Millis::min()
                     : query_.at.empty() ? time->unix_time()
@@ -207,10 +243,9 @@ void Stock::note_opening(std::string_view id, const record::Record& entry) {
     return;
   keep(sizeof(Opening) + sizeof(Opening::Entry) + id.size());
   last_opening_ = std::max(last_opening_, at);
-  auto& entries = openings_[lot_location("to")].entries;
-  entries.insert(
-      std::ranges::upper_bound(entries, at, {}, &Opening::Entry::time),
-      {std::string{id}, at, move_.quantity(), entry.revision, data["origin"].is_object()});
+  auto& entries = openings_[lot_location(to_)].entries;
+  entries.insert(std::ranges::upper_bound(entries, at, {}, &Opening::Entry::time),
+                 {std::string{id}, at, quantity_, entry.revision, data_["origin"].is_object()});
 }
 
 // Remembers the current entry if it is dated before the opening stock of its lot and location. For
@@ -219,32 +254,32 @@ void Stock::note_opening(std::string_view id, const record::Record& entry) {
 void Stock::note_earlier_move(std::string_view id, const record::Record& entry,
                               const TimeParts& time) {
   for (const bool is_target : {false, true}) {
-    const auto found = openings_.find(lot_location(is_target ? "to" : "from"));
+    const auto found = openings_.find(lot_location(is_target ? to_ : from_));
     if (found == openings_.end()) continue;
     Opening& opening = found->second;
     const auto first = std::ranges::find_if(opening.entries, [this](const Opening::Entry& one) {
-      return one.time != Millis::min() && !reversals_.is_out_of_force(one.id, one.quantity);
+      return one.time != Millis::min() && !is_out_of_force(one.id, one.quantity);
     });
     if (first == opening.entries.end() || latest_moment(time) >= first->time || !is_in_force(id))
       continue;
-    const Decimal change = is_target ? move_.quantity() : move_.quantity().negated();
-    opening.stock_before = opening.stock_before.plus(change).value_or(change);
-    if (!(entry.revision > first->revision ? move_.field("data")["origin"].is_object()
-                                           : first->is_from_hub))
+    increase(opening.stock_before, is_target ? quantity_ : quantity_.negated());
+    if (!(entry.revision > first->revision ? data_["origin"].is_object() : first->is_from_hub))
       opening.earlier_move = id;
   }
 }
 
-std::map<Millis, std::string> Stock::Opening::counts(const Reversals& reversals) const {
+// Returns the ID of one unreversed entry for each time. Entries with one time are the lines of one
+// count.
+std::map<Millis, std::string> Stock::counts_of(const Opening& opening) const {
   std::map<Millis, std::string> ids;
-  for (const Entry& one : entries)
-    if (!reversals.is_out_of_force(one.id, one.quantity)) ids.emplace(one.time, one.id);
+  for (const Opening::Entry& one : opening.entries)
+    if (!is_out_of_force(one.id, one.quantity)) ids.emplace(one.time, one.id);
   return ids;
 }
 
 bool Stock::has_repeated_openings() const {
   return std::ranges::any_of(openings_, [this](const auto& one) {
-    return one.second.entries.size() > 1 && one.second.counts(reversals_).size() > 1;
+    return one.second.entries.size() > 1 && counts_of(one.second).size() > 1;
   });
 }
 
@@ -258,7 +293,7 @@ void Stock::report_openings() {
                "If it does, reverse them",
                Effect::excess},
               opening.earlier_move);
-    const auto counts = opening.counts(reversals_);
+    const auto counts = counts_of(opening);
     if (counts.size() < 2) continue;
     std::string name = position;
     std::ranges::replace(name, '\0', '/');
@@ -274,23 +309,11 @@ void Stock::report_openings() {
 // Handles an entry without a time that was committed after the cut-off. It is left out, but is
 // remembered for a gap because it may belong to the period.
 void Stock::note_undated(std::string_view id) {
-  Holding* target = holding_at(position_at("to"));
-  if (target != nullptr || holding_at(position_at("from")) != nullptr) ++undated_;
+  Holding* target = holding_of(to_);
+  if (target != nullptr || holding_of(from_) != nullptr) ++undated_;
   if (target == nullptr || target->lacks_opening || !is_in_force(id)) return;
   target->undated = id;
-  target->lacks_opening = move_.field("data")["reason"].text() == "opening";
-}
-
-// Returns the balance key for one end of the current entry. Dimensions that the query ignores are
-// empty in it.
-std::string_view Stock::position_at(std::string_view end) {
-  position_.clear();
-  for (const Dimension& one : dimensions_) {
-    if (one.is_kept || one.is_location || one.is_item || !one.wanted.empty())
-      position_ += move_.dimension(end, one.name);
-    position_ += '\0';
-  }
-  return position_;
+  target->lacks_opening = data_["reason"].text() == "opening";
 }
 
 }  // namespace mainstay::answers

@@ -186,6 +186,60 @@ TEST_F(RecallTest, GoodsWithoutAnOriginMayComeFromARunningOrder) {
   expect_gap("MISTYPED", "PRODUCTION", "W", "production", of_job("MISTPYED"));
 }
 
+TEST_F(RecallTest, AFinishedOrderMayHaveMadeASecondLotThatNamesNoOrder) {
+  move({"5", "BEFORE", "P"}, "PRODUCTION", "W", "production");
+  day = "2023-06-02";
+  buy({"10", "L"});
+  plan("J", "completed", {"10", "L"});
+  use({"10", "L"}, "J");
+  make({"5", "M", "P"}, "J");
+  move({"5", "OTHER", "Q"}, "PRODUCTION", "W", "production");
+  day = "2023-06-10";
+  move({"5", "AFTER", "P"}, "PRODUCTION", "W", "production");
+  EXPECT_EQ(doubts(), "");
+  day = "2023-06-03";
+  move({"5", "N", "P"}, "PRODUCTION", "W", "production");
+  deliver("S", "C", {"5", "N", "P"});
+  EXPECT_EQ(doubts(), R"(untraced_lots ["L"];)");
+  put("production_reports", "R", R"({"order":"J","lot":"N","time":"2023-06-02T09:00:00Z"})");
+  EXPECT_EQ(doubts() + customers(), "C 5 0;");
+  make({"5", "O", "P"}, "MISTYPED");
+  EXPECT_EQ(doubts(), R"(untraced_lots ["L"];)");
+}
+
+TEST_F(RecallTest, ADepartureWithoutALotNeedsAShipmentThatNamesIt) {
+  move({"1", "-"}, "W", "CUSTOMER", "ship");
+  day = "2023-06-10";
+  buy({"10", "L"});
+  move({"1", "-", "PALLET"}, "W", "CUSTOMER", "ship");
+  EXPECT_EQ(doubts(), "");
+  move({"2", "-"}, "W", "CUSTOMER", "ship");
+  EXPECT_EQ(doubts(), R"(shipments_without_lot ["m4"];)");
+  move({"2", "-"}, "CUSTOMER", "W", "correction", R"(,"extension":{"reverses":"m4"})");
+  move({"2", "-"}, "W", "CUSTOMER", "ship", R"(,"shipment":"S")");
+  EXPECT_EQ(doubts(), R"(shipments_without_lot ["S"];)");
+  buy({"10", "K"});
+  list("S", "C", {"2", "K"});
+  EXPECT_EQ(doubts(), "");
+}
+
+TEST_F(RecallTest, ConsumptionWithoutAnOrderIsAWriteOffUnlessOutputLacksItsMaterial) {
+  buy({"10", "L"});
+  use({"5", "L"}, "J");
+  make({"5", "M", "P"}, "J");
+  move({"2", "L"}, "W", "LOSS", "consumption");
+  move({"1", "L"}, "W", "LOSS", "scrap");
+  EXPECT_EQ(doubts() + rows("recall?lot=L", {"written_off"}, "totals"), "3;0;");
+  make({"2", "N", "Q"}, "K");
+  deliver("S", "C", {"1", "N", "Q"});
+  EXPECT_EQ(doubts() + remainders(), R"(untraced_lots ["L"];untraced_lots 2;)");
+  make({"2", "O", "R"}, "OTHER");
+  move({"1", "O", "R"}, "W", "LOSS", "consumption");
+  EXPECT_EQ(doubts("O"), "") << "the plant records no material for this product";
+  report("K", {"2", "L"});
+  EXPECT_EQ(doubts() + customers(), "C 1 0;");
+}
+
 TEST_F(RecallTest, OutputThatIsReportedWithoutALotMayHaveShipped) {
   buy({"10", "L"});
   plan("J", "running", {"10", "L"});
