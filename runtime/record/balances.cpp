@@ -1,9 +1,9 @@
 #include "runtime/record/balances.hpp"
 
-#include <algorithm>
+#include <stdexcept>
 
 #include "runtime/record/declaration.hpp"
-#include "runtime/record/ledger.hpp"
+#include "runtime/record/ranges.hpp"
 
 namespace mainstay::record {
 
@@ -17,16 +17,13 @@ Decimal balance_of(const StateReader& view, const std::string& ledger, const Dim
   std::string prefix;
   for (const auto& [name, value] : at)
     if (name == declared->ledger->dimensions.front()) prefix = value + '\0';
-  Decimal sum;
+  Result<Decimal> sum = Decimal{};
   view.scan_balances(ledger, prefix, "", [&](std::string_view position, const Balance& balance) {
-    const Dimensions here = dimensions_of(*declared->ledger, position);
-    const bool fits = std::all_of(at.begin(), at.end(), [&here](const auto& wanted) {
-      return std::find(here.begin(), here.end(), wanted) != here.end();
-    });
-    if (fits) sum = sum.plus(balance.quantity).value_or(sum);
-    return true;
+    if (has_dimensions(*declared->ledger, position, at)) sum = sum->plus(balance.quantity);
+    return sum.has_value();
   });
-  return sum;
+  if (!sum) throw std::overflow_error{sum.error().message};
+  return *sum;
 }
 
 }  // namespace mainstay::record

@@ -11,7 +11,7 @@ namespace mainstay::record {
 
 // Returns the sum of all balances that have these dimension values. For example, {{"item", "A"},
 // {"location", "R1"}} gives the quantity of item A at R1 across all lots. Returns 0 if the ledger
-// does not exist.
+// does not exist. Throws std::overflow_error if the sum has more than 38 digits.
 Decimal balance_of(const StateReader& view, const std::string& ledger, const Dimensions& at);
 
 }  // namespace mainstay::record

@@ -2,6 +2,7 @@
 
 #include "runtime/record/actions.hpp"
 #include "runtime/record/regions/pairing.hpp"
+#include "runtime/record/regions/region_apply.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::record {
@@ -102,10 +103,15 @@ Outcome try_on_draft(Draft& draft, Command& command) {
   command.operation = "dry-run";
   if (const auto valid = validate(command); !valid)
     return rejected_in_dry_run(valid.error().code, valid.error().message);
+  for (const Action& action : command.actions)
+    if (const auto allowed = check_home(draft.context(), action); !allowed)
+      return rejected_in_dry_run(allowed.error().code, allowed.error().message);
   for (const RecordCheck& check : command.checks)
     if (auto refused = check_record(draft, check)) return *std::move(refused);
   for (const BalanceCheck& check : command.balances)
     if (auto refused = check_balance(draft, check)) return *std::move(refused);
+  for (const RangeCheck& check : command.ranges)
+    if (auto refused = check_range(draft, check)) return *std::move(refused);
   Outcome outcome;
   for (std::size_t i = 0; i < command.actions.size(); ++i) {
     const auto result = run_action(draft, command.actions[i], i);
@@ -127,6 +133,9 @@ Outcome try_in_turn(const StateReader& view, std::vector<Command> commands) {
   // The system collections for regions are visible only from this cluster version on.
   if (view.find_record(system_collection::regions, pairing_key)) options.version = regions_version;
   ApplyContext context{tables, declarations, options};
+  if (options.version >= regions_version) context.regions = declarations.regions(tables);
+  // A view has no clock, so the region's lease is judged as of its last heartbeat.
+  if (context.regions != nullptr) context.wall_millis = context.regions->pairing.beat_millis;
   Draft draft{context};
   Outcome all;
   for (Command& command : commands) {

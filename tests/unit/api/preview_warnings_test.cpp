@@ -4,6 +4,7 @@
 
 #include "runtime/record/dry_run.hpp"
 #include "tests/unit/api/flow_fixture.hpp"
+#include "tests/unit/api/region_pair.hpp"
 #include "tests/unit/record/commands.hpp"
 
 namespace mainstay::api {
@@ -108,7 +109,20 @@ TEST(DryRunTest, ItJudgesAPostingByTheStoredBalanceAndLeavesThatAlone) {
   record::Command guarded = taking("1");
   guarded.balances.push_back({"stock", {{"location", "W"}}, Decimal{6, 0}});
   EXPECT_EQ(dry_run(replica.state, guarded).refused, Errc::precondition_failed);
+  record::Command outdated = taking("1");
+  outdated.ranges.push_back({{record::RangeKind::records, "stock", 10}});
+  EXPECT_EQ(dry_run(replica.state, outdated).refused, Errc::precondition_failed);
   EXPECT_FALSE(replica.one(2, taking("4")).refused);
+}
+
+class PairedDryRunTest : public FlowFixture {};
+
+TEST_F(PairedDryRunTest, OnlyTheRegionWithTheHomeMayWrite) {
+  RegionPair regions{backend, clock};
+  const record::Command counting = record::writing("counters", "k", "{}");
+  EXPECT_FALSE(dry_run(*backend.state, counting).refused);
+  EXPECT_EQ(dry_run(regions.south.state, counting).refused, Errc::wrong_region);
+  EXPECT_FALSE(dry_run(regions.south.state, record::writing("drafts", "k", "{}")).refused);
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "runtime/record/balances.hpp"
 
+#include <stdexcept>
+
 #include <gtest/gtest.h>
 
 #include "runtime/record/memory_state.hpp"
@@ -26,6 +28,10 @@ TEST(BalancesTest, PositionsWithTheseValuesAddUp) {
   EXPECT_EQ(balance_of(state, "stock", {{"location", "R1"}}).to_string(), "104.0");
   EXPECT_TRUE(balance_of(state, "stock", {{"item", "C"}}).is_zero());
   EXPECT_TRUE(balance_of(state, "none", {{"item", "A"}}).is_zero());
+  const Decimal largest = Decimal::parse(std::string(37, '9') + ".9").value();
+  state.put_balance("stock", std::string{"A"} + '\0' + "3" + '\0' + "R3" + '\0', {largest, 1});
+  EXPECT_EQ(balance_of(state, "stock", {{"location", "R3"}}), largest);
+  EXPECT_THROW(balance_of(state, "stock", {{"item", "A"}}), std::overflow_error);
 }
 
 }  // namespace
