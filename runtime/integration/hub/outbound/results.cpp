@@ -6,7 +6,6 @@
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/record/dry_run.hpp"
-#include "runtime/record/regions/pairing.hpp"
 
 namespace mainstay::integration {
 
@@ -40,22 +39,11 @@ Value result_value(const record::StateReader& view, const EffectRow& effect, boo
   return result;
 }
 
-// Returns why the write would fail, or "". A dry run ignores a collection's home region, which is
-// the region that may write it, so that is checked separately.
+// Returns why the write would fail, or "".
 std::string obstacle_to_result(const record::StateReader& view, const Action& put) {
   if (put.collection.empty()) return "the export has no setting 'results'";
   const record::Outcome outcome = record::dry_run(view, record::single(put));
-  if (outcome.refused) return std::string{to_string(*outcome.refused)} + ": " + outcome.detail;
-  const record::Homes homes = record::read_homes(view);
-  if (record::home_of(homes, put.collection).holder ==
-      record::home_of(homes, record::default_home).holder)
-    return "";
-  // The collection's home region differs from the hub's. That prevents the write only if the
-  // collection's conflict rule is `home_region`.
-  const auto declared = find_value(view, record::system_collection::collections, put.collection);
-  if (declared && text_of(*declared, "conflict") != to_string(record::ConflictRule::home_region))
-    return "";
-  return "the collection has its home in the other region";
+  return outcome.refused ? std::string{to_string(*outcome.refused)} + ": " + outcome.detail : "";
 }
 
 // Stores the result, which is the body of `letter`. If that would fail, it stores the dead letter
