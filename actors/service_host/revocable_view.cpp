@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "actors/kit/service.hpp"
-#include "runtime/record/index_prefix.hpp"
 
 namespace mainstay::service_host {
 
@@ -69,13 +68,15 @@ class ForwardingView final : public RevocableView {
   }
   void scan_index(std::uint32_t collection, std::uint16_t index, Text from, Text after_key,
                   const IndexVisitor& visit) const override {
-    const Text prefix = record::value_prefix_of(visit);
+    scan_index_within(collection, index, "", from, after_key, visit);
+  }
+  void scan_index_within(std::uint32_t collection, std::uint16_t index, Text prefix, Text from,
+                         Text after_key, const IndexVisitor& visit) const override {
     scan_in_pages<std::string>(
         [this, collection, index, from, after_key, prefix](const auto* last,
                                                            const IndexVisitor& collect) {
-          pin()->scan_index(collection, index, last ? Text{last->first} : from,
-                            last ? Text{last->second} : after_key,
-                            record::PrefixVisitor{prefix, collect});
+          pin()->scan_index_within(collection, index, prefix, last ? Text{last->first} : from,
+                                   last ? Text{last->second} : after_key, collect);
         },
         visit);
   }

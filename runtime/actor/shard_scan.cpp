@@ -33,7 +33,6 @@
 #include "runtime/placement/quarantine.hpp"
 #include "runtime/placement/shards.hpp"
 #include "runtime/record/index_key.hpp"
-#include "runtime/record/index_prefix.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::actor {
@@ -74,8 +73,7 @@ std::bitset<mail::slots> used_slots(const record::StateReader& view, const Shard
   for (std::uint32_t slot = options.shard; slot < mail::slots; slot += options.shards) {
     const std::string from = index_value(queue_prefix(lane, slot));
     if (next < from)
-      view.scan_index(stored.id, index->id, from, "",
-                      record::PrefixVisitor{lane_prefix, take_first});
+      view.scan_index_within(stored.id, index->id, lane_prefix, from, "", take_first);
     if (next < from) break;
     used[slot] = next.starts_with(from);
   }

@@ -29,7 +29,6 @@
 #include "runtime/cluster/mail_order.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/index_key.hpp"
-#include "runtime/record/index_prefix.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"
 
@@ -330,7 +329,7 @@ void scan(const record::StateReader& view, std::string_view kind, const std::str
     // An index value starts with a one-byte type tag, which is removed.
     return visit(value.substr(1), name);
   };
-  view.scan_index(collection->id, index->id, from, "", record::PrefixVisitor{from, on_row});
+  view.scan_index_within(collection->id, index->id, from, from, "", on_row);
 }
 
 std::vector<std::string> stored_kinds(const record::StateReader& view) {

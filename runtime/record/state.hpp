@@ -89,6 +89,17 @@ class StateReader {
   using IndexVisitor = std::function<bool(std::string_view value, std::string_view key)>;
   virtual void scan_index(std::uint32_t collection, std::uint16_t index, std::string_view from,
                           std::string_view after_key, const IndexVisitor& visit) const = 0;
+  // The same scan, which ends at the first value that does not start with `prefix`. A store that
+  // knows this end need not step over the recently erased rows beyond it.
+  // REQUIRES: `from` starts with `prefix`.
+  virtual void scan_index_within(std::uint32_t collection, std::uint16_t index,
+                                 std::string_view prefix, std::string_view from,
+                                 std::string_view after_key, const IndexVisitor& visit) const {
+    scan_index(collection, index, from, after_key,
+               [&](std::string_view value, std::string_view key) {
+                 return value.starts_with(prefix) && visit(value, key);
+               });
+  }
 
   // --- Full scans in key order, used to check for corruption and to compare replicas ---
   virtual void scan_all_records(

@@ -7,7 +7,6 @@
 #include <array>
 
 #include "runtime/base/mutant.hpp"
-#include "runtime/record/index_prefix.hpp"
 #include "runtime/store/memory_table.hpp"
 #include "runtime/store/sealed_meta.hpp"
 #include "runtime/store/table_keys.hpp"
@@ -315,9 +314,17 @@ template <class I>
 void TableRows<I>::scan_index(std::uint32_t collection, std::uint16_t index, std::string_view from,
                               std::string_view after_key,
                               const record::StateReader::IndexVisitor& visit) const {
+  scan_index_within(collection, index, "", from, after_key, visit);
+}
+
+template <class I>
+void TableRows<I>::scan_index_within(std::uint32_t collection, std::uint16_t index,
+                                     std::string_view prefix, std::string_view from,
+                                     std::string_view after_key,
+                                     const record::StateReader::IndexVisitor& visit) const {
   TableKey all = index_prefix(collection, index);
   const std::size_t value_at = all.view().size();
-  all.text(record::value_prefix_of(visit));
+  all.text(prefix);
   const TableKey first = index_row_key(collection, index, from, after_key);
   scan(Table::index, first.view(), all.view(), [&](const Row& row) {
     const auto split = split_key(row.key.substr(value_at));

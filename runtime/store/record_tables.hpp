@@ -107,6 +107,9 @@ class TableRows : public Interface {
   void scan_index(std::uint32_t collection, std::uint16_t index, std::string_view from,
                   std::string_view after_key,
                   const record::StateReader::IndexVisitor& visit) const override;
+  void scan_index_within(std::uint32_t collection, std::uint16_t index, std::string_view prefix,
+                         std::string_view from, std::string_view after_key,
+                         const record::StateReader::IndexVisitor& visit) const override;
 
   using NamedRecordVisitor =
       std::function<bool(std::string_view, std::string_view, const record::Record&)>;

@@ -8,7 +8,6 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/record/index_key.hpp"
-#include "runtime/record/index_prefix.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/store/memory_table.hpp"
 #include "runtime/store/table_keys.hpp"
@@ -213,7 +212,7 @@ void TablesTest::expect_same_scans(const StateReader& a, const StateReader& b) {
       });
   const std::string value_prefix = from.substr(0, random_.between(0, from.size()));
   same([&](const StateReader& s, const StateReader::IndexVisitor& visit) {
-    s.scan_index(1, 0, from, some_after, record::PrefixVisitor{value_prefix, visit});
+    s.scan_index_within(1, 0, value_prefix, from, some_after, visit);
   });
   EXPECT_EQ(a.find_record(name, prefix), b.find_record(name, prefix));
   EXPECT_EQ(a.oldest_version(name, prefix, 0).revision, b.oldest_version(name, prefix, 0).revision);
@@ -309,7 +308,7 @@ TEST_F(TablesTest, AScanWithAPrefixPassesNoErasedRowBeyondIt) {
   for (int i = 0; i < 100; ++i) writer.erase_index_row(1, 1, "r/1", std::to_string(i));
   writer.put_index_row(1, 1, "r/2", "receipt");
   const auto found = first_rows(5, [&](const StateReader::IndexVisitor& visit) {
-    writer.scan_index(1, 1, "m/", "", record::PrefixVisitor{"m/", visit});
+    writer.scan_index_within(1, 1, "m/", "m/", "", visit);
   });
   EXPECT_EQ(found, std::vector<std::string>{"m/1"});
   EXPECT_EQ(table->erased_passed(), 0U);
