@@ -178,7 +178,7 @@ def the_sample_plant_agrees(world):
         with world.plant.lock:
             rows = table(world.plant.store, site)
         for row in rows:
-            if not row.clean() and not ("letters" in row.counts and row.counts["letters"]):  # Dead letters have a check of their own.
+            if not row.clean() and not row.counts.get("dead letters"):  # Dead letters have a check of their own.
                 yield row.what, f"{site.name}: {row.differences[:3]}"
 
 
