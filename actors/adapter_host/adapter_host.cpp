@@ -43,10 +43,9 @@ class AdapterService final : public service_host::Service {
   // An adapter from a library gets no test. Even its constructor may open a session.
   service_host::AccessTest access_test(const record::StateReader& /*view*/) const override {
     if (!definition_->library.empty()) return {};
-    const auto run = [definition = definition_, kinds = kinds_, cluster = parts_.cluster] {
+    return [definition = definition_, kinds = kinds_, cluster = parts_.cluster] {
       return test_access(*definition, *kinds, *cluster);
     };
-    return {run, definition_->settings, definition_->directory};
   }
 
   // Describes the adapter's supervisor, which has one worker for each job.

@@ -3,4 +3,4 @@ mainstay_library(actors_backup
           backup_scans.cpp pruner.cpp repository_access.cpp
   DEPENDS mainstay_actors_kit mainstay_backup mainstay_base mainstay_cluster mainstay_consensus mainstay_integration mainstay_record
           mainstay_store mainstay_sys
-  PRIVATE_DEPENDS mainstay_config mainstay_placement)
+  PRIVATE_DEPENDS mainstay_config mainstay_placement mainstay_remote)

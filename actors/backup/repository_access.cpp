@@ -9,6 +9,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/remote/sftp.hpp"
 #include "runtime/sys/access.hpp"
 
 namespace mainstay::services {
@@ -49,6 +50,10 @@ Result<void> test_repository(const json::Value& settings, const KnownRepositorie
                              bool writes) {
   TRY_ASSIGN(const Settings parsed, Settings::parse(settings));
   const std::string& url = parsed.storage.url;
+  if (remote::check_sftp_url(url)) {
+    const backup::StorageOptions& at = parsed.storage;
+    return remote::Sftp{{url, at.key_file, at.known_hosts, at.call_timeout}}.test_connection();
+  }
   const bool is_local = url.find("://") == std::string::npos;
   if (is_local) TRY(sys::check_directory(url, false));
   TRY(find_repository(parsed.storage, known));

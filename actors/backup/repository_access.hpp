@@ -1,5 +1,6 @@
 // The access test of the backup and drill services, with which every node finds out whether it
-// could run them. The test only lists the top folder of the repository.
+// could run them. The test lists the top folder of the repository. It only connects to an SFTP
+// server, because a listing would need a login.
 #pragma once
 
 #include <functional>

@@ -4,10 +4,6 @@
 //
 // Each test runs on its own thread, so that a hanging mount or server stalls nothing else. No
 // further test starts until that thread has ended.
-//
-// A test that fails with `unauthorized` has had its login rejected, and repeating it could lock the
-// account. It is repeated only after an hour, when a file that the settings name has changed (such
-// as a password file), or when another node has begun to pass.
 #pragma once
 
 #include <atomic>
@@ -16,9 +12,7 @@
 #include <future>
 #include <memory>
 #include <optional>
-#include <string>
 
-#include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
 #include "runtime/placement/rows.hpp"
 #include "runtime/sys/clock.hpp"
@@ -26,14 +20,10 @@
 
 namespace mainstay::service_host {
 
-struct AccessTest {
-  // Makes the test, which must change nothing and take no session from the running work. It fails
-  // with `unsupported` if there is nothing to test, and so does an empty function.
-  std::function<Result<void>()> run = nullptr;
-  // The work's settings, and the directory against which their relative paths are resolved.
-  json::Value settings = {};
-  std::string directory = {};
-};
+// A test must change nothing. It must not log in either, because a login can take the session of
+// the running work, and failed logins can lock its account. It fails with `unsupported` if there is
+// nothing to test, and so does an empty function.
+using AccessTest = std::function<Result<void>()>;
 
 // Only one thread may use this class.
 class AccessCheck {
@@ -48,31 +38,16 @@ class AccessCheck {
   bool is_due() const { return !running_.valid() && clock_.monotonic() >= next_test_; }
   // Starts a test. If it crashes the process, `suspect` is blamed. REQUIRES: is_due().
   void start(AccessTest test, sys::SuspectPtr suspect);
-  // Reports the latest time at which any node began to pass. Each later time allows one more login,
-  // because the account may have been repaired on the server.
-  void note_latest_pass(WallTime since);
   // Returns the latest result. It never waits.
   const placement::Access& result();
 
  private:
-  struct Attempt {
-    // Empty if the test was left out, because its login would be rejected again.
-    std::optional<Result<void>> result;
-    std::string files;  // Identifies the state of the files that the settings name.
-  };
-
-  static Attempt attempt(const AccessTest& test, const std::optional<std::string>& rejected_files);
-  void finish(const Attempt& attempt);
   void note(const Result<void>& result);
 
   const sys::Clock& clock_;
   const ThreadCount threads_;
-  std::future<Attempt> running_;
+  std::future<Result<void>> running_;
   MonotonicTime next_test_{};
-  // After a rejected login, the state of the files at that time, and when to try anyway.
-  std::string rejected_files_;
-  MonotonicTime next_login_{};
-  WallTime latest_pass_{};
   placement::Access access_;
   std::optional<Errc> error_;  // The code of `access_.problem`.
 };

@@ -49,7 +49,7 @@ class HostedService final : public Service {
   }
   AccessTest access_test(const record::StateReader& view) const override {
     if (!definition_->access_test) return {};
-    return {definition_->access_test(view), definition_->settings};
+    return definition_->access_test(view);
   }
   // Releases the service's hold on the log and clears its status, because the service is no longer
   // assigned to this node.

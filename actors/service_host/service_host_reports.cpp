@@ -41,22 +41,6 @@ cluster::Branch branch_of(std::string name, std::string parent, const kit::Child
           status.last_end};
 }
 
-// Returns the latest time at which a node began to pass the service's access test, or zero.
-WallTime latest_pass_of(const record::StateReader& view, const placement::Tables& tables,
-                        const std::string& service) {
-  WallTime latest{};
-  record::scan_rows(view, tables.nodes, "",
-                    [&tables, &service, &latest](std::string_view, const json::Value& row) {
-                      const placement::Node node =
-                          placement::node_of(tables, row).value_or(placement::Node{});
-                      for (const placement::Candidate& one : node.candidates)
-                        if (one.name == service && one.content.access.has_passed())
-                          latest = std::max(latest, one.content.access.since);
-                      return true;
-                    });
-  return latest;
-}
-
 }  // namespace
 
 // Paused work must leave its external system alone, for example after a restore.
@@ -69,11 +53,9 @@ placement::Access ServiceHost::check_access(const record::StateReader& view,
   }
   const AccessCheck::ThreadCount threads = parts_.threads ? live_children_ : nullptr;
   AccessCheck& check = access_checks_.try_emplace(service, *parts_.clock, threads).first->second;
-  if (check.is_due()) {
-    check.note_latest_pass(latest_pass_of(view, parts_.tables, service->name));
+  if (check.is_due())
     check.start(service->access_test(view),
                 parts_.crashes ? parts_.crashes->running(service->name, placed.releases) : nullptr);
-  }
   return check.result();
 }
 

@@ -116,6 +116,13 @@ std::string quoted_path(std::string_view path) {
   return out + '"';
 }
 
+// libcurl calls this after it has looked up the server's key, and before it logs in.
+int stop_before_login(CURL*, const curl_khkey*, const curl_khkey*, curl_khmatch match,
+                      void* is_known) {
+  *static_cast<bool*>(is_known) = match == CURLKHMATCH_OK;
+  return CURLKHSTAT_REJECT;
+}
+
 }  // namespace
 
 Result<void> check_sftp_url(std::string_view url) {
@@ -241,6 +248,19 @@ Result<void> Sftp::perform(const std::string& what, std::size_t bytes_max) {
   if (done.code == CURLE_PEER_FAILED_VERIFICATION || no_common_key)
     message += ". " + host_key_advice();
   return fail(code_of(done.code), std::move(message));
+}
+
+Result<void> Sftp::test_connection() {
+  if (const auto key = sys::read_file(options_.key_file, key_file_bytes_max); !key)
+    return fail(Errc::unauthorized, "cannot read the private key: " + key.error().message);
+  bool is_known = false;
+  handle_->reset();
+  handle_->set(CURLOPT_URL, (base_ + "/").c_str());
+  handle_->set(CURLOPT_SSH_KEYFUNCTION, &stop_before_login);
+  handle_->set(CURLOPT_SSH_KEYDATA, &is_known);
+  const auto stopped = perform("reach the server");
+  handle_->reset();
+  return is_known ? Result<void>{} : stopped;
 }
 
 Result<void> Sftp::command(const std::string& text) {

@@ -60,6 +60,10 @@ class Sftp {
   // Returns "sftp://user@host:port".
   const std::string& server() const { return base_; }
 
+  // Reads the private key, connects, and verifies the server's key. It disconnects before the
+  // login, so the server sees neither a user nor a session. Call it only on a new object.
+  Result<void> test_connection();
+
   // Lists the plain files and folders. It returns a complete listing or fails. `others` receives
   // the names of symbolic links and special files.
   Result<std::vector<SftpFile>> list(const std::string& directory,

@@ -75,6 +75,8 @@ class Folder {
   virtual std::optional<std::filesystem::path> local_path(const std::string&) const {
     return std::nullopt;
   }
+  // Checks that the server of a remote folder can be reached, without logging in.
+  virtual Result<void> test_connection() { return {}; }
   // The folder's path or URL.
   virtual std::string location() const { return {}; }
   // Returns the symbolic links and special files that the last list() of the directory ignored.

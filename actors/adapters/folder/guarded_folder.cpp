@@ -89,10 +89,10 @@ Result<bool> GuardedFolder::check_present(const std::string& directory) {
 }
 
 Result<void> GuardedFolder::test_access(const std::vector<std::string>& written) {
+  const auto root = local_path("");
+  if (!root) return folder_->test_connection();
   for (const std::string& directory : directories_) TRY(check_mounted(directory));
   TRY_ASSIGN(const bool is_present, check_present(directories_.front()));
-  const auto root = local_path("");
-  if (!root) return {};
   if (!is_present) return sys::check_directory(*root, !written.empty());
   for (const std::string& directory : directories_) {
     TRY_ASSIGN(const bool exists, folder_->exists(directory + "/"));

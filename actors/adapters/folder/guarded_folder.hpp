@@ -33,9 +33,9 @@ class GuardedFolder final : public Folder {
   // only this object remembers the use. `numbers` must outlive this object.
   void remember_in(integration::Numbers& numbers) { numbers_ = &numbers; }
 
-  // Checks that the folder is there, without changing it. In a local folder, the subdirectories
-  // must be readable, and those in `written` writable. A missing subdirectory is created when
-  // needed.
+  // Checks that a local folder is there, without changing it. Its subdirectories must be readable,
+  // and those in `written` writable. A missing subdirectory is created when needed. For a remote
+  // folder, only the connection is tested.
   Result<void> test_access(const std::vector<std::string>& written);
 
   Result<std::vector<FolderEntry>> list(const std::string& directory) override;

@@ -50,6 +50,10 @@ class Connection {
   Result<void> commit();
   void close();
 
+  // Checks that this host has the password file, the data source and the driver. It does not
+  // contact the server, because ODBC cannot connect without logging in.
+  Result<void> test_without_login() const;
+
  private:
   using Call = std::function<Answer(Driver&)>;
 

@@ -334,12 +334,33 @@ Driver::~Driver() {
   if (environment_ != nullptr) SQLFreeHandle(SQL_HANDLE_ENV, environment_);
 }
 
+bool Driver::make_environment() {
+  return succeeded(SQLAllocHandle(SQL_HANDLE_ENV, SQL_NULL_HANDLE, &environment_)) &&
+         succeeded(
+             SQLSetEnvAttr(environment_, SQL_ATTR_ODBC_VERSION, as_attribute(SQL_OV_ODBC3), 0));
+}
+
+Registry Driver::registry() {
+  Registry found;
+  if (!make_environment()) return found;
+  std::array<char, 1024> name{}, detail{};
+  const auto read = [this, &name, &detail](auto list, SQLUSMALLINT direction) {
+    SQLSMALLINT length = 0;
+    return succeeded(list(environment_, direction, reinterpret_cast<SQLCHAR*>(name.data()),
+                          name.size(), &length, reinterpret_cast<SQLCHAR*>(detail.data()),
+                          detail.size(), &length));
+  };
+  for (bool more = read(SQLDrivers, SQL_FETCH_FIRST); more; more = read(SQLDrivers, SQL_FETCH_NEXT))
+    found.drivers.insert(lower(name.data()));
+  for (bool more = read(SQLDataSources, SQL_FETCH_FIRST); more;
+       more = read(SQLDataSources, SQL_FETCH_NEXT))
+    found.data_sources.emplace(lower(name.data()), detail.data());
+  return found;
+}
+
 Answer Driver::connect(const std::string& connection, Millis timeout) {
   // ODBC needs an environment handle before it can create a connection handle.
-  if (!succeeded(SQLAllocHandle(SQL_HANDLE_ENV, SQL_NULL_HANDLE, &environment_)) ||
-      !succeeded(
-          SQLSetEnvAttr(environment_, SQL_ATTR_ODBC_VERSION, as_attribute(SQL_OV_ODBC3), 0)) ||
-      !succeeded(SQLAllocHandle(SQL_HANDLE_DBC, environment_, &connection_)))
+  if (!make_environment() || !succeeded(SQLAllocHandle(SQL_HANDLE_DBC, environment_, &connection_)))
     return failure_at(SQL_HANDLE_ENV, environment_);
   SQLSetConnectAttrW(connection_, SQL_ATTR_LOGIN_TIMEOUT, as_seconds(timeout), SQL_IS_UINTEGER);
   Wide text = wide_of(connection);

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,6 +46,12 @@ struct Quirks {
   bool cuts_at_nul = false;  // MariaDB's driver truncates UTF-16 text at its first NUL character.
 };
 
+// The names that the driver manager knows on this host. The keys are in lower case.
+struct Registry {
+  std::set<std::string> drivers;
+  std::map<std::string, std::string> data_sources;  // The values name their drivers.
+};
+
 class Driver {
  public:
   Driver() = default;
@@ -51,6 +59,8 @@ class Driver {
   Driver(const Driver&) = delete;
   Driver& operator=(const Driver&) = delete;
 
+  // Loads no driver. Call it only on a new object, instead of connect().
+  Registry registry();
   // On success, the result has one cell with the name of the database product.
   Answer connect(const std::string& connection, Millis timeout);
   // Fails if any of the statement's results is an error.
@@ -60,6 +70,7 @@ class Driver {
   Answer rollback();
 
  private:
+  bool make_environment();
   Answer end(bool commits);
 
   void* environment_ = nullptr;

@@ -121,7 +121,9 @@ class OdbcAdapter final : public integration::Adapter,
     TRY(connection_.run({std::string{dialect->probe}}));
     return {};
   }
-  Result<void> test_access() override { return probe(); }
+  Result<void> test_access() override {
+    return settings_.tests_login ? probe() : connection_.test_without_login();
+  }
 
   Result<std::vector<integration::SetupCheck>> check_destinations() override;
   Result<ObservedPage> observe(const std::string& kind, const std::string& after) override;

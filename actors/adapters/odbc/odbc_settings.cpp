@@ -296,6 +296,7 @@ Result<OdbcSettings> read_settings(const integration::AdapterContext& context) {
   Settings from{context.settings};
   OdbcSettings settings;
   settings.connection = read_connection(from, context);
+  settings.tests_login = from.boolean("test_login", false);
   settings.marker_name = from.text("marker_name", context.name);
   for (Settings& table : from.tables("poll")) add_once(table, settings.polls, read_poll(table));
   for (Settings& table : from.tables("write")) add_once(table, settings.writes, read_write(table));

@@ -101,6 +101,7 @@ struct Write {
 
 struct OdbcSettings {
   ConnectionOptions connection;
+  bool tests_login = false;  // The user allows the access tests to log in.
   // The name from which the IDs of locks and of the rows in marker tables are derived. It defaults
   // to the adapter's name.
   std::string marker_name;

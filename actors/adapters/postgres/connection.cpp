@@ -14,6 +14,7 @@
 
 #include "actors/adapters/postgres/hosts.hpp"
 #include "runtime/sys/clock.hpp"
+#include "runtime/sys/file.hpp"
 
 namespace mainstay::adapters::postgres {
 
@@ -84,6 +85,22 @@ Hosts hosts_of(PGconn* connection) {
   return {value_of("host"), value_of("hostaddr"), value_of("port")};
 }
 
+// Checks that the password file and the TLS files which the connection string names can be read.
+Result<void> check_named_files(const std::string& conninfo) {
+  constexpr std::size_t named_file_bytes_max = 16U << 20;
+  constexpr std::array<std::string_view, 4> keywords{"passfile", "sslcert", "sslkey",
+                                                     "sslrootcert"};
+  const std::unique_ptr<PQconninfoOption, FreeOptions> options{
+      PQconninfoParse(conninfo.c_str(), nullptr)};
+  for (const PQconninfoOption* one = options.get(); one != nullptr && one->keyword != nullptr;
+       ++one) {
+    const bool is_path = one->val != nullptr && one->val[0] == '/';
+    if (is_path && std::ranges::count(keywords, one->keyword) != 0)
+      TRY(sys::read_file(one->val, named_file_bytes_max));
+  }
+  return {};
+}
+
 SqlFailure silence(const std::string& what) {
   return {
       "",
@@ -117,9 +134,8 @@ Table result_table(PGresult* result) {
 struct Connection::Impl {
   ConnectionOptions options;
   ConnectionHandle handle;
-  bool shows_sqlstate = false;  // If set, the text of a failed login includes its SQLSTATE.
-  // True if the server refused the last connection after it had asked for the password.
-  bool was_refused_after_password = false;
+  // If set, connecting ends before the first byte is sent, and the connection is unusable.
+  bool stops_before_login = false;
 
   std::optional<SqlFailure> connect();
   void start(const Hosts& hosts);
@@ -146,15 +162,13 @@ std::optional<SqlFailure> Connection::Impl::connect() {
   while (true) {
     start(hosts);
     if (!handle || PQstatus(handle.get()) == CONNECTION_BAD) return broken();
-    if (shows_sqlstate) PQsetErrorVerbosity(handle.get(), PQERRORS_VERBOSE);
     const Attempt attempt = finish_connecting();
-    was_refused_after_password =
-        attempt == Attempt::refused && PQconnectionUsedPassword(handle.get()) != 0;
     if (attempt == Attempt::connected) break;
     if (attempt == Attempt::refused) return broken();
     if (hosts.empty()) hosts = hosts_of(handle.get());
     if (!hosts.leave_out(PQhost(handle.get()), PQport(handle.get()))) return broken(true);
   }
+  if (stops_before_login) return std::nullopt;
   PQsetnonblocking(handle.get(), 1);
   return prepare_session();
 }
@@ -207,6 +221,7 @@ Attempt Connection::Impl::finish_connecting() {
   std::string address;
   MonotonicTime deadline;
   while (true) {
+    if (stops_before_login && PQstatus(handle.get()) == CONNECTION_MADE) return Attempt::connected;
     if (std::string tried = server_address_of(handle.get()); tried != address) {
       address = std::move(tried);
       deadline = sys::monotonic_now() + options.connect_timeout;
@@ -320,16 +335,11 @@ Result<bool> Connection::wait_for_notification(Millis longest) {
   }
 }
 
-Result<void> Connection::test_login() {
-  impl_->shows_sqlstate = true;
-  Answer answer = run("select 1");
-  if (answer) return {};
-  std::string& message = answer.error().message;
-  // The server checks its connection limits (SQLSTATE 53300) after it has accepted the password.
-  const bool is_rejected =
-      impl_->was_refused_after_password && message.find("53300: ") == std::string::npos;
-  message = message.substr(0, message.rfind("LOCATION:"));  // A line in the server's source code.
-  return fail(is_rejected ? Errc::unauthorized : Errc::unavailable, to_string(answer.error()));
+Result<void> Connection::test_without_login() const {
+  TRY(check_named_files(impl_->options.conninfo));
+  Impl trial{impl_->options, nullptr, true};
+  if (const auto failure = trial.connect()) return fail(Errc::unavailable, to_string(*failure));
+  return {};
 }
 
 bool Connection::in_transaction() const {

@@ -56,9 +56,9 @@ class Connection {
   // cause.
   Result<bool> wait_for_notification(Millis longest);
 
-  // Logs in and runs a trivial query. Errors: unauthorized if the server rejects the login, and
-  // otherwise unavailable.
-  Result<void> test_login();
+  // Reads the files that the connection string names, and connects to the server, but sends
+  // nothing. Errors: unavailable, and those of reading a file.
+  Result<void> test_without_login() const;
 
   bool in_transaction() const;
   // Closes the connection. The server rolls back any open transaction.

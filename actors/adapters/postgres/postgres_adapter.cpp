@@ -91,7 +91,9 @@ class PostgresAdapter final : public Adapter,
   EffectResult apply(const Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const Effect& effect) override;
   Result<void> probe() override;
-  Result<void> test_access() override { return calls_.test_login(); }
+  Result<void> test_access() override {
+    return settings_.tests_login ? probe() : calls_.test_without_login();
+  }
   Result<std::vector<SetupCheck>> check_source() override {
     return check_tables(source_, settings_.outboxes);
   }

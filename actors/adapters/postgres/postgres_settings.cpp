@@ -96,6 +96,7 @@ Result<PostgresSettings> read_settings(const integration::AdapterContext& contex
   Settings from{context.settings};
   PostgresSettings settings;
   settings.connection = from.required_text("connection");
+  settings.tests_login = from.boolean("test_login", false);
   settings.channel = column(from, "notify", "wms_out", true);
   const sql::Timeouts timeouts = sql::take_timeouts(from, context.call_timeout);
   settings.connect_timeout = timeouts.connect;

@@ -51,6 +51,7 @@ enum class Consumed { mark, erase, keep };
 struct PostgresSettings {
   std::string connection;  // A libpq connection string.
   std::string channel;  // The NOTIFY channel that announces rows. If empty, the adapter only polls.
+  bool tests_login = false;  // The user allows the access tests to log in.
   Millis connect_timeout{};
   Millis statement_timeout{};
   // The adapter logs a warning about a transaction that blocks reading for this long.

@@ -210,10 +210,13 @@ Result<void> HttpTransport::test_connection(bool tls, const config::Endpoint& se
   curl_->set(CURLOPT_SSL_ENABLE_ALPN, 0L);  // The server may speak another protocol than HTTP.
   curl_->limit(timeout, Millis{0}, 0);
   set_tls();
-  TRY(set_proxy());
+  const bool has_proxy_login = !options_.proxy_user.empty();
+  if (has_proxy_login) TRY(read_secret(options_.proxy_password_file));
+  curl_->set(CURLOPT_PROXY, "");
+  curl_->use_proxy(options_.proxy);
   const remote::CurlHandle::Done done = curl_->perform();
   if (curl_->tunnel_status() == proxy_login_required)
-    return fail(Errc::unauthorized, proxy_login_text(options_));
+    return has_proxy_login ? Result<void>{} : fail(Errc::unavailable, proxy_login_text(options_));
   if (done.code != CURLE_OK) return transfer_failure(done, false, name, options_);
   return {};
 }

@@ -60,8 +60,8 @@ class HttpTransport {
   // hold a token.
   Result<http::Reply> send(bool tls, const config::Endpoint& server, const http::Call& call,
                            Millis timeout);
-  // Connects, with TLS if `tls` is set, and sends nothing to the server. Errors: unavailable, and
-  // unauthorized if the proxy rejects its login.
+  // Connects, with TLS if `tls` is set, and sends nothing to the server. The test ends at a proxy
+  // that asks for a login. Errors: unavailable, and those of reading the proxy's password.
   Result<void> test_connection(bool tls, const config::Endpoint& server, Millis timeout) const;
 
  private:

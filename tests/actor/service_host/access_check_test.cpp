@@ -1,11 +1,8 @@
 #include "actors/service_host/access_check.hpp"
 
-#include <filesystem>
-#include <fstream>
 #include <thread>
 
 #include <gmock/gmock.h>
-#include <unistd.h>
 
 #include "tests/unit/api/fake_backend.hpp"
 
@@ -16,24 +13,20 @@ using namespace std::chrono_literals;
 
 class AccessCheckTest : public testing::Test {
  protected:
-  ~AccessCheckTest() override { std::filesystem::remove(password); }
-
   // Calls the check once a second, as the host does, and returns its last result.
   placement::Access run(std::chrono::seconds time) {
     const auto test = [this] {
       ++tests;
       return result;
     };
-    const auto settings = json::Value::object({{"password_file", json::Value::string(password)}});
     for (; time > 0s; time -= 1s) {
       clock.passed += 1s;
-      if (check.is_due()) check.start({test, settings}, nullptr);
+      if (check.is_due()) check.start(test, nullptr);
       check.result();
     }
     return check.result();
   }
 
-  const std::string password = testing::TempDir() + "access-" + std::to_string(::getpid());
   api::ManualClock clock;
   AccessCheck check{clock, nullptr};
   Result<void> result;
@@ -54,32 +47,6 @@ TEST_F(AccessCheckTest, TheResultChangesOnlyWithTheOutcome) {
   EXPECT_TRUE(run(15s).has_passed());
 }
 
-TEST_F(AccessCheckTest, ARejectedLoginIsRepeatedAfterAnHourOrWithAnotherPassword) {
-  result = fail(Errc::unauthorized, "wrong password");
-  EXPECT_TRUE(run(59min).has_failed());
-  EXPECT_EQ(tests, 1);
-  run(2min);
-  EXPECT_EQ(tests, 2);
-  std::ofstream{password} << "right";
-  result = {};
-  EXPECT_TRUE(run(15s).has_passed());
-}
-
-TEST_F(AccessCheckTest, ARejectedLoginIsRepeatedOnceWhenAnotherNodeBeginsToPass) {
-  result = fail(Errc::unauthorized, "the account is locked");
-  check.note_latest_pass(WallTime{1h});
-  run(1min);
-  check.note_latest_pass(WallTime{1h});
-  run(1min);
-  EXPECT_EQ(tests, 1);
-  check.note_latest_pass(WallTime{2h});
-  run(1min);
-  EXPECT_EQ(tests, 2);
-  result = {};
-  check.note_latest_pass(WallTime{3h});
-  EXPECT_TRUE(run(15s).has_passed());
-}
-
 TEST_F(AccessCheckTest, WorkWithoutATestHasNoResult) {
   result = fail(Errc::unsupported, "");
   EXPECT_EQ(run(60s), placement::Access{});
@@ -90,7 +57,7 @@ TEST_F(AccessCheckTest, AHangingTestFailsAndKeepsOneThread) {
   const auto threads = std::make_shared<std::atomic<std::size_t>>(0);
   AccessCheck threaded{clock, threads};
   std::promise<Result<void>> mount;
-  threaded.start({[answer = mount.get_future().share()] { return answer.get(); }}, nullptr);
+  threaded.start([answer = mount.get_future().share()] { return answer.get(); }, nullptr);
   EXPECT_EQ(threaded.result(), placement::Access{});
   clock.passed += 15s;
   EXPECT_THAT(threaded.result().problem, testing::HasSubstr("has not responded"));

@@ -12,11 +12,11 @@ class TestsAccess {
   virtual ~TestsAccess() = default;
 
   // Tests what differs between hosts: mounts, credential files, drivers and the network. It is the
-  // only call on a new object. It must change nothing, and must not log in where a login could end
-  // another session.
+  // only call on a new object. It must change nothing. It must not log in unless the user has
+  // allowed that, because a login can take a session, and failed logins can lock the account.
   //
-  // Errors: unauthorized only for a rejected login, which then is not repeated soon. unsupported if
-  // there is nothing to test. Any other error means that the test has failed.
+  // Errors: unsupported if there is nothing to test. Any other error means that the test has
+  // failed.
   virtual Result<void> test_access() = 0;
 };
 

@@ -1,0 +1,1 @@
+mainstay_system_test(integration_access_test MODULE tests.system.integration.access.access_test LABELS integration)
