@@ -154,12 +154,10 @@ std::vector<SummaryLine> read_summary(client::Session& session, const NodeStatus
 }
 
 void print_summary(const Run& run, const std::vector<SummaryLine>& lines) {
-  if (lines.empty()) return;
-  const auto stream_for = [&run](bool is_result) -> std::ostream& {
-    return is_result || run.world.terminal ? run.world.out : run.world.err;
-  };
-  stream_for(std::ranges::any_of(lines, &SummaryLine::is_result)) << std::endl;
-  for (const SummaryLine& line : lines) stream_for(line.is_result) << line.text << std::endl;
+  const bool is_wanted = run.world.terminal || std::ranges::any_of(lines, &SummaryLine::has_part);
+  if (lines.empty() || !is_wanted) return;
+  run.world.out << '\n';
+  for (const SummaryLine& line : lines) run.world.out << line.text << '\n';
 }
 
 }  // namespace mainstay::tool

@@ -12,9 +12,9 @@ namespace mainstay::tool {
 
 struct SummaryLine {
   std::string text;
-  // True if the line describes something that the cluster has. The other lines are notices, such as
-  // "adapters: none" or a finding.
-  bool is_result = false;
+  // True if the line describes something that the cluster has. It is false for "adapters: none" or
+  // the findings.
+  bool has_part = false;
 };
 
 // Asks `node` for all lines in one round of parallel requests, which needs no quorum and takes at
@@ -22,8 +22,8 @@ struct SummaryLine {
 std::vector<SummaryLine> read_summary(client::Session& session, const NodeStatus& node,
                                       Millis wait);
 
-// Prints the lines after an empty line. Unless the output is a terminal, the notices go to standard
-// error, because scripts parse the standard output.
+// Prints the lines after an empty line. In a pipe, it prints nothing for a cluster that has none of
+// the parts, because scripts expect the output of such a cluster to end with the nodes.
 void print_summary(const Run& run, const std::vector<SummaryLine>& lines);
 
 }  // namespace mainstay::tool

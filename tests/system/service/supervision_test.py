@@ -41,7 +41,7 @@ class SupervisionTest(CarelessCase):
         self.assertEqual([1, 2, 3], [one["node"] for one in json.loads(self.cluster.run_tool("status", "--tree", "--json"))["tree"]])
         self.ask()
         self.cluster.run_tool("service", "pause", "careless")
-        wait(lambda: "careless" not in self.cluster.run_tool("status", "--tree", check=False).stdout, "the service stops")
+        wait(lambda: "  careless" not in self.cluster.run_tool("status", "--tree", check=False).stdout, "the service stops")
         self.assertEqual(0, self.cluster.terminate(node))
 
     def test_a_rebuilt_library_is_loaded_and_a_copy_of_it_is_kept(self):

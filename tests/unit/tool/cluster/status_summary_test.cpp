@@ -51,17 +51,18 @@ TEST_F(StatusSummaryTest, EachPartOfTheClusterGetsALine) {
                                 "region north (primary), paired with south: link up, lag 0.1 s\n"
                                 "adapters: 2 running, 1 breaker open (erp)\n"
                                 "actors: 1 running, 1 stuck (order)\n"
-                                "upgrade from 1.0.0 to 1.1.0: moving, 1 of 3 nodes\n"));
-  EXPECT_EQ(ran.err, "findings: none\n");
+                                "upgrade from 1.0.0 to 1.1.0: moving, 1 of 3 nodes\n"
+                                "findings: none\n"));
+  EXPECT_EQ(ran.err, "");
 }
 
-TEST_F(StatusSummaryTest, NoticesReachStandardOutputOnlyAtATerminal) {
+TEST_F(StatusSummaryTest, AClusterWithoutAnyPartIsSummarizedOnlyAtATerminal) {
   script("GET /v1/upgrade", {reply(R"({"upgrade":{"state":"ended"}})")});
   const std::string notices =
       "\nbackups: none, so a disaster would lose all data\n"
       "regions: not paired with another region\nadapters: none\nactors: none\nfindings: none\n";
   const Ran piped = exits(0, {"status"});
-  EXPECT_EQ(piped.err, notices);
+  EXPECT_EQ(piped.err, "");
   EXPECT_THAT(piped.out, AllOf(Not(HasSubstr("none")), Not(EndsWith("\n\n"))));
   EXPECT_THAT(run_at_terminal({"status"}, address()).out, EndsWith(notices));
   EXPECT_EQ(exits(0, {"status", "--json"}).err, "");
@@ -70,7 +71,8 @@ TEST_F(StatusSummaryTest, NoticesReachStandardOutputOnlyAtATerminal) {
 TEST_F(StatusSummaryTest, FindingsComeLastAndKeepTheExitCode) {
   script("GET /v1/doctor", {reply(R"({"findings":[{"code":"dead-letters","severity":"warning",
       "subject":"adapter erp","evidence":"2 dead\nletters"}]})")});
-  EXPECT_THAT(exits(0, {"status"}).err,
+  script("GET /v1/adapters", {reply(R"({"adapters":[{"adapter":"erp","state":"running"}]})")});
+  EXPECT_THAT(exits(0, {"status"}).out,
               EndsWith("findings: 1. Run `mainstay doctor` for details and fixes.\n"
                        " warning: dead-letters: adapter erp\n 2 dead\\nletters\n"));
 }
@@ -80,7 +82,7 @@ TEST_F(StatusSummaryTest, WhatCannotBeReadIsUnknown) {
   script("GET /v1/adapters", {refusal(Errc::forbidden)});
   script("GET /v1/services", {refusal(Errc::not_found)});
   script("GET /v1/doctor", {reply(R"({"findings":[],"unchecked":[{"what":"node 2"}]})")});
-  EXPECT_THAT(exits(0, {"status"}).err,
+  EXPECT_THAT(run_at_terminal({"status"}, address()).out,
               AllOf(HasSubstr("backups: unknown (planted)\n"),
                     HasSubstr("adapters: unknown (the token may not read this)\n"),
                     HasSubstr("actors: unknown (the node's release does not report this)\n"),
