@@ -157,7 +157,7 @@ Result<int> verify_logs(const Run& run, backup::Storage& repository,
     if (!until ||
         (archives.size() > 1 && seen != clusters.end() && !backup::is_current(clusters, *seen)))
       continue;
-    if (const auto fresh = check_age(run, cluster, *until, max_age); !fresh)
+    if (const auto fresh = check_archive_age(run, repository, cluster, *until, max_age); !fresh)
       verifier.problem(fresh.error());
   }
   return verifier.exit_code();

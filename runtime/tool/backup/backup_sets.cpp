@@ -2,7 +2,9 @@
 
 #include <numeric>
 
+#include "runtime/backup/format/catalogue.hpp"
 #include "runtime/backup/restore/rebuild.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/config/values.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/print.hpp"
@@ -12,6 +14,29 @@ namespace mainstay::tool {
 
 using backup::SetName;
 using backup::SetReader;
+
+namespace {
+
+// Asks the running cluster up to which time this repository can restore it. The answer counts only
+// if the repository holds the last entry that the cluster has archived.
+Result<WallTime> confirmed_by_cluster(const Run& run, backup::Storage& repository,
+                                      ClusterId cluster) {
+  Run asking{run.world, run.version, run.flags};
+  TRY(asking.session());
+  asking.deadline = asking.status_wait();
+  TRY_ASSIGN(const json::Value page, asking.get("/v1/backups"));
+  TRY_ASSIGN(const auto head, backup::read_head(repository, cluster));
+  WallTime latest{};
+  for (const json::Value& service : items_at(page, "backups")) {
+    const consensus::Index archived = number_at(service, "archived_entry");
+    const bool is_here = head && archived != 0 && archived <= head->end.entry;
+    if (is_here && text_of(service, "cluster") == to_string(cluster))
+      latest = std::max(latest, time_of(text_of(service, "restorable_until")).value_or(WallTime{}));
+  }
+  return latest;
+}
+
+}  // namespace
 
 void add_repository(CLI::App* command, const char* name, BackupSelection& selection) {
   backup::StorageOptions& where = selection.repository;
@@ -79,8 +104,8 @@ void add_max_age(CLI::App* command, std::string& max_age) {
   command
       ->add_option("--max-age", max_age,
                    "Fail if the latest restorable state is older than the given duration, such as "
-                   "2h. An idle "
-                   "cluster writes to the repository only once an hour.")
+                   "2h. An idle cluster writes to the repository only once an hour, so the command "
+                   "asks the cluster of the context whether an older state is still current.")
       ->check(is_duration);
 }
 
@@ -149,6 +174,13 @@ Result<void> check_age(const Run& run, ClusterId cluster, WallTime until,
                   ", and --max-age is " + max_age +
                   ". Run `mainstay backup status` to check the backup service. If that cluster was "
                   "only a test copy, or is shut down for good, run `mainstay backup retire`");
+}
+
+Result<void> check_archive_age(const Run& run, backup::Storage& repository, ClusterId cluster,
+                               WallTime until, const std::string& max_age) {
+  if (check_age(run, cluster, until, max_age)) return {};
+  const WallTime confirmed = confirmed_by_cluster(run, repository, cluster).value_or(until);
+  return check_age(run, cluster, std::max(until, confirmed), max_age);
 }
 
 Result<SetReader> open_set(backup::Storage& repository, const SetName& name,

@@ -50,6 +50,10 @@ Error closed_folder(const backup::Storage& repository, ClusterId cluster);
 // disables the check, and a malformed one causes `invalid_argument`.
 Result<void> check_age(const Run& run, ClusterId cluster, WallTime until,
                        const std::string& max_age);
+// Like check_age(), for an archive that ends at `until`. An idle cluster archives rarely, so an old
+// archive passes if the cluster confirms that it has had no write since.
+Result<void> check_archive_age(const Run& run, backup::Storage& repository, ClusterId cluster,
+                               WallTime until, const std::string& max_age);
 // Opens a backup. In addition to the errors of SetReader::open(), fails with `wrong_version` if
 // this release does not support the format of its rows.
 Result<backup::SetReader> open_set(backup::Storage& repository, const backup::SetName& name,

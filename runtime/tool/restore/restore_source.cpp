@@ -293,7 +293,7 @@ Result<OpenedSource> open_source(const Run& run, const RestoreSource& source,
     TRY_ASSIGN(const auto archive,
                backup::read_recent_archive(*repository, sets.front().cluster, sets));
     TRY_ASSIGN(const WallTime until, backup::current_until(*repository, archive, keys));
-    TRY(check_age(run, sets.front().cluster, until, source.max_age));
+    TRY(check_archive_age(run, *repository, sets.front().cluster, until, source.max_age));
   }
   backup::Moment moment = asked;
   if (source.history != 0) moment.history = source.history;

@@ -77,6 +77,14 @@ class UpkeepTest(unittest.TestCase):
         self.assertNotEqual(original, self.backups.cluster_id())
         self.assertFalse((self.data(1) / "new-cluster").exists())
 
+    def test_only_a_running_cluster_vouches_for_an_idle_archive(self):
+        self.start_cluster(1)
+        verify = ["backup", "verify", str(self.backups.repository), "--identity", str(self.backups.key), "--max-age", "3s"]
+        time.sleep(5)
+        self.cluster.run_tool(*verify)
+        self.cluster.kill(1)
+        self.assertIn("is too old", self.cluster.run_tool(*verify, check=False).stderr)
+
     def test_a_jump_of_the_clocks_deletes_no_backup(self):
         clock = Clock(self.place, pathlib.Path(OPTIONS.build).resolve())
         self.start_cluster(1, 'keep = "2d"', environment=clock.environment)
