@@ -5511,6 +5511,15 @@ components:
       required: [id, collection, key, kind, rule, undecided, detected, expires, detail, winner, loser]
       properties:
         author: {$ref: "#/components/schemas/Author", description: "Who wrote `loser`. Lists leave it out."}
+        call:
+          type: object
+          description: The call of a durable actor that wrote `loser`, as long as its receipt is kept. Lists leave it out.
+          additionalProperties: false
+          required: [method, operation]
+          properties:
+            method: {type: string}
+            operation: {type: string, description: The call's idempotency key. A repetition needs a new one.}
+            caller: {$ref: "#/components/schemas/Author"}
         id: {type: string}
         collection: {type: string}
         key: {type: string}

@@ -26,6 +26,39 @@ std::optional<record::Record> live_record(const record::StateReader& view,
   return found;
 }
 
+// Returns the receipt of the call that wrote the losing state of a durable actor. A turn writes
+// both in one commit, so they have the same timestamp. Receipts are indexed by the time of their
+// turn, and those of the 100 seconds before and after the commit are searched.
+std::optional<cluster::mail::Row> losing_call(const record::StateReader& view,
+                                              const record::Conflict& conflict) {
+  namespace mail = cluster::mail;
+  constexpr std::uint64_t period_ms = 100'000;
+  constexpr std::size_t period_digits = 5;
+  std::optional<mail::Row> call;
+  const auto visit = [&](std::string_view, std::string_view name) {
+    if (mail::address_of(name).key != conflict.key) return true;
+    const auto row = view.find_record(mail::collection_of(conflict.collection), name);
+    if (row && row->stamp == conflict.loser.stamp && row->origin_region == conflict.loser.region)
+      call = mail::row_of(std::string{name}, row->value.view());
+    return !call;
+  };
+  const std::uint64_t written = conflict.loser.stamp.millis;
+  for (const std::uint64_t millis : {written, written - period_ms, written + period_ms}) {
+    const std::string queue = mail::receipt_of({}, "", millis).queue;
+    if (!call)
+      mail::scan(view, conflict.collection, queue.substr(0, queue.size() - period_digits), visit);
+  }
+  return call;
+}
+
+json::Value call_value(const std::string& kind, const cluster::mail::Row& receipt) {
+  const std::string operation{cluster::mail::address_of(receipt.name).id};
+  json::Value call = json::Value::object({{"method", json::Value::string(receipt.method)},
+                                          {"operation", json::Value::string(operation)}});
+  cluster::mail::add_caller(call, kind, receipt);
+  return call;
+}
+
 // Appends a field to the JSON text of a non-empty object.
 std::string with_member(std::string object, std::string_view name, std::string_view value) {
   object.pop_back();
@@ -78,6 +111,8 @@ std::string conflict_with_values(const record::StateReader& view,
   const record::Pairing pairing = record::read_pairing(view);
   json::Value head = conflict_value(conflict, pairing);
   head.erase("loser");
+  if (const auto call = losing_call(view, conflict))
+    head.set("call", call_value(conflict.collection, *call));
   const Bytes lost = record::losing_value(view, conflict.id);
   const std::string loser = with_member(json::to_text(version_value(conflict.loser, pairing)),
                                         "value", lost.empty() ? "null" : lost.view());

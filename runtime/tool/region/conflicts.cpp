@@ -72,6 +72,10 @@ Result<int> show_conflict(Run& run, const ConflictOptions& options) {
       {"kept", conflict_fate(conflict)}};
   if (const std::string detail = text_of(conflict, "detail"); !detail.empty())
     rows.push_back({"detail", detail});
+  if (const json::Value* call = json::find(conflict, "call", json::Type::object))
+    rows.push_back({"lost call", on_one_line(fmt::format(
+                                     "{} with the idempotency key {}. To repeat it, use a new key",
+                                     text_of(*call, "method"), text_of(*call, "operation")))});
   add_conflict_version(rows, "loser", json::find(conflict, "loser", json::Type::object));
   add_conflict_version(rows, "winner", json::find(conflict, "winner", json::Type::object));
   const json::Value* current = json::find(conflict, "current", json::Type::object);

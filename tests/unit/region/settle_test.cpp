@@ -1,5 +1,7 @@
 #include "runtime/region/settle.hpp"
 
+#include "runtime/cluster/mail.hpp"
+#include "runtime/record/rows.hpp"
 #include "tests/unit/region/linked_regions.hpp"
 
 namespace mainstay::region {
@@ -22,6 +24,33 @@ TEST_F(SettleTest, AConflictShowsBothValues) {
   EXPECT_EQ(json::find(shown, "/loser/region")->text(), "north");
   EXPECT_EQ(json::find(shown, "/loser/value/by")->text(), "north");
   EXPECT_EQ(json::find(shown, "/current/value/by")->text(), "south");
+}
+
+TEST_F(SettleTest, EachConflictOfAnActorNamesItsCall) {
+  namespace mail = cluster::mail;
+  const std::string receipts = mail::collection_of("drafts");
+  north.must(record::declaration("", receipts, mail::declaration));
+  exchange();
+  for (const std::string operation : {"first", "second"}) {
+    const mail::Row receipt =
+        mail::receipt_of({mail::call_name("A", operation), "", "reserve"}, "{}", north.now);
+    record::Command turn = writing("drafts", "A", '"' + operation + '"');
+    record::append(turn, writing(receipts, receipt.name, to_text(receipt)));
+    north.must(turn);
+  }
+  wait(second);
+  south.must(writing("drafts", "A", R"("after the take-over")"));
+  exchange();
+  for (const TestRegion* region : {&north, &south}) {
+    EXPECT_EQ(region->conflicts().size(), 3U);
+    for (const record::Conflict& one : region->conflicts()) {
+      const json::Value shown = json::parse(conflict_with_values(region->state, one)).value();
+      ASSERT_EQ(shown.find("call") != nullptr, one.key == "A");
+      if (one.key != "A") continue;
+      EXPECT_EQ(json::find(shown, "/call/method")->text(), "reserve");
+      EXPECT_EQ(*json::find(shown, "/call/operation"), *json::find(shown, "/loser/value"));
+    }
+  }
 }
 
 TEST_F(SettleTest, TakingRequiresTheVersionThatTheOperatorSaw) {
