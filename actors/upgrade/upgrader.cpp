@@ -457,10 +457,9 @@ Result<void> Upgrader::advance_plan(const upgrade::Plan& plan) {
   const std::uint64_t wall = sys::millis_of(parts_.clock->wall());
   const auto further = upgrade::next(plan, seen, wall);
   if (!further) return {};
-  // Before the next node switches or the last step ends, all services and adapters must work.
-  const bool ends_downgrade =
-      plan.state == upgrade::State::moving && further->is_finished_downgrade();
-  if (further->moved > plan.moved || further->state == upgrade::State::soaking || ends_downgrade) {
+  // Before the next node switches or the last step ends, all services and adapters must work. A
+  // downgrade never waits for them, because it may be the way out of their failure.
+  if (further->moved > plan.moved || further->state == upgrade::State::soaking) {
     TRY(watch_workloads(plan));
     if (!workloads_.is_settled(plan)) return {};
   }

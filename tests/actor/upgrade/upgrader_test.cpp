@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "runtime/placement/rows.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/actor/kit/actor_fixture.hpp"
 #include "tests/unit/api/fake_backend.hpp"
@@ -43,8 +44,9 @@ class UpgraderTest : public fixtures::ActorTest, protected upgrade::InstalledRel
     spawn<Upgrader>(Parts{NodeId{1}, &backend, &clock, &metrics, installation.get(),
                           [this] { ++starts; }, storage});
   }
-  void put(const std::string& key, const json::Value& value) {
-    record::Command command = record::single(record::put_action(upgrade::rows, key, value));
+  void put(const std::string& key, const json::Value& value,
+           const char* collection = upgrade::rows) {
+    record::Command command = record::single(record::put_action(collection, key, value));
     command.operation = backend.make_operation_id();
     ASSERT_FALSE(backend.apply(std::move(command)).refused);
   }
@@ -212,6 +214,35 @@ TEST_F(UpgraderTest, TheLeaderWaitsForANodeThatIsNotReadyAsLongAsForItsStart) {
   EXPECT_EQ(shown().state, State::moving);
   pass(Millis{2'000});
   EXPECT_EQ(shown().why, "node 2 is no longer ready");
+}
+
+// Both nodes have switched to release 0.5.1, under which a service fails.
+class UpgraderLastStepTest : public UpgraderTest {
+ protected:
+  State state_after_leaving(const char* release) {
+    const placement::Tables& tables = placement::services;
+    const placement::Node failing{1, "b", false, {{"audit", "mine", "h", true, "failed", ""}}, {}};
+    backend.declare(tables.nodes);
+    put("1", to_value(tables, failing), tables.nodes);
+    plan.from = release;
+    plan.to = "0.5.1";
+    plan.watch = Millis{1'000};
+    plan.since = sys::millis_of(clock.wall());
+    put(upgrade::node_key(2),
+        to_value(upgrade::Host{.node = 2, .release = plan.to, .ready_since = plan.since}));
+    begin(State::moving, 2);
+    pass(Millis{5'000});
+    return shown().state;
+  }
+};
+
+TEST_F(UpgraderLastStepTest, AnUpgradeWaitsForAFailingService) {
+  EXPECT_EQ(state_after_leaving("0.5.0"), State::moving);
+}
+
+TEST_F(UpgraderLastStepTest, ADowngradeEndsDespiteAFailingService) {
+  EXPECT_EQ(state_after_leaving("0.5.2"), State::ended);
+  EXPECT_EQ(shown().why, "");
 }
 
 TEST_F(UpgraderTest, ShowsThatAnUpgradeWaitsForPeople) {
