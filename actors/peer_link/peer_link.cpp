@@ -176,7 +176,7 @@ Link* Links::find(NodeId node) {
 
 Link* Links::find_token(std::uint64_t token) {
   for (auto& [node, link] : links_)
-    if (link->token == token && !link->cutting) return link.get();
+    if (link->is_open() && link->token == token && !link->cutting) return link.get();
   return nullptr;
 }
 

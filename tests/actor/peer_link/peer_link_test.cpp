@@ -477,6 +477,15 @@ TEST(Links, a_frame_with_the_wrong_token_is_not_heard) {
   EXPECT_THAT(two.events.indexes(), ::testing::ElementsAre(1));
 }
 
+TEST(Links, no_token_names_a_link_without_a_connection) {
+  TestNode one{NodeId{1}};
+  TestNode two{NodeId{2}};
+  // Node 1 knows no peer, so nobody connects.
+  two.set_peers({&one});
+  caf::anon_send(two.links, kit::WireFrame{seal_parcel("a frame", 0, 0)});
+  EXPECT_EQ(two.status().links.at(0).frames_received, 0U);
+}
+
 TEST(Links, a_late_subscriber_hears_of_the_links_that_are_up) {
   TestNode one{NodeId{1}};
   TestNode two{NodeId{2}};
