@@ -163,7 +163,8 @@ void Backup::on_tick() {
 // Old backups are deleted only while the latest scan has found no problem, and the repository can
 // restore the current data. A listing during the deletion would report the missing files as damage.
 void Backup::tend_repository() {
-  const bool is_protected = is_log_current_ && has_base() && report_.find("revision") != nullptr &&
+  const bool is_protected = is_log_current_ && is_log_listed_ && has_base() &&
+                            report_.find("revision") != nullptr &&
                             report_.find("problem") == nullptr;
   if (is_protected && !order_ && !new_set_ && !lister_.is_listing()) pruner_.start_if_due(*base_);
   if (!pruner_.is_running()) lister_.on_tick();

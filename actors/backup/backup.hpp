@@ -212,6 +212,7 @@ class Backup {
   // True while the latest scan runs on `scan_thread_`, or its result waits in `scanned_`.
   bool is_scanning_ = false;
   std::optional<Result<backup::Scan>> scanned_;
+  bool is_log_listed_ = false;  // True if the last finished scan has listed the archived log.
   // True once the log has been archived up to a read barrier, until an error or a change of the
   // repository interrupts archiving.
   bool is_log_current_ = false;

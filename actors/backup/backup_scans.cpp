@@ -7,8 +7,9 @@
 //   2. on_scanned() keeps the listing until the log thread is free.
 //   3. The session evaluates the listing on the log thread, and on_seen() receives the result.
 //
-// At the start, and after the repository has changed, the service may not write until it knows the
-// repository's contents. The session then also makes the listing.
+// At the start and after an error, the session continues at the recorded end of the log, and such a
+// scan follows at once. If the repository has a known fault or has changed, the service may not
+// write until it knows the repository's contents. The session then makes the listing itself.
 #include <algorithm>
 #include <utility>
 
@@ -72,12 +73,14 @@ void Backup::inspect_on_log_thread(std::optional<backup::Scan> scan) {
   // A repository inside the data directory is rejected unless it is already in use. Older releases
   // accepted such a repository, and their backups must continue.
   const bool is_in_use = report_.number("entry") != 0 || report_.find("full") != nullptr;
-  log_thread_.give([session = session_, scan = std::move(scan), is_in_use,
+  const bool was_intact = promised_until() && report_.find("hole") == nullptr &&
+                          loss_.text.empty() && !guard_->is_diverged() && !new_set_;
+  log_thread_.give([session = session_, scan = std::move(scan), is_in_use, was_intact,
                     url = settings_.storage.url, data = self_.store().directory(),
                     answer = AnswerTo<RepositorySeen>{self_}] {
     const auto outside = backup::check_outside_data(url, data);
     if (!outside && !is_in_use) return answer({Failure{outside.error()}, session->state()});
-    auto seen = scan ? session->inspect(*scan) : session->inspect();
+    auto seen = scan ? session->inspect(*scan) : session->inspect(was_intact);
     answer({std::move(seen), session->state(), outside ? "" : outside.error().message});
   });
 }
@@ -93,6 +96,8 @@ void Backup::on_seen(const RepositorySeen& message) {
   const MonotonicTime now = kit::now_of(self_);
   const Millis took = std::chrono::floor<Millis>(now - inspection_began_);
   inspect_again_ = now + std::clamp(inspect_share * took, inspect_every_min, inspect_every_max);
+  is_log_listed_ = seen.is_log_listed;
+  if (!is_log_listed_) inspect_again_ = now;
   adopt(message.state);
   if (misplaced_.text != message.misplaced) {
     misplaced_ = {message.misplaced, self_.wall(), Cause::repository_wrong};

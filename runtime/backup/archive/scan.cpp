@@ -51,6 +51,11 @@ std::optional<std::vector<ClusterId>> rivals_of(Storage& storage, const ScanOrde
       .value_or(std::vector<ClusterId>{});
 }
 
+bool has_recorded_size(Storage& storage, const SegmentName& segment) {
+  const auto receipt = read_receipt(storage, segment).value_or(std::nullopt);
+  return receipt && storage.has_size(segment.path(), receipt->bytes).value_or(false);
+}
+
 }  // namespace
 
 Result<Scan> scan_repository(Storage& storage, ScanOrder order) {
@@ -60,6 +65,13 @@ Result<Scan> scan_repository(Storage& storage, ScanOrder order) {
   scan.sets = std::move(listing.sets);
   TRY_ASSIGN(scan.base, find_base(storage, scan.sets, order.recipients));
   TRY_ASSIGN(scan.head, read_head(storage, order.cluster));
+  const bool has_end = order.unlisted_from && scan.base.set && scan.head &&
+                       scan.head->end.entry >= *order.unlisted_from;
+  if (has_end && has_recorded_size(storage, *scan.head)) {
+    scan.segments = {*scan.head};
+    scan.is_log_listed = false;
+    return scan;
+  }
   const consensus::Index known = std::max(order.archived, scan.head ? scan.head->end.entry : 0);
   const auto after = scan.base.set ? std::optional{scan.base.set->entry} : std::nullopt;
   SegmentSizes sizes;

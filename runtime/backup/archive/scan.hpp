@@ -21,6 +21,8 @@ struct ScanOrder {
   // True for a region of a pair. It has the keys of the other region, but did not start empty.
   bool is_paired = false;
   SizeCheck size_check;
+  // If there is a base backup, and an intact head that reaches this entry, the log is not listed.
+  std::optional<consensus::Index> unlisted_from = {};
 };
 
 struct Scan {
@@ -28,6 +30,7 @@ struct Scan {
   Base base;                          // Its `gap` is not set.
   std::optional<SegmentName> head;    // The last segment that has a receipt.
   std::vector<SegmentName> segments;  // The log since `base`, sorted by first entry.
+  bool is_log_listed = true;          // If it is false, `segments` holds only the head.
   // Other clusters that may hold the current data instead of this one. It is unset if they could
   // not be determined.
   std::optional<std::vector<ClusterId>> rivals;

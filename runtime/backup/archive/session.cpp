@@ -53,9 +53,14 @@ ArchiverParts RepositorySession::guarded(ArchiverParts parts, const std::shared_
   return parts;
 }
 
-Result<RepositorySession::Seen> RepositorySession::inspect() {
+Result<RepositorySession::Seen> RepositorySession::inspect(bool was_intact) {
   TRY(guard_->inspect(*storage_));
-  TRY_ASSIGN(Scan scan, scan_repository(*storage_, order_scan()));
+  ScanOrder order = order_scan();
+  const Remembered& remembered = guard_->remembered();
+  const bool has_met_copy = guard_->is_challenged() || !remembered.foreign_segment.empty();
+  if (was_intact && !has_begun_ && !has_met_copy)
+    order.unlisted_from = std::max(remembered.head, node_.log().first_index() - 1);
+  TRY_ASSIGN(Scan scan, scan_repository(*storage_, std::move(order)));
   return adopt(std::move(scan));
 }
 
@@ -89,9 +94,17 @@ Result<RepositorySession::Seen> RepositorySession::adopt(Scan scan) {
   seen.rivals = std::move(scan.rivals);
   size_check_ = std::move(scan.size_check);
   unchecked_ = std::move(scan.segments);
-  archiver_.continue_after(unchecked_, seen.sets);
+  seen.is_log_listed = is_log_listed_ = scan.is_log_listed;
+  if (!is_log_listed_) {
+    // Until the next scan, the log counts as complete from the base backup to the head.
+    SegmentName since_base = *scan.head;
+    since_base.first = std::min(since_base.first, seen.base.set->entry + 1);
+    archiver_.continue_after({since_base}, seen.sets);
+  } else {
+    archiver_.continue_after(unchecked_, seen.sets);
+  }
   // Planning a restore of the latest state from the base backup reveals a gap in the log after it.
-  if (seen.base.set) {
+  if (seen.base.set && is_log_listed_) {
     const auto plan = make_plan({{*seen.base.set}, unchecked_}, {});
     if (plan) seen.base.gap = plan->hole;
   }
@@ -214,7 +227,7 @@ Result<Index> RepositorySession::check_history() {
                     end.term, contradiction));
   }
   TRY(check_content(view->state()));
-  if (!listed.segments.empty()) {
+  if (!listed.segments.empty() && is_log_listed_) {
     compared_to_ = archiver_.log().end.entry;
     written_.clear();
   }
@@ -238,6 +251,7 @@ Result<RepositorySession::Step> RepositorySession::save() {
     TRY_ASSIGN(const bool must_wait, guard_->claim(*storage_, applied));
     if (must_wait) return Step{Next::wait_a_bit};
   }
+  has_begun_ = true;
   TRY_ASSIGN(const bool undisturbed, is_undisturbed());
   if (!undisturbed) return Step{Next::inspect};
   const Index before = archiver_.log().end.entry;

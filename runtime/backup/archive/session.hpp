@@ -42,12 +42,16 @@ class RepositorySession {
     // Other clusters in the repository that may hold the current data instead of this one. It is
     // unset if they could not be determined.
     std::optional<std::vector<ClusterId>> rivals;
-    bool lost_head = false;    // True if the archived log ends before its last recorded entry.
-    bool needs_claim = false;  // True if State::remembered must be committed before save().
+    bool lost_head = false;     // True if the archived log ends before its last recorded entry.
+    bool needs_claim = false;   // True if State::remembered must be committed before save().
+    bool is_log_listed = true;  // If it is false, the caller must order a scan soon.
   };
   // Scans and inspects the repository. Call it first, and whenever save() asks for it. Errors:
   // those of `Guard::inspect()`.
-  Result<Seen> inspect();
+  //
+  // `was_intact` says that the archive had no known fault. A session that has not begun to archive
+  // then continues after the head without listing the log, because that can take minutes.
+  Result<Seen> inspect(bool was_intact = false);
   // These two do the same in steps, so that save() can be called while the repository is scanned.
   // Pass the order to scan_repository(), and its result to `inspect()`. A result is void after any
   // other call of order_scan() or `inspect()`.
@@ -106,6 +110,8 @@ class RepositorySession {
   const std::vector<std::string> recipients_;
   Archiver archiver_;
 
+  bool has_begun_ = false;     // True once save() has held the claim.
+  bool is_log_listed_ = true;  // See Scan::is_log_listed.
   // Listed segments that were not yet compared with the node's log.
   std::vector<SegmentName> unchecked_;
   // The newest segment, if it has no receipt yet.

@@ -109,6 +109,40 @@ TEST_F(UpkeepTest, NothingWaitsWhileTheNodesSwitchReleases) {
   EXPECT_GE(segments() - before, 10U);
 }
 
+TEST_F(UpkeepTest, NothingWaitsWhileTheMembersRunDifferentReleases) {
+  declare(upgrade::rows, "{}");
+  const auto segments_with = [this](std::uint64_t node, const char* release) {
+    put(upgrade::rows, upgrade::node_key(node),
+        to_value(upgrade::Host{.node = node, .release = release}));
+    wait(2);
+    const std::size_t before = segments();
+    rest(10);
+    return segments() - before;
+  };
+  EXPECT_EQ(segments_with(1, "0.9.0"), 0U);
+  EXPECT_EQ(segments_with(7, "0.8.0"), 0U) << "this node is no member";
+  EXPECT_GE(segments_with(2, "0.8.0"), 10U);
+}
+
+TEST_F(UpkeepTest, AServiceArchivesBeforeItListsTheLog) {
+  write();
+  wait(2);
+  stop(service);
+  write();
+  const std::size_t before = segments();
+  std::optional<std::size_t> at_first_listing;
+  repository.after_listing = [this, &at_first_listing](const std::string& folder) {
+    if (folder.find("/log/") == std::string::npos) return;
+    repository.after_listing = nullptr;
+    at_first_listing = segments();
+  };
+  start();
+  wait(8);
+  EXPECT_GT(at_first_listing.value(), before);
+  EXPECT_EQ(fulls(), 1U);
+  EXPECT_TRUE(restores_everything(key(0)));
+}
+
 // The hook runs the test's scheduler, so the service keeps running during the listing.
 TEST_F(UpkeepTest, WritesAreArchivedDuringASlowListing) {
   write();
