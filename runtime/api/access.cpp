@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <memory>
+#include <mutex>
 
 #include "runtime/api/times.hpp"
 #include "runtime/base/ascii.hpp"
@@ -389,16 +391,24 @@ std::string to_json(const TokenRecord& token) {
 
 namespace {
 
-// Parses a token's row, unless this thread has parsed the same bytes before. The caller reads the
-// row for every request, so a change or a revocation takes effect at once. The result is valid
-// until the thread's next call.
-Result<const TokenRecord*> parsed_token(std::string_view row) {
+// Parses a token's row, unless the same bytes have been parsed before. The caller reads the row for
+// every request, so a change or a revocation takes effect at once.
+//
+// All threads share the cache. The first use of a thread-local one would wait for any running
+// dlopen(), so a service library that loads slowly would hold up the network thread.
+Result<std::shared_ptr<const TokenRecord>> parsed_token(std::string_view row) {
   constexpr std::size_t rows_max = 1024;
-  thread_local std::map<std::string, TokenRecord, std::less<>> parsed;
-  if (const auto known = parsed.find(row); known != parsed.end()) return &known->second;
+  static std::mutex mutex;
+  static std::map<std::string, std::shared_ptr<const TokenRecord>, std::less<>> parsed;
+  std::unique_lock guard{mutex};
+  if (const auto known = parsed.find(row); known != parsed.end()) return known->second;
+  guard.unlock();
   TRY_ASSIGN(TokenRecord token, parse_token_record(row));
+  auto shared = std::make_shared<const TokenRecord>(std::move(token));
+  guard.lock();
   if (parsed.size() == rows_max) parsed.clear();
-  return &parsed.emplace(row, std::move(token)).first->second;
+  parsed.emplace(row, shared);
+  return shared;
 }
 
 }  // namespace
@@ -413,7 +423,7 @@ Result<Principal> authenticate(const TokenLookup& look_up, std::string_view toke
   TRY_ASSIGN(const auto record, look_up(std::string{*id}));
   if (!record || record->tombstone)
     return fail(Errc::not_found, "the token is unknown or has been revoked");
-  TRY_ASSIGN(const TokenRecord* const parsed, parsed_token(record->value.view()));
+  TRY_ASSIGN(const auto parsed, parsed_token(record->value.view()));
   const TokenRecord& kept = *parsed;
   if (!tls::same_secret(hash, kept.hash)) return unknown_token();
   if (kept.expires) {

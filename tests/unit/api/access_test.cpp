@@ -1,5 +1,7 @@
 #include "runtime/api/access.hpp"
 
+#include <thread>
+
 #include <gmock/gmock.h>
 
 #include "runtime/base/log.hpp"
@@ -356,7 +358,7 @@ TEST(Tokens, EveryChangeOfTheirRowCountsAtOnce) {
   };
   EXPECT_EQ(judge(text).value().role, Role::writer);
   EXPECT_FALSE(judge(text.substr(0, text.size() - 1) + "x"));
-  // These are more rows than a thread keeps.
+  // These are more rows than the cache keeps.
   for (int i = 0; i < 1100; ++i) {
     kept.name = std::to_string(i);
     ASSERT_EQ(judge(text).value().name, kept.name);
@@ -371,6 +373,24 @@ TEST(Tokens, EveryChangeOfTheirRowCountsAtOnce) {
   kept.expires.reset();
   kept.hash = hash_of_token("another secret");
   EXPECT_EQ(judge(text).error().code, Errc::unauthorized);
+}
+
+// Each thread alone has more rows than the cache keeps, so it empties the cache under the others.
+TEST(Tokens, ThreadsThatShareTheParsedRowsEachGetTheirOwn) {
+  const std::string text = std::string{"mst_aaaaaaaa_"} + secret;
+  const auto judge_many = [&text](const std::string& stem) {
+    TokenRecord kept{"", hash_of_token(text), Role::writer, {}, "2023-01-01T00:00:00.000Z", {}};
+    record::Record row;
+    const auto look_up = [&row](const std::string&) { return std::optional{row}; };
+    for (int i = 0; i < 2200; ++i) {
+      kept.name = stem + std::to_string(i / 2);
+      row.value = Bytes{to_json(kept)};
+      ASSERT_EQ(authenticate(look_up, text, AuthOptions{}).value().name, kept.name);
+    }
+  };
+  std::thread other{judge_many, "erp"};
+  judge_many("wms");
+  other.join();
 }
 
 TEST(Tokens, ComeBackFromTheirRecord) {
