@@ -21,10 +21,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <exception>
 #include <iterator>
 #include <utility>
 
 #include <caf/send.hpp>
+#include <caf/system_messages.hpp>
 
 #include "actors/kit/deadline.hpp"
 #include "actors/kit/errors.hpp"
@@ -136,7 +138,15 @@ bool Applier::claim_for(const ApplyEntries& request) {
 void Applier::apply_claimed(const std::vector<consensus::Entry>& entries) {
   const std::lock_guard guard{owner_, std::adopt_lock};
   const MonotonicTime began = sys::system_clock().monotonic();
-  apply(entries);
+  try {
+    apply(entries);
+  } catch (...) {
+    // The exception ends the actor, as it would in a handler. Its supervisor then stops the node.
+    std::exception_ptr thrown = std::current_exception();
+    caf::anon_send<caf::message_priority::high>(
+        caf::actor_cast<caf::actor>(this),
+        caf::exit_msg{address(), exception_handler_(this, thrown)});
+  }
   network_share_.spend(began, sys::system_clock().monotonic());
 }
 

@@ -104,11 +104,11 @@ TEST_F(NetworkLoopTest, a_loop_that_ends_during_work_beside_it_waits_for_that_wo
     loop.step_aside([&] {
       keeper.reset();
       while (!loop.context().stopped()) std::this_thread::yield();
-      order_ += "work ";
+      order_ += "work";
     });
   });
   loop.run();
-  EXPECT_EQ(order_ + "end", "work end");
+  EXPECT_EQ(order_, "work");
 }
 
 // At shutdown, the last job on the loop stops the broker of CAF's network protocol (BASP). The
