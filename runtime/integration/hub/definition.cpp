@@ -204,6 +204,14 @@ class Parser {
     return in.finish();
   }
 
+  static ChangedBookings changed_bookings_setting(Table& in) {
+    if (in.find("changed_bookings") == nullptr) return ChangedBookings::undeclared;
+    const std::string choice = in.text("changed_bookings", "");
+    if (choice == "send") return ChangedBookings::send;
+    if (choice != "hold") in.problem("changed_bookings", "expected \"send\" or \"hold\"");
+    return ChangedBookings::hold;
+  }
+
   Result<void> parse_export(const std::string& where, const Value& value) {
     Table in{where, value};
     ExportDefinition out;
@@ -212,6 +220,7 @@ class Parser {
     out.since = since.value_or(out.since);
     out.collection = in.text("collection", "", true);
     out.results = results_setting(in, out.collection);
+    out.changed_bookings = changed_bookings_setting(in);
     const bool is_mapped = in.find("mapping") != nullptr;
     const std::string file = in.text("mapping", "", is_mapped);
     const std::string input = in.text("input", is_mapped ? "record" : "instruction");

@@ -75,6 +75,13 @@ struct EffectsDefinition {
   Millis settle{2'000};
 };
 
+// What an export does if a booking, such as a shipment, changes after it was sent.
+enum class ChangedBookings : std::uint8_t {
+  undeclared,  // The way in which the adapter writes decides (written_form.hpp).
+  send,        // The receiver replaces the earlier booking.
+  hold,        // The receiver would book it again, so the change becomes a dead letter.
+};
+
 struct ExportDefinition {
   std::string collection;
   std::shared_ptr<const Mapping> mapping;
@@ -86,6 +93,7 @@ struct ExportDefinition {
   // `where` at each pointer, and matches no pair of `except`.
   std::vector<std::pair<std::string, std::string>> where = {}, except = {};
   std::string results = {};  // The collection for the results of its operations, or "".
+  ChangedBookings changed_bookings = ChangedBookings::undeclared;
 };
 
 struct ReconcileDefinition {

@@ -71,6 +71,10 @@ std::vector<std::string> contract_settings(const AdapterDefinition& definition) 
   if (definition.source)
     for (const auto& [type, contract] : definition.source->contracts)
       names.push_back("[source.types." + type + "]");
+  const auto is_declared = [](const ExportDefinition& exported) {
+    return exported.changed_bookings != ChangedBookings::undeclared;
+  };
+  if (std::ranges::any_of(definition.exports, is_declared)) names.emplace_back("changed_bookings");
   return names;
 }
 

@@ -21,7 +21,7 @@ Result<bool> remove_rows_of_version_five(cluster::Port& port);
 // Returns the settings of a definition that release 0.7.0 rejects. The list is used only for the
 // preview of a downgrade. The downgrade itself has the older daemon check the files on each node.
 std::vector<std::string> settings_of_version_five(const AdapterDefinition& definition);
-// Returns the tables of the declared message types, which releases before 0.9.0 reject.
+// Returns the declared message types and `changed_bookings`, which releases before 0.9.0 reject.
 std::vector<std::string> contract_settings(const AdapterDefinition& definition);
 
 }  // namespace mainstay::integration

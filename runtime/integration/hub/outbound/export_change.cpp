@@ -18,6 +18,7 @@
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
@@ -62,10 +63,26 @@ bool is_ledger_entry(const record::StateReader& view, const RecordVersion& versi
 // receiver recognizes a revision by itself.
 bool drops_revision_mark(const ExportPlan& plan, const MappedEffect& effect) {
   const WrittenForm form{plan.definition, effect.type};
-  if (form.is_whole() || form.replaces()) return false;
+  if (form.is_whole() || form.repetition() == WrittenForm::Repetition::replaces) return false;
   const MappedEffect first = numbered(plan, 1, effect), second = numbered(plan, 2, effect);
   return first.type == second.type && first.document != second.document &&
          form.of(first.document) == form.of(second.document);
+}
+
+// Returns whether a release that sent every change of a booking has sent operations of this type.
+// Only its revisions lack the hash of the written fields.
+bool was_sent_by_earlier_release(const ExportPlan& plan, const std::string& type) {
+  bool is_found = false;
+  plan.view.scan_records(
+      hub::effects, plan.adapter + "/", "", [&](std::string_view, const record::Record& stored) {
+        // Searching the text is much faster than parsing each row.
+        const std::string_view text = stored.value.view();
+        if (stored.tombstone || text.find(R"("written":")") != text.npos) return true;
+        const Value row = json::parse(text).value_or(Value{});
+        is_found = text_of(row, "type") == type && !text_of(row, "content").empty();
+        return !is_found;
+      });
+  return is_found;
 }
 
 }  // namespace
@@ -208,9 +225,11 @@ std::string ExportChange::number_clash(const Mapped& mapped) const {
 }
 
 bool ExportChange::books_again(const ExportPlan& with, const Mapped& mapped) const {
+  if (exported.changed_bookings == ChangedBookings::send) return false;
+  const bool is_declared = exported.changed_bookings == ChangedBookings::hold;
   const auto is_booked_again = [&](const MappedEffect& one) {
     auto sent = one.revisions ? operation_of(one) : std::nullopt;
-    if (!sent || !drops_revision_mark(with, one)) return false;
+    if (!sent || !(is_declared || drops_revision_mark(with, one))) return false;
     // A version that is exported a second time sends nothing, unless a remap asks for it.
     if (cause != ExportCause::remap && covers(plan.view, *sent, plan.version.record)) return false;
     if (sent->state != EffectState::refused)
@@ -225,6 +244,23 @@ bool ExportChange::books_again(const ExportPlan& with, const Mapped& mapped) con
       cause == ExportCause::remap && is_ledger_entry(plan.view, plan.version);
   return (is_remapped_entry || is_booking(plan.version)) &&
          std::ranges::any_of(mapped.effects, is_booked_again);
+}
+
+bool ExportChange::admits_booking(const ExportPlan& with, const Mapped& mapped) const {
+  if (!books_again(with, mapped)) return true;
+  const auto may_replace = [&](const MappedEffect& one) {
+    return !one.revisions ||
+           (WrittenForm{definition, one.type}.repetition() == WrittenForm::Repetition::unknown &&
+            was_sent_by_earlier_release(plan, one.type));
+  };
+  if (exported.changed_bookings != ChangedBookings::undeclared ||
+      !std::ranges::all_of(mapped.effects, may_replace))
+    return false;
+  plan.note({"doubtful_export", record_name(),
+             "a change of this record was sent, but the export does not declare whether the "
+             "external system replaces a booking. If it does, set changed_bookings = \"send\". "
+             "Otherwise, reverse the first booking there, and set \"hold\""});
+  return true;
 }
 
 Mapped ExportChange::left_behind(Mapped earlier, const Mapped& now) const {
@@ -302,8 +338,8 @@ ExportReport ExportChange::unsent_booking() const {
   return {ExportReport::Kind::letter,
           fmt::format("{} has changed in version {}, after it was sent. The external system would "
                       "book it a second time, so correct it there and discard this dead letter. If "
-                      "that system accepts changes, make the adapter write /action or /revision, "
-                      "and replay the dead letter",
+                      "that system replaces a booking, set changed_bookings = \"send\" in the "
+                      "export, and replay the dead letter",
                       record_name(), plan.version.record.version)};
 }
 
@@ -332,11 +368,7 @@ ExportReport ExportChange::unsent_change(bool can_be_sent) const {
 bool ExportChange::is_remapped() const {
   if (!before) return false;
   if (is_written_by_remap(plan.version.record)) return true;
-  const auto origin_of = [](const RecordVersion& version) {
-    const Value value = version.value();
-    return value.find("origin") != nullptr ? *value.find("origin") : Value{};
-  };
-  const Value now = origin_of(plan.version), earlier = origin_of(*before);
+  const Value now = origin_in(plan.version.value()), earlier = origin_in(before->value());
   const auto stays = [&](const char* name) {
     return now.find(name) != nullptr && text_of(now, name) == text_of(earlier, name);
   };

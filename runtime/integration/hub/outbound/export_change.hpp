@@ -92,9 +92,13 @@ class ExportChange {
   // returns "".
   std::string number_clash(const Mapped& mapped) const;
   // Returns whether the receiver would take one of these revisions for a further booking. That is
-  // so if the adapter neither writes the fields that mark a revision nor replaces the earlier one.
-  // `with` is the plan that has produced `mapped`.
+  // so if the export declares it, or else if the adapter neither writes the fields that mark a
+  // revision nor replaces the earlier one. `with` is the plan that has produced `mapped`.
   bool books_again(const ExportPlan& with, const Mapped& mapped) const;
+  // Returns whether the operations may be sent, which books_again() normally rules out. There is
+  // one exception, which adds a notice. An undeclared export through a procedure or an HTTP POST
+  // keeps sending changes if an earlier release has run it, because its receiver may rely on them.
+  bool admits_booking(const ExportPlan& with, const Mapped& mapped) const;
   // If a production order has moved to another MQTT topic, returns the operations that sent it to
   // the old topic. `earlier` and `now` are the mapping's outputs for the previous and the current
   // version.
@@ -111,7 +115,7 @@ class ExportChange {
   // It is a dead letter if `is_new` is set or a dead letter is already open, and otherwise a
   // notice. Cleaning up a finished document causes neither.
   ExportReport unsent_withdrawal(bool is_new) const;
-  // Returns the dead letter for a change that books_again() keeps from being sent.
+  // Returns the dead letter for a change that admits_booking() keeps from being sent.
   ExportReport unsent_booking() const;
   // Returns the notice for an order that was not sent because work on it had already begun.
   ExportReport unsent_rest() const;

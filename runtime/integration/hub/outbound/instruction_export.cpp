@@ -523,7 +523,7 @@ class InstructionExport {
       return true;
     });
     const ExportPlan plan = plan_.with(now_.mapping);
-    if (now_.obstacle.empty() && change_.books_again(plan, again))
+    if (now_.obstacle.empty() && !change_.admits_booking(plan, again))
       return change_.was_reported() ? ExportReport{Kind::unchanged} : change_.unsent_booking();
     if (now_.obstacle.empty()) change_.send(plan, again);
     if (is_completely_sent || change_.has_open_letter()) return {Kind::unchanged};
@@ -561,7 +561,7 @@ class InstructionExport {
                                         "external system",
                                         change_.record_name())};
     const ExportPlan plan = plan_.with(now_.mapping);
-    if (change_.books_again(plan, now_.mapped)) return change_.unsent_booking();
+    if (!change_.admits_booking(plan, now_.mapped)) return change_.unsent_booking();
     change_.send(plan, with_withdrawals());
     const auto earlier = [this] {
       if (change_.is_waiting() || !change_.before) return Mapped{};

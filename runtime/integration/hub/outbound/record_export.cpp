@@ -327,7 +327,7 @@ class RecordExport {
 
   // Sends the operations, unless the receiver would book the record a second time.
   ExportReport send_unless_booked(const ExportPlan& plan, const Mapped& mapped) const {
-    if (change_.books_again(plan, mapped))
+    if (!change_.admits_booking(plan, mapped))
       return is_old(mapped) ? ExportReport{Kind::unchanged} : change_.unsent_booking();
     send(plan, mapped);
     return {};

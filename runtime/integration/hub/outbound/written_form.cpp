@@ -136,9 +136,9 @@ Value command_fields(const Value& table, const Value& document) {
   return written;
 }
 
-// Returns whether the SQL statement has a keyword that changes or removes existing rows, as in
-// "insert ... on conflict do update". Comments and quoted texts have no keywords.
-bool changes_existing_rows(std::string_view sql) {
+// Returns whether the SQL statement has one of these keywords. Comments and quoted texts have none,
+// and neither does a call of the function replace().
+bool has_sql_keyword(std::string_view sql, std::initializer_list<std::string_view> keywords) {
   const auto skip_past = [&sql](std::string_view end, std::size_t from) {
     const std::size_t at = sql.find(end, from);
     sql.remove_prefix(at == sql.npos ? sql.size() : at + end.size());
@@ -147,10 +147,8 @@ bool changes_existing_rows(std::string_view sql) {
     std::size_t length = 0;
     while (length < sql.size() && (is_alphanumeric(sql[length]) || sql[length] == '_')) ++length;
     const std::string word = lower(sql.substr(0, length));
-    const bool is_function = sql.substr(length).starts_with('(');
-    if (word == "update" || word == "merge" || word == "delete" ||
-        (word == "replace" && !is_function))
-      return true;
+    const bool is_function = word == "replace" && sql.substr(length).starts_with('(');
+    if (!is_function && std::ranges::count(keywords, word) != 0) return true;
     if (sql.starts_with("--"))
       skip_past("\n", 2);
     else if (sql.starts_with("/*"))
@@ -161,6 +159,25 @@ bool changes_existing_rows(std::string_view sql) {
       sql.remove_prefix(std::max<std::size_t>(length, 1));
   }
   return false;
+}
+
+WrittenForm::Repetition odbc_repetition(const Value& table) {
+  using Repetition = WrittenForm::Repetition;
+  const std::string sql = text_of(table, "statement");
+  if (table.find("replace") != nullptr ||
+      has_sql_keyword(sql, {"update", "merge", "delete", "replace"}))
+    return Repetition::replaces;
+  const bool calls_procedure =
+      table.find("procedure") != nullptr || (!sql.empty() && !has_sql_keyword(sql, {"insert"}));
+  return calls_procedure ? Repetition::unknown : Repetition::adds;
+}
+
+WrittenForm::Repetition http_repetition(const Value& table) {
+  using Repetition = WrittenForm::Repetition;
+  // Each revision has its own key, so a path with the key names another object each time.
+  if (text_of(table, "path").find("{key}") != std::string::npos) return Repetition::adds;
+  const std::string method = text_of(table, "method");
+  return method == "PUT" || method == "PATCH" ? Repetition::replaces : Repetition::unknown;
 }
 
 Result<std::string> csv_cell(const Value& document, const Value& item, const std::string& column) {
@@ -202,15 +219,10 @@ bool WrittenForm::is_blank(const Value& document) const {
   return !is_whole() && kind_ == "file" && file_rows(*table_, document) == Value::array();
 }
 
-bool WrittenForm::replaces() const {
-  if (is_whole()) return false;
-  if (kind_ == "odbc")
-    return table_->find("replace") != nullptr ||
-           changes_existing_rows(text_of(*table_, "statement"));
-  // Each revision has its own key, so a path with the key names another object each time.
-  const std::string method = text_of(*table_, "method");
-  return kind_ == "http" && (method == "PUT" || method == "PATCH") &&
-         text_of(*table_, "path").find("{key}") == std::string::npos;
+WrittenForm::Repetition WrittenForm::repetition() const {
+  if (is_whole()) return Repetition::unknown;
+  if (kind_ == "odbc") return odbc_repetition(*table_);
+  return kind_ == "http" ? http_repetition(*table_) : Repetition::adds;
 }
 
 bool WrittenForm::replaces_lines() const {

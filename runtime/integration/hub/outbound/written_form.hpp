@@ -5,6 +5,7 @@
 // Tryton, EDI and adapter libraries get the whole document. The functions have no side effects.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,13 @@ struct AdapterDefinition;
 
 class WrittenForm {
  public:
+  // What a second write of the same document does in the external system.
+  enum class Repetition : std::uint8_t {
+    adds,      // It adds rows or a file.
+    replaces,  // It overwrites the earlier version, as an upsert does.
+    unknown,   // The settings do not show it, as with a procedure or an HTTP POST.
+  };
+
   // Reads the settings for operations of this type. `definition` must outlive this object.
   WrittenForm(const AdapterDefinition& definition, std::string_view type);
 
@@ -28,9 +36,7 @@ class WrittenForm {
   json::Value of(const json::Value& document) const;
   // Returns whether the document becomes a file without any row.
   bool is_blank(const json::Value& document) const;
-  // Returns whether a write overwrites the earlier version in the external system, as an upsert
-  // does, instead of adding to it.
-  bool replaces() const;
+  Repetition repetition() const;
   // Returns whether a write also deletes the lines of the earlier version.
   bool replaces_lines() const;
 

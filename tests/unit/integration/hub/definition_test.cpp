@@ -59,6 +59,8 @@ TEST(DefinitionTest, MistakesAreNamedWithTheirPlace) {
               HasSubstr("together with a mapping"));
   EXPECT_THAT(refusal(R"({"kind":"file","export":[{"since":"now"}]})"),
               HasSubstr("since: expected a time"));
+  EXPECT_THAT(refusal(R"({"kind":"file","export":[{"collection":"c","changed_bookings":"yes"}]})"),
+              HasSubstr("changed_bookings: expected \"send\" or \"hold\""));
   for (const char* wrong : {R"("R1")", R"({"/site":1})", R"({"/site":["R1",1]})"})
     EXPECT_THAT(refusal(R"({"kind":"f","reconcile":[{"name":"n","collection":"c",)"
                         R"("mapping":"m.json","except":)" +

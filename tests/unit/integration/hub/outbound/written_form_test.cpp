@@ -20,8 +20,8 @@ struct WrittenFormTest : ExportLab {
                   const std::string& mapping = "", const std::string& input = "instruction") {
     cluster.advance(Millis{1'000});
     const std::string more =
-        fmt::format("since='{}'\nwhere={{'/order'='A'}}\n{}", time_text(cluster.wall()),
-                    mapping.empty() ? "" : "mapping='m'\ninput='" + input + "'");
+        fmt::format("since='{}'\nwhere={{'/order'='A'}}\n{}\n{}", time_text(cluster.wall()),
+                    declaration, mapping.empty() ? "" : "mapping='m'\ninput='" + input + "'");
     start(fmt::format("erp{}", ++adapters),
           fmt::format("kind='{0}'\n[[export]]\ncollection='{1}'\n{2}\n[[settings.{3}]]\n"
                       "type='{1}'\n{4}",
@@ -49,6 +49,10 @@ struct WrittenFormTest : ExportLab {
     const std::string id = letters(true).at(0).substr(definition.name.size() + 1);
     cluster.run(discard_letter(cluster.state, {definition.name, id}, "ann", "now").value());
   }
+  // Makes the first operation look like one that an earlier release has stored.
+  void forget_written_hash() {
+    patch(hub::effects, effect_key(definition.name, "shipments/wms/S/1"), R"({"written":null})");
+  }
   static std::string mapping_with(const std::string& mark) {
     return R"({"mapping":"m","version":1,"effects":[{"type":"shipments","revisions":true,
       "key":"/_record/key","document":{"tracking":"/tracking",)" +
@@ -58,6 +62,11 @@ struct WrittenFormTest : ExportLab {
 
   static constexpr Form csv{"file", "out",
                             "format='csv'\nrows='/order_lines'\ncolumns=['item','quantity']"};
+  static constexpr Form calls[] = {
+      {"odbc", "write", "procedure='book'\nparameters=['/lines/0/quantity']"},
+      {"odbc", "write", "statement='call insert_it(?)'\nparameters=['/lines/0/quantity']"},
+      {"http", "out", "path='/s'\nbody={lines='{/order_lines}'}"}};
+  std::string declaration;  // Further settings of the export.
   const std::string more_bolts = line("BOLT", "4", "C62");
   int adapters = 0;
 };
@@ -109,6 +118,57 @@ TEST_F(WrittenFormTest, AFormThatReplacesOrMarksARevisionGetsOnlyVisibleChanges)
     track_and_deliver(more_bolts);
     expect_quiet();
   }
+}
+
+TEST_F(WrittenFormTest, ADeclaredReplacementGetsVisibleChanges) {
+  declaration = "changed_bookings='send'";
+  for (const Form& form : {csv, calls[0], calls[2]}) {
+    SCOPED_TRACE(form.table);
+    start_shipped(form);
+    track_and_deliver(bolts);
+    expect_quiet();
+    ship({more_bolts});
+    EXPECT_THAT(sent(), SizeIs(1));
+    expect_quiet();
+  }
+}
+
+TEST_F(WrittenFormTest, ADeclarationHoldsChangesWhateverTheForm) {
+  declaration = "changed_bookings='hold'";
+  for (const Form& form : {calls[0], Form{"http", "out", "method='PUT'\npath='/s'"}}) {
+    SCOPED_TRACE(form.table);
+    start_shipped(form);
+    forget_written_hash();
+    ship({more_bolts});
+    EXPECT_THAT(sent(), IsEmpty());
+    EXPECT_THAT(letters(), ElementsAre(HasSubstr("a second time")));
+    definition.exports[0].changed_bookings = ChangedBookings::send;
+    replay();
+    EXPECT_THAT(sent(), SizeIs(1));
+    expect_quiet();
+  }
+}
+
+TEST_F(WrittenFormTest, ACallThatAnEarlierReleaseHasMadeKeepsGettingChanges) {
+  for (const Form& form : calls) {
+    SCOPED_TRACE(form.table);
+    start_shipped(form);
+    forget_written_hash();
+    track_and_deliver(bolts);
+    expect_quiet();
+    for (const std::string& lines : {more_bolts, bolts}) {
+      ship({lines});
+      EXPECT_THAT(sent(), SizeIs(1));
+    }
+    track_and_deliver(bolts);
+    EXPECT_THAT(letters(), IsEmpty());
+    EXPECT_THAT(notices(), ElementsAre(HasSubstr("changed_bookings")));
+  }
+  start_shipped(csv);
+  forget_written_hash();
+  ship({more_bolts});
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), SizeIs(1));
 }
 
 TEST_F(WrittenFormTest, AReceiverOfTheWholeDocumentGetsEveryChange) {
