@@ -7,11 +7,11 @@
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/canonical/violation.hpp"
-#include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/content_hash.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/hub/inbound/updated_record.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/remap/edits.hpp"
@@ -132,17 +132,18 @@ std::string obstacle_to_remap(const RemappedRecord& remap, const Value& stored,
                        system);
   if (!is_not_older(remap, stored))
     return "the source has only older messages than the one that wrote it";
+  if (is_partial_merge(remap.view, remap.mapped, stored))
+    return "its newest message is merged, and states only a part";
   if (!remap.declaration.schema) return "";
   return explain_violation(*remap.declaration.schema, value).value_or("");
 }
 
 // Returns the record as the source worker would write it.
-Value remapped_value(const RemappedRecord& remap) {
+Value remapped_value(const RemappedRecord& remap, const Value& stored) {
   const MappedRecord& mapped = remap.mapped;
   const RawMessage& message = remap.message.raw;
   const Mapping& mapping = *remap.definition.source->types.at(message.type);
-  Value value = mapped.value;
-  fill_if_kept(remap.view, mapped.collection, mapped.key, value);
+  Value value = updated_record(remap.view, mapped, stored);
   set_origin(value, {remap.definition.name, message.id, source_version(message.version),
                      mapped.sequence, mapping.label()});
   if (remap.message.contract != nullptr) set_content_hash(mapped, value);
@@ -164,11 +165,12 @@ std::optional<RecordCorrection> correction_of_version(const RemappedRecord& rema
                                                       const RecordVersion& version) {
   const MappedRecord& mapped = remap.mapped;
   const Value stored = version.value();
-  const Value value = remapped_value(remap);
+  const Value value = remapped_value(remap, stored);
   RecordCorrection correction{{"changed", mapped.collection, mapped.key, "",
                                remapped_content(stored), remapped_content(value)}};
   RemapFinding& finding = correction.finding;
-  if (finding.before == finding.after) return std::nullopt;
+  const bool is_partial = is_partial_merge(remap.view, mapped, stored);
+  if (finding.before == finding.after && !is_partial) return std::nullopt;
   const Edits edits = edits_of(remap.view, remap.definition.name, version);
   if (edits == Edits::edited || mapping_name_in(stored).empty()) {
     // The hash shows that the correction does not concern this record.
@@ -206,12 +208,18 @@ std::optional<RecordCorrection> correction_of(const RemappedRecord& remap) {
   }
   if (mapped.operation == Operation::remove)
     return left_as_it_is(remap, "held", "the mapping deletes it, which a remap never does");
-  if (mapped.operation == Operation::merge)
-    return left_as_it_is(remap, "held", "its newest message is merged, and states only a part");
   if (remap.declaration.ledger)
     if (auto entry = stored_entry(remap, mapped.key))
       return correction_of_entry(remap, *std::move(entry));
   return correction_of_version(remap, *version);
+}
+
+bool is_partial_merge(const record::StateReader& view, const MappedRecord& mapped,
+                      const Value& stored) {
+  if (mapped.operation != MappedRecord::Operation::merge) return false;
+  return !mapped.lists.empty() ||
+         !has_same_data(mapped.collection, updated_record(view, mapped, stored),
+                        updated_record(view, mapped, std::nullopt));
 }
 
 std::string mapping_name_in(const Value& stored) {

@@ -35,6 +35,11 @@ struct RecordCorrection {
 // Returns nothing if the record is correct.
 std::optional<RecordCorrection> correction_of(const RemappedRecord& remap);
 
+// Returns whether the update is a merge that keeps some content of the stored record. That content
+// comes from other messages, so this one cannot rebuild the record.
+bool is_partial_merge(const record::StateReader& view, const MappedRecord& mapped,
+                      const json::Value& stored);
+
 // Returns the name of the mapping that has last written the record, or "".
 std::string mapping_name_in(const json::Value& stored);
 // Returns whether this key of a ledger entry was made for the file of corrections.

@@ -149,8 +149,12 @@ std::optional<Page> SourceRemap::read(const std::string& range, const std::strin
                   [this](const RawMessage& message) { return !types_.contains(message.type); });
     return *std::move(page);
   }
-  if (page.error().code == Errc::unsupported) {
-    run.refuse(range, no_past_reason);
+  // A definition can map a type that its settings do not read, such as that of a webhook.
+  const bool is_unread_type =
+      page.error().code == Errc::invalid_argument && !range.empty() && position.empty();
+  if (is_unread_type || page.error().code == Errc::unsupported) {
+    run.refuse(range, is_unread_type ? "it cannot be read again: " + page.error().message
+                                     : no_past_reason);
     types_.erase(range);
     return Page{};
   }
@@ -177,8 +181,9 @@ void SourceRemap::survey_message(const record::StateReader& view, const RawMessa
   const auto past = accepted_message(view, parts_.definition, message);
   if (!past) return;
   for (const MappedRecord& mapped : map(*past).value_or(std::vector<MappedRecord>{})) {
-    (mapped.operation == MappedRecord::Operation::merge ? has_merges_ : has_whole_records_) = true;
-    newest_.offer(*past, mapped, find_value(view, mapped.collection, mapped.key).value_or(Value{}));
+    const Value stored = find_value(view, mapped.collection, mapped.key).value_or(Value{});
+    (is_partial_merge(view, mapped, stored) ? has_merges_ : has_whole_records_) = true;
+    newest_.offer(*past, mapped, stored);
   }
 }
 
@@ -309,8 +314,11 @@ bool SourceRemap::is_leftover(const std::string& collection, std::string_view ke
                               const Value& stored) const {
   const AdapterDefinition& definition = parts_.definition;
   if (newest_.contains(collection, key)) return false;
+  const auto is_writer = [&](const std::string& type) {
+    return definition.source->types.at(type)->name() == mapping_name_in(stored);
+  };
   if (!collections_.at(collection).ledger)
-    return mappings_.contains(mapping_name_in(stored)) &&
+    return std::ranges::any_of(types_, is_writer) &&
            text_of(origin_in(stored), "system") == definition.name;
   // A ledger entry does not name its mapping, so every type that could have posted it must be read.
   const auto is_unread_poster = [&](const auto& type) {

@@ -128,6 +128,26 @@ TEST_F(RemapTest, ChangedKeysAreListedButNoRecordIsCreatedOrDeleted) {
   EXPECT_EQ(remap(), "rejected m0;leftover A;");
 }
 
+TEST_F(RemapTest, AMergedMessageCountsIfItStatesTheWholeRecord) {
+  const auto merge_date = [this](const char* column, const char* more) {
+    definition.source->types["order"] = lab_mapping(fmt::format(
+        R"({{"mapping": "order", "version": 1, "records": [{{"collection": "orders", "key": "/id",
+            "operation": "merge", "value": {{"order": "/id", "requested": "{}"{}}}}}]}})",
+        column, more));
+  };
+  merge_date("/entered", R"(,"note":"/due")");
+  send("C", "May");
+  work();
+  merge_date("/entered", "");
+  for (const char* id : {"A", "B"}) send(id, "May");
+  work();
+  edit("B");
+  merge_date("/due", "");
+  EXPECT_EQ(remap(R"({"type":"order"})"), "changed A;held C;edited B;");
+  EXPECT_EQ(date_of("A"), "May");
+  EXPECT_EQ(remap(R"({"type":"order"})"), "held C;edited B;");
+}
+
 TEST_F(RemapTest, SourcesThatCannotBeMappedAgainAreRefused) {
   send("A", "May");
   work();
@@ -142,6 +162,19 @@ TEST_F(RemapTest, SourcesThatCannotBeMappedAgainAreRefused) {
   }
   EXPECT_EQ(remap(), "") << "the exports can still be remapped";
   EXPECT_THAT(result("/progress/refused/order"), HasSubstr("does not keep its messages"));
+}
+
+TEST_F(RemapTest, ATypeThatTheAdapterDoesNotReadStopsNoOther) {
+  cluster.declare("notes");
+  definition.source->types["note"] = lab_mapping(R"({"mapping": "note", "version": 1,
+    "records": [{"collection": "notes", "key": "/id", "value": {"id": "/id"}}]})");
+  counterpart.messages.push_back({"n", "1", "note", "N", "application/json", R"({"id":"N"})"});
+  counterpart.without_past = {"note"};
+  send("A", "May");
+  import_and_correct();
+  EXPECT_EQ(remap(), "changed A;");
+  EXPECT_THAT(result("/progress/refused/note"), HasSubstr("no past of type"));
+  EXPECT_THAT(remap(R"({"type":"note"})"), HasSubstr("cannot remap the type 'note'"));
 }
 
 TEST_F(RemapTest, ANodeWithAnotherDefinitionDoesNotContinue) {
