@@ -51,6 +51,19 @@ Value lists_of(const std::string& collection, const Value& document) {
   return lists;
 }
 
+// Returns whether the record was edited, and the mapped lines bring no news. That is so if the
+// record has them, or had them before the edit.
+bool would_only_undo_edit(const record::StateReader& view, const std::string& adapter,
+                          const MappedRecord& mapped) {
+  auto version = version_at(view, mapped.collection, mapped.key);
+  if (!version || edits_of(view, adapter, *version) == Edits::none) return false;
+  const Value lists = lists_of(mapped.collection, mapped.value);
+  if (lists == lists_of(mapped.collection, version->value())) return true;
+  while (version && edits_of(view, adapter, *version) != Edits::none)
+    version = version_before(view, *version);
+  return version && lists == lists_of(mapped.collection, version->value());
+}
+
 }  // namespace
 
 OpenDocuments::OpenDocuments(const ReviewParts& parts)
@@ -88,7 +101,7 @@ std::set<std::string> OpenDocuments::next_ids(const record::StateReader& view) {
 }
 
 // A row also looks changed if its table has gained a column. That must not cost a person's edit, so
-// the row of an edited record counts only if its lines differ.
+// the row of an edited record counts only if its lines have changed.
 bool OpenDocuments::is_missed_change(const record::StateReader& view, const RawMessage& message) {
   const std::string& adapter = parts_.epoch.adapter;
   if (remembered_ever(view, parts_.definition, message).is_same ||
@@ -98,10 +111,7 @@ bool OpenDocuments::is_missed_change(const record::StateReader& view, const RawM
   const auto records = parts_.intake.records_in(message, time_text(parts_.port.wall()));
   if (!records) return true;
   return std::ranges::none_of(*records, [&](const MappedRecord& mapped) {
-    const auto version = version_at(view, mapped.collection, mapped.key);
-    return version && edits_of(view, adapter, *version) != Edits::none &&
-           lists_of(mapped.collection, version->value()) ==
-               lists_of(mapped.collection, mapped.value);
+    return would_only_undo_edit(view, adapter, mapped);
   });
 }
 

@@ -111,6 +111,19 @@ TEST_F(OpenDocumentsTest, ANewColumnCostsNoEdit) {
   EXPECT_EQ(cluster.text("orders", "A", "/note"), "x");
 }
 
+TEST_F(OpenDocumentsTest, AnEditedLineStaysUntilTheSourceChangesTheLines) {
+  table.set("A", R"([{"q":1}])");
+  run_for(5);
+  const json::Value edit = json::parse(R"({"lines":[{"q":2}]})").value();
+  cluster.run(record::single(patch_action("orders", "A", edit)));
+  table.set("A", R"([{"q":1}])", "confirmed", R"(,"dummy":1)");
+  run_for(60);
+  EXPECT_EQ(lines_of("A"), R"([{"q":2}])");
+  table.set("A", R"([{"q":3}])", "confirmed", R"(,"dummy":1)");
+  run_for(60);
+  EXPECT_EQ(lines_of("A"), R"([{"q":3}])");
+}
+
 TEST_F(OpenDocumentsTest, AtMostOnePageIsReadPerSecond) {
   for (int i = 0; i < 600; ++i) table.set(std::to_string(i), "[]");
   run_for(61);
