@@ -478,7 +478,6 @@ Result<Step> Intake::settle(const Group& group, const record::Outcome& outcome) 
 Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at, Group& group) {
   TRY_ASSIGN(const auto view, port_.view());
   group.command.checks.push_back(check_of(epoch_));
-  group.check_owner.push_back(SIZE_MAX);
   group.shapes = shapes_;
   awaits_peer_ = record::read_pairing(*view).awaits_return();
   for (; at < messages.size() && group.plans.size() < group_max_ && group.parts.empty(); ++at) {

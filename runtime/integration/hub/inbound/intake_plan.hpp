@@ -102,10 +102,8 @@ struct Intake::Plan {
 struct Intake::Group {
   record::Command command;
   std::vector<Plan> plans;
-  // For each action and each check, the index of its plan. The value is SIZE_MAX if there is none,
-  // as for the epoch check.
+  // For each action, the index of its plan. The value is SIZE_MAX if there is none.
   std::vector<std::size_t> action_owner;
-  std::vector<std::size_t> check_owner;
   // The collection and key of every record that the plans write or depend on.
   std::set<std::pair<std::string, std::string>> touched;
   std::set<std::string> with_letters;  // The ordering keys for which the group writes dead letters.
@@ -139,10 +137,7 @@ struct Intake::Group {
       action_owner.push_back(plans.size());
       command.actions.push_back(std::move(action));
     }
-    for (record::RecordCheck& check : plan.checks) {
-      check_owner.push_back(plans.size());
-      command.checks.push_back(std::move(check));
-    }
+    for (record::RecordCheck& check : plan.checks) command.checks.push_back(std::move(check));
     touched.insert(plan.inbox.records.begin(), plan.inbox.records.end());
     for (const auto& [name, mapped] : plan.named) touched.insert(name);
     parts = std::move(plan.parts);

@@ -97,7 +97,7 @@ bool precedes_lost_commits(const record::StateReader& view, const placement::Reg
 // rows is newer.
 bool replaces_other_table(const record::StateReader& view, const RereadUpdate& update,
                           const Value& stored) {
-  const Value origin = member_or_null(stored, origin_member);
+  const Value origin = origin_in(stored);
   return update.incoming.recovers && update.mapped.operation == MappedRecord::Operation::put &&
          text_of(origin, "mapping") != update.message.mapping &&
          placement::health_of(view, placement::adapters, {})[update.message.adapter].kind == "odbc";
@@ -127,7 +127,7 @@ LateDecision decide_recovered(const record::StateReader& view, const RereadUpdat
     const Value value = version->value();
     if (author != Author::client && has_higher_sequence(update, value)) continue;
     if (author == Author::new_message && update.mapped.operation == MappedRecord::Operation::put &&
-        text_of(member_or_null(value, origin_member), "mapping") == update.message.mapping)
+        text_of(origin_in(value), "mapping") == update.message.mapping)
       return skip_reread(update);
     if (undoes(update.result, before ? before->value() : Value{}, value))
       return park_reread(update);
@@ -178,7 +178,7 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
   const auto last = current->record.tombstone ? version_before(view, *current) : current;
   const Value stored = last ? last->value() : Value{};
   if (has_higher_sequence(update, stored)) return apply_reread();
-  const Value origin = member_or_null(stored, origin_member);
+  const Value origin = origin_in(stored);
   // `order` is negative if this message is older than the message that wrote the record, and zero
   // if it is that message. The versions of different IDs are unordered.
   const auto order = text_of(origin, "id") == update.message.id
@@ -207,7 +207,7 @@ LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdat
 // The rows of a file, whose IDs are "<name>#<number>", count as having the same name.
 bool follows_other_content(const record::StateReader& view, const InboxRow& message,
                            const RecordVersion& current) {
-  const Value origin = member_or_null(current.value(), origin_member);
+  const Value origin = origin_in(current.value());
   return file_in(text_of(origin, "id")) == file_in(message.id) &&
          (text_of(origin, "version") != message.version ||
           author_of(view, current) == Author::message);
