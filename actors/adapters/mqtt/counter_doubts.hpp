@@ -3,9 +3,9 @@
 // say why it fell or jumped, so CounterSeries must guess between a reset, a correction and other
 // causes. CounterDoubts reports the totals that depend on such a guess.
 //
-// An order whose counter fell gets a notice, which is a report for an operator. If configuring the
-// kind of counter would resolve the ambiguity, the machine also gets one dead letter. The kinds are
-// "running" (the counter rises piece by piece) and "final" (each value is an order's complete
+// An order with an assumed reset gets a notice, which is a report for an operator. If configuring
+// the kind of counter would resolve the ambiguity, the machine also gets one dead letter. The kinds
+// are "running" (the counter rises piece by piece) and "final" (each value is an order's complete
 // count). The state is not saved, and the class is not thread-safe.
 #pragma once
 
@@ -49,7 +49,7 @@ class CounterDoubts {
                                                std::vector<integration::Notice>& notices);
 
  private:
-  // Reports decreases that have more than one meaning, and corrections that the mapping ignores.
+  // Reports assumed resets, and corrections that the mapping ignores.
   void judge_corrections(const CounterStep& step, std::vector<integration::Notice>& notices);
   // Reports pieces that the machine makes while it has no order.
   void judge_unassigned(const CounterStep& step, const CounterSeries& series,

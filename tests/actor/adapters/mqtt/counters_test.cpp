@@ -511,12 +511,12 @@ TEST_F(OrderChangeTest, AmbiguousValuesAskOnceForTheKindOfCounter) {
 TEST_F(OrderChangeTest, ACorrectionIsAppliedOrReported) {
   time = 1'767'225'600'000;  // The mapping needs a real date.
   play("g100 g97");
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_corrected p/e/d A", "counter_fell p/e/d A"));
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_corrected p/e/d A"));
   play("g100 g97 g100");
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
+  EXPECT_THAT(board.all, IsEmpty());
   map_with(R"({"$sum":["/good","/scrap","/corrected"]})");
   play("g100 g60");
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
+  EXPECT_THAT(board.all, IsEmpty());
   play("g100 g97 g98 g96", true);
   std::vector<int> sequences;
   sequences.reserve(messages.size());
@@ -548,7 +548,7 @@ TEST_F(OrderChangeTest, OneClearedCounterDoesNotDoubleTheOther) {
 TEST_F(OrderChangeTest, PiecesThatMayBeMissingAreReported) {
   rules[0].kind = CounterKind::running;
   play("g500 g300");
-  EXPECT_THAT(board.all, Contains("counter_fell p/e/d A"));
+  EXPECT_THAT(board.all, Contains("counter_corrected p/e/d A"));
   play("o g40 oA,g0 o g5 oB");
   EXPECT_THAT(board.all, testing::ElementsAre(HasSubstr("uncounted p/e/d")));
   play("g500");
