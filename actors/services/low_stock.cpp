@@ -142,14 +142,18 @@ caf::behavior LowStock::make_behavior() {
 // the next instance therefore neither misses nor duplicates a proposal, on any node.
 void LowStock::on_changes(const service::Changes& changes) {
   std::vector<record::Command> proposals = proposals_for(changes);
-  std::size_t written = proposals.back().actions.size();
-  for (; proposals.size() > 1; proposals.erase(proposals.begin())) {
-    written += proposals.front().actions.size();
-    service::must(self_.commit(std::move(proposals.front())));
+  const auto count = [this](std::size_t written) {
+    if (written > 0)
+      self_.count("proposals_total", "Purchase proposals written", static_cast<double>(written));
+  };
+  const record::Command last = std::move(proposals.back());
+  proposals.pop_back();
+  // A rejection restarts the service, because the position must not pass unwritten proposals.
+  for (const record::Command& command : proposals) {
+    service::must_accept(self_.commit(command));
+    count(command.actions.size());
   }
-  const auto outcome = service::must(self_.finish(changes, std::move(proposals.front())));
-  if (!outcome.refused && written > 0)
-    self_.count("proposals_total", "Purchase proposals written", static_cast<double>(written));
+  if (!service::must(self_.finish(changes, last)).refused) count(last.actions.size());
 }
 
 // Returns the proposals, split into commands of limited size. There is always at least one command.

@@ -39,8 +39,8 @@ std::uint64_t DefinitionTable::number(const std::string& name, std::uint64_t oth
   if (found->is(Type::number)) {
     const std::string& digits = found->text();
     const auto end = digits.data() + digits.size();
-    if (std::from_chars(digits.data(), end, result).ptr == end && result >= low && result <= high)
-      return result;
+    const auto read = std::from_chars(digits.data(), end, result);
+    if (read.ec == std::errc{} && read.ptr == end && result >= low && result <= high) return result;
   }
   problem(name, fmt::format("expected a whole number from {} to {}", low, high));
   return otherwise;
@@ -67,8 +67,8 @@ Millis DefinitionTable::duration(const std::string& name, Millis otherwise, Mill
     const std::pair<std::string_view, std::int64_t> units[] = {
         {"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}};
     for (const auto& [known, millis] : units)
-      if (read.ptr != text.data() && unit == known && count >= 0 &&
-          count <= high.count() / millis && count * millis >= low.count())
+      if (read.ec == std::errc{} && unit == known && count >= 0 && count <= high.count() / millis &&
+          count * millis >= low.count())
         return Millis{count * millis};
   }
   problem(

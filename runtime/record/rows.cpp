@@ -36,7 +36,8 @@ std::uint64_t RowReader::number(const char* name) {
   if (found->is(Type::number)) {
     const std::string& digits = found->text();
     const auto end = digits.data() + digits.size();
-    if (std::from_chars(digits.data(), end, result).ptr == end) return result;
+    const auto read = std::from_chars(digits.data(), end, result);
+    if (read.ec == std::errc{} && read.ptr == end) return result;
   }
   wrong(name, "a whole number");
   return 0;

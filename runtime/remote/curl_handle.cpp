@@ -149,6 +149,9 @@ CurlHandle::Done CurlHandle::perform() {
   const CURLcode code = curl_easy_perform(curl_);
   // Closing a connection later must not count as a stalled transfer.
   set(CURLOPT_NOPROGRESS, 1L);
+  // Only watch() has a limit for stalls. The other callback aborts on request.
+  if (code == CURLE_ABORTED_BY_CALLBACK && stall_max_ == Millis{0})
+    return {CURLE_OPERATION_TIMEDOUT, "the transfer was cancelled"};
   if (code == CURLE_ABORTED_BY_CALLBACK)
     return {CURLE_OPERATION_TIMEDOUT, "the transfer stalled: no data moved for " +
                                           std::to_string(stall_max_.count()) + " ms"};

@@ -39,6 +39,9 @@ Value value_of(const Components& components) {
   return value;
 }
 
+// The standards number the components of an element with two digits.
+constexpr std::size_t element_parts_max = 99;
+
 std::string part_name(std::size_t index) {
   return "part_" + std::to_string(index + 1);
 }
@@ -375,10 +378,12 @@ class DocumentWriter {
       TRY_ASSIGN(std::string text, text_of(value.find(name), below(where, name)));
       components.push_back(std::move(text));
     }
-    // The object may have up to ten more components than the guide names. Their fields are called
-    // "part_<n>", where n is the 1-based position in the element. Any other field that starts with
-    // "part_", such as "part_99", passes the check above and is ignored.
-    for (std::size_t i = names.size(); i < names.size() + 10; ++i) {
+    // The object may have more components than the guide names. Their fields are called "part_<n>",
+    // where n is the 1-based position in the element.
+    const bool has_unnamed = std::ranges::any_of(value.members(), [](const json::Member& member) {
+      return member.first.starts_with("part_");
+    });
+    for (std::size_t i = names.size(); has_unnamed && i < element_parts_max; ++i) {
       TRY_ASSIGN(std::string text, text_of(value.find(part_name(i)), where));
       components.push_back(std::move(text));
     }

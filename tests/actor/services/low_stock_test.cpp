@@ -128,6 +128,16 @@ TEST_F(LowStockTest, ANewLevelIsLookedAtAtOnce) {
   EXPECT_EQ(proposal("C/R1"), "none");
 }
 
+TEST_F(LowStockTest, RejectedProposalsAreNeitherCountedNorPassed) {
+  backend.declare("proposals", R"({"schema":{"properties":{"minimum":{"const":"1"}}}})");
+  level("A/R1", "2");
+  for (int i = 100; i < 200; ++i) level("B" + std::to_string(i) + "/R1", "1");
+  pass();
+  EXPECT_EQ(proposal("A/R1"), "none");
+  EXPECT_EQ(proposal("B199/R1"), "none");
+  EXPECT_THAT(registry.text(), ::testing::Not(::testing::HasSubstr("proposals_total")));
+}
+
 TEST(LowStockSettingsTest, UnknownOnesAreRefused) {
   EXPECT_TRUE(LowStock::check(json::Value::object()));
   EXPECT_THAT(LowStock::check(json::parse(R"({"ledgre":"x"})").value()).error().message,

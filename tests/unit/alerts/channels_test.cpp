@@ -68,7 +68,7 @@ class Channels : public ::testing::Test {
     channel_.kind = kind;
     channel_.url = "http://" + address + "/hook?key=K";
     if (!proxy_prefix_.empty()) channel_.proxy = proxy_prefix_ + address;
-    return deliver(channel_, message_, {});
+    return deliver(channel_, message_, stop_.get_token());
   }
   std::string posted(std::string_view pointer) const {
     const json::Value body = json::parse(request_.body.view()).value();
@@ -97,6 +97,7 @@ class Channels : public ::testing::Test {
 
   Channel channel_;
   Message message_;
+  std::stop_source stop_;
   http::Request request_;
   std::string session_, proxy_prefix_;
 };
@@ -122,6 +123,11 @@ TEST_F(Channels, AWebhookGetsTheDocumentedFields) {
                                           {"/alerts/0/subject", "\"a\\\"\uFFFD\""}})
     EXPECT_EQ(posted(pointer), expected) << pointer;
   EXPECT_THAT(posted("/alerts/0/runbook"), HasSubstr("https://plant.example/#/manual/"));
+}
+
+TEST_F(Channels, ACancelledDeliveryIsNoStall) {
+  stop_.request_stop();
+  EXPECT_THAT(post(ChannelKind::webhook, 200, "{}").problem, HasSubstr("cancelled"));
 }
 
 // The expected signatures were computed with Python's hmac module.

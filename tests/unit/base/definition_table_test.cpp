@@ -36,5 +36,13 @@ TEST(DefinitionTableTest, TheFirstProblemIsToldWithItsPlace) {
   EXPECT_THAT(other.finish().error().message, HasSubstr("here.odd: unknown field"));
 }
 
+TEST(DefinitionTableTest, AnOverflowIsNotZero) {
+  const json::Value value =
+      json::parse(R"({"count":99999999999999999999,"pause":"99999999999999999999s"})").value();
+  EXPECT_EQ(DefinitionTable("here", value).number("count", 1, 0, 9), 1u);
+  EXPECT_EQ(DefinitionTable("here", value).duration("pause", Millis{1}, Millis{0}, Millis{9}),
+            Millis{1});
+}
+
 }  // namespace
 }  // namespace mainstay

@@ -18,6 +18,12 @@ TEST(RecordRowsTest, TheFirstWrongMemberIsNamed) {
   EXPECT_EQ(in.result(1).error().code, Errc::corrupt);
 }
 
+TEST(RecordRowsTest, AnOverflowIsNotZero) {
+  const json::Value row = json::parse(R"({"count":18446744073709551616})").value();
+  RowReader in{row, "a row"};
+  EXPECT_FALSE(in.result(in.number("count")));
+}
+
 TEST(RecordRowsTest, AGuardedPutNeedsTheRecordAsItWasSeen) {
   MemoryState state;
   const json::Value value = json::parse(R"({"a":1})").value();

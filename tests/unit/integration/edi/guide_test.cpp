@@ -104,6 +104,17 @@ TEST(EdiGuide, WritingSaysWhatHasNoPlace) {
             "/totals: CTT may occur only once");
 }
 
+TEST(EdiGuide, EveryUnnamedComponentIsWritten) {
+  const Guide& guide = guide_of(Standard::edifact, "ORDERS");
+  const json::Value document =
+      json::parse(R"({"header":{"type":"220","number":"1"},"summary":{"section":"S"},
+      "dates":[{"qualifier":"137","value":"20261128","format":"102"}],
+      "lines":[{"line":"1","item":{"id":"A","part_20":"x","part_99":"y"}}]})")
+          .value();
+  const json::Value again = read_document(guide, write_document(guide, document).value()).value();
+  EXPECT_EQ(*json::find(again, "/lines/0/item"), *json::find(document, "/lines/0/item"));
+}
+
 TEST(EdiGuide, EveryDocumentThatIsWrittenIsReadAgain) {
   SeededRandom random{7};
   std::size_t count = 0;
