@@ -48,7 +48,8 @@ class ReleasedLibraryTest(CarelessCase):
         self.assertEqual(0, upgraded.returncode, upgraded.stderr)
         self.ask()
         (self.place / "services/actors").mkdir()
-        (self.place / "services/actors/order.toml").write_text('shards = 2\n[settings]\nprogram = ["/bin/true"]\n', encoding="utf-8")
+        for name in ("mainstay_actor.py", "my_kind_actor.py", "my-kind.toml"):
+            shutil.copy(f"clients/actor/python/{name}", self.place / "services/actors")
         run(self.old / "bin/mainstayd", "--config", self.cluster.node_directory(1) / "mainstayd.toml", "--check-config")
         self.cluster.kill(1)
         self.wait_all_run(OLD)
