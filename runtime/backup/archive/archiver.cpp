@@ -135,6 +135,8 @@ Result<Archiver::Goal> Archiver::begin() {
 
 bool Archiver::can_wait(const record::StateReader& view, const Goal& applied) const {
   if (!reached_ || applied.entry == reached_->entry) return false;
+  // A node that is short of space discards even waiting entries. That gap must show at once.
+  if (parts_.node->log().first_index() > log_.end.entry + 1) return false;
   const bool is_recent = applied.millis >= reached_->millis &&
                          applied.millis - reached_->millis < bookkeeping_wait_ms &&
                          applied.revision - reached_->revision <= waiting_commits_max &&

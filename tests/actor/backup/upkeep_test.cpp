@@ -94,6 +94,16 @@ TEST_F(UpkeepTest, WaitingHeartbeatsStayInTheLogOfEveryNode) {
             archived + 1);
 }
 
+TEST_F(UpkeepTest, DiscardedHeartbeatsLeadToABackupBeforeTheNextWrite) {
+  write();
+  rest(10);
+  ASSERT_TRUE(cluster.node->records().sync());
+  ASSERT_TRUE(cluster.node->log().compact(cluster.past.size() - 1));
+  rest(10);
+  EXPECT_NE(reported("last_gap"), "");
+  EXPECT_EQ(fulls(), 2U);
+}
+
 TEST_F(UpkeepTest, NothingWaitsWhileTheNodesSwitchReleases) {
   declare(upgrade::rows, "{}");
   upgrade::Plan plan;
