@@ -73,8 +73,11 @@ void Backup::inspect_on_log_thread(std::optional<backup::Scan> scan) {
   // A repository inside the data directory is rejected unless it is already in use. Older releases
   // accepted such a repository, and their backups must continue.
   const bool is_in_use = report_.number("entry") != 0 || report_.find("full") != nullptr;
+  // If the listing itself keeps failing, continuing without it would clear the error every time.
+  const bool is_listing_overdue = !is_log_listed_ && !log_trouble_.text.empty();
   const bool was_intact = promised_until() && report_.find("hole") == nullptr &&
-                          loss_.text.empty() && !guard_->is_diverged() && !new_set_;
+                          !is_listing_overdue && loss_.text.empty() && !guard_->is_diverged() &&
+                          !new_set_;
   log_thread_.give([session = session_, scan = std::move(scan), is_in_use, was_intact,
                     url = settings_.storage.url, data = self_.store().directory(),
                     answer = AnswerTo<RepositorySeen>{self_}] {

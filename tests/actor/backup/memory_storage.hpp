@@ -21,6 +21,7 @@ struct Repository {
   std::optional<Error> trouble;  // If set, every call fails with this error.
   // Writing a file whose name contains this string fails with `storage_full`.
   std::string refused;
+  std::string unlistable;  // Listing a folder whose name contains this string fails.
   // The fate of uploaded log files. The upload always reports success, but a `dropped` file is not
   // stored and a `cut` file loses its last byte.
   enum class Uploads : std::uint8_t { kept, dropped, cut } log_uploads = Uploads::kept;
@@ -48,6 +49,8 @@ class MemoryStorage final : public backup::Storage {
   Result<void> make() override { return check(); }
   Result<std::vector<backup::StorageEntry>> list(const std::string& folder) override {
     TRY(check());
+    if (!repository_.unlistable.empty() && folder.find(repository_.unlistable) != std::string::npos)
+      return fail(Errc::io_error, "planted");
     const std::string start = folder.empty() ? "" : folder + "/";
     std::map<std::string, backup::StorageEntry> found;
     const auto& files = repository_.files;

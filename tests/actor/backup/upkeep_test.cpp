@@ -153,6 +153,20 @@ TEST_F(UpkeepTest, AServiceArchivesBeforeItListsTheLog) {
   EXPECT_TRUE(restores_everything(key(0)));
 }
 
+TEST_F(UpkeepTest, ALogThatCannotBeListedStaysAProblem) {
+  write();
+  wait(2);
+  repository.unlistable = "/log/";
+  wait(60);
+  for (int second = 0; second < 30; ++second) {
+    wait(1);
+    ASSERT_THAT(reported("problem"), HasSubstr("planted")) << second;
+  }
+  repository.unlistable.clear();
+  wait(130);
+  EXPECT_TRUE(is_healthy()) << reported("problem");
+}
+
 // The hook runs the test's scheduler, so the service keeps running during the listing.
 TEST_F(UpkeepTest, WritesAreArchivedDuringASlowListing) {
   write();
