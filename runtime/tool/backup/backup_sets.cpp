@@ -18,18 +18,21 @@ using backup::SetReader;
 namespace {
 
 // Asks the running cluster up to which time this repository can restore it. The answer counts only
-// if the repository holds the last entry that the cluster has archived.
+// if the repository holds the last entry that the cluster has archived, and if a restore, which
+// ends at `until`, reaches that entry.
 Result<WallTime> confirmed_by_cluster(const Run& run, backup::Storage& repository,
-                                      ClusterId cluster) {
+                                      ClusterId cluster, WallTime until) {
+  TRY_ASSIGN(const auto head, backup::read_head(repository, cluster));
+  // If the restore ends with a backup, `until` is rounded down to a whole second.
+  if (!head || until < std::chrono::floor<std::chrono::seconds>(head->end.at)) return until;
   Run asking{run.world, run.version, run.flags};
   TRY(asking.session());
   asking.deadline = asking.status_wait();
   TRY_ASSIGN(const json::Value page, asking.get("/v1/backups"));
-  TRY_ASSIGN(const auto head, backup::read_head(repository, cluster));
   WallTime latest{};
   for (const json::Value& service : items_at(page, "backups")) {
     const consensus::Index archived = number_at(service, "archived_entry");
-    const bool is_here = head && archived != 0 && archived <= head->end.entry;
+    const bool is_here = archived != 0 && archived <= head->end.entry;
     if (is_here && text_of(service, "cluster") == to_string(cluster))
       latest = std::max(latest, time_of(text_of(service, "restorable_until")).value_or(WallTime{}));
   }
@@ -179,7 +182,7 @@ Result<void> check_age(const Run& run, ClusterId cluster, WallTime until,
 Result<void> check_archive_age(const Run& run, backup::Storage& repository, ClusterId cluster,
                                WallTime until, const std::string& max_age) {
   if (check_age(run, cluster, until, max_age)) return {};
-  const WallTime confirmed = confirmed_by_cluster(run, repository, cluster).value_or(until);
+  const WallTime confirmed = confirmed_by_cluster(run, repository, cluster, until).value_or(until);
   return check_age(run, cluster, std::max(until, confirmed), max_age);
 }
 

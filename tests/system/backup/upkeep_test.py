@@ -85,6 +85,18 @@ class UpkeepTest(unittest.TestCase):
         self.cluster.kill(1)
         self.assertIn("is too old", self.cluster.run_tool(*verify, check=False).stderr)
 
+    def test_the_cluster_does_not_vouch_for_a_copy_that_lacks_the_last_write(self):
+        self.start_cluster(1)
+        earlier = set(self.backups.repository.rglob("log/*/*"))
+        time.sleep(5)
+        self.client.put("parts", "P-2", "second")
+        self.backups.wait_restorable(time.time())
+        copy = shutil.copytree(self.backups.repository, self.place / "copy")
+        for segment in set(self.backups.repository.rglob("log/*/*")) - earlier:
+            (copy / segment.relative_to(self.backups.repository)).unlink(missing_ok=True)
+        verify = ["backup", "verify", str(copy), "--identity", str(self.backups.key), "--max-age", "3s"]
+        self.assertIn("is too old", self.cluster.run_tool(*verify, check=False).stderr)
+
     def test_a_jump_of_the_clocks_deletes_no_backup(self):
         clock = Clock(self.place, pathlib.Path(OPTIONS.build).resolve())
         self.start_cluster(1, 'keep = "2d"', environment=clock.environment)
