@@ -251,8 +251,9 @@ Result<void> Sftp::perform(const std::string& what, std::size_t bytes_max) {
 }
 
 Result<void> Sftp::test_connection() {
-  if (const auto key = sys::read_file(options_.key_file, key_file_bytes_max); !key)
-    return fail(Errc::unauthorized, "cannot read the private key: " + key.error().message);
+  const auto key = sys::read_file(options_.key_file, key_file_bytes_max);
+  if (!key || key->find("PRIVATE KEY-----") == std::string::npos)
+    return fail(Errc::unauthorized, "cannot read the private key. " + login_advice());
   bool is_known = false;
   handle_->reset();
   handle_->set(CURLOPT_URL, (base_ + "/").c_str());

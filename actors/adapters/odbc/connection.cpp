@@ -6,10 +6,12 @@
 
 #include <fmt/format.h>
 
+#include "actors/adapters/odbc/attributes.hpp"
 #include "actors/adapters/sql/sqlstate.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/sys/crash_blame.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/reachable.hpp"
 
 namespace mainstay::adapters::odbc {
 
@@ -60,21 +62,22 @@ Result<std::string> with_password(const ConnectionOptions& options) {
   return start + "PWD={" + escaped + "}";
 }
 
-// Returns the value of a keyword in a connection string, or "". `keyword` must be in lower case. A
-// value in braces may contain a semicolon.
-std::string value_in(std::string_view connection, std::string_view keyword) {
-  for (std::size_t equals = 0; (equals = connection.find('=')) != connection.npos;) {
-    const std::size_t semicolon = connection.rfind(';', equals);
-    const std::size_t start = connection.find_first_not_of("; ", semicolon + 1);
-    const bool is_wanted = lower(connection.substr(start, equals - start)) == keyword;
-    connection.remove_prefix(equals + 1);
-    const bool is_quoted = connection.starts_with('{');
-    if (is_quoted) connection.remove_prefix(1);
-    const std::string_view value = connection.substr(0, connection.find(is_quoted ? '}' : ';'));
-    if (is_wanted) return std::string{value};
-    connection.remove_prefix(value.size());
+Result<void> check_driver(const std::string& connection) {
+  const Registry installed = Driver{}.registry();
+  std::string driver = value_in(connection, "driver");
+  const std::string source = value_in(connection, "dsn");
+  if (driver.empty() && !source.empty()) {
+    const auto found = installed.data_sources.find(lower(source));
+    if (found == installed.data_sources.end())
+      return fail(Errc::not_found, "the ODBC data source '" + source + "' is not defined");
+    driver = found->second;
   }
-  return "";
+  if (installed.drivers.contains(lower(driver))) driver = library_of_driver(driver);
+  if (driver.empty()) return {};
+  // The name is that of a library. The driver manager searches for one that has no path.
+  const bool is_searched = !driver.starts_with('/') && driver.find(".so") != driver.npos;
+  if (std::error_code error; is_searched || std::filesystem::exists(driver, error)) return {};
+  return fail(Errc::not_found, "the ODBC driver '" + driver + "' is not installed");
 }
 
 std::string text_of(const DriverFailure& failure) {
@@ -116,20 +119,10 @@ void Connection::close() {
 
 Result<void> Connection::test_without_login() const {
   TRY(with_password(options_));
-  const Registry installed = Driver{}.registry();
-  std::string driver = value_in(options_.connection, "driver");
-  const std::string source = value_in(options_.connection, "dsn");
-  if (driver.empty() && !source.empty()) {
-    const auto found = installed.data_sources.find(lower(source));
-    if (found == installed.data_sources.end())
-      return fail(Errc::not_found, "the ODBC data source '" + source + "' is not defined");
-    driver = found->second;
-  }
-  if (driver.empty() || installed.drivers.contains(lower(driver))) return {};
-  // Any other name is that of a library. The driver manager searches for one that has no path.
-  const bool is_searched = !driver.starts_with('/') && driver.find(".so") != driver.npos;
-  if (std::error_code error; is_searched || std::filesystem::exists(driver, error)) return {};
-  return fail(Errc::not_found, "the ODBC driver '" + driver + "' is not installed");
+  TRY(check_driver(options_.connection));
+  const auto server = server_address_in(options_.connection);
+  if (!server) return {};
+  return sys::check_reachable(server->host, server->port, options_.timeouts.connect);
 }
 
 Result<const Dialect*> Connection::open() {

@@ -50,8 +50,8 @@ class Connection {
   Result<void> commit();
   void close();
 
-  // Checks that this host has the password file, the data source and the driver. It does not
-  // contact the server, because ODBC cannot connect without logging in.
+  // Checks that this host has the password file, the data source and the driver. If the server's
+  // host and port are stated, it also checks that they can be reached.
   Result<void> test_without_login() const;
 
  private:

@@ -85,6 +85,13 @@ Hosts hosts_of(PGconn* connection) {
   return {value_of("host"), value_of("hostaddr"), value_of("port")};
 }
 
+bool is_open_to_others(const sys::Path& file) {
+  using std::filesystem::perms;
+  std::error_code error;
+  const perms granted = std::filesystem::status(file, error).permissions();
+  return (granted & (perms::group_all | perms::others_all)) != perms::none;
+}
+
 // Checks that the password file and the TLS files which the connection string names can be read.
 Result<void> check_named_files(const std::string& conninfo) {
   constexpr std::size_t named_file_bytes_max = 16U << 20;
@@ -95,8 +102,13 @@ Result<void> check_named_files(const std::string& conninfo) {
   for (const PQconninfoOption* one = options.get(); one != nullptr && one->keyword != nullptr;
        ++one) {
     const bool is_path = one->val != nullptr && one->val[0] == '/';
-    if (is_path && std::ranges::count(keywords, one->keyword) != 0)
-      TRY(sys::read_file(one->val, named_file_bytes_max));
+    if (!is_path || std::ranges::count(keywords, one->keyword) == 0) continue;
+    TRY(sys::read_file(one->val, named_file_bytes_max));
+    if (std::string_view{one->keyword} == "passfile" && is_open_to_others(one->val))
+      return fail(Errc::unauthorized,
+                  fmt::format("libpq ignores the password file '{}', because other users have "
+                              "access to it. Set its mode to 600",
+                              one->val));
   }
   return {};
 }

@@ -13,6 +13,7 @@ mainstay_test(sys_test
     page_loader_test.cpp
     program_test.cpp
     random_test.cpp
+    reachable_test.cpp
     read_ahead_test.cpp
     service_unit_test.cpp
     spawn_test.cpp

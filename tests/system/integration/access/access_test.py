@@ -95,6 +95,9 @@ class AccessTest(unittest.TestCase):
         good, spare = ({"connection": server.conninfo("postgres", user)} for user in ("postgres", "spare"))
         self.expect("refused", "route", "postgres", good, spare, {"connection": f"host=127.0.0.1 port={self.closed_port}"})
         self.expect("absent", "passfile", "postgres", good, spare, {"connection": f"{spare['connection']} passfile={self.place}/absent"})
+        shared = self.file("shared.pgpass", "*:*:*:*:secret")
+        pathlib.Path(shared).chmod(0o644)
+        self.expect("other users", "mode", "postgres", good, spare, {"connection": f"{spare['connection']} passfile={shared}"})
         self.assertNotIn("spare", server.process.log_tail(1000))
         self.expect('"spare" does not exist', "login", "postgres", good | {"test_login": True}, {}, spare)
 
@@ -102,6 +105,8 @@ class AccessTest(unittest.TestCase):
         server = self.started(MariaDb())
         good, spare = ({"connection": server.odbc("mysql", user) + more} for user, more in (("root", ""), ("spare", ";PWD={a;DSN=b}")))
         self.expect("driver 'Absent' is not", "driver", "odbc", good, spare, {"connection": "UID=spare; DRIVER={Absent}"})
+        cut_off = {"connection": spare["connection"].replace(f"Port={server.port}", f"Port={self.closed_port}")}
+        self.expect("cannot be reached", "cut-off", "odbc", good, spare, cut_off)
         self.expect("data source 'absent' is not", "source", "odbc", good, spare, {"connection": "DSN=absent;UID=spare"})
         self.assertNotIn("spare", server.process.log_tail(1000))
         self.expect("Access denied", "denied", "odbc", good | {"test_login": True}, {}, spare)
@@ -117,6 +122,7 @@ class AccessTest(unittest.TestCase):
         good = {"url": f"{own}/exchange", "key_file": str(server.key), "known_hosts": str(server.known_hosts)}
         self.expect("key does not match", "host", "file", good, {"url": f"{spare}/exchange"}, {"known_hosts": other_hosts})
         self.expect("private key", "key", "file", good, {"url": f"{spare}/exchange"}, {"key_file": "absent"})
+        self.expect("contains no private key", "empty", "file", good, {"url": f"{spare}/exchange"}, {"key_file": self.file("empty", "")})
         good = {"repository": f"{own}/vault", "recipients": self.recipients, "sftp_key": str(server.key),
                 "sftp_known_hosts": str(server.known_hosts)}
         self.expect("key does not match", "vault", "backup", good, {"repository": f"{spare}/vault"}, {"sftp_known_hosts": other_hosts})
