@@ -43,6 +43,17 @@ std::string data_source_named(std::string_view name) {
   return own.empty() ? ini_section(system_ini_file("odbc.ini"), name) : own;
 }
 
+// Splits Oracle's form "//host:port/service" or SQL Server's form "tcp:host,port".
+std::optional<ServerAddress> joined_address(std::string_view text) {
+  const bool is_oracle = text.starts_with("//");
+  if (is_oracle) text = text.substr(2, text.find('/', 2) - 2);
+  if (text.starts_with("tcp:")) text.remove_prefix(text.find(':') + 1);
+  const std::size_t separator = text.find(is_oracle ? ':' : ',');
+  if (separator == text.npos) return std::nullopt;
+  return ServerAddress{std::string{text.substr(0, separator)},
+                       std::string{trimmed(text.substr(separator + 1))}};
+}
+
 }  // namespace
 
 std::string value_in(std::string_view connection, std::string_view keyword) {
@@ -75,10 +86,7 @@ std::optional<ServerAddress> server_address_in(std::string_view connection) {
     if (server.host.empty()) server.host = value_in(attributes, "servername");
     if (server.port.empty()) server.port = value_in(attributes, "port");
   }
-  // SQL Server's form is "tcp:host,port".
-  if (server.host.starts_with("tcp:")) server.host.erase(0, server.host.find(':') + 1);
-  if (const std::size_t comma = server.host.find(','); comma != std::string::npos)
-    server = {server.host.substr(0, comma), std::string{trimmed(server.host.substr(comma + 1))}};
+  if (const auto joined = joined_address(server.host)) server = *joined;
   // A slash belongs to the path of a socket, and a backslash to an instance of SQL Server.
   const bool is_host =
       !server.host.empty() && server.host.find_first_of("/\\") == std::string::npos;

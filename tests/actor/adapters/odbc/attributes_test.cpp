@@ -35,6 +35,7 @@ TEST_F(OdbcAttributes, AServerNeedsOneHostAndItsPort) {
   EXPECT_EQ(server("PWD={a;Port=1};SERVER=db; Port=3306"), "db 3306");
   EXPECT_EQ(server("Servername=db;Port=5432"), "db 5432");
   EXPECT_EQ(server("Server=tcp:db, 1433"), "db 1433");
+  EXPECT_EQ(server("ServerName=//db:1521/WMS"), "db 1521");
   for (const char* unknown : {"Server=db", "Server=a,b;Port=1", "Server=/run/db;Port=1",
                               "Server=db\\mes;Port=1", "Server=db;Port=0", "DSN=absent"})
     EXPECT_EQ(server(unknown), "none") << unknown;
