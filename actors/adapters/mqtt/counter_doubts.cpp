@@ -2,7 +2,7 @@
 // irregular change with that interpretation, such as a reset or a correction. The notices have
 // these kinds:
 //
-//   counter_fell       A counter fell, and the adapter assumed a reset.
+//   counter_fell       A counter fell, and the adapter assumed a reset or may have missed one.
 //   counter_corrected  The mapping has ignored a downward correction.
 //   uncounted          Pieces were made while the order was `no_order`.
 //
@@ -30,9 +30,9 @@ Decimal sum_of_readings(const CounterReadings& readings) {
   return sum;
 }
 
-// Returns the text of the notice `counter_fell` if the adapter has assumed a reset, and so counts
-// more than the machine states. Otherwise returns "". A reset is no assumption if the machine has
-// announced it, or if the counter has read 0 and then stayed below its earlier value.
+// Returns the text of the notice `counter_fell` if the adapter has assumed a reset, or may have
+// missed one. Otherwise returns "". A reset is no assumption if the machine has announced it, or if
+// the counter has read 0 and then stayed below its earlier value.
 std::string text_of_fall(const CounterJump& jump, const CounterStep& step) {
   const std::string from = jump.from.to_string(), to = jump.to.to_string();
   if (step.is_final) return "";
@@ -40,6 +40,11 @@ std::string text_of_fall(const CounterJump& jump, const CounterStep& step) {
     return fmt::format(
         "the counter '{}' fell from {} to 0 and rose to {}, which the adapter took for a reset. If "
         "the gateway only had no value, the total is too high",
+        jump.counter, from, to);
+  if (jump.kind == CounterJump::Kind::correction && step.may_hide_reset)
+    return fmt::format(
+        "the counter '{}' fell from {} to {}, which the adapter took for a correction. If it was a "
+        "reset, the total is too low",
         jump.counter, from, to);
   const bool was_cleared =
       step.is_reset || jump.to.is_zero() || step.readings.at(jump.counter).follows_zero;

@@ -3,7 +3,7 @@
 // say why it fell or jumped, so CounterSeries must guess between a reset, a correction and other
 // causes. CounterDoubts reports the totals that depend on such a guess.
 //
-// An order with an assumed reset gets a notice, which is a report for an operator. If configuring
+// An order with an unclear fall gets a notice, which is a report for an operator. If configuring
 // the kind of counter would resolve the ambiguity, the machine also gets one dead letter. The kinds
 // are "running" (the counter rises piece by piece) and "final" (each value is an order's complete
 // count). The state is not saved, and the class is not thread-safe.
@@ -39,6 +39,8 @@ struct CounterStep {
   bool is_final = false;
   // True if the settings show that the counters were reset before this reading.
   bool is_reset = false;
+  // True if readings before this one may be missing, and only they could have shown a reset.
+  bool may_hide_reset = false;
 };
 
 class CounterDoubts {
@@ -49,7 +51,7 @@ class CounterDoubts {
                                                std::vector<integration::Notice>& notices);
 
  private:
-  // Reports assumed resets, and corrections that the mapping ignores.
+  // Reports decreases that have more than one meaning, and corrections that the mapping ignores.
   void judge_corrections(const CounterStep& step, std::vector<integration::Notice>& notices);
   // Reports pieces that the machine makes while it has no order.
   void judge_unassigned(const CounterStep& step, const CounterSeries& series,

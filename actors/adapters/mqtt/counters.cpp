@@ -359,6 +359,8 @@ bool Counters::follow(const std::string& name, const SparkplugEvent& event, cons
   step.is_reset =
       (rule.resets == CounterResets::on_connect && series.connection != event.session) ||
       (event.metrics.contains(rule.session) && !series.is_in(context));
+  step.may_hide_reset =
+      is_birth && rule.resets == CounterResets::detect && !event.metrics.contains(rule.session);
   if (rule.kind == CounterKind::running && !step.is_reset)
     series.share_reset(context, step.order, readings);
   if (step.is_declared && !step.is_reset) series.bridge_zeros(context, step.order, readings);

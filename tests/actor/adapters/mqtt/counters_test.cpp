@@ -517,7 +517,11 @@ TEST_F(OrderChangeTest, ACorrectionIsAppliedOrReported) {
   map_with(R"({"$sum":["/good","/scrap","/corrected"]})");
   play("g100 g60");
   EXPECT_THAT(board.all, IsEmpty());
+  restart();
+  birth({metric_from("g50"), metric_from("s0"), metric_from("oA"), metric_from("mrun")});
+  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A")) << "it may be a reset";
   play("g100 g97 g98 g96", true);
+  EXPECT_THAT(board.all, IsEmpty());
   std::vector<int> sequences;
   sequences.reserve(messages.size());
   for (const auto& message : messages)
