@@ -125,7 +125,7 @@ Outcome try_on_draft(Draft& draft, Command& command) {
 
 // Runs the commands in order on one draft, so that balances and record counts include the earlier
 // commands. The draft is never committed.
-Outcome try_in_turn(const StateReader& view, std::vector<Command> commands) {
+Outcome try_in_turn(const StateReader& view, std::vector<Command> commands, bool checks_homes) {
   ReadOnlyTables tables{view};
   Declarations declarations;
   declarations.begin(tables, view.counters().applied_index + 1);
@@ -133,7 +133,8 @@ Outcome try_in_turn(const StateReader& view, std::vector<Command> commands) {
   // The system collections for regions are visible only from this cluster version on.
   if (view.find_record(system_collection::regions, pairing_key)) options.version = regions_version;
   ApplyContext context{tables, declarations, options};
-  if (options.version >= regions_version) context.regions = declarations.regions(tables);
+  if (checks_homes && options.version >= regions_version)
+    context.regions = declarations.regions(tables);
   // A view has no clock, so the region's lease is judged as of its last heartbeat.
   if (context.regions != nullptr) context.wall_millis = context.regions->pairing.beat_millis;
   Draft draft{context};
@@ -149,14 +150,14 @@ Outcome try_in_turn(const StateReader& view, std::vector<Command> commands) {
 }  // namespace
 
 Outcome dry_run(const StateReader& view, Command command) {
-  return try_in_turn(view, {std::move(command)});
+  return try_in_turn(view, {std::move(command)}, true);
 }
 
 Outcome dry_run_in_turn(const StateReader& view, const std::vector<std::vector<Action>>& commits) {
   std::vector<Command> commands;
   for (const std::vector<Action>& actions : commits)
     if (!actions.empty()) commands.emplace_back().actions = actions;
-  return try_in_turn(view, std::move(commands));
+  return try_in_turn(view, std::move(commands), false);
 }
 
 }  // namespace mainstay::record

@@ -10,7 +10,8 @@ namespace mainstay::record {
 // idempotency key is ignored, so a retry is evaluated like a first attempt.
 Outcome dry_run(const StateReader& view, Command command);
 // Works like dry_run() for several commits that run in sequence. Each record may appear only once
-// in all of them. Returns the first rejection, or else the results of all actions.
+// in all of them. Returns the first rejection, or else the results of all actions. It does not
+// check which region may write, because a standby region previews the commits of the primary.
 Outcome dry_run_in_turn(const StateReader& view, const std::vector<std::vector<Action>>& commits);
 
 }  // namespace mainstay::record

@@ -123,6 +123,8 @@ TEST_F(PairedDryRunTest, OnlyTheRegionWithTheHomeMayWrite) {
   EXPECT_FALSE(dry_run(*backend.state, counting).refused);
   EXPECT_EQ(dry_run(regions.south.state, counting).refused, Errc::wrong_region);
   EXPECT_FALSE(dry_run(regions.south.state, record::writing("drafts", "k", "{}")).refused);
+  EXPECT_FALSE(record::dry_run_in_turn(regions.south.state, {counting.actions}).refused)
+      << "the standby previews a replay that the primary would run";
 }
 
 }  // namespace
