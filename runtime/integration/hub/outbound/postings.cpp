@@ -40,7 +40,24 @@ struct Remapped {
   std::vector<MappedEffect> effects;
   std::string mapping;
   record::Version version = 0;
+  std::map<std::string, std::string> written = {};  // The result of written_hash(), by key.
 };
+
+Remapped map_version(const record::StateReader& view, const AdapterDefinition& definition,
+                     const ExportDefinition& exported, const RecordVersion& version,
+                     std::uint64_t revision) {
+  Remapped made{possible_operations(view, definition, exported, version, revision),
+                exported.mapping->label(), version.record.version};
+  std::vector<record::Action> none;
+  const ExportPlan plan{view, none, definition.name, *exported.mapping, version, {}, definition};
+  Mapped unnumbered;
+  unnumbered.effects = possible_operations(view, definition, exported, version, 0);
+  // The hash must not depend on the revision number.
+  for (const MappedEffect& one : made.effects)
+    if (plan.has_effect_like(unnumbered, one))
+      made.written.emplace(one.key, written_hash(plan, one));
+  return made;
+}
 
 // Maps the version `number` of the step's source record with the step's export. A withdrawal yields
 // no operations.
@@ -61,8 +78,7 @@ Remapped map_source(const record::StateReader& view, const AdapterDefinition& de
   for (const ExportDefinition& exported : definition.exports)
     if (exported.collection == step.source_collection &&
         exported.mapping->name() == mapping_name_of(step) && sends(exported))
-      return {possible_operations(view, definition, exported, *version, revision),
-              exported.mapping->label(), version->record.version};
+      return map_version(view, definition, exported, *version, revision);
   return {};
 }
 
@@ -76,7 +92,8 @@ void take_document(EffectRow& step, const Remapped& made) {
     return;
   EffectRow next = step;
   next.document = found->document;
-  next.written.clear();
+  // If the adapter writes no revision number, a missing hash marks an earlier release's operation.
+  if (!step.written.empty()) next.written = made.written.contains(key) ? made.written.at(key) : "";
   // `source_revision` is not changed, because it determines the step's position in the queue.
   next.source_version = made.version;
   // A revision keeps the name of the mapping with which its `content` hash was computed.

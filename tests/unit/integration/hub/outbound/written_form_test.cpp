@@ -1,6 +1,7 @@
 // Tests that an export compares only the fields that its adapter writes.
 #include "runtime/integration/hub/outbound/written_form.hpp"
 
+#include "runtime/integration/hub/outbound/postings.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "tests/unit/integration/hub/outbound/export_lab.hpp"
 
@@ -169,6 +170,17 @@ TEST_F(WrittenFormTest, ACallThatAnEarlierReleaseHasMadeKeepsGettingChanges) {
   ship({more_bolts});
   EXPECT_THAT(sent(), IsEmpty());
   EXPECT_THAT(letters(), SizeIs(1));
+}
+
+TEST_F(WrittenFormTest, AReplayedCallIsNotTakenForOneOfAnEarlierRelease) {
+  start_shipped(calls[2]);
+  const std::string key = effect_key(definition.name, "shipments/wms/S/1");
+  const EffectRow first = effect_row(find_value(cluster.state, hub::effects, key).value()).value();
+  std::vector<EffectRow> steps{first};
+  steps[0].written = "outdated";
+  map_again(cluster.state, definition, steps);
+  EXPECT_NE(first.written, "");
+  EXPECT_EQ(steps[0].written, first.written);
 }
 
 TEST_F(WrittenFormTest, AReceiverOfTheWholeDocumentGetsEveryChange) {
