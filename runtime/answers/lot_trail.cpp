@@ -116,7 +116,8 @@ bool LotTrace::may_have_made_more(const Job& job, const std::vector<JobProducts:
 bool LotTrace::may_be_in_orphan(const Lot& lot) const {
   const Period period{lot.events.from, lot.events.to + booking_delay};
   const auto counts = [&](const Orphan& one) { return one.period.meets(period) && is_output(one); };
-  return std::ranges::count(graph_.orphans(), &lot, &Orphan::lot) == 0 &&
+  const auto is_itself = [&](const Orphan& one) { return one.lot == &lot && is_output(one); };
+  return std::ranges::none_of(graph_.orphans(), is_itself) &&
          std::ranges::any_of(graph_.orphans(), counts);
 }
 

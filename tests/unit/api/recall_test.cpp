@@ -238,6 +238,9 @@ TEST_F(RecallTest, ConsumptionWithoutAnOrderIsAWriteOffUnlessOutputLacksItsMater
   EXPECT_EQ(doubts("O"), "") << "the plant records no material for this product";
   report("K", {"2", "L"});
   EXPECT_EQ(doubts() + customers(), "C 1 0;");
+  move({"5", "FOUND"}, "LOSS", "W", "correction");
+  move({"2", "FOUND"}, "W", "LOSS", "consumption");
+  EXPECT_THAT(doubts("FOUND"), ::testing::HasSubstr("untraced_lots"));
 }
 
 TEST_F(RecallTest, OutputThatIsReportedWithoutALotMayHaveShipped) {
