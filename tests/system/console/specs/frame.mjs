@@ -64,10 +64,10 @@ test('frame: every page is accessible in Chinese, dark and on a tablet, and the 
 
 test('frame: a runbook opens at the same section in both languages', async () => {
   const page = await open('#/manual/operations/drain-a-node', { language: 'zh', role: 'reader' });
-  await see(page, '将其从负载均衡器上摘除');
+  await see(page, '负载均衡器也不再向它发送请求');
   await page.getByRole('link', { name: '检查集群健康状况', exact: true }).click();
   await see(page, '每次维护前后都应做以下检查');
-  await gone(page, '将其从负载均衡器上摘除');
+  await gone(page, '负载均衡器也不再向它发送请求');
   await visit(page, '#/manual/runbooks/mainstaynoleader');
   await see(page, '本页目前只有英文版');
   const english = await open(`#/manual/operations/${encodeURIComponent('排空节点')}`, { role: 'reader' });

@@ -51,7 +51,7 @@ test('sites: a cluster without zones or a second region points to the manual', a
   const page = await open('#/sites', { role: 'reader' });
   await see(page, 'No node has a zone');
   await page.getByRole('link', { name: 'How to set up regions' }).click();
-  await see(page, /mainstay --context north region add south/);
+  await see(page, /--join north --arbiter/);
 });
 
 test('sites: an operator settles conflicts, moves homes and takes over from a lost region', async () => {
