@@ -16,7 +16,7 @@ def serves(site):
     return site.call("GET", "/primaryz", undecided_too=True).status == 200
 
 
-@event(f"{TOGETHER} !arbiter", sets="arbiter", weight=5)
+@event(f"{TOGETHER} {CAN_MOVE} !arbiter", sets="arbiter", weight=5)
 def add_arbiter(world, _):
     arbiter = world.pair.arbiter
     arbiter.environment = world.clock.environment
