@@ -17,7 +17,7 @@ def change_price(world, _):
     world.deploy(definitions.prices(world.model.price))
 
 
-@event("actors !node-down")
+@event("actors !node-down !soaking")
 def deploy_broken_code(world, _):
     """The old code keeps running, also after a restart."""
     world.deploy({"prices.py": "BOLT = (\n"})
