@@ -8,6 +8,7 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import tomllib
 import unittest
 from contextlib import closing
 
@@ -88,7 +89,10 @@ class ExamplesTest(unittest.TestCase):
         cluster = Cluster(self.place / "cluster", nodes=1, build=harness.OPTIONS.build, options={"services.directory": str(services)})
         self.addCleanup(cluster.stop)
         (self.place / "backups").mkdir()
-        keys = [cluster.run_tool("backup", "keygen", "--out", self.place / name).strip() for name in ("recovery.key", "proof.key")]
+        (self.place / "services").mkdir()
+        identity = tomllib.loads((services / "drill.toml").read_text(encoding="utf-8"))["settings"]["identity"]
+        names = ("recovery.key", identity.removeprefix("/etc/mainstay/"))
+        keys = [cluster.run_tool("backup", "keygen", "--out", self.place / name).strip() for name in names]
         for path in services.glob("*.toml"):
             text = path.read_text(encoding="utf-8").replace('["age1…", "age1…"]', json.dumps(keys))
             path.write_text(text.replace("/mnt", str(self.place)).replace("/etc/mainstay", str(self.place)), encoding="utf-8")
