@@ -71,7 +71,7 @@ test('frame: a runbook opens at the same section in both languages', async () =>
   await visit(page, '#/manual/runbooks/mainstaynoleader');
   await see(page, '本页目前只有英文版');
   const english = await open(`#/manual/operations/${encodeURIComponent('排空节点')}`, { role: 'reader' });
-  await see(english, 'Draining makes the load balancer stop');
+  await see(english, 'the load balancer stops sending requests to it');
   await gone(english, 'Run these checks before and after');
 });
 
