@@ -41,7 +41,7 @@ ensure_counterparts() {
 from_conda() {
   local installer
   installer=$(command -v micromamba mamba conda | head -n 1) || true
-  [ -n "$installer" ] || die "The integration tests need $2. Install micromamba or conda, or $3."
+  [ -n "$installer" ] || die "This step needs $2. Install micromamba or conda, or $3."
   say "Installing $2 from conda-forge into build/conda/$1."
   "$installer" create --yes --quiet --prefix "$top/build/conda/$1" --override-channels --channel conda-forge "$2"
 }
@@ -60,9 +60,12 @@ ensure_nodejs() {
 
 # Debian has neither Java 8 nor .NET.
 ensure_client_tools() {
+  ensure_packages clients && ensure_dotnet || return 1
+  [ -x "${JAVA8_HOME:-$top/build/conda/java8}/bin/javac" ] || from_conda java8 openjdk=8 "set JAVA8_HOME to a JDK 8"
+}
+
+ensure_dotnet() {
   export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=1 DOTNET_GENERATE_ASPNET_CERTIFICATE=false DOTNET_NOLOGO=1
-  ensure_packages clients || return 1
-  [ -x "${JAVA8_HOME:-$top/build/conda/java8}/bin/javac" ] || from_conda java8 openjdk=8 "set JAVA8_HOME to a JDK 8" || return 1
   [[ $(dotnet --version 2>/dev/null) != 8.* ]] || return 0
   export DOTNET_ROOT=$top/build/conda/dotnet/lib/dotnet
   export PATH=$DOTNET_ROOT:$PATH
@@ -235,7 +238,9 @@ thread_sanitizer_tests() {
 
 # Also as it is judged by Debian.
 debian_packages() {
-  release/make --image && lintian --fail-on=error,warning build/packages/*.deb &&
+  ensure_dotnet && ensure_from_conda helm kubernetes-helm helm && release/make --image &&
+    ls build/packages/*.{jar,pom,nupkg} && helm show chart build/packages/*.tgz &&
+    lintian --fail-on=error,warning build/packages/*.deb &&
     (cd build/packages && sha256sum --check --quiet SHA256SUMS && cd ../image && sha256sum --check --quiet SHA256SUMS) &&
     tests/system/packages/fresh_debian.sh build/packages build/next/bin/mainstayd &&
     tests/system/packages/unit.sh build/optimized &&
