@@ -53,11 +53,11 @@ class Import {
     // `ended` is set if an earlier run completed. Lines may have been appended to the file since.
     if (read && from_.ended != 0 && source_.position().items == from_.items) return repeat();
     for (const std::string& notice : source_.notices()) print_notice(run_, notice);
-    review_.print_notices();
+    // The lines of a pipe may be written already, so the review cannot reject them.
+    review_.print_notices(streams_ ? nullptr : &rejections_);
+    if (!streams_) invalid_ = rejections_.rejected;
     if (options_.keep_going) print_rejections();
     if (!read) return Failure{read.error()};
-    if (review_.has_conflict() && !streams_ && !options_.keep_going && invalid_ == 0)
-      return fail(Errc::conflict, "nothing was written. Give these lines new IDs");
     return run_.plan || (invalid_ != 0 && !options_.keep_going) ? write_nothing() : write();
   }
 
@@ -114,6 +114,7 @@ class Import {
     while (true) {
       TRY_ASSIGN(auto item, source_.next());
       if (!item) break;
+      if (item->is_zero) TRY(review_.add_zero(*item));
       if (item->is_skipped) continue;
       TRY_ASSIGN(const auto rejection, prepare(*item, false));
       if (rejection && streams_ && !options_.keep_going) {

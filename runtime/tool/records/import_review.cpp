@@ -4,6 +4,7 @@
 #include "runtime/tool/records/import_review.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -82,14 +83,16 @@ ImportReview::Known& ImportReview::see(const ImportItem& item) {
   if (known.line != 0) {
     ++repeated_;
     findings_.add("repeated",
-                  fmt::format("line {} has a duplicate key, '{}', and only the {}. If the key has "
+                  fmt::format("line {} has a duplicate key, '{}', and {}. If the key has "
                               "several columns, name them all, as in --key item,bin",
                               item.line, item.key,
-                              options_.ledger ? "first line is posted" : "last line counts"),
+                              options_.ledger  ? "only the first line is posted"
+                              : options_.merge ? "its lines are merged"
+                                               : "only the last line counts"),
                   item.line);
   }
   known.line = static_cast<std::uint32_t>(item.line);
-  if (options_.declaration.ledger) note_entry(item.key, item.value, item.line);
+  if (options_.declaration.ledger) note_entry(item);
   return known;
 }
 
@@ -114,6 +117,14 @@ Result<void> ImportReview::add(ImportItem& item) {
   return {};
 }
 
+Result<void> ImportReview::add_zero(ImportItem& item) {
+  // An opening is compared with all openings of its position, whatever their IDs.
+  if (!options_.declaration.ledger || note_entry(item)) return {};
+  TRY(look_up(item));
+  if (item.stored) stored_zeros_.emplace(item.line, review_hash(item.key));
+  return {};
+}
+
 void ImportReview::pass(const ImportItem& item, std::uint64_t ended) {
   // A ledger stores its entries in a normal form, which is known only with the declaration.
   const bool is_equal =
@@ -129,6 +140,11 @@ void ImportReview::pass(const ImportItem& item, std::uint64_t ended) {
 void ImportReview::settle(const std::string& key, Fate fate) {
   Known& known = known_[review_hash(key)];
   known.fate = fate == Fate::differs ? fate : std::max(known.fate, fate);
+}
+
+bool ImportReview::is_refused(const std::string& key) const {
+  const auto found = known_.find(review_hash(key));
+  return found != known_.end() && found->second.fate == Fate::refused;
 }
 
 std::vector<std::uint32_t> ImportReview::lines_with(Fate first, Fate last) const {
@@ -178,26 +194,47 @@ void ImportReview::compare(const ImportItem& item) {
       compare_field(item, name, nullptr, &field);
 }
 
-// Remembers the entry if it is a reversal or an opening. `line` is 0 if the file does not have it.
-void ImportReview::note_entry(const std::string& id, const json::Value& entry, std::uint64_t line) {
+bool ImportReview::note_entry(const ImportItem& item) {
+  return note_entry(
+      item.key, item.value,
+      {.line = item.line, .is_zero = item.is_zero, .has_composite_key = item.has_composite_key});
+}
+
+// Remembers the entry if it is a reversal or an opening, and returns true for an opening. The
+// argument `opening` describes the entry's line, and is empty if the file does not have the entry.
+bool ImportReview::note_entry(const std::string& id, const json::Value& entry, Opening opening) {
   const std::string original = text_of(entry, "reverses");
   const json::Value *data = entry.find("data"), *to = entry.find("to");
-  if (!original.empty()) reversed_.insert(review_hash(original));
+  if (!original.empty() && !opening.is_zero) reversed_.insert(review_hash(original));
   if (!original.empty() || data == nullptr || to == nullptr ||
       text_of(*data, "reason") != "opening")
-    return;
+    return false;
   std::string position;
   for (const std::string& name : options_.declaration.ledger->dimensions)
     position += text_of(to->find(name) == nullptr ? entry : *to, name) + '\n';
-  openings_.push_back(
-      {review_hash(position), line, review_hash(id), review_hash(text_of(*data, "time"))});
+  opening.position = review_hash(position);
+  opening.id = review_hash(id);
+  opening.time = review_hash(text_of(*data, "time"));
+  openings_.push_back(opening);
+  return true;
+}
+
+// Rejects the line, or else adds a notice. `id` may be empty, and `known` is null for a line that
+// posts nothing.
+void ImportReview::note_conflict(std::uint64_t line, const std::string& id, const std::string& why,
+                                 Known* known) {
+  const std::string message =
+      id.empty() ? fmt::format("line {}: {}", line, why) : at_import_line(line, id, why);
+  if (rejections_ == nullptr) {
+    findings_.add(why, message, line);
+    return;
+  }
+  rejections_->reject(line, "", {Errc::conflict, message});
+  if (known != nullptr) known->fate = Fate::refused;
 }
 
 // Notes the entries that the ledger had before this run. `query` may select some of them.
 Result<bool> ImportReview::read_entries(const std::string& query) {
-  const auto note = [this](const Known& known, const std::string& id, const std::string& what) {
-    findings_.add(what, at_import_line(known.line, id, what), known.line);
-  };
   const auto in_file = [this](const std::string& id) {
     const auto found = known_.find(review_hash(id));
     return found == known_.end() || found->second.line == 0 ? nullptr : &found->second;
@@ -208,15 +245,19 @@ Result<bool> ImportReview::read_entries(const std::string& query) {
     if (entry == nullptr || number_at(stored, "revision") > newest_) return true;
     const std::string id = text_of(stored, "key"), original = text_of(*entry, "reverses");
     if (Known* known = in_file(id)) {
-      const bool is_unseen = !std::exchange(known->is_stored, true) && known->seen != 0;
-      if (!is_unseen || known->seen == review_hash(json::canonical_text(*entry))) return true;
-      note(*known, id, "another stored entry has this ID. To replace it, reverse it first");
-      has_conflict_ = true;
+      known->is_stored = true;
+      const std::uint64_t seen = std::exchange(known->seen, 0);  // A line is compared only once.
+      if (seen != 0 && seen != review_hash(json::canonical_text(*entry)))
+        note_conflict(known->line, id,
+                      "another stored entry has this ID. To replace it, reverse it, and import "
+                      "only this line with a new ID",
+                      known);
       return true;
     }
-    note_entry(id, *entry, 0);
+    note_entry(id, *entry, {});
+    const char* what = "a reversal has undone this entry. To post it again, use a new ID";
     if (const Known* undone = query.empty() ? in_file(original) : nullptr)
-      note(*undone, original, "a reversal has undone this entry. To post it again, use a new ID");
+      findings_.add(what, at_import_line(undone->line, original, what), undone->line);
     return true;
   });
 }
@@ -230,7 +271,9 @@ Result<bool> ImportReview::search_ledger() {
       openings_.empty() ||
       (index != indexes.end() && read_entries("&value=opening&index=" + index->name) &&
        second_openings().empty());
-  if (has_no_second_opening && count(Fate::matches) + count(Fate::unchanged) == 0) return false;
+  const bool has_stored_lines =
+      !stored_zeros_.empty() || count(Fate::matches) + count(Fate::unchanged) != 0;
+  if (has_no_second_opening && !has_stored_lines) return false;
   has_searched_ = true;
   if (records_ > entries_searched_min + known_.size() * records_per_read)
     return fail(Errc::too_large, "the ledger is too large to search");
@@ -239,33 +282,65 @@ Result<bool> ImportReview::search_ledger() {
 
 // Returns the new lines whose position already has an opening that is not reversed. The lines of
 // the file that state the same time are one count, for example of several pallets.
-std::vector<std::uint64_t> ImportReview::second_openings() {
+std::vector<ImportReview::Opening> ImportReview::second_openings() {
   std::erase_if(openings_, [this](const Opening& one) { return reversed_.contains(one.id); });
   // The stored openings of a position come first, because their line is 0.
   std::sort(openings_.begin(), openings_.end());
-  std::vector<std::uint64_t> lines;
+  std::vector<Opening> seconds;
+  std::set<std::uint64_t> stored;  // The times of the current position's stored openings.
   const Opening* first = nullptr;
-  for (const Opening& one : openings_) {
-    if (first == nullptr || first->position != one.position) first = &one;
-    const bool is_other_count = first->line == 0 || first->time != one.time;
-    if (one.line != 0 && is_other_count && !known_[one.id].is_stored) lines.push_back(one.line);
+  for (Opening& one : openings_) {
+    const bool is_first = first == nullptr || first->position != one.position;
+    if (is_first && !one.is_zero) first = &one;
+    if (is_first) stored.clear();
+    if (one.line == 0) stored.insert(one.time);
+    if (is_first || one.line == 0) continue;
+    one.repeats_stored = stored.contains(one.time);
+    const bool is_other_count = !stored.empty() || first->time != one.time;
+    if (one.is_zero ? !stored.empty() : is_other_count && !known_[one.id].is_stored)
+      seconds.push_back(one);
   }
-  std::sort(lines.begin(), lines.end());
-  return lines;
+  std::ranges::sort(seconds, {}, &Opening::line);
+  return seconds;
 }
 
-void ImportReview::print_notices() {
+// Reports the lines that would leave a stock other than the one that they state. The stock names a
+// position whose openings have different times, so that case needs only a notice. Without
+// `knows_reversals`, the stored entries may have been reversed, so no line is rejected.
+void ImportReview::note_contradictions(bool knows_reversals) {
+  const char* zero =
+      "the quantity is 0, but a stored entry for this line still counts. Reverse that entry first";
+  for (const auto& [line, id] : std::exchange(stored_zeros_, {}))
+    if (knows_reversals && !reversed_.contains(id) && known_[id].line == 0)
+      note_conflict(line, "", zero, nullptr);
+  for (const Opening& one : second_openings()) {
+    if (one.is_zero) {
+      if (knows_reversals) note_conflict(one.line, "", zero, nullptr);
+    } else if (knows_reversals && one.repeats_stored && one.has_composite_key) {
+      note_conflict(
+          one.line, "",
+          "its position has an opening of this time under another ID. Use the --key of "
+          "the earlier import. To add to that opening, give the line an ID in a single column",
+          &known_[one.id]);
+    } else {
+      findings_.add("opening",
+                    fmt::format("line {} adds a second opening to its stock position, and both "
+                                "count. To replace an opening, reverse its entry",
+                                one.line),
+                    one.line);
+    }
+  }
+  openings_.clear();
+}
+
+void ImportReview::print_notices(ImportFindings* rejections) {
+  rejections_ = rejections;
   const bool may_search = options_.declaration.ledger && !has_searched_;
-  if (const Result<bool> read = may_search ? search_ledger() : false; !read)
+  const Result<bool> read = may_search ? search_ledger() : false;
+  if (!read)
     findings_.add("search", "the lines were not checked for earlier openings and reversals: " +
                                 read.error().message);
-  for (const std::uint64_t line : second_openings())
-    findings_.add("opening",
-                  fmt::format("line {} adds a second opening to its stock position, and both "
-                              "count. To replace an opening, reverse its entry",
-                              line),
-                  line);
-  openings_.clear();
+  note_contradictions(read.has_value());
   for (const auto& group : std::exchange(findings_.groups, {})) print_notice(run_, group.summary());
   for (const auto& [change, found] : std::exchange(replaced_, {})) {
     std::string notice = fmt::format("the file {} in {}, most recently written first:", change,

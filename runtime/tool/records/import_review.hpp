@@ -20,7 +20,17 @@ class ImportReview {
   // What has become of a key. The first four after `none` are for the lines of an earlier run,
   // whose record matches the file, differs from it, is gone without a trace, or has changed since
   // that run ended. The others are for the lines of this run, and only move to the right.
-  enum class Fate : char { none, matches, differs, absent, edited, planned, unchanged, written };
+  enum class Fate : char {
+    none,
+    matches,
+    differs,
+    absent,
+    edited,
+    planned,
+    unchanged,
+    written,
+    refused
+  };
 
   // `collection` is the API's description of the collection, and `newest` the cluster's revision
   // before this run writes. `run` and `options` must outlive this object.
@@ -32,6 +42,8 @@ class ImportReview {
   // Records a valid line of this run. Fails with `conflict` if an earlier line has another ledger
   // entry with the same ID.
   Result<void> add(ImportItem& item);
+  // Records a ledger's line with the quantity 0. It posts nothing, but may contradict an entry.
+  Result<void> add_zero(ImportItem& item);
   // Records a valid line of an earlier run, which ended at the revision `ended`.
   void pass(const ImportItem& item, std::uint64_t ended);
   // Records the outcome of a write.
@@ -41,10 +53,10 @@ class ImportReview {
   std::vector<std::uint32_t> lines_with(Fate first, Fate last) const;
   std::uint64_t count(Fate fate) const { return lines_with(fate, fate).size(); }
   std::uint64_t repeated() const { return repeated_; }  // The lines that repeat a key.
-  // Returns true if print_notices() has found a line whose ID belongs to another stored entry.
-  bool has_conflict() const { return has_conflict_; }
-  // Prints the findings since the last call as notices. Call it before and after the writing.
-  void print_notices();
+  bool is_refused(const std::string& key) const;  // True if print_notices() has rejected its line.
+  // Prints the findings since the last call as notices. Call it before and after the writing. If
+  // `rejections` is given, the lines that conflict with stored entries are added there instead.
+  void print_notices(ImportFindings* rejections = nullptr);
   // Prints a notice if the records of an earlier run differ from the file.
   void print_differing() const;
 
@@ -67,10 +79,12 @@ class ImportReview {
     // an outdated file undoes the most recent writes.
     std::multimap<std::uint64_t, std::string, std::greater<>> newest = {};
   };
-  // A ledger entry with the reason "opening". All fields are hashes, except for `line`, which is 0
+  // A ledger entry with the reason "opening". All numbers are hashes, except for `line`, which is 0
   // for an entry that the file does not have. `position` is the balance to which the entry adds.
   struct Opening {
     std::uint64_t position = 0, line = 0, id = 0, time = 0;
+    bool is_zero = false, has_composite_key = false;  // See ImportItem.
+    bool repeats_stored = false;  // True if a stored opening has the same position and time.
 
     auto operator<=>(const Opening&) const = default;
   };
@@ -80,10 +94,14 @@ class ImportReview {
   void compare(const ImportItem& item);
   void compare_field(const ImportItem& item, const std::string& name, const json::Value* before,
                      const json::Value* after);
-  void note_entry(const std::string& id, const json::Value& entry, std::uint64_t line);
+  bool note_entry(const ImportItem& item);
+  bool note_entry(const std::string& id, const json::Value& entry, Opening opening);
+  void note_conflict(std::uint64_t line, const std::string& id, const std::string& why,
+                     Known* known);
   Result<bool> read_entries(const std::string& query);
   Result<bool> search_ledger();
-  std::vector<std::uint64_t> second_openings();
+  std::vector<Opening> second_openings();
+  void note_contradictions(bool knows_reversals);
 
   Run& run_;
   const ImportOptions& options_;
@@ -92,12 +110,15 @@ class ImportReview {
   std::uint64_t reads_ = 0, repeated_ = 0;
   // `has_all_` is true once all stored records are in the spool, and `has_searched_` once the
   // ledger has been searched for reversals.
-  bool has_all_ = false, has_searched_ = false, has_conflict_ = false;
+  bool has_all_ = false, has_searched_ = false;
   ImportSpool spool_;                               // Holds lists of a revision and a value.
   std::unordered_map<std::uint64_t, Known> known_;  // By the hash of the key.
   ImportFindings findings_;
+  ImportFindings* rejections_ = nullptr;  // The argument of the current call of print_notices().
   std::map<std::string, Replacements> replaced_;  // By the words of the notice.
   std::deque<Opening> openings_;
+  // For each other line with the quantity 0 whose ID is stored, the hash of that ID.
+  std::map<std::uint64_t, std::uint64_t> stored_zeros_;
   std::unordered_set<std::uint64_t> reversed_;  // The hashes of the reversed IDs.
 };
 

@@ -141,6 +141,7 @@ void ImportSource::take_key(ImportItem& item, json::Value& object) {
   // A JSON object may have one field whose name contains the commas of --key.
   const bool is_single = !is_table() && object.find(options_.key) != nullptr;
   const std::vector<std::string> names = is_single ? std::vector{options_.key} : key_fields_;
+  item.has_composite_key = names.size() > 1;
   bool is_empty = true;
   for (const std::string& name : names) {
     json::Value* field = object.find(name);
@@ -178,16 +179,17 @@ Result<void> ImportSource::take_object(ImportItem& item, json::Value object) {
                      ? entry_of_row(std::move(object), options_, key_fields_, is_table())
                      : record_of_row(std::move(object), options_, is_table());
   }
-  if (options_.ledger && has_zero_quantity(item.value)) {
-    item.is_skipped = true;
+  const bool is_entry = options_.ledger && item.value.is(json::Type::object);
+  if (is_entry) complete_entry(item.value, options_.declaration);
+  if (is_entry && has_zero_quantity(item.value)) {
+    item.is_skipped = item.is_zero = true;
     ++zeros_;
     notes_.add("zero", at_line(item.line) + "skipped, because the quantity is 0", item.line);
     return {};
   }
   if (item.key.empty())
     return fail(Errc::invalid_argument, "the key field '" + options_.key + "' is missing or empty");
-  if (!options_.ledger || !item.value.is(json::Type::object)) return {};
-  complete_entry(item.value, options_.declaration);
+  if (!is_entry) return {};
   for (const auto& [name, field] : item.value.members()) {
     if (is_dimension_column(options_, name)) check_code(name, field);
     if ((name == "from" || name == "to") && field.is(json::Type::object))

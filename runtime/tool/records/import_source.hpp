@@ -63,6 +63,8 @@ struct ImportItem {
   std::string fault = {};  // Why the item cannot be written, including its line number.
   // True for a subtotal, a signature line, a note, or an entry with the quantity 0.
   bool is_skipped = false;
+  bool is_zero = false;            // True for an entry with the quantity 0.
+  bool has_composite_key = false;  // True if the key joins several fields.
   // For an exported ledger entry, its revision in the original cluster.
   std::uint64_t revision = 0;
 

@@ -99,6 +99,7 @@ Result<void> ImportWriter::finish() {
   if (has_ordered_) std::sort(waiting_.begin(), waiting_.end());
   for (; !waiting_.empty(); waiting_.pop_front()) {
     TRY_ASSIGN(auto texts, spool_.read(waiting_.front().second));
+    if (review_.is_refused(texts[2])) continue;
     TRY(add_to_batch(std::move(texts)));
   }
   return write_batch();

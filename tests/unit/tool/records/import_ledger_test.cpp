@@ -21,6 +21,12 @@ struct StockListTest : ToolTest {
                  {"import", "stock_moves", write_file("a.csv", header_ + rows), "--restart"});
     return tool(words);
   }
+  void reverse(const std::string& id, const std::string& bin, const std::string& quantity) {
+    ok({"ledger", "post", "stock_moves",
+        R"({"id":"back","item":"SALT","lot":"-","unit":"KGM","to":{"location":"SUPPLIER"},)"
+        R"("reverses":")" +
+            id + R"(","from":{"location":")" + bin + R"("},"quantity":)" + quantity + "}"});
+  }
   std::string stock_at(const std::string& bin) {
     const std::string page =
         ok({"ledger", "balances", "stock_moves", "location=" + bin, "--by", "item", "--json"});
@@ -79,9 +85,7 @@ TEST_F(StockListTest, ASecondOpeningIsAnnounced) {
       row("L1", "A", "98", "02") + row("L2", "C", "1", "02") + row("L3", "B", "7", "02");
   const std::string planned = load(count, {"--dry-run"}).err;
   EXPECT_THAT(planned, AllOf(HasSubstr("second opening"), HasSubstr("2 lines: 2, 4")));
-  ok({"ledger", "post", "stock_moves",
-      R"({"id":"back","reverses":"T3","item":"SALT","lot":"-","unit":"KGM","quantity":7,)"
-      R"("from":{"location":"B"},"to":{"location":"SUPPLIER"}})"});
+  reverse("T3", "B", "7");
   EXPECT_THAT(load(count).err,
               AllOf(HasSubstr("line 2 adds a second opening"), Not(HasSubstr("lines"))));
   EXPECT_EQ(stock_at("A"), "198.000000");
@@ -97,6 +101,58 @@ TEST_F(StockListTest, ACountWithTheIdsOfTheRehearsalWritesNothing) {
     EXPECT_THAT(ran.err, HasSubstr("line 3 (1): another stored entry has this ID"));
   }
   EXPECT_THAT(ok({"export", "stock_moves"}), Not(HasSubstr(R"("id":"0")")));
+}
+
+TEST_F(StockListTest, WithKeepGoingTheDryRunCountsAConflict) {
+  load(row("1", "A", "100"));
+  const std::string count = row("0", "B", "5") + row("1", "A", "98");
+  const Ran planned = load(count, {"--keep-going", "--dry-run"});
+  EXPECT_EQ(planned.code, 4);
+  EXPECT_EQ(planned.out, "would write 1 records into stock_moves, and refuse 1\n");
+  EXPECT_EQ(load(count, {"--keep-going"}).out,
+            "imported 1 into stock_moves, 0 were there already, 1 refused\n");
+}
+
+TEST_F(StockListTest, ACountOfZeroIsRefusedWhileAnEarlierOpeningCounts) {
+  const std::string rehearsal = row("T1", "A", "0") + row("T2", "A", "5");
+  for (int run = 0; run < 2; ++run) EXPECT_EQ(load(rehearsal).code, 0) << "an empty pallet";
+  const std::string count =
+      row("L1", "B", "1", "02") + row("L2", "A", "0", "02") + row("L3", "C", "0", "02");
+  for (const Ran& ran :
+       {load(count, {"--dry-run"}), load(count), load(row("1", "C", "0") + row("T2", "A", "0"))}) {
+    EXPECT_EQ(ran.code, 4);
+    EXPECT_THAT(ran.err, HasSubstr("line 3: the quantity is 0, but a stored entry for this line "
+                                   "still counts. Reverse that entry first. Nothing"));
+  }
+  EXPECT_EQ(stock_at("B"), "");
+  reverse("T2", "A", "5");
+  EXPECT_EQ(load(count).code, 0);
+  EXPECT_EQ(stock_at("B"), "1.000000");
+}
+
+TEST_F(StockListTest, AMoveThatIsCorrectedToZeroIsRefusedUntilItsReversal) {
+  const auto found = [](const std::string& id, const std::string& quantity) {
+    return id + ";SALT;-;KGM;" + quantity + ";SUPPLIER;A;count;\n";
+  };
+  const std::string rows = found("1", "0") + found("1", "5") + found("2", "0");
+  for (int run = 0; run < 2; ++run) EXPECT_EQ(load(rows).code, 0);
+  EXPECT_EQ(load(found("1", "0")).code, 4);
+  reverse("1", "A", "5");
+  EXPECT_EQ(load(found("1", "0")).code, 0);
+}
+
+TEST_F(StockListTest, OtherKeyColumnsDoNotPostTheListAgain) {
+  const std::string rows = row("1", "A", "4");
+  EXPECT_EQ(load(rows, {"--key", "id,to.location"}).code, 0);
+  const Ran again =
+      load(rows + row("2", "B", "1"), {"--key", "id,to.location,unit", "--keep-going"});
+  EXPECT_EQ(again.out, "imported 1 into stock_moves, 0 were there already, 1 refused\n");
+  EXPECT_THAT(again.err, HasSubstr("line 2: its position has an opening of this time"));
+  EXPECT_EQ(stock_at("A"), "4.000000");
+  EXPECT_EQ(load(rows + row("3", "A", "2"), {"--key", "id,to.location"}).code, 0)
+      << "another pallet";
+  EXPECT_EQ(load(row("4", "A", "1")).code, 0) << "an explicit ID";
+  EXPECT_EQ(stock_at("A"), "7.000000");
 }
 
 TEST_F(StockListTest, AQuantityWithAnExponentIsPostedWithAWarning) {
