@@ -11,7 +11,10 @@
 // and only then does the writing begin. A dry run ends before that step. A pipe may never end, so
 // its items are written while it is read.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
 #include "runtime/config/values.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
@@ -31,6 +34,13 @@ struct ImportCommand {
 
 int exit_code_after(std::uint64_t refused) {
   return refused == 0 ? 0 : exit_code_of(Errc::conflict);
+}
+
+// Returns the value of ImportPosition::options.
+std::string hash_of_options(const ImportOptions& options) {
+  return hex_of(
+      xxh3_128(fmt::format("{}\n{}\n{}\n{}\n{}", options.key, options.decimal, options.merge,
+                           options.keep_totals, fmt::join(options.table.expected, "\n"))));
 }
 
 // One run of the command. An import that is interrupted and resumed consists of several runs.
@@ -187,6 +197,16 @@ class Import {
               "afterwards. The first changed record is on line {}. Use --restart to overwrite "
               "them with the file's contents",
               options_.file, edited.size(), edited.front()));
+    const bool has_other_options =
+        !from_.options.empty() && from_.options != hash_of_options(options_);
+    const auto differing = review_.lines_with(Fate::differs, Fate::edited);
+    if (has_other_options && differing.size() > from_.refused)
+      return fail(
+          Errc::conflict,
+          fmt::format(
+              "nothing was written: {} was imported before with other options, and {} of its "
+              "records would now differ. The first is on line {}. Use --restart to import it again",
+              options_.file, differing.size(), differing.front()));
     review_.print_notices();
     review_.print_differing();
     if (!run_.plan) return print_tally(review_.count(Fate::matches), from_.refused);
@@ -214,6 +234,7 @@ class Import {
     position.cluster = from_.cluster;
     position.began = began_;
     position.ended = ended;
+    position.options = hash_of_options(options_);
     const auto kept = position_file_.write(position, options_.collection);
     if (!kept && !std::exchange(has_warned_, true))
       print_notice(run_,
@@ -293,7 +314,8 @@ Result<int> import_file(Run& run, ImportCommand options) {
                 "--merge cannot be used for a ledger, because its entries never change");
   if (options.no_quotes) options.source.table.quote = '\0';
   options.source.time_column = entry_time_column(collection);
-  PositionFile position_file{options.source.file, run.world.environment, options.source.sheet};
+  PositionFile position_file{options.source.file, run.world.environment, options.source.sheet,
+                             options.source.collection};
   TRY_ASSIGN(const ImportPosition from, where_to_begin(run, options, position_file));
   TRY_ASSIGN(ImportSource source, ImportSource::open(options.source, run.world.in));
   TRY_ASSIGN(const std::uint64_t newest, newest_revision(run));

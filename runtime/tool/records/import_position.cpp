@@ -29,10 +29,10 @@ std::string state_directory(const config::Settings& environment) {
 
 std::string to_text(const ImportPosition& position, const std::string& collection) {
   return fmt::format(R"({{"collection":{},"format":{},"lines":{},"items":{},"last":"{}",)"
-                     R"("refused":{},"cluster":"{}","began":{},"ended":{}}})",
+                     R"("refused":{},"cluster":"{}","began":{},"ended":{},"options":"{}"}})",
                      json::to_text(text(collection)), position.has_old_hash ? 1 : 2, position.lines,
                      position.items, position.last, position.refused, position.cluster,
-                     position.began, position.ended);
+                     position.began, position.ended, position.options);
 }
 
 Result<ImportPosition> parse_position(const std::string& text, const std::string& collection) {
@@ -48,7 +48,8 @@ Result<ImportPosition> parse_position(const std::string& text, const std::string
                                 .cluster = text_of(*document, "cluster"),
                                 .began = number_at(*document, "began"),
                                 .ended = number_at(*document, "ended"),
-                                .has_old_hash = number_at(*document, "format") < 2};
+                                .has_old_hash = number_at(*document, "format") < 2,
+                                .options = text_of(*document, "options")};
   const std::string other = text_of(*document, "collection");
   if (other == collection) return position;
   if (position.items == 0) return ImportPosition{};
@@ -59,30 +60,44 @@ Result<ImportPosition> parse_position(const std::string& text, const std::string
 }
 
 PositionFile::PositionFile(const std::string& file, const config::Settings& environment,
-                           const std::string& sheet) {
+                           const std::string& sheet, const std::string& collection) {
   std::error_code error;
   // A pipe, for example, cannot be resumed.
   if (!std::filesystem::is_regular_file(file, error)) return;
-  const std::string ending =
-      (sheet.empty() ? "" : "." + hex_of(xxh3_128(sheet)).substr(0, 8)) + ".import-position";
-  beside_ = file + ending;
   const std::string state = state_directory(environment);
   const std::string whole = std::filesystem::absolute(file, error).lexically_normal().string();
-  if (!state.empty() && !error)
-    fallback_ = state + "/mainstay/imports/" + hex_of(xxh3_128(whole)) + ending;
+  const auto use = [&](const std::string& ending) {
+    beside_ = file + ending;
+    if (!state.empty() && !error)
+      fallback_ = state + "/mainstay/imports/" + hex_of(xxh3_128(whole)) + ending;
+  };
+  const std::string first =
+      (sheet.empty() ? "" : "." + hex_of(xxh3_128(sheet)).substr(0, 8)) + ".import-position";
+  const std::string further = "." + collection + first;
+  use(further);
+  if (saved_text()) return;
+  use(first);
+  const auto saved = json::parse(saved_text().value_or(""));
+  if (saved && text_of(*saved, "collection") != collection && number_at(*saved, "ended") != 0)
+    use(further);
 }
 
-Result<ImportPosition> PositionFile::read(const std::string& collection) const {
+Result<std::string> PositionFile::saved_text() const {
   // The fallback file is read first. If it exists, it is the newer one, because a successful write
   // next to the imported file removes it.
   for (const std::string& path : {fallback_, beside_}) {
     if (path.empty()) continue;
     auto kept = sys::read_file(path, position_bytes_max);
-    if (!kept && kept.error().code == Errc::not_found) continue;
-    if (!kept) return Failure{kept.error()};
-    return parse_position(*kept, collection);
+    if (kept || kept.error().code != Errc::not_found) return kept;
   }
-  return ImportPosition{};
+  return fail(Errc::not_found, "no import position is saved");
+}
+
+Result<ImportPosition> PositionFile::read(const std::string& collection) const {
+  const auto kept = saved_text();
+  if (kept) return parse_position(*kept, collection);
+  if (kept.error().code == Errc::not_found) return ImportPosition{};
+  return Failure{kept.error()};
 }
 
 Result<void> PositionFile::write(const ImportPosition& position, const std::string& collection) {

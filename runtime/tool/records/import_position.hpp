@@ -23,6 +23,8 @@ struct ImportPosition {
   // True if the position has the old format. Its hash also covers the error message of each
   // rejected line, which depends on the release.
   bool has_old_hash = false;
+  // A hash of the options that change the records but not `last`. An old position has none.
+  std::string options = {};
 };
 std::string to_text(const ImportPosition& position, const std::string& collection);
 // Fails with `corrupt` if the text is invalid, and with `conflict` if the position belongs to an
@@ -32,9 +34,10 @@ Result<ImportPosition> parse_position(const std::string& text, const std::string
 class PositionFile {
  public:
   // No position is saved unless `file` is a regular file, so "" and "-" have none. Each `sheet` of
-  // a workbook has its own position.
+  // a workbook has its own position. Once the file has been imported into one collection, each
+  // further `collection` has its own too, in FILE.COLLECTION.import-position.
   PositionFile(const std::string& file, const config::Settings& environment,
-               const std::string& sheet = "");
+               const std::string& sheet = "", const std::string& collection = "");
 
   // Returns the start of the file if no position is saved. Fails if the position cannot be read or
   // parsed.
@@ -43,6 +46,8 @@ class PositionFile {
   Result<void> write(const ImportPosition& position, const std::string& collection);
 
  private:
+  Result<std::string> saved_text() const;  // Fails with `not_found` if no position is saved.
+
   // The path next to the imported file. It is empty if no position is saved.
   std::string beside_;
   // The fallback path in the user's state directory. It is empty if there is no such directory.

@@ -1,5 +1,5 @@
-// An import position that an earlier release saved must stay valid, for every kind of rejected
-// line.
+// Tests the saved position of an import. One that an earlier release saved must stay valid, for
+// every kind of rejected line.
 #include "runtime/tool/records/import_position.hpp"
 
 #include <fmt/format.h>
@@ -10,6 +10,7 @@ namespace mainstay::tool {
 namespace {
 
 using namespace std::string_literals;
+using testing::AllOf;
 using testing::HasSubstr;
 
 struct RecordedImport {
@@ -108,6 +109,53 @@ TEST_F(ReleasedPositionTest, ALineThatWasRejectedMayHaveBecomeValid) {
   const Ran ran = tool({"import", "orders", file, "--as-json", "n"});
   EXPECT_THAT(ran.out, HasSubstr("imported 1"));
   EXPECT_THAT(ran.err, HasSubstr("does not match line 3"));
+}
+
+TEST(ImportPosition, ComesBack) {
+  ImportPosition position;
+  position.lines = 3;
+  position.items = 2;
+  position.last = "ab";
+  const auto read = parse_position(to_text(position, "c"), "c").value();
+  EXPECT_EQ(read.lines, 3U);
+  EXPECT_FALSE(read.has_old_hash);
+  EXPECT_EQ(read.last, "ab");
+  EXPECT_EQ(parse_position(to_text(position, "c"), "d").error().code, Errc::conflict);
+  EXPECT_EQ(parse_position("junk", "c").error().code, Errc::corrupt);
+}
+
+using PositionTest = ToolTest;
+
+TEST_F(PositionTest, EachCollectionHasItsOwnPosition) {
+  const std::string file = write_file("a.csv", "key,name,price\nA,Bolt,2\n");
+  ok({"collection", "declare", "prices"});
+  ok({"import", "orders", file, "--columns", "name"});
+  ok({"import", "prices", file, "--columns", "price"});
+  EXPECT_EQ(ok({"get", "prices", "A"}), "{\"price\":\"2\"}\n");
+  for (const std::string name : {"orders", "prices"}) {
+    ok({"put", name, "A", "1"});
+    EXPECT_THAT(tool({"import", name, file}).err, HasSubstr("changed afterwards"));
+  }
+}
+
+TEST_F(PositionTest, AnUnfinishedImportIsNotResumedInAnotherCollection) {
+  const std::string file = write_file("a.csv", "key,n\nA,1\nB,2\n");
+  write_file("a.csv.import-position", to_text(ImportPosition{.lines = 2, .items = 1}, "parts"));
+  const Ran ran = tool({"import", "orders", file});
+  EXPECT_EQ(ran.code, 4);
+  EXPECT_THAT(ran.err, HasSubstr("cannot resume"));
+}
+
+TEST_F(PositionTest, ARepeatedImportWithOtherOptionsIsNoSuccess) {
+  const std::string file = write_file("a.csv", "key,name,price\nA,Bolt,2\n");
+  for (int run = 0; run < 2; ++run) ok({"import", "orders", file, "--columns", "name"});
+  for (const Ran& ran :
+       {tool({"import", "orders", file, "--dry-run"}), tool({"import", "orders", file})}) {
+    EXPECT_EQ(ran.code, 4);
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("line 2"), HasSubstr("--restart")));
+  }
+  ok({"import", "orders", file, "--restart"});
+  EXPECT_EQ(ok({"get", "orders", "A"}), "{\"name\":\"Bolt\",\"price\":\"2\"}\n");
 }
 
 }  // namespace

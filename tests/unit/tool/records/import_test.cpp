@@ -66,7 +66,6 @@ TEST_F(ImportTest, GoesOnWhereItWas) {
   EXPECT_EQ(node_.backend.commands.size(), writes + 1);
   write_file("a.ndjson", "{\"key\":\"X\",\"value\":1}\n{\"key\":\"B\",\"value\":2}\n");
   EXPECT_EQ(tool({"import", "orders", file}).code, 4) << "another file of the same size";
-  EXPECT_EQ(tool({"import", "c", file}).code, 4) << "another collection";
   EXPECT_EQ(ok({"import", "orders", file, "--restart", "--plan"}),
             "would write 2 records into orders\n");
 }
@@ -553,19 +552,6 @@ TEST_F(LedgerImportTest, AnExportIsPostedInItsOriginalOrder) {
   const Ran copied = tool({"import", "b", "-"}, ok({"export", "a"}));
   EXPECT_THAT(copied.out, HasSubstr("imported 4"));
   EXPECT_THAT(copied.err, HasSubstr("posting times"));
-}
-
-TEST(ImportPosition, ComesBack) {
-  ImportPosition position;
-  position.lines = 3;
-  position.items = 2;
-  position.last = "ab";
-  const auto read = parse_position(to_text(position, "c"), "c").value();
-  EXPECT_EQ(read.lines, 3U);
-  EXPECT_FALSE(read.has_old_hash);
-  EXPECT_EQ(read.last, "ab");
-  EXPECT_EQ(parse_position(to_text(position, "c"), "d").error().code, Errc::conflict);
-  EXPECT_EQ(parse_position("junk", "c").error().code, Errc::corrupt);
 }
 
 TEST_F(ImportTest, ALedgersTableCanHoldTheTimeAndIsImportedAgain) {
