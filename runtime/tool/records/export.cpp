@@ -30,7 +30,7 @@
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/answers.hpp"
 #include "runtime/tool/records/authors.hpp"
-#include "runtime/tool/records/import_source.hpp"
+#include "runtime/tool/records/import_schema.hpp"
 
 namespace mainstay::tool {
 
@@ -50,6 +50,7 @@ struct ExportOptions {
   bool resume = false, replace = false;
   // These two flags are derived from the other options and from the collection.
   bool csv = false, ledger = false;
+  ImportOptions reimport;   // Holds the declaration, by which an import would read the file.
   std::string time_column;  // For a ledger, the CSV column that holds the posting time.
 
   // id_member() and content_of() locate the key and the value in a listed record or ledger entry.
@@ -236,6 +237,10 @@ class Export {
         print_notice(
             run_,
             fmt::format("the column '{}' is empty, because no record has such a field", column));
+    std::erase_if(typed_, [this](const std::string& column) {
+      const ColumnKind kind = kind_of_column(options_.reimport, column);
+      return kind == ColumnKind::typed || kind == ColumnKind::choice;  // The schema gives the type.
+    });
     if (!typed_.empty() && !options_.ledger && !options_.file.empty())
       print_notice(
           run_, fmt::format("CSV has no types. To import this file{}, add --as-json {}",
@@ -380,8 +385,11 @@ Result<int> export_file(Run& run, ExportOptions options) {
                 "entries --authors --csv`");
   if (options.file == "-") options.file.clear();
   TRY_ASSIGN(const json::Value collection, run.get(collection_target(options.collection)));
-  if (const json::Value* declaration = collection.find("declaration"))
+  if (const json::Value* declaration = collection.find("declaration")) {
     options.ledger = text_of(*declaration, "kind") == "ledger";
+    if (auto parsed = record::parse_declaration(json::to_text(*declaration)))
+      options.reimport.declaration = *std::move(parsed);
+  }
   options.time_column = entry_time_column(collection);
   if (options.key.empty()) options.key = options.id_member();
   if (options.file.empty()) {

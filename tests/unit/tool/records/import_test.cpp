@@ -480,6 +480,14 @@ TEST_F(ImportTest, APipedListMayReturnToAnEarlierValue) {
   EXPECT_THAT(notices, HasSubstr(R"(line 2 (P): "10" -> "12")"));
 }
 
+TEST_F(ImportTest, AnExportNamesOnlyTheColumnsThatTheSchemaDoesNotType) {
+  ok({"collection", "declare", "parts", R"({"schema":{"properties":{"n":{"type":"number"}}}})"});
+  ok({"put", "parts", "A", R"({"n":1})"});
+  EXPECT_EQ(tool({"export", "parts", path("a.csv")}).err, "");
+  ok({"put", "parts", "A", R"({"n":1,"on":true})"});
+  EXPECT_THAT(tool({"export", "parts", path("b.csv")}).err, HasSubstr("--as-json on\n"));
+}
+
 TEST_F(ImportTest, AnExportForSpreadsheetsKeepsStoredTypes) {
   const std::string record = R"({"on":false,"n":12,"tags":["x"],"none":null,"code":"007"})";
   ok({"put", "orders", "A", record});
