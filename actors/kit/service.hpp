@@ -156,9 +156,10 @@ class Self : public caf::event_based_actor {
   // effect by itself, so a restart of the service can repeat it. A repeated call with the same
   // `operation` (the idempotency key) returns the first result instead of running again.
   //
-  // Errors: conflict or invalid_argument (the actor has refused the call or failed), not_found (the
-  // method is unknown), not_ready, busy, outcome_unknown. If must() throws for one of the last
-  // three, the service receives its unfinished changes again until the call succeeds.
+  // Errors: conflict or invalid_argument (the actor has refused the call), internal (its handler
+  // has failed), not_found (the method is unknown), not_ready, busy, outcome_unknown. If must()
+  // throws for one of the last three, the service receives its unfinished changes again until the
+  // call succeeds.
   virtual Result<json::Value> call(const ActorMessage& message, std::string operation = {},
                                    Millis within = Millis{5'000}) = 0;
 

@@ -54,6 +54,8 @@ Result<std::string> checked_body(const service::ActorMessage& message) {
 
 Result<json::Value> result_of_call(const std::string& kind, const wire::ActorReply& reply) {
   if (!reply.error) return json::parse(reply.text);
+  // A failure must not look like a refusal, which the service would take for the actor's decision.
+  if (reply.has_failed) return fail(Errc::internal, reply.text);
   // The error not_leader means that no worker has received the call.
   if (reply.error != Errc::not_leader) return fail(*reply.error, reply.text);
   return fail(Errc::not_ready, fmt::format("the actor kind '{}' did not take the call in time. "

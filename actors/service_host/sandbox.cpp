@@ -131,6 +131,8 @@ struct Sandbox::Impl {
     if (faked == replies.end() || !faked->second) return {Errc::not_leader, ""};
     const auto reply =
         faked->second({call.kind, call.key, call.method, must(json::parse(call.body))});
+    if (!reply && reply.error().code == Errc::internal)
+      return {.error = Errc::conflict, .text = reply.error().message, .has_failed = true};
     if (!reply) return {reply.error().code, reply.error().message};
     return {std::nullopt, json::to_text(*reply)};
   }

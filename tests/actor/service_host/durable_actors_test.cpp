@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/service_host/sandbox.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/cluster/mail_order.hpp"
 #include "runtime/record/rows.hpp"
 
@@ -31,7 +32,11 @@ class Forwarder {
     const ActorMessage message{"credit", json::text_of(change.value, "customer"), "check",
                                json::Value::string(change.key)};
     if (self_.settings().find("calls") == nullptr) return must(self_.command_to_send(message));
-    return record::single(record::put_action("replies", change.key, must(self_.call(message))));
+    Result<json::Value> reply = self_.call(message);
+    if (!reply && reply.error().code == Errc::conflict &&
+        flag_at(self_.settings(), "stores_refusals"))
+      reply = json::Value::string("refused");
+    return record::single(record::put_action("replies", change.key, must(reply)));
   }
 
   Self& self_;
@@ -98,6 +103,26 @@ TEST_F(DurableActorsTest, ACallIsRepeatedUntilItsKindRunsButARefusalIsFinal) {
   EXPECT_EQ(sandbox.get("replies", "A"), R"("check A")");
   ASSERT_EQ(sandbox.dead_letters().size(), 1U);
   EXPECT_THAT(sandbox.dead_letters()[0].error, HasSubstr("no credit"));
+}
+
+TEST_F(DurableActorsTest, AFailureOfTheActorIsNoRefusal) {
+  bool is_fixed = false;
+  sandbox.fake_actors("credit", [&is_fixed](const ActorMessage& call) -> Result<json::Value> {
+    if (call.key == "Bankrupt") return fail(Errc::conflict, "no credit");
+    if (!is_fixed) return fail(Errc::internal, "KeyError");
+    return json::Value::string("granted");
+  });
+  sandbox.start<Forwarder>(R"({"calls": true, "stores_refusals": true})");
+  order("A");
+  order("B", "Bankrupt");
+  sandbox.run(Millis{10'000});
+  EXPECT_EQ(sandbox.get("replies", "B"), R"("refused")");
+  ASSERT_EQ(sandbox.dead_letters().size(), 1U);
+  EXPECT_THAT(sandbox.dead_letters()[0].error, HasSubstr("KeyError"));
+  is_fixed = true;
+  sandbox.retry_dead_letters();
+  sandbox.run(Millis{10'000});
+  EXPECT_EQ(sandbox.get("replies", "A"), R"("granted")");
 }
 
 }  // namespace
