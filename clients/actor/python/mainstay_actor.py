@@ -171,6 +171,8 @@ class Turn:
 
     def field(self, name: str, kind: type) -> Any:
         """Returns a field of the body, or ends the turn with the error invalid_argument. Decimal and float also accept 2 and "1.5"."""
+        if kind not in (str, int, float, Decimal, bool, list, dict, type(None)):
+            raise TypeError(f"a field cannot have the type {kind!r}. Use str, int, float, Decimal, bool, list or dict")
         value = self.body.get(name) if isinstance(self.body, dict) else None
         is_number = re.fullmatch(r"-?[0-9]+(\.[0-9]+)?", value) if isinstance(value, str) else type(value) in (int, _Fraction)
         if is_number and kind in (Decimal, float):

@@ -43,6 +43,10 @@ class LibraryTest(unittest.TestCase):
             for wrong in (True, None, "NaN", "1,5"):
                 self.assertRaisesRegex(Refused, "the field 'q'", replies, double, {"q": wrong})
 
+    def test_a_type_that_no_field_can_have_is_a_mistake_in_the_code(self):
+        for kind, value in ((list[dict], [{}]), (datetime, "2030-01-01T00:00:00Z")):
+            self.assertRaisesRegex(TypeError, "cannot have the type", replies, lambda turn: turn.field("q", kind), {"q": value})
+
     def test_a_turn_cannot_change_the_settings_of_another(self):
         kind = Kind("probe")
         kind.on(lambda turn: turn.settings["rates"].pop() * 2.0, "do")
