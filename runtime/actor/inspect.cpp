@@ -2,6 +2,7 @@
 
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <cstdio>
 
 #include "runtime/actor/json_parts.hpp"
@@ -23,6 +24,20 @@ std::string date_text(chrono::year_month_day date) {
 }
 
 }  // namespace
+
+json::Value Writer::real_form(double number) {
+  if (!std::isfinite(number))
+    return invalid("a number must be finite. Use std::optional for one that is not set");
+  return Json(number);
+}
+
+// A conversion to double would add digits, as in -18.299999237060547.
+json::Value Writer::real_form(float number) {
+  if (!std::isfinite(number)) return real_form(static_cast<double>(number));
+  std::array<char, 32> digits{};
+  char* end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
+  return json::Value::number(std::string(digits.data(), end));
+}
 
 json::Value Writer::date_form(chrono::year_month_day date) {
   const int year = static_cast<int>(date.year());
@@ -93,6 +108,8 @@ const std::string& Reader::text() const {
 
 Decimal Reader::decimal() const {
   const auto number = decimal_in(value_);
+  if (!number && value_.is(json::Type::number))
+    expected("a number with at most 38 digits and 18 decimal places");
   if (!number) expected("a number");
   return *number;
 }

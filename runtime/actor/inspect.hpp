@@ -84,6 +84,14 @@ struct Field {
     return std::move(*this);
   }
 
+  // Internal. An empty optional is not written, unless it would then be read as its fallback.
+  bool is_left_out() const {
+    if constexpr (Optional<T>)
+      return !value && !default_value.value_or(T{});
+    else
+      return false;
+  }
+
   std::string_view name;
   T& value;
   std::optional<T> default_value = {};
@@ -155,8 +163,10 @@ class Writer : public Inspector<Writer> {
  private:
   template <class T>
   json::Value standard_form(const T& x) {
-    if constexpr (std::is_arithmetic_v<T> || std::same_as<T, std::string> ||
-                  std::same_as<T, Decimal> || std::derived_from<T, json::Value>) {
+    if constexpr (std::floating_point<T>) {
+      return real_form(x);
+    } else if constexpr (std::integral<T> || std::same_as<T, std::string> ||
+                         std::same_as<T, Decimal> || std::derived_from<T, json::Value>) {
       return Json(x);
     } else if constexpr (std::same_as<T, std::monostate>) {
       return {};
@@ -187,12 +197,9 @@ class Writer : public Inspector<Writer> {
     }
   }
 
-  // An empty optional is left out, unless it would then be read as its fallback.
   template <class T>
   void add(const Field<T>& one) {
-    if constexpr (Optional<T>)
-      if (!one.value && !one.default_value.value_or(T{})) return;
-    written_.set(std::string{one.name}, write(one.value));
+    if (!one.is_left_out()) written_.set(std::string{one.name}, write(one.value));
   }
 
   bool store(Json value) {
@@ -200,6 +207,8 @@ class Writer : public Inspector<Writer> {
     return true;
   }
 
+  json::Value real_form(double number);
+  json::Value real_form(float number);
   json::Value date_form(std::chrono::year_month_day date);
   json::Value time_form(std::chrono::sys_time<Millis> time);
   json::Value duration_form(std::chrono::seconds whole, std::chrono::nanoseconds fraction);
@@ -214,9 +223,11 @@ class Reader : public Inspector<Reader> {
  public:
   static constexpr bool is_loading = true;
 
-  // `subject` names the document in errors, as in "the body".
-  Reader(const Json& document, const char* subject)
-      : document_{document}, subject_{subject}, value_{document} {}
+  // `subject` names the document in errors, as in "the body". If `taken` is given, it receives the
+  // fields that are read, in the form in which a Writer would write them. It does not show what
+  // the inspect functions then do with them, such as converting an old field to a new one.
+  Reader(const Json& document, const char* subject, json::Value* taken = nullptr)
+      : document_{document}, subject_{subject}, value_{document}, taken_{taken} {}
 
   template <class T>
   void read(T& x) {
@@ -226,12 +237,14 @@ class Reader : public Inspector<Reader> {
   template <class... T>
   bool fields(const Field<T>&... all) {
     members();
+    if (taken_ != nullptr && !taken_->is(json::Type::object)) *taken_ = json::Value::object();
     (take(all), ...);
     return true;
   }
 
   template <class Enum>
   bool enumeration(Enum& x, Names<Enum> names) {
+    if (taken_ != nullptr) *taken_ = value_;
     std::string known;
     for (const auto& [value, name] : names) {
       x = value;
@@ -268,10 +281,11 @@ class Reader : public Inspector<Reader> {
   }
 
  private:
-  Reader(const Reader& parent, const json::Value& value, std::string step)
+  Reader(const Reader& parent, const json::Value& value, std::string step, json::Value* taken)
       : document_{parent.document_},
         subject_{parent.subject_},
         value_{value},
+        taken_{parent.taken_ == nullptr ? nullptr : taken},
         parent_{&parent},
         step_{std::move(step)} {}
 
@@ -301,31 +315,47 @@ class Reader : public Inspector<Reader> {
     } else if constexpr (!std::same_as<T, std::monostate>) {
       reject_type<T>();
     }
+    if constexpr (!Optional<T>) note(x);
+  }
+
+  template <class T>
+  void note(const T& x) {
+    if (std::string ignored; taken_ != nullptr) *taken_ = Writer{ignored}.write(x);
   }
 
   template <class T>
   void read_container(T& x) {
+    if (taken_ != nullptr) *taken_ = Map<T> ? json::Value::object() : json::Value::array();
     if constexpr (Map<T>) {
       x.clear();
       for (const auto& [name, value] : members()) {
         typename T::key_type key{};
         const json::Value key_text = json::Value::string(name);
-        Reader{*this, key_text, name}.read(key);
-        Reader{*this, value, name}.read(x[std::move(key)]);
+        Reader{*this, key_text, name, nullptr}.read(key);
+        json::Value part;
+        Reader{*this, value, name, &part}.read(x[std::move(key)]);
+        if (taken_ != nullptr) taken_->members().emplace_back(name, std::move(part));
       }
     } else if constexpr (Sequence<T>) {
       x.clear();
       for (std::size_t at = 0; at < items().size(); ++at) {
         typename T::value_type one{};
-        item(at).read(one);
+        read_item(at, one);
         x.insert(x.end(), std::move(one));
       }
     } else {
       if (items().size() != std::tuple_size_v<T>)
         expected("an array with the length " + std::to_string(std::tuple_size_v<T>));
       std::size_t at = 0;
-      std::apply([&](auto&... one) { (item(at++).read(one), ...); }, x);
+      std::apply([&](auto&... one) { (this->read_item(at++, one), ...); }, x);
     }
+  }
+
+  template <class T>
+  void read_item(std::size_t at, T& x) {
+    json::Value part;
+    Reader{*this, items()[at], std::to_string(at), &part}.read(x);
+    if (taken_ != nullptr) taken_->items().push_back(std::move(part));
   }
 
   // Null counts as missing, except in a type that can hold it.
@@ -334,15 +364,20 @@ class Reader : public Inspector<Reader> {
     constexpr bool holds_null = Optional<T> || std::derived_from<T, json::Value>;
     const json::Value* found = value_.find(one.name);
     const json::Value null;
-    Reader reader{*this, found != nullptr ? *found : null, std::string{one.name}};
+    json::Value part;
+    Reader reader{*this, found != nullptr ? *found : null, std::string{one.name}, &part};
     const bool is_missing = found == nullptr || (!holds_null && found->is(json::Type::null));
-    if (is_missing && one.default_value)
+    if (is_missing && one.default_value) {
       one.value = *one.default_value;
-    else if (found == nullptr && !holds_null)
+      reader.note(one.value);
+    } else if (found == nullptr && !holds_null) {
       reader.reject("is missing");
-    else
+    } else {
       reader.read(one.value);
+    }
     if (one.is_valid && !one.is_valid(one.value)) reader.reject("is not valid");
+    if (taken_ != nullptr && !one.is_left_out())
+      taken_->set(std::string{one.name}, std::move(part));
   }
 
   template <class To>
@@ -353,7 +388,6 @@ class Reader : public Inspector<Reader> {
     return converted;
   }
 
-  Reader item(std::size_t at) const { return {*this, items()[at], std::to_string(at)}; }
   const json::Array& items() const;
   const json::Object& members() const;
   bool flag() const;
@@ -370,6 +404,7 @@ class Reader : public Inspector<Reader> {
   const Json& document_;
   const char* const subject_;
   const json::Value& value_;
+  json::Value* const taken_;
   const Reader* const parent_ = nullptr;
   const std::string step_;  // The field or index that leads here from the parent.
 };

@@ -191,23 +191,37 @@ class TurnOf : public Turn {
   template <class>
   friend class KindOf;
 
-  TurnOf(const Turn& turn, State& own_state, Json& before)
+  // The JSON forms of `state` from before the handler's changes. They differ if an inspect function
+  // converts what it has read.
+  struct Before {
+    Json loaded, taken;
+  };
+
+  TurnOf(const Turn& turn, State& own_state, Before& before)
       : Turn{turn}, state{own_state}, before_{before} {
-    if (has_stored_state()) state = from_json<State>(Turn::state, "the state");
+    if (has_stored_state())
+      inspection::Reader{Turn::state, "the state", &before_.taken}.read(state);
     remember_state();
+    if (!has_stored_state()) before_.taken = before_.loaded;
   }
 
   // State{} need not be fit for storing, for example if it has a date that the handler sets.
   void remember_state() {
     std::string ignored;
-    before_ = inspection::Writer{ignored}.write(state);
+    before_.loaded = inspection::Writer{ignored}.write(state);
   }
   void store_state() {
     std::string problem;
     const json::Value after = inspection::Writer{problem}.write(state);
-    if (json::to_text(after) == before_.dump()) return;
+    if (json::to_text(after) == before_.loaded.dump()) return;
     if (!problem.empty()) throw std::domain_error{problem};
-    change_state(before_, after);
+    change_state(before_.taken, after);
+    // A state that breaks an invariant would fail every later turn, including one that repairs it.
+    try {
+      from_json<State>(Turn::state, "the new state");
+    } catch (const FieldError& error) {
+      throw std::domain_error{error.what()};
+    }
   }
 
   template <class Record>
@@ -218,7 +232,7 @@ class TurnOf : public Turn {
     return records;
   }
 
-  Json& before_;  // The JSON form of `state` before the handler's changes.
+  Before& before_;
 };
 
 // A kind of actor whose state is a State. Pass it to serve() or to a Sandbox.
@@ -238,7 +252,7 @@ class KindOf : public Kind {
     auto untyped = [handler = std::move(handler)](Turn& plain) mutable {
       auto body = from_json<Payload<Body>>(plain.body, "the body");
       State state{};
-      Json before;
+      typename TurnOf<State>::Before before;
       TurnOf<State> turn{plain, state, before};
       using Returned = decltype(call<Body>(handler, turn, body));
       static_assert(std::convertible_to<Payload<Returned>, Payload<Reply>>,

@@ -56,6 +56,7 @@ void expect_kept(const char* text) {
 TEST(ActorInspect, EachSupportedTypeKeepsItsValue) {
   expect_kept<std::tuple<bool, std::int64_t, std::uint64_t, double, std::string, Decimal, Json>>(
       R"([true,-9223372036854775808,18446744073709551615,0.1,"机",19.90,{"a":[null]}])");
+  expect_kept<float>("-18.3");
   expect_kept<std::map<Grade, std::set<int>>>(R"({"good":[1,2],"scrap":[]})");
   expect_kept<std::unordered_map<int, std::vector<bool>>>(R"({"-7":[true,false]})");
   expect_kept<std::array<std::optional<Millis>, 3>>("[null,-1.5,3600]");
@@ -81,6 +82,7 @@ TEST(ActorInspect, AnErrorNamesTheFieldAndWhatItMustBe) {
   EXPECT_EQ(reread<Grade>("1"), "the value must be one of good, scrap");
   EXPECT_EQ(reread<std::uint8_t>("256"), "the value must be a whole number from 0 to 255");
   EXPECT_EQ(reread<int>("1.5"), "the value must be a whole number");
+  EXPECT_THAT(reread<Decimal>("0.3333333333333333333"), testing::HasSubstr("18 decimal places"));
   EXPECT_EQ(reread<std::chrono::minutes>("90"), "the value is too precise for its type");
   EXPECT_EQ((reread<std::pair<int, int>>("[1]")), "the value must be an array with the length 2");
   for (const char* text : {R"("2030-02-30")", R"("2030/01/31")", "1"})
@@ -91,6 +93,7 @@ TEST(ActorInspect, AValueThatCouldNotBeReadBackIsNotWritten) {
   EXPECT_THROW(to_json(Grade{}), std::domain_error);
   EXPECT_THROW(to_json(std::chrono::year_month_day{}), std::domain_error);
   EXPECT_THROW(to_json(std::vector{WallTime::max()}), std::domain_error);
+  EXPECT_THROW(to_json(std::numeric_limits<float>::infinity()), std::domain_error);
 }
 
 TEST(ActorDecimals, ArithmeticIsExactOrThrows) {

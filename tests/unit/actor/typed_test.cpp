@@ -132,6 +132,72 @@ TEST_F(TypedActorTest, RecordsAreReadAndWrittenAsStructs) {
   EXPECT_THAT(run_with(copy), HasSubstr("failed: the record must be a whole number"));
 }
 
+struct Pallet {
+  std::optional<int> bin;
+  int cases = 0;
+};
+bool inspect(auto& f, Pallet& x) {
+  return f.object(x).fields(f.field("bin", x.bin), f.field("cases", x.cases).fallback(1));
+}
+
+// The first version stored the time in minutes.
+struct Room {
+  int version = 2, time = 0;
+  std::optional<int> alarm;
+  double peak = -std::numeric_limits<double>::infinity();
+  std::map<int, Pallet> doors;
+  std::vector<Pallet> pallets;
+};
+bool inspect(auto& f, Room& x) {
+  f.object(x).fields(f.field("version", x.version), f.field("alarm", x.alarm),
+                     f.field("peak", x.peak),
+                     f.field("time", x.time).invariant([](int time) { return time >= 0; }),
+                     f.field("doors", x.doors), f.field("pallets", x.pallets));
+  if (std::exchange(x.version, 2) == 1)
+    x.time = 60 * x.time + std::exchange(x.alarm, {}).value_or(0);
+  return true;
+}
+
+class TypedStateTest : public testing::Test {
+ protected:
+  TypedStateTest() {
+    KindOf<Room> room{"room"};
+    room.on(warm, [](TurnOf<Room>& turn, int seconds) {
+      turn.state.peak = std::max(turn.state.peak, -20.5);
+      turn.state.doors.erase(1);
+      return turn.state.time += seconds;
+    });
+    sandbox.start(room);
+  }
+
+  static constexpr Method<int, int> warm{"room", "warm"};
+  Sandbox sandbox;
+};
+
+TEST_F(TypedStateTest, AConversionWhileLoadingIsStoredWithTheFirstChange) {
+  sandbox.put("room", "A", Json::parse(R"({"version":1,"time":2,"alarm":5,"peak":-9,"newer":1,
+      "doors":{"1.0":{},"2":{"newer":2}},"pallets":[{"bin":null,"newer":3}]})"));
+  EXPECT_EQ(sandbox.call(warm, "A", 10), 135);
+  EXPECT_EQ(sandbox.call(warm, "A", 10), 145);
+  EXPECT_EQ(sandbox.get("room", "A").dump(),
+            R"({"version":2,"peak":-9,"time":145,"doors":{"2":{"cases":1,"newer":2}},)"
+            R"("pallets":[{"bin":null,"newer":3}],"newer":1})");
+}
+
+TEST_F(TypedStateTest, ANewStateMayStartWithAnInfinity) {
+  sandbox.call(warm, "A", 10);
+  EXPECT_EQ(sandbox.get<Room>("room", "A").value().peak, -20.5);
+}
+
+TEST_F(TypedStateTest, ATurnThatBreaksAnInvariantFailsAndLeavesTheActorUsable) {
+  sandbox.put("room", "A", Room{.time = 10, .alarm = {}, .peak = 0, .doors = {}, .pallets = {}});
+  sandbox.send(warm, "A", -11);
+  sandbox.run(1s);
+  EXPECT_THAT(sandbox.dead_letters("room").at(0).text("error"),
+              HasSubstr("failed: the field 'time' of the new state is not valid"));
+  EXPECT_EQ(sandbox.call(warm, "A", 1), 11);
+}
+
 TEST_F(TypedActorTest, AFailureNamesItsLine) {
   EXPECT_THAT(run_with([](auto& turn) { turn.state.held.at("x"); }), HasSubstr(at(__LINE__)));
   EXPECT_THAT(run_with([](auto& turn) { turn.send(run, ""); }), HasSubstr(at(__LINE__)));
