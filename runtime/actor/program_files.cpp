@@ -78,7 +78,7 @@ for functions in os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks
 // Python code that runs the host's own sitecustomize module, which the generated module would
 // otherwise hide. The trial start must behave exactly like the start of a worker.
 constexpr std::string_view host_customization = R"(import os
-sys.path.remove(os.path.abspath(os.environ.pop("PYTHONPATH")))
+sys.path.remove(os.path.abspath(os.environ.pop("PYTHONPATH").split(":")[0]))
 own = sys.modules.pop("sitecustomize")
 try:
     import sitecustomize
@@ -336,14 +336,16 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
 }
 
 std::vector<std::string> noting_start_data(const sys::Path& directory,
-                                           std::vector<std::string> command) {
+                                           std::vector<std::string> command,
+                                           const sys::Path& modules) {
   std::error_code ignored;
+  std::string search = fs::absolute(directory, ignored).string();
+  if (!modules.empty()) search += ":" + modules.string();
   if (deployed_version(command).empty() && runs_python(command) && sys::make_directory(directory) &&
       sys::write_file_durably(
           directory / "sitecustomize.py",
           std::string{early_file_notes}.append(missing_file_notes).append(host_customization)))
-    command.insert(command.begin(),
-                   {"env", "PYTHONPATH=" + fs::absolute(directory, ignored).string()});
+    command.insert(command.begin(), {"env", "PYTHONPATH=" + search});
   return command;
 }
 

@@ -53,9 +53,10 @@ std::vector<std::string> prepare_copy(const sys::Path& directory, const ProgramF
 // Wraps `command` so that a Python program reports every file that it reads at startup, regardless
 // of the order of its imports. This needs a helper module, which the function writes to
 // `directory`. Unlike elsewhere, that is a directory of the node and not the definition's
-// directory.
+// directory. Python also searches `modules`, unless that is empty.
 std::vector<std::string> noting_start_data(const sys::Path& directory,
-                                           std::vector<std::string> command);
+                                           std::vector<std::string> command,
+                                           const sys::Path& modules = {});
 // Returns the directories in which the node must observe what `command` reads at startup. There are
 // none for a Python program next to its definition, because that reports its reads itself.
 std::vector<sys::Path> observed_directories(const sys::Path& directory,

@@ -27,6 +27,7 @@ from urllib.parse import unquote
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _MILLISECOND = timedelta(milliseconds=1)
 _NODE = 3  # The file descriptor of the connection to the node.
+_IS_FOR_TOOL = "MAINSTAY_ACTOR_TOOL" in os.environ  # The tool `mainstay` has started the program, to deploy or run it.
 _encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
 
 Message = dict[str, Any]
@@ -363,10 +364,13 @@ class _StartData:
             self._add(arguments[0] or ".", False)
         elif event == "mainstay.missing" and arguments[0]:
             self._unsure.add(self._path_of(arguments[0]))
-        elif event == "sqlite3.connect" and isinstance(arguments[0], str) and arguments[0].startswith("file:"):
-            name, _, options = arguments[0][5:].partition("?")
-            if "mode=ro" in options.split("&"):  # Handlers may write to any other database, and must not reload their program.
-                self._add(unquote(name), False)
+        elif event == "sqlite3.connect":
+            name, options = os.fsdecode(arguments[0]), ""
+            if name.startswith("file:"):
+                name, _, options = map(unquote, name[5:].partition("?"))
+            # The tool deploys every database. A node watches only those that no handler can write to.
+            if _IS_FOR_TOOL or "mode=ro" in options.split("&"):
+                self._add(name, False)
 
     def _path_of(self, file: Any) -> str:
         """Returns "" for a file that is not watched."""
@@ -416,16 +420,15 @@ def serve(*kinds: Kind) -> NoReturn:
         return receive()
 
     # The tool `mainstay` first needs the kinds. A debugger may have run the program before, so both sides skip what that run has left.
-    is_for_tool = "MAINSTAY_ACTOR_TOOL" in os.environ
-    if is_for_tool:
+    if _IS_FOR_TOOL:
         writer.write(b"\n" + _encode({"kinds": [one.name for one in kinds]}).encode() + b"\n")
         writer.flush()
-    start = receive(b'{"tool":' if is_for_tool else b"")
+    start = receive(b'{"tool":' if _IS_FOR_TOOL else b"")
     settings = loads(start["settings"])
     kind = next((one for one in kinds if one.name == start["kind"]), Kind(""))
-    # A node of release 0.7.0 watches these files. Later releases watch the whole directory.
+    # A node of release 0.7.0 watches these files. Later releases watch the whole directory. The tool selects the ones to deploy.
     paths = {str(getattr(module, "__file__", "")) for module in list(sys.modules.values())}
-    files = sorted(path for path in paths if path.startswith(sys.path[0] + os.sep) and "site-packages" not in path)
+    files = sorted(path for path in paths if (_IS_FOR_TOOL or path.startswith(sys.path[0] + os.sep)) and "site-packages" not in path)
     request = ask({"protocol": 1, "groups": True, "methods": list(kind.handlers), "files": files, "data": _start_data.close()})
     while True:
         request = ask(*_run_group(kind, request, settings)) if "turns" in request else ask(_run_caught(kind, request, settings, ask))

@@ -65,7 +65,8 @@ Result<void> uninstall_kinds(const ActorTarget& target, const std::vector<Prepar
   return {};
 }
 
-Result<int> deploy_kinds(const Run& run, const ActorTarget& target, const SourceRequest& request) {
+Result<int> deploy_kinds(const Run& run, const ActorTarget& target, SourceRequest request) {
+  request.installed = *target.directories.begin();
   TRY_ASSIGN(std::vector<KindSource> sources, collect_kinds(request));
   TRY_ASSIGN(const auto locks, lock_actors(target.directories));
   std::vector<PreparedKind> kinds;
@@ -138,7 +139,7 @@ Result<int> deploy_to_local_nodes(Run& run, SourceRequest request) {
     print_notice(run, fmt::format("node {} is down. It gets the new code only if it also uses {}",
                                   node, first.actors.string()));
   }
-  return deploy_kinds(run, target, request);
+  return deploy_kinds(run, target, std::move(request));
 }
 
 Result<void> run_deployment(const Run& run, const SiteClient& client, const DeployedSite& site) {
@@ -178,7 +179,7 @@ Result<int> deploy_to_hosts(const Run& run, SourceRequest request, const fs::pat
   for (const fs::path& own : {directory, site.peer, site.arbiter})
     request.excluded.insert(fs::canonical(own, ignored));
   request.search_path = variable(run.world.environment, "PATH");
-  return deploy_kinds(run, target, request);
+  return deploy_kinds(run, target, std::move(request));
 }
 
 }  // namespace

@@ -132,14 +132,44 @@ Result<SourceFiles> read_source_files(SourcePaths paths) {
 std::vector<std::string> command_for_file(const fs::path& file, const json::Value& definition) {
   const std::string own = "./" + file.filename().string();
   std::vector<std::string> command = command_in_definition(definition);
+  // A deployed command begins with `env -C VERSION`.
+  if (!actor::deployed_version(command).empty())
+    command.erase(command.begin(), command.begin() + 3);
   const auto word = std::ranges::find_if(
       command, [&file](const fs::path& one) { return one.filename() == file.filename(); });
-  if (word != command.end() && actor::deployed_version(command).empty()) {
+  if (word != command.end()) {
     *word = own;
     return command;
   }
   if (file.extension() == ".py") return {"python3", own};
   return {own};
+}
+
+// Starts a program to learn its kinds. If it cannot start by itself, it may need the interpreter or
+// the arguments of a definition next to it.
+Result<ProbedProgram> probe_file(const SourceRequest& request, const fs::path& file) {
+  const fs::path directory = file.parent_path();
+  std::set<std::vector<std::string>> tried{command_for_file(file, {})};
+  auto probed = probe_program(directory, *tried.begin(), request.search_path);
+  if (probed) return probed;
+  TRY_ASSIGN(auto entries, source_entries(directory));
+  if (is_cmake_build(directory))
+    entries.merge(source_entries(directory.parent_path()).value_or(std::set<fs::path>{}));
+  for (const fs::path& entry : entries) {
+    if (probed || entry.extension() != ".toml") continue;
+    const auto command = command_for_file(file, read_toml_file(entry).value_or(json::Value{}));
+    if (tried.insert(command).second)
+      probed = probe_program(directory, command, request.search_path);
+  }
+  return probed;
+}
+
+void add_loaded_files(const fs::path& directory, const ProbedProgram& probed, SourcePaths& paths) {
+  for (const std::string& reported : probed.files) {
+    const fs::path loaded = directory / reported;
+    const fs::path name = loaded.lexically_normal().lexically_relative(directory);
+    if (is_source_file(loaded) && !name.empty() && *name.begin() != "..") paths[name] = loaded;
+  }
 }
 
 // `paths` has the files to deploy besides those that the program loads.
@@ -151,24 +181,31 @@ Result<std::vector<KindSource>> collect_program(const SourceRequest& request, co
                     " is neither a Python script nor an executable. Give the path of "
                     "a built program, of its definition or of its directory");
   const fs::path directory = file.parent_path();
-  TRY_ASSIGN(ProbedProgram probed,
-             probe_program(directory, command_for_file(file, {}), request.search_path));
+  TRY_ASSIGN(ProbedProgram probed, probe_file(request, file));
   if (!request.kind.empty()) probed.kinds = {request.kind};
   if (probed.kinds.empty())
     return fail(Errc::invalid_argument,
                 file.string() + " does not name its kinds. Use --kind, or deploy its definition");
   paths[file.filename().string()] = file;
-  for (const fs::path loaded : probed.files) {
-    const fs::path name = loaded.lexically_normal().lexically_relative(directory);
-    if (is_source_file(loaded) && !name.empty() && *name.begin() != "..") paths[name] = loaded;
-  }
-  TRY_ASSIGN(const SourceFiles files, read_source_files(std::move(paths)));
+  add_loaded_files(directory, probed, paths);
   std::vector<KindSource> kinds;
   for (const std::string& kind : probed.kinds) {
     TRY(cluster::mail::check_kind(kind));
     TRY_ASSIGN(const json::Value definition, definition_beside(file, kind));
-    kinds.push_back({kind, definition, command_for_file(file, definition), files});
+    json::Value naming = definition;
+    if (definition.is(json::Type::null)) {
+      TRY_ASSIGN(naming, read_toml_file(request.installed / (kind + ".toml")));
+    }
+    const std::vector<std::string> command = command_for_file(file, naming);
+    // With its arguments, the program may load further files. The command may fail here and still
+    // work on the nodes, for example if only they have its interpreter.
+    if (command != command_for_file(file, {}))
+      if (const auto own = probe_program(directory, command, request.search_path))
+        add_loaded_files(directory, *own, paths);
+    kinds.push_back({kind, definition, command, {}});
   }
+  TRY_ASSIGN(const SourceFiles files, read_source_files(std::move(paths)));
+  for (KindSource& one : kinds) one.files = files;
   return kinds;
 }
 

@@ -29,7 +29,8 @@ struct SourceRequest {
   std::string kind;  // If it is not empty, only this kind is collected.
   // The canonical paths of directories that are never collected, such as the nodes' own.
   std::set<sys::Path> excluded;
-  std::string search_path;  // The variable PATH for starting a program.
+  std::string search_path;   // The variable PATH for starting a program.
+  sys::Path installed = {};  // The directory with the installed definitions of the kinds.
 };
 
 // Returns at least one kind. A program without a definition is started to learn its kinds.

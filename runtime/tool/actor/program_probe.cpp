@@ -5,11 +5,13 @@
 
 #include <fmt/format.h>
 
+#include "runtime/actor/program_files.hpp"
 #include "runtime/actor/worker.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/tool/document.hpp"
 #include "runtime/tool/programs.hpp"
+#include "runtime/tool/scratch.hpp"
 
 namespace mainstay::tool {
 
@@ -73,7 +75,10 @@ std::string with_included_python(const std::string& path) {
 Result<ProbedProgram> probe_program(const sys::Path& directory, std::vector<std::string> command,
                                     const std::string& path) {
   TRY_ASSIGN(const sys::Path library, python_library_directory());
-  const std::string name = command.back();
+  const std::string name = fmt::format("`{}`", fmt::join(command, " "));
+  TRY_ASSIGN(const sys::Path helper, make_own_directory(""));
+  const Scratch scratch{helper};
+  command = actor::noting_start_data(helper, std::move(command), library);
   command.insert(command.begin(), {"env", tool_variable, "PATH=" + with_included_python(path),
                                    "PYTHONPATH=" + library.string()});
   std::deque<std::string> output;

@@ -1,8 +1,10 @@
 """`mainstay actor deploy` on nodes of this host. tests/system/deploy/deploy_test.py covers other hosts."""
+import contextlib
 import pathlib
 import re
 import shlex
 import shutil
+import sqlite3
 import subprocess
 
 from tests.system.actors.short_loop import OPTIONS, ShortLoopTest, program
@@ -101,6 +103,35 @@ class DeployTest(ShortLoopTest):
         self.assertEqual(names, {file.name for file in self.installed()})
         self.deploy("project", "--kind", "till")
         self.assertEqual(names | {"unrelated.txt"}, {file.name for file in self.installed()})
+
+    def test_a_script_brings_its_files_however_it_loads_them(self):
+        self.start()
+        start = """import sqlite3, sys
+sys.path.insert(0, "lib")
+import first, second
+ROW = sqlite3.connect("rates.db").execute("pragma user_version").fetchone()"""
+        answer = "[config.parser.getint('room', 'limit', fallback=0), first.X, second.X, *ROW]"
+        files = {"lib/first.py": "X = 2", "second.py": "X = 3", "plant.ini": "[room]\nlimit = 1",
+                 "config.py": "import configparser\nparser = configparser.ConfigParser()\nparser.read('plant.ini')",
+                 "main.py": "import config\n" + program(answer, start)}
+        for name, text in files.items():
+            self.write(name, text)
+        with contextlib.closing(sqlite3.connect(self.home / "rates.db")) as database:
+            database.execute("pragma user_version = 4")
+        self.deploy("main.py")
+        self.assertEqual([1, 2, 3, 4], self.call())
+
+    def test_a_script_gets_the_arguments_of_its_definition(self):
+        self.start()
+        self.write("north.txt", "N")
+        self.write("shop.toml", 'settings.program = ["python3", "main.py", "north.txt"]')
+        self.write("main.py", program("SITE", "import sys\nSITE = open(sys.argv[1]).read()"))
+        self.deploy("main.py")
+        self.assertEqual("N", self.call())
+        (self.home / "shop.toml").unlink()
+        self.write("main.py", program("SITES", "import sys\nSITES = [open(name).read() for name in sys.argv[1:]]"))
+        self.deploy("main.py")
+        self.assertEqual(["N"], self.call(), "the installed definition supplies them")
 
     def test_a_built_program_is_found_in_its_build_directory(self):
         self.start()
