@@ -1,6 +1,7 @@
 #include "runtime/integration/canonical/copies.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <utility>
@@ -9,6 +10,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
+#include "runtime/integration/canonical/line_amounts.hpp"
 #include "runtime/integration/canonical/lookup.hpp"
 #include "runtime/integration/canonical/related_order.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -33,6 +35,7 @@ class OriginalSearch {
       : view_{view},
         collection_{collection},
         type_{collection.substr(0, collection.size() - 1)},
+        key_{key},
         system_{system_prefix(key)} {}
 
   // Finds the original by `name`, which the copy states in `extension.copy_of` or in its reference.
@@ -79,12 +82,15 @@ class OriginalSearch {
     if (number.empty() || system_.empty()) return found;
     scan_by(view_, copying_operations, "trace", number, system_,
             [&](std::string_view key, const Value& row, const record::Record&) {
-              if (!key.starts_with(system_) || text_of(row, "type") != type_ ||
-                  text_of(row, "state") != "acknowledged")
+              if (!key.starts_with(system_) || text_of(row, "state") != "acknowledged") return true;
+              auto sent = source_of(row);
+              if (!sent || text_of(sent->value, "order") != number ||
+                  text_of(sent->value, "customer") != text_of(order, "customer"))
                 return true;
-              if (auto sent = source_of(row);
-                  sent && text_of(sent->value, "order") == number &&
-                  text_of(sent->value, "customer") == text_of(order, "customer"))
+              // Equal numbers do not show which record is the copy. The operation may be the ERP's
+              // confirmation of a customer's order, and then its source is the later record.
+              if (text_of(order, "order") != number || text_of(row, "type") == type_ ||
+                  is_older_than_copy(*sent))
                 found = std::move(sent);
               return !found;
             });
@@ -92,6 +98,12 @@ class OriginalSearch {
   }
 
  private:
+  bool is_older_than_copy(const Fact& candidate) const {
+    const auto copy = view_.find_record(collection_, key_);
+    return !copy || copy->tombstone ||
+           view_.find_record(collection_, candidate.key)->created_revision < copy->created_revision;
+  }
+
   // Returns the live record with this key if it comes from another system and is not itself a copy.
   std::optional<Fact> original_candidate(const std::string& key) const {
     if (key.empty() || key.size() > limits::record_key_bytes_max || system_prefix(key) == system_)
@@ -127,6 +139,7 @@ class OriginalSearch {
   // The collection's name in the singular, such as "shipment". It is the type of the operation, and
   // also the name of the field with the document's number.
   const std::string type_;
+  const std::string key_;
   // The key prefix of the copy's system, such as "erp/".
   const std::string system_;
 };
@@ -170,6 +183,48 @@ bool has_same_amounts(const Fact& original, const Fact& copy, bool are_orders, I
     const auto rest = units.total(item_and_lot.first, amounts, amounts.back().unit);
     return rest && rest->is_zero();
   });
+}
+
+// Calls `visit` for each copy that has the order's number as its `customer_reference`, until
+// `visit` returns false.
+void visit_copies(const record::StateReader& view, std::string_view key, const Value& order,
+                  const std::function<bool(Fact)>& visit) {
+  scan_by(view, "orders", "customer_reference", text_of(order, "order"), "",
+          [&](std::string_view at, const Value& other, const record::Record&) {
+            const auto original = at == key ? std::nullopt : original_of(view, "orders", at, other);
+            return !original || original->key != key || visit(Fact{std::string{at}, other});
+          });
+}
+
+// Returns one order with the lines of all `orders`, less the quantities that will not be delivered.
+Fact net_order(const Facts& orders) {
+  json::Array lines;
+  for (const Fact& order : orders) {
+    const std::string status = text_of(order.value, "status");
+    if (status == "cancelled") continue;
+    for (Value line : json::items_at(order.value, "lines")) {
+      if (!line.is(json::Type::object)) continue;
+      Decimal net = net_ordered(line);
+      if (const Value* extension = line.find("extension"); extension && status == "closed")
+        net = std::min(net, stated_amount(*extension, "shipped").value_or(net));
+      line.set("quantity", Value::string(net.to_string()));
+      lines.push_back(std::move(line));
+    }
+  }
+  Fact sum = orders.front();
+  sum.value.set("lines", Value::array(std::move(lines)));
+  return sum;
+}
+
+// The ERP may keep a cancelled quantity that the customer has removed, and may split the order.
+bool has_same_net_amounts(const Fact& original, const Fact& copy, ItemUnits& units) {
+  Facts copies{copy};
+  visit_copies(units.view(), original.key, original.value, [&](Fact other) {
+    if (other.key != copy.key && system_prefix(other.key) == system_prefix(copy.key))
+      copies.push_back(std::move(other));
+    return true;
+  });
+  return has_same_amounts(net_order({original}), net_order(copies), true, units);
 }
 
 Fact without_additions(const record::StateReader& view, const Fact& shipment) {
@@ -217,13 +272,10 @@ bool may_be_copy(std::string_view stored) {
 std::optional<Fact> copy_of_order(const record::StateReader& view, std::string_view key,
                                   const Value& order) {
   std::optional<Fact> copy;
-  scan_by(view, "orders", "customer_reference", text_of(order, "order"), "",
-          [&](std::string_view at, const Value& other, const record::Record&) {
-            if (at == key) return true;
-            const auto original = original_of(view, "orders", at, other);
-            if (original && original->key == key) copy = Fact{std::string{at}, other};
-            return !copy;
-          });
+  visit_copies(view, key, order, [&copy](Fact first) {
+    copy = std::move(first);
+    return false;
+  });
   return copy;
 }
 
@@ -249,9 +301,9 @@ bool copy_agrees(std::string_view collection, const Fact& original, const Fact& 
   // true of the original.
   if (are_orders ? original_status == "cancelled" : !has_left(original.value)) return false;
   if (has_same_amounts(original, copy, are_orders, units)) return true;
+  if (are_orders) return has_same_net_amounts(original, copy, units);
   // An export may leave out additions, such as pallets, so the ERP's copy need not have them.
-  return !are_orders &&
-         has_same_amounts(without_additions(units.view(), original), copy, are_orders, units);
+  return has_same_amounts(without_additions(units.view(), original), copy, are_orders, units);
 }
 
 }  // namespace mainstay::integration

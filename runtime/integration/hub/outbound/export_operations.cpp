@@ -84,6 +84,9 @@ void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool m
     row.type = effect.type;
     row.subject = effect.subject.empty() ? effect.key : effect.subject;
     row.trace = mapped.trace;
+    // The ERP's copy of an order finds its original through this field (copies.hpp).
+    if (row.trace.empty() && plan.version.collection == "orders")
+      row.trace = text_of(plan.version.value(), "order");
     row.document = effect.document;
     row.mapping = plan.mapping.label();
     row.source_collection = plan.version.collection;

@@ -272,6 +272,39 @@ TEST_F(Quantities, AnOldCopyIsKnownByItsOperation) {
   EXPECT_EQ(shipped(), "5");
 }
 
+TEST_F(Quantities, AnOperationOfAnyTypeLinksACopyToTheEarlierOrder) {
+  const auto send = [this](const std::string& to, const std::string& key) {
+    put(hub::effects, to + "/x",
+        R"({"type":"orders","trace":"1","state":"acknowledged","source":{"in":"orders","key":")" +
+            key + "\"}}");
+  };
+  order("BOLT 5 EA", R"("customer_reference":"1")", "shop/1");
+  order("BOLT 5 EA", R"("customer_reference":"1")");
+  send("shop", "erp/1");
+  EXPECT_EQ(orders(), "erp/1 unshipped 0 shop/1 unshipped 0") << "a confirmation links nothing";
+  send("erp", "shop/1");
+  EXPECT_EQ(orders(), "erp/1 unshipped 0");
+}
+
+TEST_F(Quantities, ACopyMayKeepCancelledPartsAndMayBeSplit) {
+  const std::string copy = R"("customer_reference":"7","extension":{"copy_of":"shop/7"})";
+  const auto bolts = [&](const std::string& header, const std::string& fields) {
+    order("",
+          copy + header + R"(,"lines":[{"line":"1","item":"BOLT","unit":"EA",)" + fields + "}]");
+  };
+  order("BOLT 5 EA", "", "shop/7");
+  bolts("", R"("quantity":"8","cancelled":"3")");
+  EXPECT_EQ(orders(), "erp/1 unshipped 0");
+  bolts("", R"("quantity":"8","cancelled":"6")");
+  EXPECT_EQ(orders(), "erp/1 unshipped 0 differing_copies:shop/7");
+  order("BOLT 3 EA", copy, "erp/2");
+  EXPECT_EQ(orders(), "erp/1 unshipped 0 erp/2 unshipped 0");
+  bolts(R"(,"status":"closed")", R"("quantity":"5","extension":{"shipped":"2"})");
+  EXPECT_EQ(orders({.open = true}), "erp/2 unshipped 0");
+  order("BOLT 4 EA", copy, "erp/2");
+  EXPECT_EQ(orders({.open = true}), "erp/2 unshipped 0 differing_copies:shop/7");
+}
+
 TEST_F(Quantities, TheCopyOfAShipmentDoesNotCount) {
   box("12");
   order("BOLT 48 EA");

@@ -25,6 +25,13 @@ struct OrderProgressTest : ExportLab {
   }
 };
 
+TEST_F(OrderProgressTest, AnOrdersOperationIsFoundByItsNumberWithoutATraceRule) {
+  start_own("orders", R"({"mapping":"m","version":1,
+    "effects":[{"type":"t","key":{"$const":"k"},"document":"/order"}]})");
+  order("orders", "confirmed");
+  EXPECT_EQ(cluster.text(hub::effects, effect_key("shop", "k"), "/trace"), "A");
+}
+
 TEST_F(OrderProgressTest, EachChangeOfAnUnsentOrderIsReported) {
   order("orders", "confirmed", R"(,"extension":{"shipped":"1"})");
   order("orders", "partial", R"(,"extension":{"shipped":"2"})");
