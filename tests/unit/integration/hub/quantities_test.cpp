@@ -1,5 +1,7 @@
 // Tests how derived fields, business queries, reconciliations and purges handle units, order lines
 // and copies of documents.
+#include <fmt/format.h>
+
 #include "runtime/integration/hub/purge/purge.hpp"
 #include "tests/unit/integration/hub/plant_lab.hpp"
 #include "tests/unit/integration/hub/reconcile_world.hpp"
@@ -366,6 +368,36 @@ TEST_F(Quantities, TheExamplesKeepTheirEvidence) {
       "product":{"code":"BOLT"},"unit":{"symbol":"u"}}])");
   EXPECT_EQ(orders({.key = "erp/1"}), "erp/1 closed");
   EXPECT_EQ(cluster.text("orders", "erp/1", "/extension/returns/0/quantity"), "2");
+}
+
+TEST_F(Quantities, AShopifyOrderKeepsWhatItHasDelivered) {
+  const auto mapping = lab_mapping(file_text("config/examples/adapters/http/shopify_order.json"));
+  // Maps an order of 3 chairs and a gift card, which Shopify fulfils at once.
+  const auto mapped = [&](int current, int fulfillable, int delivered, const char* state) {
+    const std::string text = fmt::format(
+        R"({{"order_number":1,"fulfillment_status":"{}","line_items":[
+          {{"id":7,"sku":"CHAIR","quantity":3,"current_quantity":{},"fulfillable_quantity":{}}},
+          {{"id":8,"sku":"CARD","quantity":1,"current_quantity":1,"fulfillable_quantity":0}}],
+          "fulfillments":[
+          {{"status":"success","line_items":[{{"id":8,"quantity":1,"requires_shipping":false}}]}},
+          {{"status":"cancelled","line_items":[{{"id":7,"quantity":3}}]}},
+          {{"status":"success","line_items":[{{"id":7,"quantity":{}}}]}}]}})",
+        state, current, fulfillable, delivered);
+    const json::Value order = mapping->apply(json::parse(text).value(), {"shop", "1", "", ""})
+                                  .value()
+                                  .records.at(0)
+                                  .value;
+    std::string shown = text_of(order, "status");
+    for (const json::Value& line : items_at(order, "lines"))
+      shown += " " + text_of(line, "quantity");
+    return shown;
+  };
+  EXPECT_EQ(mapped(3, 3, 0, "partial"), "confirmed 3 1");
+  EXPECT_EQ(mapped(3, 0, 0, "partial"), "confirmed 3 1") << "the chairs are on hold";
+  EXPECT_EQ(mapped(2, 2, 0, "partial"), "confirmed 2 1") << "one was cancelled";
+  EXPECT_EQ(mapped(0, 0, 0, "fulfilled"), "confirmed 1") << "all were cancelled";
+  EXPECT_EQ(mapped(2, 2, 1, "partial"), "partial 3 1") << "one was returned";
+  EXPECT_EQ(mapped(0, 0, 3, "fulfilled"), "closed 3 1") << "all were returned";
 }
 
 TEST_F(Quantities, SapPurchaseOrdersAndCreditBlocksDoNotShip) {
