@@ -169,6 +169,16 @@ Value with_rest_cancelled(const record::StateReader& view, std::string_view coll
   return order;
 }
 
+bool asks_for_same(const Value& earlier, const Value& later) {
+  const auto quantities_of = [](const Value& instruction) {
+    LineQuantities quantities;
+    for (const Value& line : items_at(instruction, "order_lines"))
+      quantities[text_of(line, "line")] = quantity_at(line, "/quantity").value_or(Decimal{});
+    return quantities;
+  };
+  return quantities_of(earlier) == quantities_of(later);
+}
+
 bool is_finished_document(const record::StateReader& view, const RecordVersion& version) {
   const std::string& collection = version.collection;
   const Value value = version.value();

@@ -21,6 +21,9 @@ std::vector<Decimal> stated_rests(std::string_view collection, const json::Value
 json::Value with_rest_cancelled(const record::StateReader& view, std::string_view collection,
                                 std::string_view key, json::Value order);
 
+// Returns whether two instructions for an order have the same quantity in each line.
+bool asks_for_same(const json::Value& earlier, const json::Value& later);
+
 // Returns whether no work is left on the document. That is so for an order that is closed,
 // cancelled or completely delivered, and for a production order with a final report. A shipment or
 // receipt is finished once it has arrived or its order is closed.

@@ -405,8 +405,13 @@ class InstructionExport {
 
   // Handles a version for which a withdrawal is due.
   ExportReport stop() const {
-    if (previous_ && previous_->mapping.due() == Due::withdrawal &&
-        previous_->status() == now_.status())
+    // A closed order is withdrawn only for a new cut, because its other goods may be on their way.
+    const bool knows_cuts = previous_ && is_order() && now_.status() == "closed" &&
+                            previous_->mapping.is_selected() && !change_.has_open_letter() &&
+                            stated_rests(plan_.version.collection, change_.before->value()).empty();
+    if (knows_cuts ? asks_for_same(previous_->mapping.document(), now_.mapping.document())
+                   : previous_ && previous_->mapping.due() == Due::withdrawal &&
+                         previous_->status() == now_.status())
       return {Kind::unchanged};
     // A cancellation may come without its lines, and then maps to no operation that was sent. In
     // that case `own` is empty, and the operations of an earlier version are withdrawn instead.

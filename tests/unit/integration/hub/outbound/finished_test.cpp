@@ -63,6 +63,27 @@ TEST_F(FinishedTest, AnAbsentQuantityStatesNothing) {
   EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
 }
 
+TEST_F(FinishedTest, AnEarlierCutIsNoRestWhenTheOrderCloses) {
+  const std::string cut = R"(,"cancelled":"4")";
+  start_sold();
+  sell("confirmed", cut);
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("quantity":"6")")));
+  sell("closed", cut + delivered("6"));
+  expect_quiet();
+  ship({line("BOLT", "6", "C62")});
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, ARestAfterAnEarlierCutIsWithdrawn) {
+  const std::string cut = R"(,"cancelled":"4")";
+  start_sold();
+  sell("confirmed", cut);
+  sell("closed", cut);
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("change")));
+  sell("closed", cut + delivered("5"));
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+}
+
 TEST_F(FinishedTest, TheLargerOfTheTwoFiguresIsDelivered) {
   start_sold();
   sell("closed", delivered("10"));
