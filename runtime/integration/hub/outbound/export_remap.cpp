@@ -37,7 +37,11 @@ class RecordRemap {
     if (now.due() == Due::start || now.due() == Due::change)
       return correct(change_.plan.with(now), now.obstacle());
     const bool is_known = was_sent(change_.plan.with(now).map(version_).value_or(Mapped{}));
-    return is_known && is_finished() ? Outcome::finished : Outcome::skipped;
+    if (!is_known || !is_finished()) return Outcome::skipped;
+    // The receiver has either the last revision of the document or its withdrawal.
+    const bool is_unchanged = is_as_sent(now) || (now.due() == Due::withdrawal &&
+                                                  is_as_sent(now.with_action("withdraw")));
+    return is_unchanged ? Outcome::unchanged : Outcome::finished;
   }
 
   const std::string& reason() const { return reason_; }
@@ -108,6 +112,15 @@ class RecordRemap {
     if (!sent.written.empty() && sent.content != other_content)
       return sent.written == written_hash(plan, now);
     return looks_as_sent(plan, sent, now);
+  }
+
+  bool is_as_sent(const Instructed& mapping) const {
+    const ExportPlan plan = change_.plan.with(mapping);
+    const Mapped mapped = plan.map(version_).value_or(Mapped{});
+    return was_sent(mapped) && std::ranges::all_of(mapped.effects, [&](const MappedEffect& one) {
+             const auto sent = change_.operation_of(one);
+             return sent && is_current(plan, *sent, one);
+           });
   }
 
   void add_difference(const ExportPlan& plan, const std::optional<EffectRow>& sent,

@@ -76,6 +76,19 @@ TEST_F(ExportRemapTest, FinishedAndUnsentOrdersGetNothing) {
   EXPECT_EQ(remap("erp/D").outcome, Outcome::skipped);
 }
 
+TEST_F(ExportRemapTest, AFinishedOrderIsListedOnlyIfItDiffers) {
+  start_own("orders", sending("/customer"), "input='instruction'", "mapped");
+  start_csv("orders", "['/action','/customer','item']");
+  for (const char* number : {"A", "B"}) put_order("erp", number, addresses);
+  patch("orders", "erp/A", R"({"status":"closed"})");
+  patch("orders", "erp/B", R"({"status":"cancelled"})");
+  for (const char* key : {"erp/A", "erp/B"}) EXPECT_EQ(remap(key).outcome, Outcome::unchanged);
+  start_csv("orders", "['/action','/ship_to','item']");
+  for (const char* key : {"erp/A", "erp/B"}) EXPECT_EQ(remap(key).outcome, Outcome::finished);
+  start_own("orders", sending("/customer"), "input='instruction'", "mapped");
+  for (const char* key : {"erp/A", "erp/B"}) EXPECT_EQ(remap(key).outcome, Outcome::unchanged);
+}
+
 TEST_F(ExportRemapTest, CorrectedColumnsAreACorrection) {
   start_csv("orders", "['/customer','item']");
   put_order("erp", "A", addresses);
