@@ -66,8 +66,8 @@ JobProducts::JobProducts(const Job& job, integration::ItemUnits& units) : job_{j
     const bool has_gained =
         is_new || (is_positive(out) && (out > totals.issued || !totals.is_comparable));
     if (lot.number.empty()) {
-      has_bare_output_ = has_bare_output_ || is_positive(totals.made) ||
-                         (has_gained && !part.output->received.empty());
+      if (is_positive(totals.made) || (has_gained && !part.output->received.empty()))
+        bare_items_.insert(lot.item);
       continue;
     }
     Product product{&lot, std::max(part.output->last, lot.made_without_job)};
@@ -122,6 +122,15 @@ void JobProducts::find_sets(const std::vector<const Lot*>& outputs) {
     for (Product& product : products_)
       product.is_recovered = product.is_recovered || components.contains(product.lot);
   }
+}
+
+bool JobProducts::has_made_lot_of(const std::string& item) const {
+  return std::ranges::any_of(
+      products_, [&item](const Product& one) { return one.is_made && one.lot->item == item; });
+}
+
+bool JobProducts::may_lack_number(const Lot& lot) const {
+  return bare_items_.contains(lot.item) || (has_output_without_lot() && !has_made_lot_of(lot.item));
 }
 
 bool JobProducts::gives_back(const Lot& lot) const {

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "runtime/answers/lot_graph.hpp"
@@ -35,7 +36,12 @@ class JobProducts {
   bool creates(const Lot& lot) const { return created_.contains(&lot); }
   // Returns true if the job gave the lot back, as itself or its components, and not only a rest.
   bool gives_back(const Lot& lot) const;
-  bool has_output_without_lot() const { return has_bare_output_; }
+  bool has_output_without_lot() const { return !bare_items_.empty(); }
+  // Returns true if the job's output without a lot may be goods of this lot. Another item is only a
+  // by-product if moves show the lot's own output. Otherwise, it may be another system's code.
+  bool may_lack_number(const Lot& lot) const;
+  // Returns true if moves show that the job made a lot of the item.
+  bool has_made_lot_of(const std::string& item) const;
 
  private:
   void add_spares(std::vector<Product> spares);
@@ -45,7 +51,7 @@ class JobProducts {
   std::vector<Product> products_;
   std::map<const Lot*, Product> passed_;  // The lots that pass through.
   std::set<const Lot*> created_, sets_;
-  bool has_bare_output_ = false;
+  std::set<std::string> bare_items_;  // The items of the output without a lot.
 };
 
 }  // namespace mainstay::answers

@@ -81,6 +81,14 @@ bool Job::has_used_lot(const std::string& item) const {
   return !item.empty() && (named.is_consumed || named.is_issued);
 }
 
+bool Job::is_scrapped() const {
+  const auto is_whole = [this](const integration::DatedAmount& one) {
+    return one.unit == ordered.unit && is_positive(ordered.amount) && one.amount >= ordered.amount;
+  };
+  return is_finished && !has_unnamed_output && has_positive(scrap) &&
+         (expects_no_output || std::ranges::any_of(scrap, is_whole));
+}
+
 Lot& LotGraph::lot(const std::string& item, const std::string& number) {
   const auto [at, is_new] = lots_.try_emplace(number + '\0' + item);
   if (!is_new) return at->second;
@@ -161,6 +169,13 @@ void LotGraph::add_move(std::string_view key, const StockMove& move) {
 // Records where the goods of a move came from.
 void LotGraph::add_source(const StockMove& move, Lot& source, Lot& target) {
   const Role role = move.from.role;
+  const bool is_discarded =
+      role == Role::output && target.number.empty() && move.to.role == Role::write_off;
+  if ((role == Role::waste || is_discarded) && !move.job.empty() && !move.is_relabel()) {
+    keep_(sizeof(Waste));
+    wastes_.push_back({&job(move.job), &target, {move.quantity, move.to.unit}});
+    return;
+  }
   const bool is_made = role == Role::output || role == Role::leftover;
   const bool is_new = is_made || role == Role::opening || role == Role::receipt ||
                       role == Role::find || role == Role::provided || move.is_relabel();
@@ -239,6 +254,8 @@ void LotGraph::add_job(std::string_view key, const record::Record& stored) {
   const bool is_done = status == "completed" || status == "closed";
   known.has_started = known.has_started || is_done || status == "running";
   known.is_finished = known.is_finished || is_done || status == "aborted";
+  known.expects_no_output = known.expects_no_output || status == "aborted";
+  known.ordered = {amount_of(order["quantity"]), order["unit"].text()};
   if (!item.empty()) known.items.insert(item);
   products_.insert(item);
   Period stated;
@@ -292,11 +309,13 @@ void LotGraph::add_report(std::string_view key, const record::Record& stored) {
   Job& known = job(report["order"].is_string() ? report["order"].text() : std::string{key});
   known.has_started = known.has_report = true;
   // Only the order knows whether a step that has finished is its last.
-  if (report["state"].text() == "finished" && !known.has_steps) known.is_finished = true;
+  if (report["state"].text() == "finished" && !known.has_steps)
+    known.is_finished = known.expects_no_output = true;
   const Period period = period_of(report["time"].text(), stored);
   known.events.add(period);
-  const Decimal good = amount_of(report["good"]);
-  const bool counts = is_positive(good) || is_positive(amount_of(report["scrap"]));
+  const Decimal good = amount_of(report["good"]), scrap = amount_of(report["scrap"]);
+  const bool counts = is_positive(good) || is_positive(scrap);
+  if (is_positive(scrap)) add_quantity(known.scrap, scrap, report["unit"].text());
   const std::vector<Lot*> products = reported_lots(known, named_lot(report["lot"].text()));
   if (products.empty() && is_positive(good)) known.has_unnamed_output = true;
   for (Lot* product : products) {
@@ -327,7 +346,25 @@ void LotGraph::add_report(std::string_view key, const record::Record& stored) {
   });
 }
 
+// Waste of the order's item is the job's own product, unless the goods came from elsewhere. Such
+// goods were never in stock, so they need no arrival.
+void LotGraph::add_scrap(const Waste& waste) {
+  Job& maker = *waste.job;
+  Lot& lot = *waste.lot;
+  const auto at = maker.parts.find(lot.id);
+  const bool is_material =
+      at != maker.parts.end() && (at->second.is_consumed || !at->second.issued.empty());
+  const bool is_foreign = !lot.number.empty() && lot.has_origin() &&
+                          (lot.created > Decimal{} || std::ranges::count(lot.makers, &maker) == 0);
+  if (!maker.items.contains(lot.item) || is_material || is_foreign) return;
+  add_quantity(maker.scrap, waste.amount.amount, waste.amount.unit);
+  if (lot.number.empty()) return;
+  add_maker(maker, lot).is_named = lot.is_scrap = true;
+  increase(lot.taken, waste.amount.amount.negated());
+}
+
 void LotGraph::finish() {
+  for (const Waste& waste : wastes_) add_scrap(waste);
   for (const auto& [name, lot] : lots_) {
     const bool is_created = lot.created > Decimal{}, is_bare = lot.number.empty();
     const WallTime first = lot.events.is_stated() ? lot.events.from : lot.events.to;

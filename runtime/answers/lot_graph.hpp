@@ -45,6 +45,7 @@ struct Lot {
   // signs have a meaning.
   Decimal created, taken;
   bool has_moves = false, is_bought = false, is_opening = false, is_consumed = false;
+  bool is_scrap = false;  // True if the job that made the lot scrapped goods before any output.
 
   bool is_made_without_job() const { return made_without_job != WallTime::min(); }
   // Returns true if a move shows that some of the lot was bought, relabeled or opening stock.
@@ -84,14 +85,19 @@ struct Job {
   Lot* planned_lot = nullptr;
   Period events;  // It covers the job's reports and moves.
   Period stated;  // The order's start and end, or any time up to its commit.
+  integration::DatedAmount ordered;
+  integration::DatedAmounts scrap;  // The net quantity of the product that was scrapped.
   bool has_order = false, has_report = false, has_steps = false;
   bool has_started = false, is_finished = false;
+  bool expects_no_output = false;   // True if the job was aborted, or has its final report.
   bool has_unnamed_output = false;  // True if a report counts good output of an unknown lot.
 
   // Returns the period of the job's events, and of its order if that states one.
   Period active() const;
   // Returns true if a report or a move shows that the job used a numbered lot of the item.
   bool has_used_lot(const std::string& item) const;
+  // Returns true if the job has finished, and its scrap explains why it may have no output.
+  bool is_scrapped() const;
 };
 
 // Goods whose material no record shows. They came from no job or from a job without material, or
@@ -143,6 +149,13 @@ class LotGraph {
                                              const std::string& item) const;
 
  private:
+  // A move that wrote goods of a job off in production.
+  struct Waste {
+    Job* job;
+    Lot* lot;
+    integration::DatedAmount amount;
+  };
+
   Job::Part& part(Job& job, const Lot& lot);
   Job::Output& add_maker(Job& job, Lot& lot);
   void add_record(Lot& lot, Lot::Records kind, std::string_view key);
@@ -151,6 +164,7 @@ class LotGraph {
   void add_shipped(const StockMove& move);
   void add_bare_departure(std::string_view key, const StockMove& move);
   std::vector<Lot*> reported_lots(Job& job, const std::string& number);
+  void add_scrap(const Waste& waste);
 
   std::function<void(std::size_t)> keep_;
   std::map<std::string, Lot> lots_;  // By number, a zero byte and item.
@@ -160,6 +174,7 @@ class LotGraph {
   std::map<std::string, std::string> bare_issues_;
   std::set<std::string> products_;
   std::set<std::string> documented_items_;  // An order or a report names a lot of these materials.
+  std::vector<Waste> wastes_;
   std::vector<Orphan> orphans_;
   BareDepartures bare_departures_;
   std::unordered_map<std::string, integration::DatedAmounts> shipped_with_lot_;

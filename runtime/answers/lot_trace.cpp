@@ -156,12 +156,12 @@ void LotTrace::close_lot(Affected& affected) {
   for (const auto& [id, next] : reading_->relabeled)
     if (is_positive(next.second)) link({&lot, next.first, "relabel", ""});
   for (const Job* maker : lot.makers)
-    if (maker->parts.at(lot.id).output->is_named && products_of(*maker).has_output_without_lot())
+    if (maker->parts.at(lot.id).output->is_named && products_of(*maker).may_lack_number(lot))
       add_lot_gap(untraced_gap, affected);
   end_life(affected);
 }
 
-LotTrace::Origin LotTrace::origin_of(const Lot& lot) const {
+LotTrace::Origin LotTrace::origin_of(const Lot& lot) {
   bool has_arrived = false;
   for (const auto& [unit, balance] : reading_->balances) {
     // Some systems book their opening stock as a count.
@@ -171,11 +171,17 @@ LotTrace::Origin LotTrace::origin_of(const Lot& lot) const {
     has_arrived = has_arrived || is_positive(balance.arrived) || is_positive(balance.handed_back);
   }
   if (has_arrived) return Origin::proven;
-  const auto is_explained = [&lot](const Job* maker) {
-    return maker->parts.at(lot.id).output->is_counted || (!maker->is_finished && !lot.is_consumed);
+  // A job may book its output under other numbers than it planned. These lots share the material,
+  // but a recall of the planned number does not reach them.
+  const bool is_requested = followed_ < trace_.requested;
+  const auto is_explained = [&](const Job* maker) {
+    if (maker->parts.at(lot.id).output->is_counted) return true;
+    const bool has_other_output = products_of(*maker).has_made_lot_of(lot.item);
+    return !lot.is_consumed &&
+           (!maker->is_finished || (has_other_output ? !is_requested : maker->is_scrapped()));
   };
   // All moves of a lot that was booked by mistake are reversed.
-  const bool is_withdrawn = lot.has_moves && !lot.is_consumed;
+  const bool is_withdrawn = lot.has_moves && !lot.is_consumed && !lot.is_scrap;
   const bool needs_no_move = is_withdrawn || std::ranges::any_of(lot.makers, is_explained);
   return needs_no_move && !is_positive(lot.taken) ? Origin::never_stored : Origin::unknown;
 }
@@ -285,7 +291,14 @@ LotTrace::Outcome LotTrace::follow_use(Affected& affected, const Job& job, const
     const Gap* doubt = product.is_doubtful ? &shared_job_gap : nullptr;
     link({&lot, product.lot, "production", job.number, is_replaced ? &replaced_gap : doubt});
   }
-  if (products.has_output_without_lot() && job.planned_lot == nullptr) return Outcome::untraced;
+  if (products.has_output_without_lot()) {
+    if (job.planned_lot == nullptr) return Outcome::untraced;
+    // If that output may be a named product, the product gets the gap.
+    const auto has_gap = [&products](const JobProducts::Product& one) {
+      return one.is_named && products.may_lack_number(*one.lot);
+    };
+    if (std::ranges::none_of(made, has_gap)) add_lot_gap(untraced_gap, affected);
+  }
   if (std::ranges::any_of(made, &JobProducts::Product::exists)) {
     if (may_have_made_more(job, made, since)) add_lot_gap(untraced_gap, affected);
     return Outcome::used;
@@ -296,6 +309,7 @@ LotTrace::Outcome LotTrace::follow_use(Affected& affected, const Job& job, const
   // If the plant stores its production orders, a job that only moves name may be a typing error.
   const bool is_known_job = job.has_order || job.has_report || !graph_.has_orders();
   const bool may_lack_output = made.empty() && may_have_made(job, since);
+  if (job.is_scrapped() && !may_lack_output) return Outcome::used;
   return is_known_job && !job.is_finished && !may_lack_output ? Outcome::in_production
                                                               : Outcome::untraced;
 }

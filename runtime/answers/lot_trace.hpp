@@ -50,7 +50,7 @@ class LotTrace : public Question {
   };
   enum class Origin : std::uint8_t {
     unknown,
-    never_stored,  // The lot is only planned, or went directly from one job to the next.
+    never_stored,  // The lot is only planned, was scrapped, or went directly to the next job.
     opening,       // The lot began as opening stock.
     proven,        // A move shows its purchase, production or relabeling.
   };
@@ -155,7 +155,7 @@ class LotTrace : public Question {
   bool follow();
   const JobProducts& products_of(const Job& job);
   void close_lot(Affected& affected);
-  Origin origin_of(const Lot& lot) const;
+  Origin origin_of(const Lot& lot);
   void check_stock(Affected& affected, const std::string& unit, Balance& balance);
   void check_loans(Affected& affected, const std::string& unit, Balance& balance);
   void balance_production(Affected& affected, const std::string& unit, Balance& balance);
