@@ -25,18 +25,23 @@ struct MovedItem {
 
 std::map<std::string, MovedItem> moved_items(const integration::Facts& shipments,
                                              const std::vector<StockMove>& moves) {
-  WallTime last_delivery = WallTime::min();
+  std::map<std::string, WallTime> last_delivery;  // By item.
+  const auto add_delivery = [&last_delivery](const std::string& item, WallTime at) {
+    last_delivery[item] = std::max(last_delivery[item], at);
+  };
   for (const integration::Fact& one : shipments)
     if (integration::has_left(one.value) && one.value.find("shipped_at") != nullptr)
-      last_delivery = std::max(last_delivery, one.at);
+      for (const Value& line : items_at(one.value, "lines"))
+        add_delivery(text_of(line, "item"), one.at);
   for (const StockMove& move : moves)
     if (move.to.role == Role::departure && !move.quantity.is_negative())
-      last_delivery = std::max(last_delivery, move.period.from);
+      add_delivery(move.to.item, move.period.from);
   std::map<std::string, MovedItem> items;
   for (const StockMove& move : moves) {
     const bool leaves = move.to.role == Role::departure;
     const bool is_return = !leaves && move.from.role != Role::correction;
-    if (is_return && move.shipment.empty() && move.period.to >= last_delivery) continue;
+    if (is_return && move.shipment.empty() && move.period.to >= last_delivery[move.to.item])
+      continue;
     // A correction is usually followed by a new departure, which only the order's name finds.
     if (!is_return && move.order.empty() && move.order_key.empty()) continue;
     MovedItem& item = items[move.to.item];
@@ -105,8 +110,7 @@ bool may_have_open_lines(const Value& order) {
 // order. Without them, the whole ledger is scanned.
 void OrderMoves::plan_moves() {
   is_planned_ = true;
-  if (!asker().may_see("stock_moves")) return;
-  if (asker().may_see("locations")) then_read_locations();
+  then_read_all_locations();
   const auto note = [this](std::string_view key, const record::Record& stored) {
     const StockMove move = classified(view(), "stock_moves", locations(), key, stored);
     if (!concerns_delivery(move)) return;
@@ -120,7 +124,7 @@ void OrderMoves::plan_moves() {
   const auto reverses = index_of("stock_moves", "data/extension/reverses");
   has_indexes_ = reason && reverses && index_of("stock_moves", "data/order") &&
                  index_of("stock_moves", "data/extension/order_key");
-  if (!has_indexes_) return then_scan("stock_moves", note);
+  if (!has_indexes_) return then_scan_index("stock_moves", std::nullopt, "", note);
   for (const char* name : {"return", "correction"})
     then_scan_index("stock_moves", reason, name, note);
   for (const std::uint16_t index : {*reverses, record::reversal_index})
@@ -168,10 +172,11 @@ std::vector<StockMove> OrderMoves::moves_of(const std::string& key, const Value&
   return moves;
 }
 
-void OrderMoves::apply_moves(const std::string& key, Value& order,
+bool OrderMoves::apply_moves(const std::string& key, Value& order,
                              const integration::Facts& shipments, bool is_unique) {
   const std::vector<StockMove> moves = moves_of(key, order, shipments, is_unique);
-  if (moves.empty() || items_at(order, "lines").empty()) return;
+  if (moves.empty() || items_at(order, "lines").empty()) return false;
+  const Value before = order;
   for (const auto& [item, moved] : moved_items(shipments, moves)) {
     std::vector<Value*> lines;
     for (Value& line : order.find("lines")->items())
@@ -180,6 +185,7 @@ void OrderMoves::apply_moves(const std::string& key, Value& order,
     if (!lines.empty())
       static_cast<void>(apply_item(item, moved, std::move(lines), !shipments.empty(), units(key)));
   }
+  return order != before;
 }
 
 bool OrderMoves::apply_at_once(const record::StateReader& state, const std::string& key,

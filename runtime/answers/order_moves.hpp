@@ -2,8 +2,8 @@
 // goods that were refused, a departure that was reversed, or one whose shipment is missing. The
 // order query and the purge share this class, so they agree on which orders are open again.
 //
-// A return counts if it names its shipment, or if the order shipped again afterwards. Any other
-// return is taken as credited, and the customer expects no replacement.
+// A return counts if it names its shipment, or if the order shipped the item again afterwards. Any
+// other return is taken as credited, and the customer expects no replacement.
 #pragma once
 
 #include <string>
@@ -25,11 +25,12 @@ class OrderMoves : public Question {
                      const integration::Facts& shipments, bool is_unique);
 
  protected:
-  // Schedules the search for the moves that take goods back from customers.
+  // Schedules the search for the moves that take goods back from customers, regardless of the
+  // client's permissions.
   void plan_moves();
   // Changes the field `shipped` of the order's lines. `shipments` are those that the field counts.
-  // `is_unique` is true if no other order has the number.
-  void apply_moves(const std::string& key, json::Value& order, const integration::Facts& shipments,
+  // `is_unique` is true if no other order has the number. Returns true if a line has changed.
+  bool apply_moves(const std::string& key, json::Value& order, const integration::Facts& shipments,
                    bool is_unique);
 
  private:

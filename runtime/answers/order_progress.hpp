@@ -22,7 +22,7 @@ double approximately(const Decimal& number);
 
 // Accumulates the delivery progress of one order. Set `requested`, `today` and `item`, call add()
 // for each order line, and then read name(), due() and percent(). The caller maintains `doubt`,
-// `shipments` and `differing`.
+// `is_corrected`, `shipments` and `differing`.
 //
 // A line's "unshipped" quantity is still owed to the customer. Its "open" quantity is the same, but
 // is 0 once the line is closed. For example, a line of 10 with 6 shipped has 4 open. If it is then
@@ -49,8 +49,9 @@ struct Progress {
   std::string first_due;  // The earliest due date of the open lines.
   // True if an open line has no due date.
   bool lacks_due = false;
-  bool erp_counts = false;  // Whether the ERP states delivered quantities.
-  std::string doubt;        // The reason why the progress is unknown.
+  bool erp_counts = false;    // Whether the ERP states delivered quantities.
+  bool is_corrected = false;  // True if stock moves have changed a shipped quantity.
+  std::string doubt;          // The reason why the progress is unknown.
   integration::Facts shipments;
   std::vector<std::string> differing;  // The keys of documents that differ from their copies.
 

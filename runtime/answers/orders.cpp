@@ -171,7 +171,7 @@ class Orders final : public OrderMoves {
   // Computes the delivery progress of the order `counted` from its shipments and order responses.
   // If the order is the ERP's copy, `original` is the order that it was copied from.
   Progress progress_of(const integration::Fact& counted,
-                       const std::optional<integration::Fact>& original) {
+                       const std::optional<integration::Fact>& original, bool uses_moves) {
     const std::string& key = counted.key;
     const Value& stored = counted.value;
     const std::string number = text_of(stored, "order"), status = text_of(stored, "status");
@@ -202,8 +202,8 @@ class Orders final : public OrderMoves {
       if (!progress.shipments.empty()) fill_lines(order, progress.shipments, units(key), uncounted);
       progress.is_known = uncounted.empty();
       if (!uncounted.empty()) progress.doubt = uncounted.front();
-      if (progress.is_known && reads_shipments_)
-        apply_moves(key, order, progress.shipments, rivals.empty());
+      if (progress.is_known && reads_shipments_ && uses_moves)
+        progress.is_corrected = apply_moves(key, order, progress.shipments, rivals.empty());
     }
     const json::Array& lines = items_at(stored, "lines");
     for (std::size_t i = 0; i < lines.size(); ++i)
@@ -217,6 +217,20 @@ class Orders final : public OrderMoves {
       progress.is_known = false;
     }
     return progress;
+  }
+
+  // Leaves out the stock moves if the client may not read them. The answer is then partial if they
+  // change an order that it has or should have.
+  Progress visible_progress_of(const integration::Fact& counted,
+                               const std::optional<integration::Fact>& original) {
+    Progress whole = progress_of(counted, original, true);
+    if (!whole.is_corrected || asker().may_see("stock_moves")) return whole;
+    Progress visible = progress_of(counted, original, false);
+    for (const Progress* one : {&whole, &visible}) {
+      const std::string name = one->name(text_of(counted.value, "status"));
+      if (is_wanted(name) && is_wanted_by_date(name, *one)) may_read("stock_moves");
+    }
+    return visible;
   }
 
   // Returns true if a line of the stored order states a larger shipped quantity than the shipments
@@ -279,7 +293,7 @@ class Orders final : public OrderMoves {
     const integration::Fact copied = copy.empty() ? integration::Fact{} : fact_of("orders", copy);
     const integration::Fact& counted = copy.empty() ? own : copied;
     const auto original = integration::original_of(view(), "orders", counted.key, counted.value);
-    const Progress progress = progress_of(counted, original);
+    const Progress progress = visible_progress_of(counted, original);
     const std::string name = progress.name(text_of(counted.value, "status"));
     if (!select(key, order, name, progress) || query_.only_count) return;
     Value row = Value::object({{"key", string_value(key)}});
@@ -299,6 +313,13 @@ class Orders final : public OrderMoves {
     if (!query_.item.empty() && progress.first_due.empty() && name != "unknown") return false;
     return is_open(name) && !progress.due().empty() && progress.due() < query_.today;
   }
+  bool is_wanted(const std::string& name) const {
+    return query_.open.value_or(is_open(name)) == is_open(name) &&
+           (query_.progress.empty() || query_.progress == name);
+  }
+  bool is_wanted_by_date(const std::string& name, const Progress& progress) const {
+    return !query_.overdue || *query_.overdue == is_overdue(name, progress);
+  }
 
   // Applies the query's remaining filters. Returns true, and counts the order, if it belongs to the
   // result.
@@ -310,12 +331,11 @@ class Orders final : public OrderMoves {
                "quantities cannot be matched with their shipments",
                Effect::excess},
               key, progress.doubt);
-    if (query_.open.value_or(is_open(name)) != is_open(name)) return false;
-    if (!query_.progress.empty() && query_.progress != name) return false;
+    if (!is_wanted(name)) return false;
     if (query_.overdue && is_open(name) && progress.lacks_due && !is_overdue(name, progress))
       add_gap({"unknown_due_dates", "These open orders may be late, but have no requested date"},
               key);
-    if (query_.overdue && *query_.overdue != is_overdue(name, progress)) return false;
+    if (!is_wanted_by_date(name, progress)) return false;
     if (text_of(order, "ordered").empty() && !(query_.from.empty() && query_.to.empty())) {
       add_gap({"undated_orders", "These orders are left out, because they have no order date"},
               key);

@@ -107,10 +107,16 @@ void Question::then_scan_index(std::string collection, std::optional<std::uint16
 }
 
 void Question::then_read_locations() {
-  then_scan("locations", [this](std::string_view key, const record::Record& stored) {
-    keep(key.size());
-    locations_.add(Raw{stored.value.view()});
-  });
+  if (asker_.may_see("locations")) return then_read_all_locations();
+  then([this] { may_read("locations"); });
+}
+
+void Question::then_read_all_locations() {
+  then_scan_index("locations", std::nullopt, "",
+                  [this](std::string_view key, const record::Record& stored) {
+                    keep(key.size());
+                    locations_.add(Raw{stored.value.view()});
+                  });
 }
 
 // Shipments are always scanned, because each of their lines can name a different order.

@@ -118,6 +118,8 @@ class Question {
   void then_scan_index(std::string collection, std::optional<std::uint16_t> index,
                        const std::string& value, Visit visit);
   void then_read_locations();
+  // Like then_read_locations(), but regardless of the client's permissions.
+  void then_read_all_locations();
   // Prepares linked() for the collection, if the client may read it. Call this function and the
   // next two from inside a step.
   void then_link(const std::string& collection);

@@ -147,6 +147,48 @@ TEST_F(PartialAnswerTest, TheMovesOfAnOrderCorrectItsShipments) {
   EXPECT_EQ(gaps("orders") + progress(), "partial 60;");
 }
 
+TEST_F(PartialAnswerTest, OnlyALaterDeliveryOfItsItemReplacesAReturn) {
+  order("O");
+  ship_part("10");
+  book("2", "L", "CUSTOMER", "W",
+       R"({"reason":"return","order":"O","time":"2023-06-02T08:00:00Z"})");
+  const auto deliver_later = [this](const char* item) {
+    put("shipments", "T",
+        fmt::format(R"({{"shipment":"T","status":"shipped","order":"O",
+        "shipped_at":"2023-06-03T08:00:00Z","lines":[{{"item":"{}","unit":"KG","shipped":"1",
+        "extension":{{"extra":{}}}}}]}})",
+                    item, std::string_view{item} != "A"));
+  };
+  deliver_later("PALLET");
+  EXPECT_EQ(progress(), "shipped 100;");
+  deliver_later("A");
+  EXPECT_EQ(progress(), "partial 90;");
+}
+
+TEST_F(PartialAnswerTest, HiddenMovesMakeAListPartialOnlyIfTheyChangeIt) {
+  const auto admin = caller;
+  const auto planner =
+      new_caller(backend, Role::reader, std::vector<std::string>{"order*", "shipments"});
+  const auto planner_gaps = [&](const char* target) {
+    caller = planner;
+    std::string found = gaps(target);
+    caller = admin;
+    return found;
+  };
+  put("locations", "PUB", R"({"location":"PUB","type":"customer"})");
+  order("O");
+  ship_part("10");
+  book("10", "L", "W", "PUB", R"({"reason":"ship","order":"O","shipment":"S"})");
+  book("2", "L", "PUB", "W", R"({"reason":"return","order":"O"})");
+  EXPECT_EQ(planner_gaps("orders"), "");
+  book("4", "L", "PUB", "W", R"({"reason":"return","shipment":"S"})");
+  EXPECT_EQ(planner_gaps("orders?open=true"), R"(no_access ["stock_moves"];)");
+  order("O", R"(,"status":"closed")");
+  EXPECT_EQ(planner_gaps("orders?open=true"), "");
+  caller = planner;
+  EXPECT_EQ(gaps("orders") + progress(), R"(no_access ["stock_moves"];closed 100;)");
+}
+
 TEST_F(PartialAnswerTest, APurgeKeepsAnOrderWhileItsMovesReopenIt) {
   order("O");
   ship_part("10");
