@@ -6,7 +6,7 @@
 //   owner           owner's status   calculated status   outcome
 //   hub             any              any                 the calculated status
 //   adapter, other  released         hold                hold, and the hub becomes the owner
-//   adapter, other  hold             released            hold, with a message for the operator
+//   adapter, other  hold             released            hold, and a newer result is reported
 //   adapter, other  hold             rejected            rejected, and the owner stays
 //
 // From other files: `Facts` holds the lot's quality results. fill_lot() sets the status fields from
@@ -58,6 +58,7 @@ struct FieldWriter {
   // `has_edited` means that the write changed the fields of an existing record. `has_created` means
   // that it created the record. Both are false if the history has expired.
   bool has_edited = false, has_created = false;
+  record::Revision revision = 0;
 };
 
 // Walks back through the history to the oldest consecutive version in which the fields `names` have
@@ -73,6 +74,7 @@ FieldWriter writer_of_fields(const record::StateReader& view, std::string_view c
     if (!writer.has_edited) first = version;
     return !writer.has_edited;
   });
+  writer.revision = first.revision;
   writer.has_created = first.revision == first.created_revision;
   const auto author = record::decode_author(first.author.view());
   if (!author) return writer;
@@ -211,6 +213,17 @@ bool is_released_by_caller(const record::StateReader& view, std::string_view key
          });
 }
 
+// Returns whether a result was written after the lot got its stored status. Its author may expect
+// a release, whereas whoever blocks a tested lot means to overrule the earlier results.
+bool has_newer_result(const record::StateReader& view, std::string_view key, const Facts& results,
+                      const Value& stored) {
+  const FieldWriter writer = writer_of_fields(view, "lot_status", key, stored, {"status"});
+  return std::ranges::any_of(results, [&](const Fact& one) {
+    const auto result = view.find_record("quality_results", one.key);
+    return result && result->revision > writer.revision;
+  });
+}
+
 }  // namespace
 
 bool blocks_lot(const Value& lot) {
@@ -270,7 +283,8 @@ Uncounted settle_lot_status(const record::StateReader& view, std::string_view ke
   // If an external system or a person has set the status (`given`), that status is kept, except
   // when only the quality results block the lot. The results can still make a block more severe.
   if (owner != StatusOwner::hub && (blocks_lot(given) || !blocks_lot(lot))) {
-    if (blocks_lot(given) && severity_of_lot(lot) == LotStatus::released)
+    if (blocks_lot(given) && severity_of_lot(lot) == LotStatus::released &&
+        has_newer_result(view, key, results, stored))
       uncounted.push_back(
           "the lot was blocked manually, so its quality results do not release it. To lift the "
           "block, set its status to unknown");

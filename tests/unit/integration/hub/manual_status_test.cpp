@@ -59,6 +59,9 @@ TEST_F(ManualStatusTest, ResultsDoNotLiftAManualBlockUntilTheStatusIsUnknown) {
   EXPECT_EQ(settled(), "hold");
   EXPECT_EQ(text_of(lot, "reason"), "recall");
   EXPECT_EQ(lot.find("item"), nullptr);
+  EXPECT_THAT(reports, IsEmpty()) << "the block overrules an earlier result on purpose";
+  put("quality_results", "lab/Q", result("passed", "released"));
+  EXPECT_EQ(settled(), "hold");
   EXPECT_THAT(reports, ElementsAre(HasSubstr("blocked manually")));
   decide("unknown");
   EXPECT_EQ(settled(), "released");
