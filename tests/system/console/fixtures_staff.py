@@ -43,7 +43,9 @@ def staff_records():
                    order("SO-2", "C-2", -3, line("1", "V-25", "1", "CT")),
                    order("SO-3", "C-2", 5, line("1", "R-1", "2.5", "KGM"), line("2", "X-9", "4", "Q9"))],
         "shipments": [shipment("S-1", "SO-1", "C-1", "24", "C62"), shipment("S-2", "SO-2", "C-2", "1", "CT")],
-        "production_orders": [{"order": "J-1", "item": "V-25", "lot": "L-7", "quantity": "132", "unit": "C62", "status": "closed"}],
+        "production_orders": [{"order": "J-1", "item": "V-25", "lot": "L-7", "quantity": "132", "unit": "C62", "status": "closed"},
+                              {"order": "J-3", "item": "P-100", "lot": "L-9", "quantity": "1", "unit": "C62", "status": "planned"}],
+        "lot_status": [{"lot": "L-9", "status": "released"}],
     }
 
 

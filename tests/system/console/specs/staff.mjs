@@ -68,6 +68,13 @@ test('staff: a recall begins with customers and totals, and gives the quantity t
   await gone(page, 'The documents account for all stock');
 });
 
+test('staff: a planned lot has its item, and the status of a lot has its own words', async () => {
+  const page = await openAs('Manager', '#/recall?lot=L-9', { language: 'zh' });
+  await expectRows(page, '各批次合计', [0, 1], [['L-9', pump]]);
+  await visit(page, '#/records/lot_status/erp%2FL-9');
+  await see(page, '已放行');
+});
+
 test('staff: a name, a barcode, a tracking number or a lot leads to its answer', async () => {
   const page = await openAs('Manager', '#/orders?customer=hydraulik');
   await link(page, 'Search for hydraulik').click();

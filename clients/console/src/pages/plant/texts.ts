@@ -63,6 +63,7 @@ export const usePlantTexts = defineTexts(
       exception: 'Exception', requested: 'Requested', assigned: 'Assigned', picked: 'Picked', packed: 'Packed', shipped: 'Shipped',
       delivered: 'Delivered',
     },
+    lotStatuses: { unknown: 'Unknown', released: 'Released', hold: 'On hold', rejected: 'Rejected' },
     records: {
       items: 'Item', locations: 'Location', lot_status: 'Lot status', order_responses: 'Order response', orders: 'Sales order',
       parties: 'Business partner', production_orders: 'Production order', production_reports: 'Production report',
@@ -132,6 +133,7 @@ export const usePlantTexts = defineTexts(
       exception: '异常', requested: '待处理', assigned: '已分配', picked: '已拣货', packed: '已包装', shipped: '已发货',
       delivered: '已送达',
     },
+    lotStatuses: { unknown: '未知', released: '已放行', hold: '已冻结', rejected: '不合格' },
     records: {
       items: '物料', locations: '库位', lot_status: '批次状态', order_responses: '订单回执', orders: '销售订单',
       parties: '往来单位', production_orders: '生产订单', production_reports: '报工记录',

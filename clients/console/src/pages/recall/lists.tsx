@@ -86,7 +86,9 @@ export function Totals(props: Props) {
   const { lot, item, unit, doubt } = useFields(props.recall);
   const seesStock = mayRead(useIdentity(), standardLedger);
   const counted = new Set(totals.map((total) => total.lot));
-  const rows: Total[] = [...totals, ...lots.filter((name) => !counted.has(name)).map((name) => ({ lot: name }))];
+  const reached = [...props.recall.requested ?? [], ...links ?? []];
+  const uncounted = (name: string): Total => ({ lot: name, item: reached.find((one) => one.lot === name)?.item });
+  const rows: Total[] = [...totals, ...lots.filter((name) => !counted.has(name)).map(uncounted)];
   const firstLinks = new Map(links?.map((link) => [lotKey(link), link] as const).reverse());
   const isRequested = (row: Total) => props.recall.requested?.some((one) => lotKey(one) === lotKey(row)) ?? row.lot === props.lot;
   const originOf = (row: Total) => {

@@ -36,8 +36,9 @@ export function useWording(collection: string): Wording | undefined {
   const language = useLanguage();
   if (!lookup(t.records, collection)) return undefined;
   const inWords = (name: string) => lookup(english, name) ?? name.charAt(0).toUpperCase() + name.slice(1).replaceAll('_', ' ');
+  const statuses = collection === 'lot_status' ? t.lotStatuses : t.statuses;
   return {
     label: (name) => (language === 'zh' ? lookup(chinese, name) : lookup(chinese, name) && inWords(name)),
-    value: (name, text) => (name === 'unit' ? unit(text) : name === 'status' && lookup(t.statuses, text)),
+    value: (name, text) => (name === 'unit' ? unit(text) : name === 'status' && lookup(statuses, text)),
   };
 }
