@@ -167,14 +167,16 @@ bool is_part(const StorageEntry& file) {
   return !file.is_folder && file.name.ends_with(".part");
 }
 
-// Adds the backup's files to the deletion list. The manifest comes first, because a backup without
-// a manifest is ignored.
-Result<void> add_files(Storage& storage, const SetName& set, std::vector<std::string>& files) {
+// Adds the backup's files to the deletion list, and returns false if it has none. The manifest
+// comes first, because a backup without a manifest is ignored. A backup has no subfolders, so any
+// that exist belong to the storage, such as the search index of a NAS, and stay.
+Result<bool> add_files(Storage& storage, const SetName& set, std::vector<std::string>& files) {
   TRY_ASSIGN(std::vector<StorageEntry> found, storage.list(set.folder()));
+  std::erase_if(found, [](const StorageEntry& one) { return one.is_folder; });
   std::stable_partition(found.begin(), found.end(),
                         [](const StorageEntry& one) { return one.name == manifest_file; });
   for (const StorageEntry& one : found) files.push_back(set.folder() + "/" + one.name);
-  return {};
+  return !found.empty();
 }
 
 Result<void> add_tree(Storage& storage, const std::string& folder,
@@ -282,8 +284,8 @@ Result<Pruning> plan_pruning(Storage& storage, ClusterId cluster, const std::vec
     const auto set = SetName::parse(cluster, folder.name);
     const bool is_finished = set && std::find(sets.begin(), sets.end(), *set) != sets.end();
     if (!set || is_finished || set->taken_at >= begun_before) continue;
-    TRY(add_files(storage, *set, pruning.files));
-    ++pruning.unfinished;
+    TRY_ASSIGN(const bool has_files, add_files(storage, *set, pruning.files));
+    if (has_files) ++pruning.unfinished;
   }
   TRY_ASSIGN(const std::vector<std::string> days, list_log_days(storage, cluster));
   for (const std::string& day : days) {
@@ -313,8 +315,8 @@ Result<std::optional<Pruning>> plan_expiry(Storage& storage, const Clusters& all
   // In reverse order of names, the differential backups are deleted before the full backups.
   for (auto folder = folders.rbegin(); folder != folders.rend(); ++folder)
     if (const auto set = SetName::parse(former.cluster, folder->name)) {
-      TRY(add_files(storage, *set, pruning.files));
-      ++pruning.sets;
+      TRY_ASSIGN(const bool has_files, add_files(storage, *set, pruning.files));
+      if (has_files) ++pruning.sets;
     }
   const std::size_t of_sets = pruning.files.size();
   TRY(add_tree(storage, log_folder(former.cluster), pruning.files));

@@ -136,5 +136,24 @@ TEST_F(PruningTest, FindsTheFilesAndWhatACrashLeft) {
   EXPECT_EQ(pruning.unfinished, 2U);
 }
 
+TEST_F(PruningTest, LeavesAFolderThatTheStorageAddedToABackup) {
+  const ClusterId cluster{{7, 7}};
+  std::vector sets{taken(15, 25), taken(20, 20), taken(30, 10)};
+  for (SetName& one : sets) {
+    one.cluster = cluster;
+    for (const std::string file : {"rows-0001.age", "manifest.age", "@eaDir/index"})
+      ASSERT_TRUE(storage_.put(one.folder() + "/" + file, "x"));
+  }
+  const std::string old = sets.back().folder();
+  const Pruning first = plan_pruning(storage_, cluster, sets, now, days{10}).value();
+  EXPECT_EQ(first.files, (std::vector{old + "/manifest.age", old + "/rows-0001.age"}));
+  for (const std::string& file : first.files) ASSERT_TRUE(storage_.remove(file));
+
+  sets.pop_back();
+  const Pruning second = plan_pruning(storage_, cluster, sets, now, days{10}).value();
+  EXPECT_TRUE(second.files.empty());
+  EXPECT_EQ(second.unfinished, 0U);
+}
+
 }  // namespace
 }  // namespace mainstay::backup
