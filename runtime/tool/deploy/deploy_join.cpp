@@ -145,6 +145,7 @@ class SiteJoin {
   // Records in memory the directories that each site refers to: the other region, the arbiter and
   // the owner of the shared definitions. Also checks that no host is used twice.
   Result<void> relate_sites() {
+    was_region_ = !site_.peer.empty();
     site_.peer = peer_.directory;
     peer_.peer = site_.directory;
     site_.definitions = peer_.definitions.empty() ? peer_.directory : peer_.definitions;
@@ -277,6 +278,15 @@ class SiteJoin {
     return print_default_conflict_rules(client_);
   }
 
+  // Returns the ID of the region's cluster that this join replaces, or "" if there is none. If the
+  // peer does not know that ID, the deployment directory does: the peer has lost its pairing in a
+  // restore, or an unfinished join has started a cluster that never reached the peer.
+  std::string replaced_cluster() const {
+    if (!pair_.paired) return was_region_ ? site_.cluster : "";
+    if (!pair_.peer_cluster.empty()) return pair_.peer_cluster;
+    return site_.unfinished.starts_with("--join") ? site_.restored : "";
+  }
+
   // Adds the steps that replace this site's data with a copy of the peer's data.
   void add_join() {
     if (pair_.paired && !pair_.peer_cluster.empty())
@@ -288,9 +298,11 @@ class SiteJoin {
       add("save those writes again, because " + name_ + " is still running",
           &SiteJoin::save_unsent);
     rebuild_.steps.emplace_back(rebuild_.stop_text(), [this] { return rebuild_.stop_nodes(); });
+    replaced_ = replaced_cluster();
     // With --accept-loss, the old backups may be the only copy of writes that were not saved.
-    if (pair_.paired && !pair_.peer_cluster.empty() && !rebuild_.options.source.accept_loss)
-      add("retire the old cluster of " + pair_.peer + " in its backups", &SiteJoin::retire);
+    if (!replaced_.empty() && !rebuild_.options.source.accept_loss)
+      add("retire the old cluster of " + (pair_.paired ? pair_.peer : name_) + " in its backups",
+          &SiteJoin::retire);
     if (pair_.paired) add("end the old pairing in " + peer_name_, &SiteJoin::unpair);
     add(fmt::format("pair {} with {}", peer_name_, name_), &SiteJoin::pair);
     add("back up " + peer_name_ +
@@ -302,7 +314,7 @@ class SiteJoin {
   Result<void> set_up_arbiter() { return install_arbiter(run_, *arbiter_, arbiter_settings()); }
   Result<void> save_unsent() { return save_unsent_writes(rebuild_, client_, pair_); }
   Result<void> retire() {
-    retire_replaced_cluster(run_, site_, pair_.peer_cluster);
+    retire_replaced_cluster(run_, site_, replaced_);
     return {};
   }
 
@@ -438,6 +450,8 @@ class SiteJoin {
   RegionStatus pair_;   // The parsed form of `status_`.
   SiteBackup backup_;
   RestoreSource source_;
+  bool was_region_ = false;  // True if the site had another region before this command.
+  std::string replaced_;     // The result of replaced_cluster(), from before the first step.
   // Holds an error unless all of the peer's hosts received the link's files.
   Result<void> peer_is_complete_;
 };

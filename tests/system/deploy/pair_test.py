@@ -230,6 +230,7 @@ class PairTest(unittest.TestCase):
         moment = json.loads(self.machines.must("mainstay --context north history parts P --json"))["time"]
         self.do("mainstay --context north put parts P '\"bad\"'")
         save, stop, restore, join = (line.replace("TIME", moment) for line in commands_of(PAGE["Take a pair back to an earlier time"]))
+        former_south = json.loads((self.home / "south/deployment.json").read_text())["cluster"]
         self.do(save)
         self.changes_nothing(restore, "would create a second primary", 4)
         self.do(stop.replace("sudo ", ""))
@@ -237,6 +238,8 @@ class PairTest(unittest.TestCase):
             self.changes_nothing(command.replace(" --replace", ""), "add --replace", 4)
             self.do(command, "moved the old data to /var/lib/mainstay/replaced-")
         self.do("mainstay --context south get parts P", "good")
+        # The former cluster of north stays, because it has the writes that the restore has undone.
+        self.assertEqual([former_south], [file.parent.parent.name for file in pathlib.Path(SHARE).glob("*/catalogue/retired-*.json")])
         for host in self.machines.hosts:
             self.do(f"ssh {host} 'test -s /var/lib/mainstay/replaced-*/identity.json'")
 
