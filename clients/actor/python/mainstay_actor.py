@@ -172,17 +172,17 @@ class Turn:
 
     def field(self, name: str, kind: type) -> Any:
         """Returns a field of the body, or ends the turn with the error invalid_argument. Decimal and float also accept 2 and "1.5"."""
-        if kind not in (str, int, float, Decimal, bool, list, dict, type(None)):
-            raise TypeError(f"a field cannot have the type {kind!r}. Use str, int, float, Decimal, bool, list or dict")
         value = self.body.get(name) if isinstance(self.body, dict) else None
         is_number = re.fullmatch(r"-?[0-9]+(\.[0-9]+)?", value) if isinstance(value, str) else type(value) in (int, _Fraction)
         if is_number and kind in (Decimal, float):
             return _Fraction(str(value)) if kind is Decimal else float(str(value))
         if kind is int and isinstance(value, Decimal) and value.as_tuple().exponent == 0:
             return int(value)
-        if type(value) is not kind:
-            raise _Ended("invalid", f"the field '{name}' must have the type {kind.__name__}")
-        return value
+        if type(value) is kind:
+            return value
+        if kind not in (str, int, float, Decimal, _Fraction, bool, list, dict, type(None)):
+            raise TypeError(f"a field cannot have the type {kind!r}. Use str, int, float, Decimal, bool, list or dict")
+        raise _Ended("invalid", f"the field '{name}' must have the type {kind.__name__}")
 
     def get(self, collection: str, key: str) -> Any:
         """Returns a record or None. Reads see the turn's earlier writes. If a result changes before the commit, the turn runs again."""

@@ -47,6 +47,18 @@ class LibraryTest(unittest.TestCase):
         for kind, value in ((list[dict], [{}]), (datetime, "2030-01-01T00:00:00Z")):
             self.assertRaisesRegex(TypeError, "cannot have the type", replies, lambda turn: turn.field("q", kind), {"q": value})
 
+    def test_a_field_may_be_asked_for_with_the_type_of_another_value(self):
+        def like(turn):
+            return turn.field("new", type(turn.body["old"]))
+        self.assertEqual(replies(like, {"old": 1.5, "new": 2.5}), [Decimal("2.5")])
+        self.assertRaisesRegex(Refused, "the field 'new'", replies, like, {"old": 1.5, "new": True})
+
+    def test_a_field_that_the_handler_has_converted_has_its_new_type(self):
+        def year(turn):
+            turn.body["on"] = date.fromisoformat(turn.field("on", str))
+            return turn.field("on", date).year
+        self.assertEqual(replies(year, {"on": "2030-01-01"}), [2030])
+
     def test_a_turn_cannot_change_the_settings_of_another(self):
         kind = Kind("probe")
         kind.on(lambda turn: turn.settings["rates"].pop() * 2.0, "do")
