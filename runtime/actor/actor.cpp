@@ -48,6 +48,12 @@ std::map<std::string, Json> records_in(const Json& response) {
   return records;
 }
 
+// The order of fields is ignored, because a map may have another order than its stored form.
+// Equality also treats 2.4 and 2.40 as equal, but the lengths of the texts tell those apart.
+bool is_same_form(const json::Value& before, const json::Value& after) {
+  return before == after && json::to_text(before).size() == json::to_text(after).size();
+}
+
 // Returns `stored` with the changes that lead from `before` to `after`. These two are the forms of
 // a typed state, which lack the fields that its type does not describe. Such fields may belong to
 // newer code or to another program, so they stay.
@@ -56,7 +62,7 @@ json::Value with_changes(const json::Value& stored, const json::Value& before,
   constexpr json::Type object = json::Type::object;
   if (stored.is(json::Type::null)) return after;
   if (!stored.is(object) || !before.is(object) || !after.is(object))
-    return json::to_text(before) == json::to_text(after) ? stored : after;
+    return is_same_form(before, after) ? stored : after;
   // The fields are indexed, because a map of the state may have thousands of them.
   std::map<std::string_view, const json::Value*> left, known;
   for (const auto& [name, value] : stored.members()) left.emplace(name, &value);

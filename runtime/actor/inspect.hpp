@@ -163,8 +163,10 @@ class Writer : public Inspector<Writer> {
  private:
   template <class T>
   json::Value standard_form(const T& x) {
-    if constexpr (std::floating_point<T>) {
+    if constexpr (std::same_as<T, float>) {
       return real_form(x);
+    } else if constexpr (std::floating_point<T>) {
+      return real_form(static_cast<double>(x));
     } else if constexpr (std::integral<T> || std::same_as<T, std::string> ||
                          std::same_as<T, Decimal> || std::derived_from<T, json::Value>) {
       return Json(x);

@@ -56,7 +56,7 @@ void expect_kept(const char* text) {
 TEST(ActorInspect, EachSupportedTypeKeepsItsValue) {
   expect_kept<std::tuple<bool, std::int64_t, std::uint64_t, double, std::string, Decimal, Json>>(
       R"([true,-9223372036854775808,18446744073709551615,0.1,"机",19.90,{"a":[null]}])");
-  expect_kept<float>("-18.3");
+  expect_kept<std::pair<float, long double>>("[-18.3,0.5]");
   expect_kept<std::map<Grade, std::set<int>>>(R"({"good":[1,2],"scrap":[]})");
   expect_kept<std::unordered_map<int, std::vector<bool>>>(R"({"-7":[true,false]})");
   expect_kept<std::array<std::optional<Millis>, 3>>("[null,-1.5,3600]");

@@ -184,6 +184,18 @@ TEST_F(TypedStateTest, AConversionWhileLoadingIsStoredWithTheFirstChange) {
             R"("pallets":[{"bin":null,"newer":3}],"newer":1})");
 }
 
+TEST_F(TypedStateTest, AnUnchangedArrayKeepsNewerFieldsWhateverTheOrderOfItsMaps) {
+  using Racks = std::map<std::string, std::vector<std::map<int, Pallet>>>;
+  constexpr Method<> add{"store", "add"};
+  KindOf<Racks> store{"store"};
+  store.on(add, [](TurnOf<Racks>& turn) { turn.state["south"].emplace_back(); });
+  sandbox.start(store);
+  sandbox.put("store", "A", Json::parse(R"({"north":[{"10":{"newer":1},"9":{}}]})"));
+  sandbox.call(add, "A");
+  EXPECT_EQ(sandbox.get("store", "A").dump(),
+            R"({"north":[{"10":{"newer":1},"9":{}}],"south":[{}]})");
+}
+
 TEST_F(TypedStateTest, ANewStateMayStartWithAnInfinity) {
   sandbox.call(warm, "A", 10);
   EXPECT_EQ(sandbox.get<Room>("room", "A").value().peak, -20.5);
