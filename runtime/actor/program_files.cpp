@@ -78,7 +78,10 @@ for functions in os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks
 // Python code that runs the host's own sitecustomize module, which the generated module would
 // otherwise hide. The trial start must behave exactly like the start of a worker.
 constexpr std::string_view host_customization = R"(import os
-sys.path.remove(os.path.abspath(os.environ.pop("PYTHONPATH").split(":")[0]))
+helper, _, modules = os.environ.pop("PYTHONPATH").partition(":")
+sys.path.remove(os.path.abspath(helper))
+if modules:
+    os.environ["PYTHONPATH"] = modules
 own = sys.modules.pop("sitecustomize")
 try:
     import sitecustomize

@@ -121,6 +121,13 @@ ROW = sqlite3.connect("rates.db").execute("pragma user_version").fetchone()"""
         self.deploy("main.py")
         self.assertEqual([1, 2, 3, 4], self.call())
 
+    def test_a_script_finds_the_library_after_it_restarts_its_interpreter(self):
+        self.start()
+        restart = "import os, sys\nif not sys.flags.optimize:\n    os.execv(sys.executable, [sys.executable, '-O', *sys.argv])\n"
+        self.write("main.py", restart + program("sys.flags.optimize"))
+        self.deploy("main.py")
+        self.assertEqual(1, self.call())
+
     def test_a_script_gets_the_arguments_of_its_definition(self):
         self.start()
         self.write("north.txt", "N")
