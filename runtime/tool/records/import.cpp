@@ -55,7 +55,7 @@ class Import {
         position_file_{position_file},
         from_{from},
         newest_{newest},
-        review_{run, options, collection, newest} {}
+        review_{run, options, collection, newest, source_.free_key_parts()} {}
 
   Result<int> all() {
     TRY(pass_imported_lines());
@@ -205,8 +205,10 @@ class Import {
           Errc::conflict,
           fmt::format(
               "nothing was written: {} was imported before with other options, and {} of its "
-              "records would now differ. The first is on line {}. Use --restart to import it again",
-              options_.file, differing.size(), differing.front()));
+              "records would now differ. The first is on line {}. To import it again, {}use "
+              "--restart",
+              options_.file, differing.size(), differing.front(),
+              options_.ledger ? "reverse those entries, give their lines new IDs, and " : ""));
     review_.print_notices();
     review_.print_differing();
     if (!run_.plan) return print_tally(review_.count(Fate::matches), from_.refused);

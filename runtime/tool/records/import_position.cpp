@@ -73,13 +73,13 @@ PositionFile::PositionFile(const std::string& file, const config::Settings& envi
   };
   const std::string first =
       (sheet.empty() ? "" : "." + hex_of(xxh3_128(sheet)).substr(0, 8)) + ".import-position";
-  const std::string further = "." + collection + first;
-  use(further);
-  if (saved_text()) return;
   use(first);
+  // The first file decides, because a script may delete it to import from the beginning.
   const auto saved = json::parse(saved_text().value_or(""));
-  if (saved && text_of(*saved, "collection") != collection && number_at(*saved, "ended") != 0)
-    use(further);
+  if (!saved || text_of(*saved, "collection") == collection) return;
+  use("." + collection + first);
+  // An unfinished import must not be resumed in another collection, which read() reports.
+  if (number_at(*saved, "ended") == 0 && !saved_text()) use(first);
 }
 
 Result<std::string> PositionFile::saved_text() const {

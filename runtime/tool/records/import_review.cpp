@@ -28,15 +28,27 @@ std::uint64_t review_hash(std::string_view key) {
   return xxh3_128(key)[0];
 }
 
+// Returns a hash of the ID without the text of its free parts. If one --key has made the IDs of two
+// openings with the same position and time, they have the same form.
+std::uint32_t form_of_id(std::string_view id, std::uint64_t free_parts) {
+  std::string form;
+  for (const char one : id) {
+    if (one == '/') free_parts >>= 1;
+    if (one == '/' || (free_parts & 1) == 0) form += one;
+  }
+  return static_cast<std::uint32_t>(review_hash(form));
+}
+
 }  // namespace
 
 ImportReview::ImportReview(Run& run, const ImportOptions& options, const json::Value& collection,
-                           std::uint64_t newest)
+                           std::uint64_t newest, std::uint64_t free_key_parts)
     : run_{run},
       options_{options},
       records_{number_at(collection, "records")},
       tombstones_{options.ledger ? 0 : number_at(collection, "tombstones")},
-      newest_{newest} {}
+      newest_{newest},
+      free_key_parts_{free_key_parts} {}
 
 // Copies the stored records to the spool, and notes the deleted ones. With a prefix, it reads only
 // the first record that has this prefix.
@@ -214,6 +226,7 @@ bool ImportReview::note_entry(const std::string& id, const json::Value& entry, O
     position += text_of(to->find(name) == nullptr ? entry : *to, name) + '\n';
   opening.position = review_hash(position);
   opening.id = review_hash(id);
+  opening.form = form_of_id(id, free_key_parts_);
   opening.time = review_hash(text_of(*data, "time"));
   openings_.push_back(opening);
   return true;
@@ -287,17 +300,23 @@ std::vector<ImportReview::Opening> ImportReview::second_openings() {
   // The stored openings of a position come first, because their line is 0.
   std::sort(openings_.begin(), openings_.end());
   std::vector<Opening> seconds;
-  std::set<std::uint64_t> stored;  // The times of the current position's stored openings.
+  // The forms of the current position's stored openings, by their times.
+  std::map<std::uint64_t, std::set<std::uint32_t>> stored;
+  // A line of an earlier run posts nothing now, even if that run has rejected it.
+  const auto is_new = [](const Known& known) {
+    return !known.is_stored && known.fate >= Fate::planned;
+  };
   const Opening* first = nullptr;
   for (Opening& one : openings_) {
     const bool is_first = first == nullptr || first->position != one.position;
     if (is_first && !one.is_zero) first = &one;
     if (is_first) stored.clear();
-    if (one.line == 0) stored.insert(one.time);
+    if (one.line == 0) stored[one.time].insert(one.form);
     if (is_first || one.line == 0) continue;
-    one.repeats_stored = stored.contains(one.time);
+    if (const auto forms = stored.find(one.time); forms != stored.end())
+      one.repeats_stored = forms->second != std::set{one.form};
     const bool is_other_count = !stored.empty() || first->time != one.time;
-    if (one.is_zero ? !stored.empty() : is_other_count && !known_[one.id].is_stored)
+    if (one.is_zero ? !stored.empty() : is_other_count && is_new(known_[one.id]))
       seconds.push_back(one);
   }
   std::ranges::sort(seconds, {}, &Opening::line);
@@ -309,7 +328,8 @@ std::vector<ImportReview::Opening> ImportReview::second_openings() {
 // `knows_reversals`, the stored entries may have been reversed, so no line is rejected.
 void ImportReview::note_contradictions(bool knows_reversals) {
   const char* zero =
-      "the quantity is 0, but a stored entry for this line still counts. Reverse that entry first";
+      "the quantity is 0, but a stored entry for this line still counts. If that entry is wrong, "
+      "reverse it. Otherwise, delete this line";
   for (const auto& [line, id] : std::exchange(stored_zeros_, {}))
     if (knows_reversals && !reversed_.contains(id) && known_[id].line == 0)
       note_conflict(line, "", zero, nullptr);

@@ -33,9 +33,10 @@ class ImportReview {
   };
 
   // `collection` is the API's description of the collection, and `newest` the cluster's revision
-  // before this run writes. `run` and `options` must outlive this object.
+  // before this run writes. `free_key_parts` comes from the ImportSource. `run` and `options` must
+  // outlive this object.
   ImportReview(Run& run, const ImportOptions& options, const json::Value& collection,
-               std::uint64_t newest);
+               std::uint64_t newest, std::uint64_t free_key_parts);
 
   // Sets `item.stored`, either from the collection or from an earlier line with the same key.
   Result<void> look_up(ImportItem& item);
@@ -83,8 +84,10 @@ class ImportReview {
   // for an entry that the file does not have. `position` is the balance to which the entry adds.
   struct Opening {
     std::uint64_t position = 0, line = 0, id = 0, time = 0;
+    std::uint32_t form = 0;                           // See form_of_id().
     bool is_zero = false, has_composite_key = false;  // See ImportItem.
-    bool repeats_stored = false;  // True if a stored opening has the same position and time.
+    // True if a stored opening has the same position and time, and an ID of another form.
+    bool repeats_stored = false;
 
     auto operator<=>(const Opening&) const = default;
   };
@@ -107,6 +110,7 @@ class ImportReview {
   const ImportOptions& options_;
   // The collection's numbers of records and of deleted records, and the revision, before this run.
   const std::uint64_t records_, tombstones_, newest_;
+  const std::uint64_t free_key_parts_;
   std::uint64_t reads_ = 0, repeated_ = 0;
   // `has_all_` is true once all stored records are in the spool, and `has_searched_` once the
   // ledger has been searched for reversals.

@@ -7,6 +7,7 @@
 // line but does not stop the reading.
 #include "runtime/tool/records/import_source.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -134,6 +135,17 @@ ImportItem ImportSource::begin_item(std::uint64_t line, const std::string& conte
   const std::string identity =
       fmt::format("{}\n{}\n{}\n{}", options_.collection, name, line, content);
   return {.line = line, .operation = "import-" + hex_of(xxh3_128(identity))};
+}
+
+std::uint64_t ImportSource::free_key_parts() const {
+  std::uint64_t parts = 0, bit = 1;
+  for (const std::string& name : key_fields_) {
+    const auto column = std::ranges::find(columns_, name, &Column::title);
+    const std::string& field = column == columns_.end() ? name : column->field;
+    if (field != "data.time" && !is_dimension_column(options_, field)) parts |= bit;
+    bit <<= 1;
+  }
+  return parts;
 }
 
 // Sets the item's key, which stays empty if all its fields are empty.

@@ -122,7 +122,8 @@ TEST_F(StockListTest, ACountOfZeroIsRefusedWhileAnEarlierOpeningCounts) {
        {load(count, {"--dry-run"}), load(count), load(row("1", "C", "0") + row("T2", "A", "0"))}) {
     EXPECT_EQ(ran.code, 4);
     EXPECT_THAT(ran.err, HasSubstr("line 3: the quantity is 0, but a stored entry for this line "
-                                   "still counts. Reverse that entry first. Nothing"));
+                                   "still counts. If that entry is wrong, reverse it. Otherwise, "
+                                   "delete this line. Nothing"));
   }
   EXPECT_EQ(stock_at("B"), "");
   reverse("T2", "A", "5");
@@ -153,6 +154,36 @@ TEST_F(StockListTest, OtherKeyColumnsDoNotPostTheListAgain) {
       << "another pallet";
   EXPECT_EQ(load(row("4", "A", "1")).code, 0) << "an explicit ID";
   EXPECT_EQ(stock_at("A"), "7.000000");
+}
+
+TEST_F(StockListTest, AFurtherListWithTheSameKeyMayHaveAnotherPalletOfAPosition) {
+  const std::string key = "id,item,to.location,data.time";
+  EXPECT_EQ(load(row("P1", "A", "4"), {"--key", key}).code, 0);
+  const Ran further = load(row("P2", "A", "4"), {"--key", key});
+  EXPECT_EQ(further.code, 0);
+  EXPECT_THAT(further.err, HasSubstr("line 2 adds a second opening"));
+  EXPECT_EQ(load(row("P1", "A", "4"), {"--key", "id,unit,to.location,data.time"}).code, 4);
+  EXPECT_EQ(load("P1;SALT;-;KGM;4;SUPPLIER;A;opening;2023-11-01T00:00:00Z\n", {"--key", key}).code,
+            4)
+      << "the same time in another zone";
+  EXPECT_EQ(stock_at("A"), "8.000000");
+}
+
+TEST_F(StockListTest, ALineThatAnEarlierRunRefusedDoesNotStopAppendedLines) {
+  const std::string first = row("1", "A", "4");
+  load(first);
+  EXPECT_EQ(load(first, {"--key", "id,unit", "--keep-going"}).code, 4);
+  const std::string file = write_file("a.csv", header_ + first + row("2", "B", "1"));
+  const Ran ran = tool({"import", "stock_moves", file, "--key", "id,unit"});
+  EXPECT_EQ(ran.out, "imported 1 into stock_moves, 0 were there already, 0 refused\n");
+  EXPECT_THAT(ran.err, Not(HasSubstr("second opening")));
+}
+
+TEST_F(StockListTest, ARepeatWithAnotherKeyAdvisesToReverseTheEntries) {
+  load(row("1", "A", "4"));
+  const Ran ran = tool({"import", "stock_moves", path("a.csv"), "--key", "id,unit"});
+  EXPECT_EQ(ran.code, 4);
+  EXPECT_THAT(ran.err, HasSubstr("To import it again, reverse those entries"));
 }
 
 TEST_F(StockListTest, AQuantityWithAnExponentIsPostedWithAWarning) {

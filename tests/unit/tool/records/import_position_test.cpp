@@ -2,6 +2,8 @@
 // every kind of rejected line.
 #include "runtime/tool/records/import_position.hpp"
 
+#include <filesystem>
+
 #include <fmt/format.h>
 
 #include "tests/unit/tool/fake_node.hpp"
@@ -136,6 +138,17 @@ TEST_F(PositionTest, EachCollectionHasItsOwnPosition) {
     ok({"put", name, "A", "1"});
     EXPECT_THAT(tool({"import", name, file}).err, HasSubstr("changed afterwards"));
   }
+}
+
+TEST_F(PositionTest, DeletingTheFirstPositionRestartsTheImportIntoAnyCollection) {
+  const std::string file = write_file("a.csv", "key,n\nA,1\n");
+  ok({"collection", "declare", "rehearsal"});
+  ok({"import", "rehearsal", file});
+  ok({"import", "orders", file, "--restart"});
+  write_file("a.csv", "key,n\nA,2\n");
+  std::filesystem::remove(file + ".import-position");
+  ok({"import", "orders", file});
+  EXPECT_EQ(ok({"get", "orders", "A"}), "{\"n\":\"2\"}\n");
 }
 
 TEST_F(PositionTest, AnUnfinishedImportIsNotResumedInAnotherCollection) {
