@@ -162,9 +162,15 @@ std::vector<JobProducts::Product> JobProducts::made_of(const Lot& material, Wall
     (product.last_output < since ? earlier : later).push_back(product);
   }
   const bool may_continue = job_.has_order && !job_.is_finished;
-  if (!later.empty() || gives_back(material) || may_continue) return later;
+  // A lot that was only planned or scrapped has no time of output, so it proves nothing.
+  const auto came_out = [this](const Product& one) {
+    return is_positive(one.lot->created) || job_.parts.at(one.lot->id).output->is_counted ||
+           !has_made_lot_of(one.lot->item);
+  };
+  if (std::ranges::any_of(later, came_out) || gives_back(material) || may_continue) return later;
   // The material went into something, so one of the stated times must be wrong.
   for (Product& product : earlier) product.is_doubtful = true;
+  earlier.insert(earlier.end(), later.begin(), later.end());
   return earlier;
 }
 

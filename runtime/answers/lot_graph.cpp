@@ -82,11 +82,13 @@ bool Job::has_used_lot(const std::string& item) const {
 }
 
 bool Job::is_scrapped() const {
-  const auto is_whole = [this](const integration::DatedAmount& one) {
-    return one.unit == ordered.unit && is_positive(ordered.amount) && one.amount >= ordered.amount;
+  const auto suffices = [this](const auto& one) {
+    const auto& [source, amount] = one;
+    const bool is_whole =
+        source.second == ordered.unit && is_positive(ordered.amount) && amount >= ordered.amount;
+    return is_positive(amount) && (expects_no_output || is_whole);
   };
-  return is_finished && !has_unnamed_output && has_positive(scrap) &&
-         (expects_no_output || std::ranges::any_of(scrap, is_whole));
+  return is_finished && !has_unnamed_output && std::ranges::any_of(scrap, suffices);
 }
 
 Lot& LotGraph::lot(const std::string& item, const std::string& number) {
@@ -309,13 +311,22 @@ void LotGraph::add_report(std::string_view key, const record::Record& stored) {
   Job& known = job(report["order"].is_string() ? report["order"].text() : std::string{key});
   known.has_started = known.has_report = true;
   // Only the order knows whether a step that has finished is its last.
-  if (report["state"].text() == "finished" && !known.has_steps)
-    known.is_finished = known.expects_no_output = true;
+  if (report["state"].text() == "finished" && !known.has_steps) {
+    known.is_finished = true;
+    // An absent quantity does not state that nothing was made.
+    if (Decimal::parse(report["good"].text())) known.expects_no_output = true;
+  }
   const Period period = period_of(report["time"].text(), stored);
   known.events.add(period);
   const Decimal good = amount_of(report["good"]), scrap = amount_of(report["scrap"]);
   const bool counts = is_positive(good) || is_positive(scrap);
-  if (is_positive(scrap)) add_quantity(known.scrap, scrap, report["unit"].text());
+  // A counter states a running total, and may repeat the output of the other reports.
+  const bool is_counter = report["cumulative"].source() == "true";
+  if (is_positive(scrap)) {
+    const auto source = is_counter ? Job::Source::counter : Job::Source::report;
+    Decimal& total = known.scrap[{source, report["unit"].text()}];
+    total = is_counter ? std::max(total, scrap) : sum_of(total, scrap);
+  }
   const std::vector<Lot*> products = reported_lots(known, named_lot(report["lot"].text()));
   if (products.empty() && is_positive(good)) known.has_unnamed_output = true;
   for (Lot* product : products) {
@@ -326,8 +337,6 @@ void LotGraph::add_report(std::string_view key, const record::Record& stored) {
     output.last = std::max(output.last, latest_time(period));
     product->events.add(period);
     if (product->has_moves || !is_positive(good)) continue;
-    // A counter states a running total, and may repeat the output of the other reports.
-    const bool is_counter = report["cumulative"].source() == "true";
     const std::string machine = known.has_steps ? report["machine"].text() : "";
     auto& step = output.good[report["segment"].text() + (is_counter ? "#" : "/") + machine];
     step = {is_counter ? std::max(step.amount, good) : sum_of(step.amount, good),
@@ -357,7 +366,7 @@ void LotGraph::add_scrap(const Waste& waste) {
   const bool is_foreign = !lot.number.empty() && lot.has_origin() &&
                           (lot.created > Decimal{} || std::ranges::count(lot.makers, &maker) == 0);
   if (!maker.items.contains(lot.item) || is_material || is_foreign) return;
-  add_quantity(maker.scrap, waste.amount.amount, waste.amount.unit);
+  increase(maker.scrap[{Job::Source::move, waste.amount.unit}], waste.amount.amount);
   if (lot.number.empty()) return;
   add_maker(maker, lot).is_named = lot.is_scrap = true;
   increase(lot.taken, waste.amount.amount.negated());

@@ -57,6 +57,7 @@ struct Lot {
 };
 
 struct Job {
+  enum class Source : std::uint8_t { move, report, counter };
   struct Output {
     // The net quantities of the moves. `made` has the reason "production", `back` left production
     // without a clear reason, and `received` came from `supplier`.
@@ -86,10 +87,11 @@ struct Job {
   Period events;  // It covers the job's reports and moves.
   Period stated;  // The order's start and end, or any time up to its commit.
   integration::DatedAmount ordered;
-  integration::DatedAmounts scrap;  // The net quantity of the product that was scrapped.
+  // The net scrap of the product, by source and unit. The sources may state the same goods.
+  std::map<std::pair<Source, std::string>, Decimal> scrap;
   bool has_order = false, has_report = false, has_steps = false;
   bool has_started = false, is_finished = false;
-  bool expects_no_output = false;   // True if the job was aborted, or has its final report.
+  bool expects_no_output = false;   // True if the job was aborted, or its final report has `good`.
   bool has_unnamed_output = false;  // True if a report counts good output of an unknown lot.
 
   // Returns the period of the job's events, and of its order if that states one.

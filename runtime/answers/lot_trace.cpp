@@ -308,7 +308,12 @@ LotTrace::Outcome LotTrace::follow_use(Affected& affected, const Job& job, const
   if (job.has_unnamed_output && !job.is_finished) begin_unnamed_life(job);
   // If the plant stores its production orders, a job that only moves name may be a typing error.
   const bool is_known_job = job.has_order || job.has_report || !graph_.has_orders();
-  const bool may_lack_output = made.empty() && may_have_made(job, since);
+  // The number of scrapped goods need not be that of the good output.
+  const auto is_only_scrap = [&job](const JobProducts::Product& one) {
+    return one.lot->is_scrap && one.lot != job.planned_lot;
+  };
+  const bool may_lack_output =
+      std::ranges::all_of(made, is_only_scrap) && may_have_made(job, since);
   if (job.is_scrapped() && !may_lack_output) return Outcome::used;
   return is_known_job && !job.is_finished && !may_lack_output ? Outcome::in_production
                                                               : Outcome::untraced;

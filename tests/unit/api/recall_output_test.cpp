@@ -67,6 +67,43 @@ TEST_F(RecallTest, ScrapWithoutALotEndsTheTrailToo) {
   EXPECT_EQ(doubts("J"), R"(untraced_lots ["J"];)") << "the order may have made M";
 }
 
+TEST_F(RecallTest, PartialScrapDoesNotExplainMissingOutput) {
+  buy({"9", "L"});
+  plan("J", "completed", {"4", "L"}, R"(,"quantity":"4","unit":"KG")");
+  use({"4", "L"}, "J");
+  move({"2", "-", "P"}, "PRODUCTION", "LOSS", "scrap", of_job("J"));
+  put("production_reports", "END", R"({"order":"J","state":"finished"})");
+  EXPECT_EQ(doubts(), R"(untraced_lots ["L"];)") << "the final report counts nothing";
+  put("production_reports", "R", R"({"order":"J","scrap":"2","unit":"KG"})");
+  for (const char* key : {"C1", "C2"})
+    put("production_reports", key, R"({"order":"J","scrap":"2","unit":"KG","cumulative":true})");
+  EXPECT_EQ(doubts(), R"(untraced_lots ["L"];)") << "all records state the same scrap";
+  put("production_reports", "S", R"({"order":"J","scrap":"2","unit":"KG"})");
+  EXPECT_EQ(doubts(), "");
+}
+
+TEST_F(RecallTest, AScrappedLotDoesNotHideOutputThatNamesNoOrder) {
+  buy({"9", "L"});
+  plan("J", "running", {"4", "L"});
+  use({"4", "L"}, "J");
+  move({"1", "M", "P"}, "PRODUCTION", "LOSS", "scrap", of_job("J"));
+  move({"3", "N", "P"}, "PRODUCTION", "W", "production");
+  EXPECT_EQ(doubts(), R"(untraced_lots ["L"];)");
+}
+
+TEST_F(RecallTest, ALotThatNeverCameOutDoesNotHideEarlierOutput) {
+  make({"3", "N", "P"}, "J");
+  deliver("S", "C", {"2", "N", "P"});
+  day = "2023-06-05";  // The material's receipt is booked late.
+  buy({"9", "L"});
+  use({"4", "L"}, "J");
+  plan("J", "completed", {"4", "L"}, R"(,"lot":"M")");
+  EXPECT_EQ(doubts() + customers(), R"(shared_jobs ["N"];C 2 0;)");
+  plan("J", "completed", {"4", "L"});
+  move({"1", "M", "P"}, "PRODUCTION", "LOSS", "scrap", of_job("J"));
+  EXPECT_EQ(doubts() + customers(), R"(shared_jobs ["N"];C 2 0;)");
+}
+
 TEST_F(RecallTest, ScrapOfAnEarlierLotIsNoProduct) {
   make({"5", "OLD", "P"}, "EARLIER");
   buy({"9", "L"});
