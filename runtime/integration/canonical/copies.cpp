@@ -77,27 +77,45 @@ class OriginalSearch {
   // original's order number. The hub must have sent the original to this ERP successfully, and the
   // customer must be the same. The field "trace" of an operation holds the number of the document.
   std::optional<Fact> by_customer_reference(const Value& order) const {
+    return sent_order(order, [&](const Value& operation, const Fact& sent) {
+      const std::string number = text_of(order, "order");
+      const bool is_symmetric = text_of(sent.value, "order") == number ||
+                                text_of(sent.value, "customer_reference") == number;
+      if (!is_symmetric || is_declared(operation)) return true;
+      // The numbers do not show which record is the copy, and the operation may be the ERP's
+      // confirmation of a customer's order. Two records must never be copies of each other.
+      const auto is_reverse = [this](const Value& other, const Fact& source) {
+        return source.key == key_ && is_declared(other);
+      };
+      return is_older_than_copy(sent) &&
+             !OriginalSearch{view_, collection_, sent.key}.sent_order(sent.value, is_reverse);
+    });
+  }
+
+ private:
+  // Returns whether the operation's type says that it creates such a document.
+  bool is_declared(const Value& operation) const { return text_of(operation, "type") == type_; }
+
+  // Returns the first order that was sent to this system, agrees with the customer and the
+  // `customer_reference` of `order`, and satisfies `fits` together with its operation.
+  std::optional<Fact> sent_order(const Value& order,
+                                 const std::function<bool(const Value&, const Fact&)>& fits) const {
     const std::string number = text_of(order, "customer_reference");
     std::optional<Fact> found;
     if (number.empty() || system_.empty()) return found;
     scan_by(view_, copying_operations, "trace", number, system_,
             [&](std::string_view key, const Value& row, const record::Record&) {
               if (!key.starts_with(system_) || text_of(row, "state") != "acknowledged") return true;
-              auto sent = source_of(row);
-              if (!sent || text_of(sent->value, "order") != number ||
-                  text_of(sent->value, "customer") != text_of(order, "customer"))
-                return true;
-              // Equal numbers do not show which record is the copy. The operation may be the ERP's
-              // confirmation of a customer's order, and then its source is the later record.
-              if (text_of(order, "order") != number || text_of(row, "type") == type_ ||
-                  is_older_than_copy(*sent))
+              if (auto sent = source_of(row);
+                  sent && text_of(sent->value, "order") == number &&
+                  text_of(sent->value, "customer") == text_of(order, "customer") &&
+                  fits(row, *sent))
                 found = std::move(sent);
               return !found;
             });
     return found;
   }
 
- private:
   bool is_older_than_copy(const Fact& candidate) const {
     const auto copy = view_.find_record(collection_, key_);
     return !copy || copy->tombstone ||

@@ -288,6 +288,22 @@ TEST_F(Quantities, AnOperationOfAnyTypeLinksACopyToTheEarlierOrder) {
   EXPECT_EQ(orders(), "erp/1 unshipped 0");
 }
 
+TEST_F(Quantities, TwoOrdersThatReferToEachOtherCountOnce) {
+  const auto send = [this](const std::string& to, const std::string& from, const char* type) {
+    put(hub::effects, to + "/x",
+        fmt::format(R"({{"type":"{}","trace":"{}","state":"acknowledged",
+                         "source":{{"in":"orders","key":"{}"}}}})",
+                    type, from.back(), from));
+  };
+  order("BOLT 5 EA", R"("customer_reference":"7")");
+  order("BOLT 5 EA", R"("customer_reference":"1")", "shop/7");
+  send("shop", "erp/1", "orders");
+  send("erp", "shop/7", "orders");
+  EXPECT_EQ(orders(), "shop/7 unshipped 0") << "the later record is the copy";
+  send("erp", "shop/7", "order");
+  EXPECT_EQ(orders(), "erp/1 unshipped 0") << "unless the operation's type says otherwise";
+}
+
 TEST_F(Quantities, ACopyMayKeepCancelledPartsAndMayBeSplit) {
   const std::string copy = R"("customer_reference":"7","extension":{"copy_of":"shop/7"})";
   const auto bolts = [&](const std::string& header, const std::string& fields) {
@@ -397,6 +413,7 @@ TEST_F(Quantities, AShopifyOrderKeepsWhatItHasDelivered) {
   EXPECT_EQ(mapped(2, 2, 0, "partial"), "confirmed 2 1") << "one was cancelled";
   EXPECT_EQ(mapped(0, 0, 0, "fulfilled"), "confirmed 1") << "all were cancelled";
   EXPECT_EQ(mapped(2, 2, 1, "partial"), "partial 3 1") << "one was returned";
+  EXPECT_EQ(mapped(1, 0, 1, "fulfilled"), "partial 1 1") << "an export must pass on this cut";
   EXPECT_EQ(mapped(0, 0, 3, "fulfilled"), "closed 3 1") << "all were returned";
 }
 
