@@ -20,11 +20,13 @@
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
+#include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/remap/edits.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
 
@@ -261,6 +263,16 @@ bool ExportChange::admits_booking(const ExportPlan& with, const Mapped& mapped) 
              "external system replaces a booking. If it does, set changed_bookings = \"send\". "
              "Otherwise, reverse the first booking there, and set \"hold\""});
   return true;
+}
+
+bool ExportChange::rules_out_lost_revision(const ExportPlan& with, const MappedEffect& effect,
+                                           const EffectRow& sent) const {
+  // An earlier release sent every change, and its revisions lack the hash `written`.
+  return is_verifying_loss(plan.view, plan.adapter) && sent.state == EffectState::acknowledged &&
+         sends_whole_instruction(exported) && exported.changed_bookings != ChangedBookings::send &&
+         WrittenForm{definition, effect.type}.repetition() == WrittenForm::Repetition::adds &&
+         is_booking(plan.version) && drops_revision_mark(with, effect) &&
+         sent.written == written_hash(with, effect);
 }
 
 Mapped ExportChange::left_behind(Mapped earlier, const Mapped& now) const {

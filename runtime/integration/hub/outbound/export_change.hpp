@@ -99,6 +99,10 @@ class ExportChange {
   // one exception, which adds a notice. An undeclared export through a procedure or an HTTP POST
   // keeps sending changes if an earlier release has run it, because its receiver may rely on them.
   bool admits_booking(const ExportPlan& with, const Mapped& mapped) const;
+  // Returns whether a restore or take-over is being verified, but the receiver certainly has this
+  // booking as `sent`, because the export can neither revise nor withdraw it.
+  bool rules_out_lost_revision(const ExportPlan& with, const MappedEffect& effect,
+                               const EffectRow& sent) const;
   // If a production order has moved to another MQTT topic, returns the operations that sent it to
   // the old topic. `earlier` and `now` are the mapping's outputs for the previous and the current
   // version.

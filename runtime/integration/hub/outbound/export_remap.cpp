@@ -38,10 +38,7 @@ class RecordRemap {
       return correct(change_.plan.with(now), now.obstacle());
     const bool is_known = was_sent(change_.plan.with(now).map(version_).value_or(Mapped{}));
     if (!is_known || !is_finished()) return Outcome::skipped;
-    // The receiver has either the last revision of the document or its withdrawal.
-    const bool is_unchanged = is_as_sent(now) || (now.due() == Due::withdrawal &&
-                                                  is_as_sent(now.with_action("withdraw")));
-    return is_unchanged ? Outcome::unchanged : Outcome::finished;
+    return has_last_state(now) ? Outcome::unchanged : Outcome::finished;
   }
 
   const std::string& reason() const { return reason_; }
@@ -121,6 +118,17 @@ class RecordRemap {
              const auto sent = change_.operation_of(one);
              return sent && is_current(plan, *sent, one);
            });
+  }
+
+  // Returns whether the receiver has what the mapping now makes of a finished document.
+  bool has_last_state(const Instructed& now) const {
+    if (now.due() != Due::withdrawal) return is_as_sent(now);
+    const Instructed ending = now.with_action("withdraw");
+    // A closed order may have been reduced instead, and a mapping may have no withdrawal.
+    const bool may_stay =
+        text_of(now.document(), "status") == "closed" ||
+        change_.plan.with(ending).map(version_).value_or(Mapped{}).effects.empty();
+    return is_as_sent(ending) || (may_stay && is_as_sent(now));
   }
 
   void add_difference(const ExportPlan& plan, const std::optional<EffectRow>& sent,

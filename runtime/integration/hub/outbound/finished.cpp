@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
@@ -171,9 +172,9 @@ Value with_rest_cancelled(const record::StateReader& view, std::string_view coll
 
 bool asks_for_same(const Value& earlier, const Value& later) {
   const auto quantities_of = [](const Value& instruction) {
-    LineQuantities quantities;
+    std::multiset<std::pair<std::string, Decimal>> quantities;  // Lines may share a number.
     for (const Value& line : items_at(instruction, "order_lines"))
-      quantities[text_of(line, "line")] = quantity_at(line, "/quantity").value_or(Decimal{});
+      quantities.emplace(text_of(line, "line"), quantity_at(line, "/quantity").value_or(Decimal{}));
     return quantities;
   };
   return quantities_of(earlier) == quantities_of(later);

@@ -407,7 +407,7 @@ class InstructionExport {
   ExportReport stop() const {
     // A closed order is withdrawn only for a new cut, because its other goods may be on their way.
     const bool knows_cuts = previous_ && is_order() && now_.status() == "closed" &&
-                            previous_->mapping.is_selected() && !change_.has_open_letter() &&
+                            !previous_->mapped.effects.empty() && !change_.has_open_letter() &&
                             stated_rests(plan_.version.collection, change_.before->value()).empty();
     if (knows_cuts ? asks_for_same(previous_->mapping.document(), now_.mapping.document())
                    : previous_ && previous_->mapping.due() == Due::withdrawal &&
@@ -509,6 +509,7 @@ class InstructionExport {
   // it was discarded or lost, or if a corrected conversion factor or order has changed the
   // delivery's meaning.
   ExportReport handle_repetition() const {
+    const ExportPlan plan = plan_.with(now_.mapping);
     Mapped again = now_.mapped;
     bool is_completely_sent = true;
     // `again` keeps only the operations to resend, for which the lambda returns false. `refused`
@@ -522,12 +523,12 @@ class InstructionExport {
       if (sent->state == EffectState::refused || sent->content == other_content) return false;
       const bool is_undone = sent->source_order() == SourceOrder{};
       if (is_undone && !change_.is_derived()) return false;
+      if (change_.rules_out_lost_revision(plan, one, *sent)) return true;
       if (is_delivery_ && sent->mapping == plan_.mapping.label() && is_comparable(*sent))
         return false;
       note_unsent_change(plan_, one.key, *sent);
       return true;
     });
-    const ExportPlan plan = plan_.with(now_.mapping);
     if (now_.obstacle.empty() && !change_.admits_booking(plan, again))
       return change_.was_reported() ? ExportReport{Kind::unchanged} : change_.unsent_booking();
     if (now_.obstacle.empty()) change_.send(plan, again);

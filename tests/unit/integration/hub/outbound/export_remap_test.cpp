@@ -89,6 +89,25 @@ TEST_F(ExportRemapTest, AFinishedOrderIsListedOnlyIfItDiffers) {
   for (const char* key : {"erp/A", "erp/B"}) EXPECT_EQ(remap(key).outcome, Outcome::unchanged);
 }
 
+TEST_F(ExportRemapTest, ACancelledOrderIsListedIfItsWithdrawalDiffers) {
+  const auto start_withdrawing = [this](const char* field) {
+    start_own("orders",
+              fmt::format(R"({{"mapping":"m","version":1,"effects":[
+      {{"type":"t","key":"/order","document":"/customer"}},
+      {{"type":"t","key":{{"$const":"stop"}},"document":"{}",
+        "when":{{"value":"/action","equals":"withdraw"}}}}]}})",
+                          field),
+              "input='instruction'");
+  };
+  start_withdrawing("/customer");
+  put_order("erp", "A", addresses);
+  patch("orders", "erp/A", R"({"status":"cancelled"})");
+  EXPECT_THAT(sent(), SizeIs(2));
+  EXPECT_EQ(remap().outcome, Outcome::unchanged);
+  start_withdrawing("/ship_to");
+  EXPECT_EQ(remap().outcome, Outcome::finished);
+}
+
 TEST_F(ExportRemapTest, CorrectedColumnsAreACorrection) {
   start_csv("orders", "['/customer','item']");
   put_order("erp", "A", addresses);

@@ -84,6 +84,27 @@ TEST_F(FinishedTest, ARestAfterAnEarlierCutIsWithdrawn) {
   EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
 }
 
+TEST_F(FinishedTest, ACutThatTheMappingHasSkippedIsWithdrawnWhenTheOrderCloses) {
+  start_own("orders", R"({"mapping":"m","version":1,
+    "when":{"not":{"value":"/status","equals":"partial"}},
+    "effects":[{"type":"t","revisions":true,"key":"/order","document":"/action"}]})",
+            "input='instruction'");
+  sell("confirmed");
+  sell("partial", R"(,"cancelled":"4")");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("new")));
+  sell("closed", R"(,"cancelled":"4")");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+}
+
+TEST_F(FinishedTest, ACutOfALineThatSharesItsNumberIsWithdrawn) {
+  const std::string second = R"(},{"line":"1","item":"NUT","quantity":"5","unit":"C62")";
+  start_own("orders", "");
+  sell("confirmed", second);
+  EXPECT_THAT(sent(), SizeIs(1));
+  sell("closed", delivered("6") + second);
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+}
+
 TEST_F(FinishedTest, TheLargerOfTheTwoFiguresIsDelivered) {
   start_sold();
   sell("closed", delivered("10"));

@@ -3,6 +3,7 @@
 
 #include "runtime/integration/hub/outbound/postings.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
+#include "runtime/integration/hub/verification.hpp"
 #include "tests/unit/integration/hub/outbound/export_lab.hpp"
 
 namespace mainstay::integration {
@@ -97,6 +98,25 @@ TEST_F(WrittenFormTest, ABookingThatCannotBeRevisedIsSentOnce) {
     ship({bolts});
     expect_quiet();
   }
+}
+
+TEST_F(WrittenFormTest, OnlyABookingThatCanBeRevisedMayBeOutdatedAfterARestore) {
+  const auto deliver_after_restore = [this](const Form& form) {
+    start_shipped(form);
+    patch(hub::effects, effect_key(definition.name, "shipments/wms/S/1"),
+          R"({"state":"acknowledged"})");
+    record::Counters counters = cluster.state.counters();
+    counters.revision = record::last_restore(counters.revision) + record::restored_revisions;
+    cluster.state.set_counters(counters);
+    for (record::Action& action : begin_verification(cluster.state, {definition.name}))
+      cluster.run(record::single(std::move(action)));
+    ship({bolts}, "delivered");
+  };
+  deliver_after_restore(csv);
+  expect_quiet();
+  deliver_after_restore(
+      {"file", "out", "format='csv'\nrows='/order_lines'\ncolumns=['/action','quantity']"});
+  EXPECT_THAT(notices(), testing::Contains(HasSubstr("may have a later revision")));
 }
 
 TEST_F(WrittenFormTest, AFormThatReplacesOrMarksARevisionGetsOnlyVisibleChanges) {
