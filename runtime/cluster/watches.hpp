@@ -17,7 +17,7 @@ class Watches {
  public:
   struct Watch {
     std::vector<std::string> collections;
-    std::function<void()> wake;  // Runs on the applier's thread, and must not block.
+    std::function<void()> wake;  // May run on the network thread, and must not block.
     // The owner sets this flag before it reads the collections, so that it cannot miss a change
     // made during the read. The next change clears the flag and calls `wake`.
     std::atomic<bool> is_armed{false};

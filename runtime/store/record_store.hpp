@@ -1,8 +1,8 @@
 // RecordStore keeps the tables of the record state machine in LMDB. The top of record_store.cpp and
 // docs/formats/records.md describe the tables.
 //
-// One thread applies log entries. Any number of threads may read through a ReadView. Each view must
-// be short-lived and used by only one thread.
+// One thread at a time applies log entries. Any number of threads may read through a ReadView. Each
+// view must be short-lived and used by only one thread.
 #pragma once
 
 #include <cstdint>

@@ -1,10 +1,10 @@
 // The internal state and methods of RecordStore, which record_store.cpp, record_read.cpp and
 // record_snapshots.cpp implement. This header is private to runtime/store.
 //
-// One thread, the applying thread, applies log entries. It writes the resulting rows to a memory
-// table, and then publishes them, which makes them visible to readers. `flusher` later writes the
-// memory table to LMDB, and a checkpoint makes the flushed rows durable. Any thread may read
-// through a `View`, which overlays the memory tables on an LMDB read transaction.
+// One thread at a time, the applying thread, applies log entries. It writes the resulting rows to a
+// memory table, and then publishes them, which makes them visible to readers. `flusher` later
+// writes the memory table to LMDB, and a checkpoint makes the flushed rows durable. Any thread may
+// read through a `View`, which overlays the memory tables on an LMDB read transaction.
 #pragma once
 
 #include <atomic>
