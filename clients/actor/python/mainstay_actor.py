@@ -180,7 +180,8 @@ class Turn:
             return int(value)
         if type(value) is kind:
             return value
-        if kind not in (str, int, float, Decimal, _Fraction, bool, list, dict, type(None)):
+        is_missing = value is None and isinstance(kind, type)
+        if not is_missing and kind not in (str, int, float, Decimal, _Fraction, bool, list, dict, type(None)):
             raise TypeError(f"a field cannot have the type {kind!r}. Use str, int, float, Decimal, bool, list or dict")
         raise _Ended("invalid", f"the field '{name}' must have the type {kind.__name__}")
 

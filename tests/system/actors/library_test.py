@@ -44,7 +44,7 @@ class LibraryTest(unittest.TestCase):
                 self.assertRaisesRegex(Refused, "the field 'q'", replies, double, {"q": wrong})
 
     def test_a_type_that_no_field_can_have_is_a_mistake_in_the_code(self):
-        for kind, value in ((list[dict], [{}]), (datetime, "2030-01-01T00:00:00Z")):
+        for kind, value in ((list[dict], [{}]), (datetime, "2030-01-01T00:00:00Z"), (int | None, None)):
             self.assertRaisesRegex(TypeError, "cannot have the type", replies, lambda turn: turn.field("q", kind), {"q": value})
 
     def test_a_field_may_be_asked_for_with_the_type_of_another_value(self):
@@ -55,9 +55,11 @@ class LibraryTest(unittest.TestCase):
 
     def test_a_field_that_the_handler_has_converted_has_its_new_type(self):
         def year(turn):
-            turn.body["on"] = date.fromisoformat(turn.field("on", str))
+            if "on" in turn.body:
+                turn.body["on"] = date.fromisoformat(turn.field("on", str))
             return turn.field("on", date).year
         self.assertEqual(replies(year, {"on": "2030-01-01"}), [2030])
+        self.assertRaisesRegex(Refused, "the field 'on' must have the type date", replies, year, {})
 
     def test_a_turn_cannot_change_the_settings_of_another(self):
         kind = Kind("probe")
