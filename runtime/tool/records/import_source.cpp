@@ -142,7 +142,8 @@ std::uint64_t ImportSource::free_key_parts() const {
   for (const std::string& name : key_fields_) {
     const auto column = std::ranges::find(columns_, name, &Column::title);
     const std::string& field = column == columns_.end() ? name : column->field;
-    if (field != "data.time" && !is_dimension_column(options_, field)) parts |= bit;
+    const bool is_position = is_dimension_column(options_, field) && !field.starts_with("from.");
+    if (field != "data.time" && !is_position) parts |= bit;
     bit <<= 1;
   }
   return parts;

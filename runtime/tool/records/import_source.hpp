@@ -101,7 +101,7 @@ class ImportSource {
   std::vector<std::string> notices() const;
   std::uint64_t zeros() const { return zeros_; }  // The entries with the quantity 0.
   // Returns one bit for each field of the key, starting with the lowest. It is set unless the field
-  // is a ledger's dimension or `data.time`. For example, it is set for a pallet's number.
+  // is `data.time` or a dimension of `to`. For example, it is set for a pallet's number.
   std::uint64_t free_key_parts() const;
   bool is_table() const { return std::holds_alternative<text::Table>(reader_); }
   // Restores information that a table cannot carry, using `item.stored`. It restores the key field,

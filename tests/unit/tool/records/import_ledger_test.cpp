@@ -169,6 +169,13 @@ TEST_F(StockListTest, AFurtherListWithTheSameKeyMayHaveAnotherPalletOfAPosition)
   EXPECT_EQ(stock_at("A"), "8.000000");
 }
 
+TEST_F(StockListTest, AFurtherPalletMayHaveAnotherSourceInItsKey) {
+  const std::vector<std::string> key{"--key", "id,from.location,to.location"};
+  load(row("P1", "A", "4"), key);
+  EXPECT_EQ(load("P2;SALT;-;KGM;4;PRODUCTION;A;opening;2023-11-01T08:00+08:00\n", key).code, 0);
+  EXPECT_EQ(stock_at("A"), "8.000000");
+}
+
 TEST_F(StockListTest, ALineThatAnEarlierRunRefusedDoesNotStopAppendedLines) {
   const std::string first = row("1", "A", "4");
   load(first);
