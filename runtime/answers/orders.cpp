@@ -153,14 +153,16 @@ class Orders final : public OrderMoves {
   // A warehouse may use the web shop's order number instead of the ERP's.
   void add_original(const integration::Fact& original, const integration::Fact& copy,
                     Progress& progress) {
-    if (!copy_agrees("orders", original, copy, units(copy.key)))
-      progress.differing.push_back(original.key);
     const std::string number = text_of(original.value, "order");
     integration::Facts shipments = shipments_of(number, original.key, progress);
     // If another order has the same number, only a key proves that a shipment is the original's.
     if (!linked("orders", number, original.key).empty())
       std::erase_if(shipments, std::not_fn(has_order_key));
     keep_own_facts(original, {}, shipments);
+    // One part of a split order cannot stand for the original, or get all of its shipments.
+    const bool may_be_part = query_.key != original.key && shipments.empty();
+    if (!copy_agrees("orders", original, copy, units(copy.key), may_be_part))
+      progress.differing.push_back(original.key);
     for (integration::Fact& one : shipments)
       if (std::ranges::count(progress.shipments, one.key, &integration::Fact::key) == 0)
         progress.shipments.push_back(std::move(one));

@@ -235,13 +235,15 @@ Fact net_order(const Facts& orders) {
 }
 
 // The ERP may keep a cancelled quantity that the customer has removed, and may split the order.
-bool has_same_net_amounts(const Fact& original, const Fact& copy, ItemUnits& units) {
+bool has_same_net_amounts(const Fact& original, const Fact& copy, ItemUnits& units,
+                          bool may_be_part) {
   Facts copies{copy};
-  visit_copies(units.view(), original.key, original.value, [&](Fact other) {
-    if (other.key != copy.key && system_prefix(other.key) == system_prefix(copy.key))
-      copies.push_back(std::move(other));
-    return true;
-  });
+  if (may_be_part)
+    visit_copies(units.view(), original.key, original.value, [&](Fact other) {
+      if (other.key != copy.key && system_prefix(other.key) == system_prefix(copy.key))
+        copies.push_back(std::move(other));
+      return true;
+    });
   return has_same_amounts(net_order({original}), net_order(copies), true, units);
 }
 
@@ -308,7 +310,7 @@ void rename_order(json::Value& shipment, const std::string& original, const std:
 }
 
 bool copy_agrees(std::string_view collection, const Fact& original, const Fact& copy,
-                 ItemUnits& units) {
+                 ItemUnits& units, bool may_be_part) {
   const bool are_orders = collection == "orders";
   const std::string original_status = text_of(original.value, "status"),
                     copy_status = text_of(copy.value, "status");
@@ -319,7 +321,7 @@ bool copy_agrees(std::string_view collection, const Fact& original, const Fact& 
   // true of the original.
   if (are_orders ? original_status == "cancelled" : !has_left(original.value)) return false;
   if (has_same_amounts(original, copy, are_orders, units)) return true;
-  if (are_orders) return has_same_net_amounts(original, copy, units);
+  if (are_orders) return has_same_net_amounts(original, copy, units, may_be_part);
   // An export may leave out additions, such as pallets, so the ERP's copy need not have them.
   return has_same_amounts(without_additions(units.view(), original), copy, are_orders, units);
 }

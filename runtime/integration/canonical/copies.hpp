@@ -37,8 +37,8 @@ void rename_order(json::Value& shipment, const std::string& original, const std:
 
 // Returns true if the original and the copy have the same quantity of each item, and of each lot if
 // both name lots. A copy of a shipment that is not marked as shipped yet also agrees, because the
-// ERP is still posting it.
+// ERP is still posting it. With `may_be_part`, an order also agrees with the total of its copies.
 bool copy_agrees(std::string_view collection, const Fact& original, const Fact& copy,
-                 ItemUnits& units);
+                 ItemUnits& units, bool may_be_part = false);
 
 }  // namespace mainstay::integration

@@ -323,6 +323,18 @@ TEST_F(Quantities, ACopyMayKeepCancelledPartsAndMayBeSplit) {
   EXPECT_EQ(orders({.open = true}), "erp/2 unshipped 0 differing_copies:shop/7");
 }
 
+TEST_F(Quantities, OnePartOfASplitOrderDoesNotStandForTheWhole) {
+  const std::string copy = R"("customer_reference":"7","extension":{"copy_of":"shop/7"})";
+  order("BOLT 5 EA", "", "shop/7");
+  order("BOLT 2 EA", copy);
+  order("BOLT 3 EA", copy, "erp/2");
+  ship("BOLT 2 EA");
+  EXPECT_EQ(orders(), "erp/1 shipped 2 erp/2 unshipped 0");
+  EXPECT_THAT(orders({.key = "shop/7"}), HasSubstr("differing_copies:shop/7"));
+  ship("BOLT 2 EA", R"("order":"7")");
+  EXPECT_THAT(orders(), HasSubstr("differing_copies:shop/7")) << "both parts get the shipment";
+}
+
 TEST_F(Quantities, TheCopyOfAShipmentDoesNotCount) {
   box("12");
   order("BOLT 48 EA");
