@@ -81,14 +81,16 @@ class OriginalSearch {
       const std::string number = text_of(order, "order");
       const bool is_symmetric = text_of(sent.value, "order") == number ||
                                 text_of(sent.value, "customer_reference") == number;
-      if (!is_symmetric || is_declared(operation)) return true;
+      if (!is_symmetric) return true;
       // The numbers do not show which record is the copy, and the operation may be the ERP's
       // confirmation of a customer's order. Two records must never be copies of each other.
       const auto is_reverse = [this](const Value& other, const Fact& source) {
         return source.key == key_ && is_declared(other);
       };
-      return is_older_than_copy(sent) &&
-             !OriginalSearch{view_, collection_, sent.key}.sent_order(sent.value, is_reverse);
+      const bool has_reverse = OriginalSearch{view_, collection_, sent.key}
+                                   .sent_order(sent.value, is_reverse)
+                                   .has_value();
+      return is_declared(operation) == has_reverse ? is_older_than_copy(sent) : !has_reverse;
     });
   }
 

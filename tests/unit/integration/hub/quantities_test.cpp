@@ -302,6 +302,8 @@ TEST_F(Quantities, TwoOrdersThatReferToEachOtherCountOnce) {
   EXPECT_EQ(orders(), "shop/7 unshipped 0") << "the later record is the copy";
   send("erp", "shop/7", "order");
   EXPECT_EQ(orders(), "erp/1 unshipped 0") << "unless the operation's type says otherwise";
+  send("shop", "erp/1", "order");
+  EXPECT_EQ(orders(), "shop/7 unshipped 0") << "equal types say nothing";
 }
 
 TEST_F(Quantities, ACopyMayKeepCancelledPartsAndMayBeSplit) {
