@@ -280,11 +280,15 @@ class SiteJoin {
 
   // Returns the ID of the region's cluster that this join replaces, or "" if there is none. If the
   // peer does not know that ID, the deployment directory does: the peer has lost its pairing in a
-  // restore, or an unfinished join has started a cluster that never reached the peer.
+  // restore, or an unfinished join has started a cluster that never reached the peer. The
+  // unsent writes of such a cluster are not saved, so it counts only if the hosts have its data,
+  // which the join moves aside. Otherwise, its backups may be the only copy of those writes.
   std::string replaced_cluster() const {
-    if (!pair_.paired) return was_region_ ? site_.cluster : "";
-    if (!pair_.peer_cluster.empty()) return pair_.peer_cluster;
-    return site_.unfinished.starts_with("--join") ? site_.restored : "";
+    if (pair_.paired && !pair_.peer_cluster.empty()) return pair_.peer_cluster;
+    std::string recorded;
+    if (!pair_.paired && was_region_) recorded = site_.cluster;
+    if (pair_.paired && site_.unfinished.starts_with("--join")) recorded = site_.restored;
+    return holds_cluster(rebuild_.hosts, recorded) ? recorded : "";
   }
 
   // Adds the steps that replace this site's data with a copy of the peer's data.

@@ -243,6 +243,13 @@ class PairTest(unittest.TestCase):
         for host in self.machines.hosts:
             self.do(f"ssh {host} 'test -s /var/lib/mainstay/replaced-*/identity.json'")
 
+        # Without the pairing and the hosts, only the backups of south can have its unsent writes.
+        self.machines.destroy(*SOUTH)
+        self.machines.boot(*SOUTH)
+        self.until("mainstay --context north region remove")
+        plan = self.do(self.second.replace(f" --arbiter {ARBITER}", "") + " --dry-run", "pair north with south")
+        self.assertNotIn("retire the old cluster", plan)
+
 
 if __name__ == "__main__":
     become_admin_machine(__spec__.name)
