@@ -417,6 +417,17 @@ void print_changes(Run& run, const std::vector<RecordToRestore>& records) {
   if (!rows.empty()) print_rows(run, rows, {{"KEY", "key"}, {"NOW", "now"}, {"THEN", "then"}});
 }
 
+// Fails if this region may not write to the collection. The cluster decides this in a dry run of
+// its own restore of one record. It cannot tell if its history no longer has that revision.
+Result<void> check_region_may_write(Run& run, const std::string& collection, const std::string& key,
+                                    std::uint64_t revision) {
+  const json::Value body = json::Value::object({{"revision", number(revision)}});
+  const auto plan =
+      post_json(run, record_target(collection, key) + "/restore?dry_run=true", json::to_text(body));
+  if (!plan && plan.error().code == Errc::wrong_region) return Failure{plan.error()};
+  return {};
+}
+
 // Restores the records that have changed or were deleted since the restore point. Records that were
 // created later are kept. All records are compared and all warnings are printed before the first
 // write. The writes take several transactions, so an error can leave the collection partly
@@ -461,6 +472,8 @@ Result<int> restore_collection(Run& run, const RecordsOptions& options) {
       has_period ? fmt::format(", and so do {} that changed again", changed_again.size()) : "");
   if (run.plan) {
     print_changes(run, to_restore);
+    if (count != 0)
+      TRY(check_region_may_write(run, options.collection, to_restore.front().key, past.revision));
     return print_plan(run, "restore " + tally);
   }
   WriteBack back{run, options.collection};

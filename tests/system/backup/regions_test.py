@@ -118,6 +118,21 @@ class RegionsTest(unittest.TestCase):
         self.pair.wait_arrived(self.north)
         self.assertEqual(self.south.value("orders", "A"), "good")
 
+    def test_the_dry_run_of_a_restore_fails_outside_the_home(self):
+        self.make_pair()
+        self.pair.start()
+        self.north.declare("stock", conflict="home_region")
+        self.write(self.north, "stock", "S", "good")
+        self.pair.wait_arrived(self.north)
+        self.write(self.north, "stock", "S", "bad", Idempotency_Key="mistake")
+        self.pair.wait_arrived(self.north)
+        restore = ("restore", "collection", "stock", "--before", "mistake")
+        self.assertIn("would restore 1 records", self.north.run_tool(*restore, "--dry-run"))
+        for options in (["--dry-run"], []):
+            run = self.south.run_tool(*restore, *options, check=False)
+            self.assertEqual(run.returncode, 4, run.stdout)
+            self.assertIn("region 'north' holds the home", run.stderr)
+
     def test_a_restore_point_includes_writes_that_arrived_later(self):
         self.make_pair()
         self.pair.start()
