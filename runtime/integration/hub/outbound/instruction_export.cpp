@@ -408,6 +408,7 @@ class InstructionExport {
     // A closed order is withdrawn only for a new cut, because its other goods may be on their way.
     const bool knows_cuts = previous_ && is_order() && now_.status() == "closed" &&
                             !previous_->mapped.effects.empty() && !change_.has_open_letter() &&
+                            !has_unsent_change(plan_) &&
                             stated_rests(plan_.version.collection, change_.before->value()).empty();
     if (knows_cuts ? asks_for_same(previous_->mapping.document(), now_.mapping.document())
                    : previous_ && previous_->mapping.due() == Due::withdrawal &&

@@ -163,6 +163,12 @@ std::string unsent_letter_key(const std::string& adapter, const std::string& col
   return letter_key(adapter, "export", collection + "/" + key + "@unsent/" + mapping);
 }
 
+bool has_unsent_change(const ExportPlan& plan) {
+  const auto row = plan.row(hub::letters, unsent_letter_key(plan.adapter, plan.version.collection,
+                                                            plan.version.key, plan.mapping.name()));
+  return row && is_open(letter_state_of(*row).value_or(LetterState::resolved));
+}
+
 bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
                         const std::optional<RecordVersion>& before, bool may_be_known) {
   return report_reused_keys(

@@ -17,6 +17,9 @@ namespace mainstay::integration {
 std::string unsent_letter_key(const std::string& adapter, const std::string& collection,
                               const std::string& key, const std::string& mapping);
 
+// Returns whether that dead letter is open for the plan's record and mapping.
+bool has_unsent_change(const ExportPlan& plan);
+
 // Creates, updates or resolves the record's dead letter, and returns whether it has written an open
 // one. Only operations that differ from those of the version `before` count, so neither a changed
 // mapping nor an old difference causes a dead letter.

@@ -96,6 +96,33 @@ TEST_F(FinishedTest, ACutThatTheMappingHasSkippedIsWithdrawnWhenTheOrderCloses) 
   EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
 }
 
+TEST_F(FinishedTest, AMappingWithoutOutputForChangesStillSendsTheCut) {
+  start_own("orders", R"({"mapping":"m","version":1,
+    "when":{"not":{"value":"/action","equals":"change"}},"effects":[{"type":"t","revisions":true,
+    "key":"/order","document":{"action":"/action","quantity":"/order_lines/0/quantity"}}]})",
+            "input='instruction'");
+  sell("confirmed");
+  sell("confirmed", R"(,"cancelled":"4")");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("10")"), HasSubstr(R"("6")")));
+  sell("closed", R"(,"cancelled":"4")");
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, ACutOfAnOrderThatIsSentOnlyOnceIsReportedAndWithdrawn) {
+  start_own("orders", R"({"mapping":"m","version":1,"effects":[
+    {"type":"t","when":{"value":"/action","equals":"new"},"key":"/order",
+     "document":{"quantity":"/order_lines/0/quantity"}},
+    {"type":"u","when":{"value":"/action","equals":"withdraw"},"key":{"$format":"{/order}/end"},
+     "document":"/action"}]})",
+            "input='instruction'");
+  sell("confirmed");
+  sell("confirmed", R"(,"cancelled":"4")");
+  EXPECT_THAT(sent(), SizeIs(1));
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("already used")));
+  sell("closed", R"(,"cancelled":"4")");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+}
+
 TEST_F(FinishedTest, ACutOfALineThatSharesItsNumberIsWithdrawn) {
   const std::string second = R"(},{"line":"1","item":"NUT","quantity":"5","unit":"C62")";
   start_own("orders", "");
