@@ -249,6 +249,30 @@ bool has_same_net_amounts(const Fact& original, const Fact& copy, ItemUnits& uni
   return has_same_amounts(net_order({original}), net_order(copies), true, units);
 }
 
+// Returns whether the copy and another one in its system each cover the whole original. A closed
+// copy that does not state its deliveries may have been replaced, and proves nothing.
+bool is_entered_twice(const Fact& original, const Fact& copy, ItemUnits& units) {
+  const auto covers = [&](const Facts& copies) {
+    return has_same_amounts(net_order({original}), net_order(copies), true, units);
+  };
+  const auto states_delivery = [](const Value& line) {
+    return json::find(line, "/extension/shipped") != nullptr;
+  };
+  const auto is_whole = [&](const Fact& one) {
+    return covers({one}) &&
+           (text_of(one.value, "status") != "closed" ||
+            std::ranges::all_of(json::items_at(one.value, "lines"), states_delivery));
+  };
+  bool is_twice = false;
+  visit_copies(units.view(), original.key, original.value, [&](const Fact& other) {
+    // Two whole copies together cover the original only if nothing is left of it.
+    is_twice = other.key != copy.key && system_prefix(other.key) == system_prefix(copy.key) &&
+               is_whole(copy) && is_whole(other) && !covers({copy, other});
+    return !is_twice;
+  });
+  return is_twice;
+}
+
 Fact without_additions(const record::StateReader& view, const Fact& shipment) {
   std::map<std::string, RelatedOrder> orders;
   json::Array goods;
@@ -322,6 +346,7 @@ bool copy_agrees(std::string_view collection, const Fact& original, const Fact& 
   // The copy is an active order or a shipment whose goods have left. It agrees only if the same is
   // true of the original.
   if (are_orders ? original_status == "cancelled" : !has_left(original.value)) return false;
+  if (are_orders && is_entered_twice(original, copy, units)) return false;
   if (has_same_amounts(original, copy, are_orders, units)) return true;
   if (are_orders) return has_same_net_amounts(original, copy, units, may_be_part);
   // An export may leave out additions, such as pallets, so the ERP's copy need not have them.

@@ -325,6 +325,26 @@ TEST_F(Quantities, ACopyMayKeepCancelledPartsAndMayBeSplit) {
   EXPECT_EQ(orders({.open = true}), "erp/2 unshipped 0 differing_copies:shop/7");
 }
 
+TEST_F(Quantities, TwoWholeCopiesDifferFromTheirOriginal) {
+  const std::string copy = R"("customer_reference":"7","extension":{"copy_of":"shop/7"})";
+  const auto first = [&](const char* status, const char* more = "") {
+    order("", fmt::format(R"({},"status":"{}","lines":[
+      {{"line":"1","item":"BOLT","unit":"EA","quantity":"5"{}}}])",
+                          copy, status, more));
+    return orders({.open = true});
+  };
+  order("BOLT 5 EA", "", "shop/7");
+  order("BOLT 5 EA", copy, "erp/2");
+  EXPECT_EQ(first("confirmed"), "erp/1 unshipped 0 erp/2 unshipped 0 differing_copies:shop/7");
+  EXPECT_EQ(first("closed", R"(,"extension":{"shipped":"5"})"),
+            "erp/2 unshipped 0 differing_copies:shop/7");
+  EXPECT_EQ(first("closed", R"(,"extension":{"shipped":"0"})"), "erp/2 unshipped 0");
+  EXPECT_EQ(first("closed"), "erp/2 unshipped 0");
+  EXPECT_EQ(first("cancelled"), "erp/2 unshipped 0");
+  first("confirmed", R"(,"cancelled":"5")");
+  EXPECT_THAT(orders(), testing::Not(HasSubstr("differing_copies")));
+}
+
 TEST_F(Quantities, OnePartOfASplitOrderDoesNotStandForTheWhole) {
   const std::string copy = R"("customer_reference":"7","extension":{"copy_of":"shop/7"})";
   order("BOLT 5 EA", "", "shop/7");
