@@ -215,6 +215,30 @@ TEST_F(DerivedTest, ADispositionDecidesTheEarlierRunsOfItsTestOnly) {
   EXPECT_EQ(lot(), "rejected");
 }
 
+TEST_F(DerivedTest, ABlockInAMessageOverrulesAllEarlierResults) {
+  cluster.version = record::authors_version;
+  const auto open_letters = [this] {
+    int count = 0;
+    scan_open(cluster.state, hub::letters, definition.name,
+              [&count](auto, const auto&, const auto&) { return ++count > 0; });
+    return count;
+  };
+  result("1", "passed");
+  result("2", "passed");
+  ASSERT_EQ(lot(), "released");
+  json::Value block = json::parse(R"({"lot":"L/1","status":"hold","reason":"damaged"})").value();
+  fill_if_kept(cluster.state, "lot_status", "L%2F1", block);
+  record::Command command = record::single(put_action("lot_status", "L%2F1", block));
+  command.author = record::encode_author({record::AuthorKind::adapter, "wms"});
+  ASSERT_FALSE(cluster.run(std::move(command)).refused);
+  export_all();
+  EXPECT_EQ(lot(), "hold");
+  EXPECT_EQ(open_letters(), 0);
+  result("3", "passed");
+  EXPECT_EQ(lot(), "hold");
+  EXPECT_EQ(open_letters(), 1);
+}
+
 TEST_F(DerivedTest, ALotMayHaveThousandsOfResults) {
   EXPECT_TRUE(harness::grows_linearly(10'000, [this](int results) {
     for (int i = 0; i < results; ++i) {
