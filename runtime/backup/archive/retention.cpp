@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 #include <tuple>
 
 #include "runtime/backup/survey.hpp"
@@ -189,6 +190,33 @@ Result<void> add_tree(Storage& storage, const std::string& folder,
   return {};
 }
 
+// Returns true if anything but the subfolder `ignored` stays in `folder` once `files` are deleted.
+// The storage removes a folder only together with its last file.
+Result<bool> has_remains(Storage& storage, const std::string& folder,
+                         const std::set<std::string>& files, std::string_view ignored = {}) {
+  TRY_ASSIGN(const std::vector<StorageEntry> found, storage.list(folder));
+  for (const StorageEntry& one : found) {
+    const std::string path = folder + "/" + one.name;
+    if (one.name == ignored || files.contains(path)) continue;
+    const auto inside = files.lower_bound(path + "/");
+    if (inside == files.end() || !inside->starts_with(path + "/")) return true;
+    TRY_ASSIGN(const bool stays, has_remains(storage, path, files));
+    if (stays) return true;
+  }
+  return false;
+}
+
+// Takes the retirement off the deletion list if more than drill reports stay in the cluster's
+// folder `root`. Without the retirement, that folder would look as if its backups had been lost.
+Result<void> keep_retirement(Storage& storage, const std::string& root,
+                             std::vector<std::string>& files) {
+  TRY_ASSIGN(const bool stays,
+             has_remains(storage, root, {files.begin(), files.end()}, "evidence"));
+  const std::string prefix = root + "/catalogue/retired-";
+  if (stays) std::erase_if(files, [&](const std::string& one) { return one.starts_with(prefix); });
+  return {};
+}
+
 // Returns true if a current cluster has replaced `former` and has an intact backup from before
 // `begin`. Unless `former` is retired, that cluster must have been restored with all of its writes.
 // Timestamps that merely suggest a replacement do not justify deleting `former`.
@@ -323,6 +351,7 @@ Result<std::optional<Pruning>> plan_expiry(Storage& storage, const Clusters& all
   pruning.segments = pruning.files.size() - of_sets;
   // The catalogue is deleted last, so that an interrupted run can be repeated.
   TRY(add_tree(storage, root + "/catalogue", pruning.files));
+  if (former.is_retired) TRY(keep_retirement(storage, root, pruning.files));
   if (pruning.files.empty()) return std::optional<Pruning>{};
   TRY_ASSIGN(const bool has_heir, has_heir_since(storage, all, former, begin));
   return has_heir ? std::optional{std::move(pruning)} : std::nullopt;

@@ -54,7 +54,8 @@ Result<Pruning> plan_pruning(Storage& storage, ClusterId cluster, const std::vec
 // Returns all files of a cluster that was replaced or retired before the window, except its drill
 // reports. Returns nullopt if the cluster must be kept. That is the case if it is current, if it
 // has run within the window, or if no current cluster has an intact backup from before the window.
-// Errors: those of Storage.
+// A retirement is kept while anything else stays in the cluster's folder, such as a folder that the
+// storage has added. Errors: those of Storage.
 Result<std::optional<Pruning>> plan_expiry(Storage& storage, const Clusters& all,
                                            const ClusterSeen& former, WallTime now,
                                            std::chrono::days window);

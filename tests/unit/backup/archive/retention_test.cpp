@@ -155,5 +155,67 @@ TEST_F(PruningTest, LeavesAFolderThatTheStorageAddedToABackup) {
   EXPECT_EQ(second.unfinished, 0U);
 }
 
+// The repository holds one backup of a retired cluster, and one of the current cluster.
+class ExpiryTest : public BackupTest {
+ protected:
+  ExpiryTest() {
+    old_.cluster = ClusterId{{7, 7}};
+    current_.cluster = ClusterId{{8, 8}};
+    for (const SetName& one : {old_, current_}) {
+      SetContents contents;
+      contents.files = {{"manifest.age", FileEntry::of("x")}};
+      EXPECT_TRUE(storage_.put(one.folder() + "/manifest.age", "x"));
+      EXPECT_TRUE(write_contents(storage_, one, contents));
+    }
+    EXPECT_TRUE(write_retirement(storage_, old_.cluster, {old_.entry, 0}));
+  }
+  ClusterSeen seen() { return survey_cluster(storage_, old_.cluster).value(); }
+  // Deletes the expired files. Returns the number of their backups, or nullopt if nothing expires.
+  std::optional<std::size_t> expire() {
+    const auto pruning =
+        plan_expiry(storage_, survey_clusters(storage_).value(), seen(), now, days{10}).value();
+    if (!pruning) return std::nullopt;
+    for (const std::string& name : pruning->files) EXPECT_TRUE(storage_.remove(name));
+    return pruning->sets;
+  }
+  std::string root() const { return to_string(old_.cluster); }
+
+  SetName old_ = taken(30, 10), current_ = taken(20, 20);
+};
+
+TEST_F(ExpiryTest, LeavesOnlyTheDrillReports) {
+  ASSERT_TRUE(storage_.put(root() + "/evidence/report.json", "x"));
+  EXPECT_EQ(expire(), 1U);
+  EXPECT_EQ(storage_.list(root()).value().size(), 1U);
+}
+
+TEST_F(ExpiryTest, KeepsTheRetirementWhileABackupHasAFolderOfTheStorage) {
+  const std::string index = old_.folder() + "/@eaDir/index";
+  ASSERT_TRUE(storage_.put(index, "x"));
+  EXPECT_EQ(expire(), 1U);
+  EXPECT_TRUE(std::filesystem::exists(file(index)));
+  EXPECT_FALSE(seen().has_backup);
+  EXPECT_TRUE(seen().is_retired);
+  EXPECT_EQ(expire(), std::nullopt);
+
+  ASSERT_TRUE(storage_.remove(index));
+  EXPECT_EQ(expire(), 0U);
+  EXPECT_FALSE(std::filesystem::exists(file(root())));
+}
+
+TEST_F(ExpiryTest, KeepsTheRetirementBesideAnEmptyFolder) {
+  std::filesystem::create_directory(file(root() + "/catalogue/@eaDir"));
+  EXPECT_EQ(expire(), 1U);
+  EXPECT_TRUE(seen().is_retired);
+}
+
+TEST_F(ExpiryTest, DoesNotCountABackupFolderWithoutFiles) {
+  SetName pruned = taken(40, 5);
+  pruned.cluster = old_.cluster;
+  ASSERT_TRUE(storage_.put(pruned.folder() + "/@eaDir/index", "x"));
+  EXPECT_EQ(expire(), 1U);
+  EXPECT_TRUE(seen().is_retired);
+}
+
 }  // namespace
 }  // namespace mainstay::backup
