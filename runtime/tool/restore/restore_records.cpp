@@ -120,6 +120,17 @@ Result<backup::Moment> wanted_moment(const Run& run, const RecordsOptions& optio
   return fail(Errc::invalid_argument, "a restore point is required. Use --at, --before or --entry");
 }
 
+// Fails if this region may not write to the collection. The cluster decides this in a dry run of
+// its own restore of one record. It cannot tell if its history no longer has that revision.
+Result<void> check_region_may_write(Run& run, const std::string& collection, const std::string& key,
+                                    std::uint64_t revision) {
+  const json::Value body = json::Value::object({{"revision", number(revision)}});
+  const auto plan =
+      post_json(run, record_target(collection, key) + "/restore?dry_run=true", json::to_text(body));
+  if (!plan && plan.error().code == Errc::wrong_region) return Failure{plan.error()};
+  return {};
+}
+
 // --- The states of durable actors ---
 //
 // A turn is one run of an actor's handler. Besides changing the actor's state, it can set timers,
@@ -270,6 +281,7 @@ Result<int> restore_record(Run& run, const RecordsOptions& options) {
   effects.warn_of_followers();
   effects.print_notices();
   effects.warn_of_erasure(revision);
+  if (run.plan) TRY(check_region_may_write(run, options.collection, options.key, revision));
   if (run.plan)
     return print_plan(run,
                       (to_restore->version == 0 ? "create " + name + " as "
@@ -415,17 +427,6 @@ void print_changes(Run& run, const std::vector<RecordToRestore>& records) {
          {"now", text(run.json ? one.now : shortened_at_difference(one.now, one.then))},
          {"then", text(run.json ? one.then : shortened_at_difference(one.then, one.now))}}));
   if (!rows.empty()) print_rows(run, rows, {{"KEY", "key"}, {"NOW", "now"}, {"THEN", "then"}});
-}
-
-// Fails if this region may not write to the collection. The cluster decides this in a dry run of
-// its own restore of one record. It cannot tell if its history no longer has that revision.
-Result<void> check_region_may_write(Run& run, const std::string& collection, const std::string& key,
-                                    std::uint64_t revision) {
-  const json::Value body = json::Value::object({{"revision", number(revision)}});
-  const auto plan =
-      post_json(run, record_target(collection, key) + "/restore?dry_run=true", json::to_text(body));
-  if (!plan && plan.error().code == Errc::wrong_region) return Failure{plan.error()};
-  return {};
 }
 
 // Restores the records that have changed or were deleted since the restore point. Records that were

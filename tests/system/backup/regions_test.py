@@ -128,8 +128,10 @@ class RegionsTest(unittest.TestCase):
         self.pair.wait_arrived(self.north)
         restore = ("restore", "collection", "stock", "--before", "mistake")
         self.assertIn("would restore 1 records", self.north.run_tool(*restore, "--dry-run"))
-        for options in (["--dry-run"], []):
-            run = self.south.run_tool(*restore, *options, check=False)
+        record = ("restore", "record", "stock", "S", "--before", "mistake")
+        self.assertIn('"bad", by "good"', self.north.run_tool(*record, "--dry-run"))
+        for command in (restore, (*restore, "--dry-run"), record, (*record, "--dry-run")):
+            run = self.south.run_tool(*command, check=False)
             self.assertEqual(run.returncode, 4, run.stdout)
             self.assertIn("region 'north' holds the home", run.stderr)
 

@@ -114,6 +114,13 @@ TEST_F(RestoreEffectsTest, ASilentRegionCausesAWarning) {
   EXPECT_EQ(notices(), "");
 }
 
+TEST_F(RestoreEffectsTest, ADryRunFailsIfTheRegionMayNotWrite) {
+  make_bad_write();
+  script("POST /v1/collections/c/records/A/restore?dry_run=true", {refusal(Errc::wrong_region)});
+  EXPECT_THAT(exits(4, {"restore", "record", "c", "A", "--before", "bad", "--dry-run"}).err,
+              HasSubstr("wrong_region"));
+}
+
 TEST_F(RestoreEffectsTest, AnUnusableRestorePointChangesNothing) {
   make_bad_write();
   script("GET /v1/operations/idle", {reply(R"({"state":"refused"})")});
