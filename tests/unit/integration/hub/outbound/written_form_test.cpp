@@ -4,6 +4,7 @@
 #include "runtime/integration/hub/outbound/postings.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/verification.hpp"
+#include "runtime/record/restored.hpp"
 #include "tests/unit/integration/hub/outbound/export_lab.hpp"
 
 namespace mainstay::integration {
