@@ -110,8 +110,8 @@ Result<void> Worker::tend(const Launch& launch) {
   starting_.reset();
   const std::string reason = well_formed(started.error().message);
   if (!running_) return fail(Errc::unavailable, "the worker cannot start: " + reason);
-  last_end_ = "the changed program cannot start, so the previous one keeps running: " + reason;
-  log_(LogLevel::error, last_end_);
+  failed_change_ = "the changed program cannot start, so the previous one keeps running: " + reason;
+  log_(LogLevel::error, failed_change_);
   retry_after_ = next_backoff(retry_after_, start_again_after);
   return {};
 }
@@ -196,7 +196,7 @@ Result<void> Worker::advance_start(const Launch& launch, MonotonicTime deadline)
   log_(LogLevel::info,
        fmt::format("{} worker process {}",
                    running_ ? "switched to the changed program in" : "started", starting_->id()));
-  if (running_) last_end_.clear();
+  failed_change_.clear();
   running_ = std::move(starting_);
   retry_after_ = Millis{0};
   return {};
@@ -233,6 +233,7 @@ std::string Worker::end_running(Errc cause) {
   running_.reset();
   ++restarts_;
   early_ends_ = sys::monotonic_now() - started_at_ < early_end_within ? early_ends_ + 1 : 0;
+  failed_change_.clear();
   last_end_ = "the worker " + end;
   return last_end_;
 }

@@ -63,7 +63,9 @@ class Worker final : public Program {
   int pid() const { return running_ ? running_->id() : 0; }
   std::uint64_t restarts() const { return restarts_; }
   // Describes why the last process ended or why its replacement could not start. It may be empty.
-  const std::string& last_end() const { return last_end_; }
+  const std::string& last_end() const {
+    return failed_change_.empty() ? last_end_ : failed_change_;
+  }
 
  private:
   // Starts a process if one is needed, and waits until `deadline` for its handshake. After the
@@ -107,7 +109,7 @@ class Worker final : public Program {
   // The number of consecutive processes that exited soon after their start, outside a turn.
   std::uint32_t early_ends_ = 0;
   std::uint64_t restarts_ = 0;
-  std::string last_end_;
+  std::string last_end_, failed_change_;
   MonotonicTime output_since_;
   std::size_t output_lines_ = 0;
   std::string traceback_;      // The lines of a Python traceback that have arrived so far.

@@ -2,9 +2,11 @@
 import argparse
 import concurrent.futures
 import json
+import os
 import pathlib
 import resource
 import shutil
+import signal
 import sys
 import time
 import unittest
@@ -209,6 +211,20 @@ class ActorsTest(unittest.TestCase):
         worker = self.call("A", "pid")
         program.with_name("late.py").write_text("changed = True")
         wait_until(lambda: self.call("A", "pid") != worker, 60, "the changed module is loaded")
+
+    def test_a_changed_program_keeps_the_reason_for_a_restart(self):
+        def worker(pid):
+            return [row for row in self.http("GET", "/v1/nodes").json()["nodes"][0]["report"]["actors"] if row.get("pid") == pid]
+        self.start(1)
+        os.kill(self.call("A", "pid"), signal.SIGKILL)
+        self.wait_logged("the worker was ended by SIGKILL")
+        restarted, program = self.call("A", "pid"), self.services / "actors/probe_actor.py"
+        program.write_text("def (")
+        self.wait_logged("the previous one keeps running")
+        shutil.copy(probe_actor.__file__, program)
+        wait_until(lambda: self.call("A", "pid") != restarted, 60, "the changed program runs")
+        row, = wait_until(lambda: worker(self.call("A", "pid")), 60, "the node reports the new worker")
+        self.assertEqual((row["restarts"], row["last_end"]), (1, "the worker was ended by SIGKILL"))
 
     def test_a_handler_reads_from_several_threads(self):
         self.start(1)

@@ -3,8 +3,9 @@ from clients.demo import shop
 
 
 def install_order_example(lab):
-    """Returns the requests that the example needs."""
-    shop.install_example("order", lab.services)
+    """Returns the requests that the example needs. A second installation would replace the workers while a test watches them."""
+    if not (lab.services / "actors/order.toml").exists():
+        shop.install_example("order", lab.services)
     return shop.shop_setup("BOLT")
 
 
