@@ -50,7 +50,9 @@ class Machines:
         self.must("cd .. && for key in host-key admin-key; do ssh-keygen -q -t ed25519 -N '' -f $key; done &&"
                   ' echo "10.* $(cat host-key.pub)" >known')
         ssh = self.place / "bin/ssh"
-        ssh.write_text(f"#!/bin/sh\nexec /usr/bin/ssh -F none -i {self.place}/admin-key -o UserKnownHostsFile={self.place}/known "
+        # With STALL_DATA set, a transfer of restored data waits until its caller is killed.
+        stall = 'case $STALL_DATA$* in 1*" data.sh receive "*) exec tail --pid $PPID -f /dev/null ;; esac'
+        ssh.write_text(f"#!/bin/sh\n{stall}\nexec /usr/bin/ssh -F none -i {self.place}/admin-key -o UserKnownHostsFile={self.place}/known "
                        '-o KexAlgorithms=curve25519-sha256 "$@"\n', encoding="utf-8")
         ssh.chmod(0o755)
 

@@ -52,11 +52,11 @@ class PairTest(unittest.TestCase):
         wait_until(lambda: (done := self.machines.run(command)).returncode == 0 and text in done.stdout, 90 * SLOWNESS,
                    lambda: f"{command}: {self.machines.run(command).stdout}")
 
-    def interrupt(self, command, *texts):
+    def interrupt(self, command, *texts, **variables):
         """Kills the command when it has printed these texts, in this order."""
         texts, output = list(texts), ""
-        with subprocess.Popen(shlex.split(command), env=self.machines.environment, cwd=self.home, stderr=subprocess.PIPE, text=True,
-                              start_new_session=True) as deploy:
+        with subprocess.Popen(shlex.split(command), env=self.machines.environment | variables, cwd=self.home, stderr=subprocess.PIPE,
+                              text=True, start_new_session=True) as deploy:
             for line in deploy.stderr:
                 output += line
                 if texts and texts[0] in line and texts.pop(0) and not texts:
@@ -95,7 +95,7 @@ class PairTest(unittest.TestCase):
         self.add_one("north", 1)
 
         self.changes_nothing(f"{self.second} --dry-run", "parts. To let only the primary write")
-        self.interrupt(self.second, "sending the restored data")
+        self.interrupt(self.second, "sending the restored data", STALL_DATA="1")
         self.do(self.second.partition(" --join")[0], "was interrupted", code=4)
         self.interrupt(self.second, "start or update", f"setting up {SOUTH[1]}")
         self.assertNotIn("sending", self.do(self.second, "north and south are paired", "found no difference"))
