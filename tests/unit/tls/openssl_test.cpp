@@ -6,6 +6,8 @@ namespace mainstay::tls {
 namespace {
 
 TEST(Openssl, errors_are_taken_out_of_the_queue) {
+  // Otherwise, only the first TLS context loads the texts.
+  ASSERT_EQ(OPENSSL_init_ssl(OPENSSL_INIT_LOAD_SSL_STRINGS, nullptr), 1);
   ERR_clear_error();
   ERR_raise(ERR_LIB_SSL, SSL_R_BAD_LENGTH);
   EXPECT_NE(take_openssl_errors().find("bad length"), std::string::npos);
