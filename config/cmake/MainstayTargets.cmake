@@ -106,6 +106,7 @@ function(mainstay_mutation_gate NAME)
   mainstay_mutants_library(${NAME}-layers LAYERS ${ARG_LAYERS})
   add_executable(${NAME} EXCLUDE_FROM_ALL ${ARG_SOURCES})
   target_compile_definitions(${NAME} PRIVATE MAINSTAY_MUTANTS_LIST="${ARG_MUTANTS}")
-  # The layers with the bugs first: what they define is taken from them.
-  target_link_libraries(${NAME} PRIVATE mainstay_options mainstay_mutation_gate ${NAME}-layers ${ARG_DEPENDS} GTest::gmock)
+  # The layers with the bugs first: what they define is taken from them. The C++ library precedes the layers without the bugs, because
+  # the linker would otherwise take one of their objects for its copy of a std::string method.
+  target_link_libraries(${NAME} PRIVATE mainstay_options mainstay_mutation_gate ${NAME}-layers -lstdc++ ${ARG_DEPENDS} GTest::gmock)
 endfunction()
