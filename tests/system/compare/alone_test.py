@@ -31,7 +31,7 @@ class AloneTest(unittest.TestCase):
         return [json.loads(line) for line in run.stdout.splitlines()], figures
 
     def test_everything_that_is_due_is_answered_also_when_the_leader_is_killed(self):
-        runs, figures = self.run_quick("acceptance", ["seconds"], "--alone", "--backup", "--cold-start")
+        runs, figures = self.run_quick("acceptance", ["seconds"], "--alone", "--backup", "--cold-start", "--growth")
         self.assertEqual([(True, False), (True, True), (False, False), (False, True)], [(run["pool"], run["kills"]) for run in runs])
         for run in runs:
             self.assertEqual(run["due"], run["figures"]["ops"] + run["figures"]["dropped"], run)
@@ -39,7 +39,9 @@ class AloneTest(unittest.TestCase):
             self.assertGreaterEqual(run["figures"]["p9999_ms"], run["figures"]["p999_ms"])
         self.assertLess(min(run["history_s"] for run in runs), 6)  # Without expiry, the fill alone would leave 12 seconds.
         killed = [event for second in runs[1]["seconds"] for event in second["events"]]
-        self.assertRegex(killed[0], "node [123] killed")
+        self.assertRegex(killed[0], "node [23] killed")
+        self.assertGreater(runs[1]["growth"]["calls"]["ops"], 0)
+        self.assertRegex(self.page, r"memory MiB: [1-9]")
         self.assertEqual(4, len(figures["runs"]))
         self.assertGreater(min(runs[1]["capacity"]), 0)
         self.assertIn("times the offered rate", self.page)
