@@ -118,10 +118,13 @@ def generate(seed, length, kinds, with_release):
 
 
 def _draw(dice, setup, length, kinds, covered):
-    """Prefers the events that add pairs to `covered`, which has the kinds that have preceded each kind."""
+    """Prefers the events that add pairs to `covered`, which has the kinds that have preceded each kind.
+
+    A kind that the block has not drawn yet comes first, because some kinds are possible only during a few steps of a few seeds."""
     flags, steps, seen = setup, [], set()
     for _ in range(length):
         possible = [kind for kind in kinds if kind.is_possible(flags)]
+        possible = [kind for kind in possible if not covered[kind.name]] or possible
         weights = [kind.weight * (1 + 2 * len(seen - covered[kind.name]) / max(1, len(seen))) for kind in possible]
         kind = dice.choices(possible, weights)[0]
         covered[kind.name] |= seen

@@ -124,7 +124,7 @@ def edit_recipe(world, dice):
     return f"{key} {current}"
 
 
-@event(CONNECTED)
+@event(f"{CONNECTED} !old-release")
 def repair_recipe(world, _):
     """One recipe is overwritten by mistake. Its repair must keep the later change of another."""
     for key in ("primer", "glaze", "glaze"):
