@@ -12,6 +12,7 @@
 #include "runtime/http/target.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/planned_action.hpp"
+#include "runtime/tool/steering.hpp"
 
 namespace mainstay::tool {
 
@@ -79,7 +80,7 @@ Result<int> change_service(Run& run, const ServiceOptions& options, const std::s
   write.body = body;
   if (!body.empty()) write.content_type = "application/json";
   write.operation = options.operation;
-  TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
+  TRY_ASSIGN(const http::Reply reply, send_steering(run, std::move(write)));
   TRY_ASSIGN(const json::Value answer, object_of(reply));
   return print(run, answer, done);
 }

@@ -28,6 +28,7 @@
 #include "runtime/tool/planned_action.hpp"
 #include "runtime/tool/print.hpp"
 #include "runtime/tool/records/answers.hpp"
+#include "runtime/tool/steering.hpp"
 
 namespace mainstay::tool {
 
@@ -69,16 +70,19 @@ Result<json::Array> items_of(Run& run, const std::string& target, const std::str
   return items;
 }
 
+using Sender = Result<http::Reply> (*)(Run&, Write);
+
 // Sends a write request with an idempotency key, and returns the node's JSON response.
 Result<json::Value> send(Run& run, const FlowOptions& options, http::Method method,
-                         const std::string& target, const json::Value& body) {
+                         const std::string& target, const json::Value& body,
+                         Sender sender = send_write) {
   Write write{method, target};
   if (!body.is(json::Type::null)) {
     write.body = json::to_text(body);
     write.content_type = json_type;
   }
   write.operation = options.operation;
-  TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
+  TRY_ASSIGN(const http::Reply reply, sender(run, std::move(write)));
   return object_of(reply);
 }
 
@@ -86,12 +90,12 @@ Result<json::Value> send(Run& run, const FlowOptions& options, http::Method meth
 // For a POST request, it also asks the node for a preview.
 Result<int> change(Run& run, const FlowOptions& options, http::Method method,
                    const std::string& target, const json::Value& body, const std::string& plan,
-                   const std::string& done) {
+                   const std::string& done, Sender sender = send_write) {
   if (run.plan && method != http::Method::post) return print_plan(run, plan);
   if (run.plan)
     return print_action_preview(run, target, body.is(json::Type::null) ? "" : json::to_text(body),
                                 plan);
-  TRY_ASSIGN(const json::Value answer, send(run, options, method, target, body));
+  TRY_ASSIGN(const json::Value answer, send(run, options, method, target, body, sender));
   return print(run, answer, done);
 }
 
@@ -203,7 +207,7 @@ Result<int> reconciliations(Run& run, const FlowOptions& options) {
 Result<int> pause(Run& run, const FlowOptions& options) {
   return change(run, options, http::Method::post, adapter_target(options, "/pause"), {},
                 "pause adapter " + options.adapter + ". Pending work stays queued",
-                "adapter " + options.adapter + " is paused");
+                "adapter " + options.adapter + " is paused", send_steering);
 }
 
 Result<int> forget_adapter(Run& run, const FlowOptions& options) {
@@ -214,7 +218,8 @@ Result<int> forget_adapter(Run& run, const FlowOptions& options) {
 
 Result<int> resume(Run& run, const FlowOptions& options) {
   return change(run, options, http::Method::post, adapter_target(options, "/resume"), {},
-                "resume adapter " + options.adapter, "adapter " + options.adapter + " goes on");
+                "resume adapter " + options.adapter, "adapter " + options.adapter + " goes on",
+                send_steering);
 }
 
 // Ends the verification that follows a restore or take-over, during which the adapter is "in
@@ -233,7 +238,7 @@ Result<int> move(Run& run, const FlowOptions& options) {
   return change(run, options, http::Method::post, adapter_target(options, "/move"),
                 json::Value::object({{"to", json::Value::number(node)}}),
                 "move adapter " + options.adapter + " to " + where,
-                "adapter " + options.adapter + " goes to " + where);
+                "adapter " + options.adapter + " goes to " + where, send_steering);
 }
 
 // People try a backfill, a resync or a repair after they have corrected a mapping.

@@ -120,8 +120,7 @@ class BackupServiceTest(unittest.TestCase):
         Backups(self.place, cluster)
         cluster.start()
         client = Client(cluster.endpoints)
-        # The pause creates the service's row, unless the leader has placed the service first.
-        self.assertIn(client.request("POST", "/v1/services/backup/pause").status, (200, 201))
+        cluster.run_tool("service", "pause", "backup")  # The leader may place the service before, during or after this request.
         self.assertEqual([service["paused"] for service in client.request("GET", "/v1/services").json()["services"]], [True])
 
     def test_the_moment_before_a_bad_operation(self):
