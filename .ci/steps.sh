@@ -204,7 +204,8 @@ coverage_tests() {
 # The floors only go up. Generated code does not count.
 reaches() {
   local profile=$1/profile report=$1/coverage${3:+-overall}.txt percent
-  llvm-profdata merge -o "$profile/all.profdata" "$profile"/*.profraw "${@:3}" &&
+  # A test may kill a process while it writes its profile. Leaving out that truncated file can only lower the result.
+  llvm-profdata merge --failure-mode=all -o "$profile/all.profdata" "$profile"/*.profraw "${@:3}" &&
     llvm-cov report "$1/bin/mainstayd" -object "$1/bin/mainstay" -instr-profile "$profile/all.profdata" \
       -ignore-filename-regex "^/usr/|/$1/[^.]|\.pb\.(h|cc)\$" >"$report" || return 1
   percent=$(awk '$1 == "TOTAL" { print int($10) }' "$report")
