@@ -22,7 +22,7 @@ Points = list[tuple[float, float]]  # (second, value)
 
 @contextlib.contextmanager
 def watched(ours: Mainstay, seconds: float, found: dict[str, Any]) -> Iterator[None]:
-    """Calls actors and samples the spared node during the block. Each call sets a timer, which adds a small record for good."""
+    """Calls actors and samples the spared node during the block. Each call sets a timer, which adds a small permanent record."""
     ours.cluster.declare("lateness")
     load = Load("write", 16, 2 * seconds, 0, CALLS_PER_SECOND, keys=ACTORS, extra=("--failover", "--retry", "--attempt-ms", 500))
     running = Running(*calls(ours, path_of("arm"), load))
