@@ -1,7 +1,7 @@
 # The GoogleTest programs that several tests share. Their sources are compiled in common units, so the names of test suites must be unique
 # in a program, and so must the names in one namespace. The program's arguments select the source files whose cases it runs.
 add_library(mainstay_test_main STATIC harness/test_main.cpp)
-target_link_libraries(mainstay_test_main PRIVATE mainstay_options GTest::gmock)
+target_link_libraries(mainstay_test_main PRIVATE mainstay_options mainstay_base GTest::gmock) # The precompiled header needs the base.
 mainstay_use_pch(mainstay_test_main runtime_test)
 
 mainstay_test_program(base_tests FOLDERS unit/base unit/config unit/metrics unit/sys unit/text unit/workbook)
@@ -10,6 +10,7 @@ mainstay_test_program(consensus_tests FOLDERS paper unit/consensus unit/lineariz
 mainstay_test_program(record_tests FOLDERS unit/placement unit/record unit/region unit/wire)
 mainstay_test_program(recovery_tests FOLDERS unit/backup unit/torture unit/upgrade)
 mainstay_test_program(hub_tests FOLDERS unit/integration)
+target_compile_options(hub_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-missing-field-initializers>) # Queries name only some fields.
 mainstay_test_program(api_tests FOLDERS unit/actor unit/api unit/cluster unit/daemon unit/doctor unit/events system/actors)
 mainstay_test_program(tool_tests FOLDERS unit/tool)
 mainstay_test_program(adapter_tests FOLDERS actor/adapters unit/tryton)

@@ -10,6 +10,7 @@ mainstay_test(daemon_test
 add_library(no_adapter MODULE no_adapter.cpp)
 add_library(edition_service MODULE edition_service.cpp)
 target_link_libraries(edition_service PRIVATE mainstay_options mainstay_actors_kit)
+target_compile_options(edition_service PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>) # The installed package sets this for users.
 add_dependencies(daemon_test line_printer no_adapter edition_service)
 mainstay_test(checked_program_test
   SOURCES checked_program_test.cpp content_hash_test.cpp
