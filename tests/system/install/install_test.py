@@ -76,6 +76,11 @@ class InstallTest(unittest.TestCase):
         self.check_consumer(HERE / "consumer")
         self.check_adapter_page(HERE / "page_example.py", self.prefix / "share/doc/mainstay/writing-an-adapter.md")
 
+    def test_a_rebuilt_adapter_gets_its_own_variables(self):
+        """The loader binds a unique symbol, which nm marks with u, to the first build of the library that a node has loaded."""
+        symbols = run("nm", "--dynamic", self.package.build(HERE / "consumer", "line_printer") / "libline_printer.so")
+        self.assertEqual([], [line for line in symbols.splitlines() if " u " in line])
+
     def test_demo(self):
         printed = run(self.prefix / "bin/mainstay", "demo", "--port", "0", "--orders", "0", input="faulty-order\nstop\n", cwd="/")
         self.assertIn("The order is now a dead letter", printed)
