@@ -8,5 +8,3 @@ set_target_properties(mainstay_base PROPERTIES UNITY_BUILD_MODE GROUP)
 set_source_files_properties(checksum.cpp definition_table.cpp journal.cpp log.cpp PROPERTIES UNITY_GROUP shared)
 set_source_files_properties(decimal.cpp ids.cpp json.cpp json_errors.cpp json_items.cpp json_validate.cpp result.cpp time_text.cpp
                             utf8.cpp PROPERTIES UNITY_GROUP plain)
-# GCC would make a rebuilt service or adapter library share its inline variables with the library that the node has loaded first.
-target_compile_options(mainstay_base INTERFACE $<INSTALL_INTERFACE:$<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>>)

@@ -78,7 +78,8 @@ class InstallTest(unittest.TestCase):
 
     def test_a_rebuilt_adapter_gets_its_own_variables(self):
         """The loader binds a unique symbol, which nm marks with u, to the first build of the library that a node has loaded."""
-        symbols = run("nm", "--dynamic", self.package.build(HERE / "consumer", "line_printer") / "libline_printer.so")
+        (adapter,) = self.package.build(HERE / "consumer", "line_printer").rglob("line_printer.cpp.o")
+        symbols = run("nm", adapter)
         self.assertEqual([], [line for line in symbols.splitlines() if " u " in line])
 
     def test_demo(self):
