@@ -158,8 +158,9 @@ class Retailers(unittest.TestCase):
 
     def test_a_resync_keeps_the_order_of_different_types(self) -> None:
         self.deliver(order("E"), change("E", "POC*1*QD*5**EA"), order("E", "05"))
-        for path in sorted((self.place / "edi" / "archive").iterdir(), key=lambda one: one.stat().st_mtime_ns)[-3:]:
-            path.write_text(path.read_text().replace("*SA*E*", "*SA*LOST*"))
+        # Copies stand for the lost messages. The adapter would read a file again that changes while it is being archived.
+        for path in sorted((self.place / "edi" / "archive").iterdir())[-3:]:
+            path.with_name(f"lost-{path.name}").write_text(path.read_text().replace("*SA*E*", "*SA*LOST*"))
         self.hub.client.request("POST", "/v1/adapters/edi/sweep", {})
         wait_until(lambda: any(one["state"] == "done" for one in self.hub.records("hub-commands").values()), 30, "the resync ends")
         self.assertEqual(self.line("LOST")["quantity"], "9")
