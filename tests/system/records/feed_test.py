@@ -1,10 +1,11 @@
 """A reader of the change feed across leader kills: every change once, in order, at every node the same."""
 import asyncio
+import contextlib
 import itertools
 import random
 import unittest
 
-from mainstay import AsyncClient, Compacted, Reset, Transaction
+from mainstay import AsyncClient, Compacted, NotFound, Reset, Transaction
 
 from tests.system.lab.client import Client
 from tests.system.lab.process import SLOWNESS, wait_until
@@ -173,7 +174,8 @@ class RetentionTest(ClusterCase):
         while not enough.is_set():
             key = f"k{chance.randrange(self.RECORDS):05}"
             if chance.random() < 0.3:
-                insist(client.collection("orders").delete, key)
+                with contextlib.suppress(NotFound):  # The same key can be drawn twice.
+                    insist(client.collection("orders").delete, key)
             else:
                 insist(client.collection("orders").put, key, {"n": chance.randrange(1000)})
 
