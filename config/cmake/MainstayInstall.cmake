@@ -78,8 +78,9 @@ configure_package_config_file(config/cmake/mainstay-config.cmake.in ${CMAKE_BINA
 # Code written for an earlier release still builds, so find_package(mainstay 0.5) accepts this release.
 write_basic_package_version_file(${CMAKE_BINARY_DIR}/mainstay-config-version.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES ${CMAKE_BINARY_DIR}/mainstay-config.cmake ${CMAKE_BINARY_DIR}/mainstay-config-version.cmake
-              config/cmake/MainstayDependencies.cmake
+              config/cmake/MainstayDependencies.cmake config/cmake/no-gnu-unique.specs
         DESTINATION ${MAINSTAY_PACKAGE_DIR})
 # The build directory is a package too, so that an actor builds against ./quickstart without an installation.
 export(TARGETS ${MAINSTAY_INSTALL_TARGETS} mainstay_options NAMESPACE mainstay:: FILE ${CMAKE_BINARY_DIR}/mainstay-targets.cmake)
 configure_file(config/cmake/MainstayDependencies.cmake ${CMAKE_BINARY_DIR} COPYONLY)
+configure_file(config/cmake/no-gnu-unique.specs ${CMAKE_BINARY_DIR} COPYONLY)

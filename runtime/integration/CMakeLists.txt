@@ -51,5 +51,3 @@ mainstay_library(integration
     canonical/order_lines.cpp hub/followers.cpp canonical/line_matching.cpp canonical/order_references.cpp mapping/id_fields.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS mainstay_text Boost::headers absl::time fmt::fmt)
-# GCC would make a rebuilt adapter library share its inline variables with the library that the node has loaded first.
-target_compile_options(mainstay_integration INTERFACE $<INSTALL_INTERFACE:$<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fno-gnu-unique>>)

@@ -17,6 +17,7 @@ from tests.system.lab.cases import run_tests
 
 OPTIONS = argparse.Namespace(build="build/check")
 HERE = pathlib.Path("tests/system/install")
+GCC = "-DCMAKE_CXX_COMPILER=g++"
 FILES = ("bin/mainstayd", "bin/mainstay", "bin/mainstay-crash-kit", "share/mainstay/mainstayd.example.toml",
          "share/mainstay/examples/adapters/tryton/erp.toml", "share/mainstay/examples/adapters/tryton/erp_moved.json",
          "share/mainstay/examples/adapters/edi/samples/850.edi", "share/mainstay/examples/adapters/sap/samples/MATMAS_1.xml",
@@ -78,9 +79,14 @@ class InstallTest(unittest.TestCase):
 
     def test_a_rebuilt_adapter_gets_its_own_variables(self):
         """The loader binds a unique symbol, which nm marks with u, to the first build of the library that a node has loaded."""
-        (adapter,) = self.package.build(HERE / "consumer", "line_printer").rglob("line_printer.cpp.o")
+        (adapter,) = self.package.build(HERE / "consumer", "line_printer", options=[GCC]).rglob("line_printer.cpp.o")
         symbols = run("nm", adapter)
         self.assertEqual([], [line for line in symbols.splitlines() if " u " in line])
+
+    def test_a_gcc_project_can_run_clang_tidy(self):
+        options = [GCC, "-DCMAKE_CXX_FLAGS=-Werror", "-DCMAKE_CXX_CLANG_TIDY=clang-tidy;--checks=-*,bugprone-use-after-move"]
+        built = self.package.build(HERE / "consumer", "line_printer", options=options)
+        self.assertTrue((built / "libline_printer.so").exists())
 
     def test_demo(self):
         printed = run(self.prefix / "bin/mainstay", "demo", "--port", "0", "--orders", "0", input="faulty-order\nstop\n", cwd="/")

@@ -49,8 +49,8 @@ class Package:
             atexit.register(remove, build)
             install(build)
 
-    def build(self, source, *targets):
-        """Builds a copy of a CMake project, or only some of its targets, and returns the build directory.
+    def build(self, source, *targets, options=()):
+        """Builds a copy of a CMake project, or only some of its targets, and returns the build directory. `options` go to cmake.
 
         Every copy has the same path relative to the prefix. The compiler cache therefore compiles equal sources only once."""
         place = pathlib.Path(tempfile.mkdtemp(dir=self.work))
@@ -59,7 +59,7 @@ class Package:
         environment = {**os.environ, "CCACHE_BASEDIR": str(self.work), "CCACHE_NOHASHDIR": "1",
                        "CCACHE_SLOPPINESS": "include_file_mtime,include_file_ctime"}
         run("cmake", "-S", place / "source", "-B", place / "build", "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={self.prefix}",
-            "-DCMAKE_CXX_FLAGS=-O0", *launcher)
+            "-DCMAKE_CXX_FLAGS=-O0", *launcher, *options)
         # One compiler at a time, because other tests run in parallel.
         run("cmake", "--build", place / "build", "--parallel", "1", "--target", *(targets or ["all"]), env=environment)
         return place / "build"
