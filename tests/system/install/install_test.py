@@ -77,11 +77,11 @@ class InstallTest(unittest.TestCase):
         self.check_consumer(HERE / "consumer")
         self.check_adapter_page(HERE / "page_example.py", self.prefix / "share/doc/mainstay/writing-an-adapter.md")
 
-    def test_a_rebuilt_adapter_gets_its_own_variables(self):
+    def test_a_rebuilt_adapter_or_service_gets_its_own_variables(self):
         """The loader binds a unique symbol, which nm marks with u, to the first build of the library that a node has loaded."""
-        (adapter,) = self.package.build(HERE / "consumer", "line_printer", options=[GCC]).rglob("line_printer.cpp.o")
-        symbols = run("nm", adapter)
-        self.assertEqual([], [line for line in symbols.splitlines() if " u " in line])
+        built = self.package.build(HERE / "inline_variable", options=[GCC])
+        for library, kind in (("plain", "u"), ("adapter", "V"), ("service", "V")):
+            self.assertIn(f" {kind} counter\n", run("nm", "--dynamic", built / f"lib{library}.so"), library)
 
     def test_a_gcc_project_can_run_clang_tidy(self):
         options = [GCC, "-DCMAKE_CXX_FLAGS=-Werror", "-DCMAKE_CXX_CLANG_TIDY=clang-tidy;--checks=-*,bugprone-use-after-move"]

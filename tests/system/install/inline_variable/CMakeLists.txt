@@ -1,0 +1,10 @@
+# Builds one inline variable without Mainstay, as part of an adapter, and as part of a service.
+cmake_minimum_required(VERSION 3.25)
+project(inline_variable LANGUAGES C CXX)
+find_package(mainstay REQUIRED)
+set(CMAKE_CXX_STANDARD 20)
+foreach(library plain adapter service)
+  add_library(${library} MODULE counter.cpp)
+endforeach()
+target_link_libraries(adapter PRIVATE mainstay::integration)
+target_link_libraries(service PRIVATE mainstay::actors_kit)

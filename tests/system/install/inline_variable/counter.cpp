@@ -1,0 +1,5 @@
+inline int counter = 0;
+
+int next_count() {
+  return ++counter;
+}
