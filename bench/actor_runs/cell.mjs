@@ -2,13 +2,6 @@
 import { createServer } from 'node:http2';
 import { createRequire } from 'node:module';
 
-// The SDK needs these two functions, which Node.js 20 lacks.
-Promise.try ??= async (run, ...values) => run(...values);
-Promise.withResolvers ??= () => {
-  const parts = {};
-  parts.promise = new Promise((resolve, reject) => Object.assign(parts, { resolve, reject }));
-  return parts;
-};
 const restate = createRequire(import.meta.url)('@restatedev/restate-sdk');
 
 async function set(context, value) {

@@ -10,7 +10,7 @@ import uuid
 from bench.peers.peer import ROOT, Peer, Unavailable, program
 from tests.system.lab.process import free_ports
 
-SERVER_VERSION, SDK_VERSION = "1.8.1", "1.17.2"
+SERVER_VERSION, SDK_VERSION = "1.8.1", "1.18.4"
 MODULES = ROOT / "build/npm/restate/node_modules"
 PATH = "/cell/{}/set"
 PROBED_KEYS = 200  # These spread over the 24 partitions.
