@@ -16,7 +16,8 @@ from tests.system.lab.cases import run_tests, skip_module
 from tests.system.lab.cluster import Cluster
 
 OPTIONS = argparse.Namespace(build="build/check")
-PACKAGES = ["openapi-typescript@7.13.0", "openapi-fetch@0.17.0", "typescript@5.9.3"]
+# The generator needs the API of TypeScript 5. TypeScript 7 compiles the client.
+PACKAGES = ["openapi-typescript@7.13.0", "openapi-fetch@0.17.0", "typescript@5.9.3", "@typescript/native@npm:typescript@7.1.2"]
 
 
 class TypeScriptTest(unittest.TestCase):
@@ -27,12 +28,15 @@ class TypeScriptTest(unittest.TestCase):
 
     def test_a_generated_client_posts_entries_and_filters_balances(self):
         folder = pathlib.Path(OPTIONS.build).resolve() / "npm" / "typescript"
-        if not (folder / "node_modules" / ".bin" / "tsc").exists():
+        stamp = folder / "installed"
+        if not stamp.exists() or stamp.read_text(encoding="ascii").split() != PACKAGES:
             folder.mkdir(parents=True, exist_ok=True)
             self.run_in(folder, "npm", "install", "--prefix", ".", "--silent", "--no-audit", "--no-fund", "--ignore-scripts", *PACKAGES)
+            stamp.write_text(" ".join(PACKAGES), encoding="ascii")
         shutil.copy(pathlib.Path(__file__).with_name("client.mts"), folder)
         self.run_in(folder, "node_modules/.bin/openapi-typescript", pathlib.Path("schemas/openapi.yaml").resolve(), "-o", "mainstay.ts")
-        self.run_in(folder, "node_modules/.bin/tsc", "--strict", "--target", "es2022", "--module", "nodenext", "client.mts")
+        compiler = "node_modules/@typescript/native/bin/tsc"
+        self.run_in(folder, compiler, "--strict", "--target", "es2022", "--module", "nodenext", "client.mts")
 
         place = scratch.make("typescript")
         self.addCleanup(scratch.remove, place)
