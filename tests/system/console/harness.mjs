@@ -6,7 +6,6 @@ import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { launchChromium, require } from './browser.mjs';
 
 export const settings = JSON.parse(process.env.MAINSTAY_CONSOLE_LAB);
@@ -48,7 +47,7 @@ function exchange(request, body) {
 }
 
 async function call(name, ...values) {
-  const body = JSON.stringify({ name, arguments: values, fixtures: fileURLToPath(new URL('.', import.meta.url)) });
+  const body = JSON.stringify({ name, arguments: values, fixtures: import.meta.dirname });
   const { status, text } = await exchange(http.request({ socketPath: settings.socket, method: 'POST', agent: false }), body);
   if (status !== 200) throw new Error(`The fixture ${name} failed:\n${text}`);
   return JSON.parse(text);

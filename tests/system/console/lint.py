@@ -10,9 +10,11 @@ from . import npm
 
 def main():
     environment = npm.install()
-    programs = npm.TOOLS / "node_modules" / ".bin"
-    commands = [[programs / "tsc", "--project", "clients/console"],
-                [programs / "eslint", "--config", npm.HERE / "eslint.config.cjs", "--max-warnings", "0", "clients/console/src", npm.HERE]]
+    modules = npm.TOOLS / "node_modules"
+    # Two packages provide .bin/tsc, so the path names the one with TypeScript 7.
+    commands = [[modules / "@typescript/native/bin/tsc", "--project", "clients/console"],
+                [modules / ".bin/eslint", "--config", npm.HERE / "eslint.config.cjs", "--max-warnings", "0", "clients/console/src",
+                 npm.HERE]]
     return max(subprocess.run(command, cwd=npm.TOP, env=environment, check=False).returncode != 0 for command in commands)
 
 

@@ -18,7 +18,7 @@ async function interact(provider, request, response) {
 
 /** Calls `work` with the issuer while the nodes use the provider. `accounts` has the claims of each account name. */
 export async function withProvider(accounts, work) {
-  const { default: Provider } = await import(require.resolve('oidc-provider'));
+  const { Provider } = require('oidc-provider');
   const [cert, key] = ['pem', 'key'].map((kind) => readFileSync(`${dirname(settings.ca)}/node-1.${kind}`));
   const server = https.createServer({ cert, key }).listen(0, '127.0.0.1');
   await once(server, 'listening');

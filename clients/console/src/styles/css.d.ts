@@ -1,0 +1,2 @@
+// esbuild bundles the imported style sheets, and reports any that is missing. They export nothing.
+declare module '*.css' {}
