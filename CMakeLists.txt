@@ -1,5 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
-include(config/cmake/MainstayCompiler.cmake)
+cmake_minimum_required(VERSION 4.4)
 # C only for the checks of imported packages (CapnProto looks for libatomic in C).
 project(mainstay VERSION 0.9.0 DESCRIPTION "Actor-based runtime for operational records" LANGUAGES C CXX)
 
@@ -15,6 +14,7 @@ option(MAINSTAY_MUTANTS "Compile the planted bugs of tests/sim/mutants.def in (n
 option(MAINSTAY_NEXT "Build the test release 0.10.0 instead, which knows a later cluster version (tests/next)" OFF)
 set(MAINSTAY_SANITIZE "" CACHE STRING "Sanitizers: empty, 'address', 'address,undefined' or 'thread'")
 
+set(MAINSTAY_RUNTIME_DIR lib/mainstay/runtime) # Packages put the compiler's C++ runtime there (release/debian/rules).
 set(MAINSTAY_KNOWN_FORMS versions/known_forms.cpp)
 if(MAINSTAY_NEXT)
   include(tests/next/CMakeLists.txt)

@@ -1,7 +1,8 @@
 # Sourced by ./check and ./quickstart: what both need of the machine. Installs missing packages with apt and says which; everything else
 # stays inside the tree's build directory.
 # shellcheck shell=bash
-# Wants: `top` (the root of the tree). Gives: say, die, jobs, step, ensure_packages GROUP..., ensure_tools, fresh_debian, configure.
+# Wants: `top` (the root of the tree). Gives: say, die, jobs, step, require_toolchain, ensure_packages GROUP...,
+# ensure_tools, fresh_debian, configure.
 
 say() { printf '%s\n' "$*"; }
 die() {
@@ -19,6 +20,18 @@ step() {
   if ! "$@"; then die "== $name: FAILED after $((SECONDS - started)) s"; fi
   say "== $name: ok, $((SECONDS - started)) s"
 }
+
+# --- toolchain ---
+
+# require_version NAME MINIMUM COMMAND...: the command prints the version of a program that Debian has only in an older release.
+require_version() {
+  local found
+  found=$("${@:3}" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)+' | head -n 1) || true
+  [ -n "$found" ] || die "Mainstay needs $1 $2 or later. Install it, and put $3 on the PATH."
+  printf '%s\n' "$2" "$found" | sort -CV || die "Mainstay needs $1 $2 or later, but $(command -v "$3") is version $found."
+}
+
+require_toolchain() { require_version GCC 16 g++ -dumpfullversion && require_version CMake 4.4 cmake --version; }
 
 # --- packages ---
 
@@ -72,11 +85,8 @@ missing_of() {
   done
 }
 
-explain_container_route() {
-  die "Mainstay is built on Debian or Ubuntu, and this system has no apt-get. Build it in a container instead. With Docker or Podman, run:
-
-  docker run --rm -it --network host --volume '$top':/mainstay:z --workdir /mainstay debian:12 ./$(realpath --relative-to="$top" "$0")
-
+explain_other_systems() {
+  die "Mainstay is built on Debian or Ubuntu, and this system has no apt-get. Build it on such a system, or in a container of one.
 You can also run the archive of a release, which needs no build. See \"Install from the archive\" in docs/install-manually.md."
 }
 
@@ -85,7 +95,7 @@ ensure_packages() {
   local missing=() by_hand="apt-get install --no-install-recommends"
   mapfile -t missing < <(missing_of "$@")
   [ ${#missing[@]} -gt 0 ] || return 0
-  command -v apt-get >/dev/null || explain_container_route
+  command -v apt-get >/dev/null || explain_other_systems
   if [ "$(id -u)" != 0 ]; then
     command -v sudo >/dev/null || die "Packages are missing, and there is no sudo. As root, run: $by_hand ${missing[*]}"
     say "Missing packages must be installed as root: sudo may ask for your password."
@@ -119,6 +129,15 @@ fresh_debian() (
     sed "s/ $own/ $suite/" |
     mmdebstrap --quiet --aptopt="$settings" --dpkgopt=force-unsafe-io "$merge" "${@:2}" "$suite" "$1" -
 )
+
+# Writes this machine's GCC, CMake and Node.js as a tar archive, for a fresh Debian to unpack in its root directory.
+pack_toolchain() {
+  {
+    realpath "$(dirname "$(g++ -print-libgcc-file-name)")/../../../.." "$(dirname "$(realpath "$(command -v cmake)")")/.." \
+      "$(dirname "$(realpath "$(command -v npm)")")/.."
+    command -v cc c++ gcc g++ cmake ctest node npm
+  } | cut -c 2- | tar --create --directory / --files-from -
+}
 
 # Puts single programs of the packages of the groups (`tool`, unless others are named) into build/tools and on the PATH; nothing is
 # installed, so that no service starts.

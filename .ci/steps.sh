@@ -26,7 +26,7 @@ ensure_counterparts() {
   local before package
   ensure_tools peer
   ensure_from_conda seaweedfs seaweedfs weed && ensure_from_conda helm kubernetes-helm helm &&
-    ensure_from_conda kubernetes kubernetes-server kube-apiserver && ensure_nodejs || return 1
+    ensure_from_conda kubernetes kubernetes-server kube-apiserver || return 1
   [ -n "$(missing_of integration)" ] || return 0
   before=$(dpkg-query -W -f '${Package} ')
   without_services ensure_packages integration || return 1
@@ -50,12 +50,6 @@ from_conda() {
 ensure_from_conda() {
   export PATH="$PATH:$top/build/conda/$1/bin"
   command -v "$3" >/dev/null || from_conda "$1" "$2" "put the program $3 on the PATH"
-}
-
-# SAP's OData server needs a newer Node.js than Debian has. Only its test puts this one on the PATH.
-ensure_nodejs() {
-  PATH="$top/build/conda/nodejs/bin:$PATH" node -e 'process.exit(parseInt(process.versions.node) >= 22 ? 0 : 1)' 2>/dev/null ||
-    from_conda nodejs nodejs=22 "put Node.js 22 or newer on the PATH"
 }
 
 # Debian has neither Java 8 nor .NET.
@@ -104,15 +98,13 @@ leave_services_off() {
 
 # --- clang-tidy ---
 
-# A build directory for clang-tidy alone: without precompiled headers, which hide missing includes; and with the plugin that makes it
-# faster.
+# clang does what GCC cannot: clang-tidy, the fuzzers and the coverage.
+with_clang=(-DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_C_COMPILER=clang-22)
+
+# A build directory for clang-tidy alone, without precompiled headers, which hide missing includes.
 tidy_directory() {
-  local llvm
-  llvm=$(dirname "$(dirname "$(readlink -f "$(command -v clang-tidy)")")")
-  configure build/tidy -DMAINSTAY_PCH=OFF -DCMAKE_UNITY_BUILD=OFF -DMAINSTAY_BENCH=ON &&
-    build_in build/tidy --target mainstay_generated || return 1
-  [ build/tidy/own.so -nt config/cmake/tidy_own.cpp ] ||
-    g++ -std=c++17 -O1 -fno-rtti -fPIC -shared -isystem "$llvm/include" config/cmake/tidy_own.cpp -o build/tidy/own.so
+  configure build/tidy "${with_clang[@]}" -DMAINSTAY_PCH=OFF -DCMAKE_UNITY_BUILD=OFF -DMAINSTAY_BENCH=ON &&
+    build_in build/tidy --target mainstay_generated
 }
 
 # Reads file names; checks those that are compiled and were not clean before.
@@ -152,7 +144,7 @@ one_of() {
 
 # One build with clang for the sanitizers, the fuzzers and the coverage: each alone would cost as much.
 address_sanitizer_build() {
-  configure build/asan -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_SANITIZE=address,undefined -DMAINSTAY_FUZZ=ON \
+  configure build/asan "${with_clang[@]}" -DMAINSTAY_SANITIZE=address,undefined -DMAINSTAY_FUZZ=ON \
     -DMAINSTAY_COVERAGE=ON -DMAINSTAY_STAGES=ON && build_in build/asan
 }
 
@@ -183,7 +175,7 @@ address_sanitizer_system_tests() { sanitized build/asan run_tests build/asan -R 
 
 # Nodes of the build above are too slow to keep a leader under torture's load. This one has only the address sanitizer, and is optimized.
 soak_build() {
-  configure build/soak -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_SANITIZE=address -DMAINSTAY_STAGES=ON &&
+  configure build/soak "${with_clang[@]}" -DMAINSTAY_SANITIZE=address -DMAINSTAY_STAGES=ON &&
     build_in build/soak --target mainstayd mainstay mainstay-starter planted_faults
 }
 
@@ -191,7 +183,7 @@ soak_tests() { sanitized build/soak run_tests build/soak -R "$(one_of planted_fa
 
 # Without sanitizers, which would make hours of all tests with real processes; and only the programs that these start.
 coverage_build() {
-  configure build/coverage -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_C_COMPILER=clang -DMAINSTAY_COVERAGE=ON -DMAINSTAY_STAGES=ON &&
+  configure build/coverage "${with_clang[@]}" -DMAINSTAY_COVERAGE=ON -DMAINSTAY_STAGES=ON &&
     build_in build/coverage --target {runtime,runtime/daemon,runtime/tool,actors,tests/harness,tests/system}/all mainstay-sim
 }
 
@@ -205,8 +197,8 @@ coverage_tests() {
 reaches() {
   local profile=$1/profile report=$1/coverage${3:+-overall}.txt percent
   # A test may kill a process while it writes its profile. Leaving out that truncated file can only lower the result.
-  llvm-profdata merge --failure-mode=all -o "$profile/all.profdata" "$profile"/*.profraw "${@:3}" &&
-    llvm-cov report "$1/bin/mainstayd" -object "$1/bin/mainstay" -instr-profile "$profile/all.profdata" \
+  llvm-profdata-22 merge --failure-mode=all -o "$profile/all.profdata" "$profile"/*.profraw "${@:3}" &&
+    llvm-cov-22 report "$1/bin/mainstayd" -object "$1/bin/mainstay" -instr-profile "$profile/all.profdata" \
       -ignore-filename-regex "^/usr/|/$1/[^.]|\.pb\.(h|cc)\$" >"$report" || return 1
   percent=$(awk '$1 == "TOTAL" { print int($10) }' "$report")
   say "the tests run $percent % of the lines, and must run $2 %; each file in $report"
@@ -270,13 +262,14 @@ real_pods() {
     /usr/bin/python3 -B -m tests.system.kubernetes.pods_test --build build
 }
 
-# released_daemon RELEASE COMMIT: builds its mainstayd once, into build/released/RELEASE/build/check.
+# released_daemon RELEASE COMMIT: builds its mainstayd once, into build/released/RELEASE/build/check. These releases need
+# Debian's own compilers.
 released_daemon() {
   local source
   ensure_packages earlier || return 1
   source=$(readlink -m "$top/build/released/$1") # Clones may share this directory through a link.
   released_source "$1" "$2" || return 1
-  (top=$source && configure "$source/build/check" -DMAINSTAY_TESTS=OFF -DMAINSTAY_BENCH=OFF) &&
+  (top=$source PATH=/usr/bin:$PATH && configure "$source/build/check" -DMAINSTAY_TESTS=OFF -DMAINSTAY_BENCH=OFF) &&
     build_in "$source/build/check" --target mainstayd mainstay
 }
 

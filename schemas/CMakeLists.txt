@@ -5,3 +5,8 @@ add_custom_target(mainstay_schema_sources DEPENDS ${schema_sources} ${schema_hea
 add_dependencies(mainstay_generated mainstay_schema_sources)
 mainstay_library(schemas SOURCES ${schema_sources} ${schema_headers} DEPENDS CapnProto::capnp)
 add_dependencies(mainstay_schemas mainstay_schema_sources)
+
+if(CapnProto_VERSION VERSION_LESS 1)
+  configure_file(${CMAKE_SOURCE_DIR}/config/cmake/kj/string.h ${CMAKE_BINARY_DIR}/kj/string.h COPYONLY)
+  install(FILES ${CMAKE_BINARY_DIR}/kj/string.h DESTINATION include/mainstay/kj)
+endif()

@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
-      image: debian:12
+      image: gcc:16
       # The tests create namespaces, and need an init process that reaps orphans.
       options: --privileged --init
     env:
@@ -33,6 +33,12 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: lukka/get-cmake@latest
+        with:
+          cmakeVersion: "~4.4.0"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - uses: actions/cache@v4
         with:
           path: ${{ env.CCACHE_DIR }}

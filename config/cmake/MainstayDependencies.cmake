@@ -45,6 +45,14 @@ if(NOT TARGET mainstay_caf)
   target_compile_definitions(mainstay_caf INTERFACE CAF_ENABLE_TYPE_ID_CHECKS)
 endif()
 
+# Debian ships libbacktrace only in the directory of its own GCC, where other compilers do not look.
+file(GLOB mainstay_gcc_directories /usr/lib/gcc/${CMAKE_LIBRARY_ARCHITECTURE}/*)
+find_library(BACKTRACE_LIBRARY libbacktrace.a PATHS ${mainstay_gcc_directories} REQUIRED)
+if(NOT TARGET mainstay_backtrace)
+  add_library(mainstay_backtrace STATIC IMPORTED GLOBAL)
+  set_target_properties(mainstay_backtrace PROPERTIES IMPORTED_LOCATION ${BACKTRACE_LIBRARY})
+endif()
+
 if(MAINSTAY_TESTS)
   find_package(GTest REQUIRED)
   find_library(RAPIDCHECK_LIBRARY rapidcheck REQUIRED)

@@ -1,7 +1,13 @@
 # Language level, warnings, hardening, sanitizers, compiler cache and linker: what every target of the project shares.
-set(CMAKE_CXX_STANDARD 20)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Mainstay needs GCC 16 or later, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}. "
+                      "Put a newer one on the PATH or in the variable CXX, and remove ${CMAKE_BINARY_DIR}.")
+endif()
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # The project has no modules.
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
@@ -17,6 +23,11 @@ if(MAINSTAY_SANITIZE OR MAINSTAY_COVERAGE)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-fdebug-default-version=4) # Debian 12's Valgrind and dwz cannot read clang's DWARF 5.
+  # clang would otherwise use the standard library of Debian's own GCC.
+  execute_process(COMMAND g++ -print-libgcc-file-name OUTPUT_VARIABLE libgcc COMMAND_ERROR_IS_FATAL ANY)
+  cmake_path(GET libgcc PARENT_PATH gcc_directory)
+  add_compile_options(--gcc-install-dir=${gcc_directory})
+  add_link_options(--gcc-install-dir=${gcc_directory})
 endif()
 
 # Hardening: an overwritten stack or an index outside a container ends the process instead of corrupting data.
@@ -39,7 +50,7 @@ endif()
 # Unity builds include sources by their absolute path. Keeping that path out of __FILE__ lets clones in other directories share the cache.
 add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 
-add_link_options(LINKER:--as-needed) # Debian's g++ does this by default, but its clang does not.
+add_link_options(LINKER:--as-needed)
 find_program(MAINSTAY_LLD ld.lld)
 if(MAINSTAY_LLD)
   add_link_options(-fuse-ld=lld)
@@ -56,7 +67,7 @@ endif()
 
 # Warnings are errors only with the compiler that the project is checked with, so that another compiler's warnings do not stop a build.
 set(checked_compiler OFF)
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^Clang 14\\.")
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^GNU 16\\.")
   set(checked_compiler ON)
 endif()
 option(MAINSTAY_WERROR "Treat compiler warnings as errors" ${checked_compiler})
@@ -109,7 +120,7 @@ if(MAINSTAY_SANITIZE)
     add_compile_options(-fsanitize-recover=null) # The report fails the stage, and a real use of the pointer crashes anyway.
   endif()
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # gcc 12 takes instrumented code for out of bounds (std::string inside Result).
+    # GCC takes instrumented code for out of bounds (std::string inside Result).
     add_compile_options(-Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread -Wno-maybe-uninitialized)
     # Asio's fences; the thread sanitizer cannot see them, but no data is shared by them alone here.
     add_compile_options(-Wno-tsan)

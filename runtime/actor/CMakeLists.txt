@@ -7,14 +7,12 @@ mainstay_library(actor_engine
   PRIVATE_DEPENDS mainstay_config mainstay_placement)
 
 # For the authors of actors. Their programs must survive upgrades, so they keep no shared library but those of the compiler.
-mainstay_library(actor SOURCES actor.cpp failure_line.cpp inspect.cpp json.cpp DEPENDS mainstay_base -l:libbacktrace.a)
-# A failure names its source line, which it reads from the debug information. libbacktrace comes with gcc, where clang does not look for
-# headers. failure_line.cpp defines the function that each `throw` calls, so it cannot share a unit with code that throws.
+mainstay_library(actor SOURCES actor.cpp failure_line.cpp inspect.cpp json.cpp DEPENDS mainstay_base mainstay_backtrace)
+# A failure names its source line, which it reads from the debug information. failure_line.cpp defines the function that each `throw` calls,
+# so it cannot share a unit with code that throws.
 target_compile_options(mainstay_actor INTERFACE $<INSTALL_INTERFACE:-g>)
-execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=include/backtrace.h OUTPUT_VARIABLE backtrace_header
-                OUTPUT_STRIP_TRAILING_WHITESPACE)
-get_filename_component(backtrace_folder ${backtrace_header} DIRECTORY)
-set_source_files_properties(failure_line.cpp PROPERTIES COMPILE_OPTIONS -idirafter${backtrace_folder} SKIP_UNITY_BUILD_INCLUSION ON
+cmake_path(GET BACKTRACE_LIBRARY PARENT_PATH backtrace_folder)
+set_source_files_properties(failure_line.cpp PROPERTIES COMPILE_OPTIONS -idirafter${backtrace_folder}/include SKIP_UNITY_BUILD_INCLUSION ON
                                                         SKIP_PRECOMPILE_HEADERS ON)
 # The standard library comes early. Otherwise, its templates would be taken from any object file that has a copy, with all that it needs.
 target_link_options(mainstay_actor INTERFACE "LINKER:--as-needed,--whole-archive,-l:libboost_json.a,--no-whole-archive,-lstdc++")

@@ -262,15 +262,17 @@ PlannedChange plan_repair(const record::StateReader& view, const Asked& asked) {
           {{"items", Value::array(std::move(items))}}};
 }
 
+PlannedChange plan_comparison(const Asked& asked) {
+  return {
+      tool_command({"flow", "reconcile", asked.adapter}),
+      {{"reconcile",
+        {{"adapter", text(asked.adapter)}, {"name", text(text_of(asked.arguments, "name"))}},
+        "run reconciliation on adapter " + asked.adapter + ": " + json::to_text(asked.arguments)}}};
+}
+
 PlannedChange plan_reconciliation(const record::StateReader& view, const Asked& asked) {
-  PlannedChange plan = asked.command == "repair"
-                           ? plan_repair(view, asked)
-                           : PlannedChange{tool_command({"flow", "reconcile", asked.adapter}),
-                                           {{"reconcile",
-                                             {{"adapter", text(asked.adapter)},
-                                              {"name", text(text_of(asked.arguments, "name"))}},
-                                             "run reconciliation on adapter " + asked.adapter +
-                                                 ": " + json::to_text(asked.arguments)}}};
+  PlannedChange plan =
+      asked.command == "repair" ? plan_repair(view, asked) : plan_comparison(asked);
   for (const char* option : {"name", "key"})
     if (const std::string value = text_of(asked.arguments, option); !value.empty())
       plan.command += std::string{" --"} + option + "=" + shell_argument(value);

@@ -61,5 +61,6 @@ target_compile_definitions(mainstay PRIVATE MAINSTAY_VERSION="${PROJECT_VERSION}
 target_link_libraries(mainstay PRIVATE mainstay_options mainstay_tool)
 mainstay_use_pch(mainstay tool ${MAINSTAY_PRODUCT_LEVEL})
 mainstay_link_first(mainstay base sys record wire store http client text workbook backup integration linearizability torture tool)
-set_target_properties(mainstay PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
+set_target_properties(mainstay PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin"
+                                          INSTALL_RPATH "$ORIGIN/../${MAINSTAY_RUNTIME_DIR}" BUILD_WITH_INSTALL_RPATH ON)
 install(TARGETS mainstay RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

@@ -13,13 +13,12 @@ mainstay_library(torture
 # The hook that is preloaded into nodes. It is not instrumented, because programs without a sanitizer inherit it too.
 add_library(mainstay_torture_hook MODULE hook/hook.cpp)
 target_include_directories(mainstay_torture_hook PRIVATE ${CMAKE_SOURCE_DIR})
-target_compile_features(mainstay_torture_hook PRIVATE cxx_std_20)
 # It defines what the C library's headers would make inline.
 target_compile_options(mainstay_torture_hook PRIVATE -Wall -Wextra -O2 -fno-exceptions -fno-rtti -U_FORTIFY_SOURCE -fno-sanitize=all)
 target_link_options(mainstay_torture_hook PRIVATE -fno-sanitize=all)
 if(MAINSTAY_COVERAGE)
   target_compile_options(mainstay_torture_hook PRIVATE -fno-profile-instr-generate -fno-coverage-mapping)
-  # Clang 14 links its profiler despite -fno-profile-instr-generate, which leaves default.profraw in the working directory.
+  # Clang links its profiler despite -fno-profile-instr-generate, which leaves default.profraw in the working directory.
   target_link_options(mainstay_torture_hook PRIVATE -noprofilelib)
 endif()
 target_link_libraries(mainstay_torture_hook PRIVATE ${CMAKE_DL_LIBS})

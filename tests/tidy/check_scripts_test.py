@@ -83,6 +83,14 @@ class ScriptTest(unittest.TestCase):
         sources = "".join(f". '{TOP}/.ci/{name}.sh'; " for name in ("setup", "steps", "tests", "stages"))
         return self.run_here("bash", "-euc", f"top=$PWD again=false pattern=; {sources}build_for() {{ :; }}; {script}")[1]
 
+    def test_a_missing_or_old_tool_is_named(self):
+        for version in ("4.4.0", "4.10.1", "10.0"):
+            self.assertEqual("ok\n", self.shell(f"require_version CMake 4.4 echo cmake version {version}; echo ok"))
+        self.assertRegex(self.shell("require_version CMake 4.4 echo cmake version 3.25.1; echo ok"),
+                         r"^Mainstay needs CMake 4.4 or later, but .* is version 3.25.1.\n$")
+        self.assertEqual("Mainstay needs GCC 16 or later. Install it, and put no-gcc on the PATH.\n",
+                         self.shell("require_version GCC 16 no-gcc; echo ok"))
+
     def test_clang_tidy_gets_the_files_of_every_commit_since_its_base(self):
         base = self.commit(**{"old.cpp": ""})
         self.commit(**{".ci/tidy-base": base, "first.hpp": ""})

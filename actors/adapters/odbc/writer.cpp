@@ -549,9 +549,8 @@ EffectResult Writer::commit(EffectResult result) {
     return EffectResult::failed(
         committed.error().code == Errc::invalid_argument ? Verdict::refused : Verdict::unknown,
         committed.error().message);
-  if (!dialect_->unlock.empty() &&
-      !connection_.run({std::string{dialect_->unlock}, {{operation_id_}}}))
-    connection_.close();
+  if (dialect_->unlock.empty()) return result;
+  if (!connection_.run({std::string{dialect_->unlock}, {{operation_id_}}})) connection_.close();
   return result;
 }
 

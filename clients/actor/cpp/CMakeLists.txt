@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "The type of the build")
 project(my_kind_actor LANGUAGES C CXX)
 find_package(mainstay 0.9 REQUIRED COMPONENTS actor actor_sandbox)

@@ -87,11 +87,11 @@ std::vector<OwnUnit> ItemFactors::at(WallTime time) const {
     // Express the old factor in the current base unit. If the old unit has since become the base
     // unit, the factor is inverted. For example, "1 box = 4 pieces" becomes "1 piece = 0.25 boxes".
     const bool is_base = old->unit == base;
-    const auto quantity =
-        is_base           ? sum_of_quotients({{{"1"}, {old->quantity}}}, {18, Rounding::half_even})
-        : old->of == base ? Result<std::string>{old->quantity}
-                          // The old factor is in an earlier base unit, so it is converted.
-                          : convert(old->quantity, old->of, base, units, {});
+    Result<std::string> quantity{old->quantity};
+    if (is_base)
+      quantity = sum_of_quotients({{{"1"}, {old->quantity}}}, {18, Rounding::half_even});
+    else if (old->of != base)  // The old factor is in an earlier base unit.
+      quantity = convert(old->quantity, old->of, base, units, {});
     const std::string& code = is_base ? old->of : old->unit;
     if (code == base) continue;
     std::erase_if(units, [&code](const OwnUnit& one) { return one.code == code; });

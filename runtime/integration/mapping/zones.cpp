@@ -3,7 +3,11 @@
 #include <algorithm>
 #include <string>
 
+// Abseil includes the deprecated header <ciso646>.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wcpp"
 #include <absl/time/time.h>
+#pragma GCC diagnostic pop
 
 #include "runtime/integration/mapping/date_pattern.hpp"
 

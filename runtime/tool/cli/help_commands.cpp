@@ -25,7 +25,7 @@ void add_help_commands(CLI::App& app, Run& run) {
   CLI::App* help =
       app.add_subcommand("help", "Show the everyday commands, or the help of one command.");
   help->add_option("command", *words, "Name of the command, such as `backup run`.");
-  const CLI::Option* all = help->add_flag("--all", "List all commands.");
+  const CLI::Option* all = help->add_flag("--all")->description("List all commands.");
   on(run, help,
      [&run, &app, words, all] { return show_help(run, app, *words, all->count() != 0); });
 

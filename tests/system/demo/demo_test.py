@@ -37,7 +37,8 @@ OPTIONS = argparse.Namespace(build="build/check")
 SECONDS = 200 * SLOWNESS
 OWN_NETWORK = ["unshare", "--map-root-user", "--net", "sh", "-c", 'PATH="$PATH:/usr/sbin" ip link set lo up && exec "$@"', "-"]
 INSIDE = "DEMO_TEST_HAS_OWN_NETWORK"
-NO_BUILD = "prepare_build_folder() { :; }\nstep() { :; }\n"  # Replaces .ci/setup.sh, because the programs are already built.
+# Replaces .ci/setup.sh, because the programs are already built.
+NO_BUILD = "require_toolchain() { :; }\nprepare_build_folder() { :; }\nstep() { :; }\n"
 
 
 class DemoTest(unittest.TestCase):

@@ -84,7 +84,7 @@ class InstallTest(unittest.TestCase):
             self.assertIn(f" {kind} counter\n", run("nm", "--dynamic", built / f"lib{library}.so"), library)
 
     def test_a_gcc_project_can_run_clang_tidy(self):
-        options = [GCC, "-DCMAKE_CXX_FLAGS=-Werror", "-DCMAKE_CXX_CLANG_TIDY=clang-tidy;--checks=-*,bugprone-use-after-move"]
+        options = [GCC, "-DCMAKE_CXX_FLAGS=-Werror", "-DCMAKE_CXX_CLANG_TIDY=clang-tidy-22;--checks=-*,bugprone-use-after-move"]
         built = self.package.build(HERE / "consumer", "line_printer", options=options)
         self.assertTrue((built / "libline_printer.so").exists())
 

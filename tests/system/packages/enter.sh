@@ -12,4 +12,4 @@ mount --rbind /dev "$root/dev"
 mount --rbind /sys "$root/sys"
 # A process under chroot may not create user namespaces, which some tests need.
 cd "$root" && pivot_root . . && PATH=/usr/sbin:/usr/bin && hash -r && umount --lazy .
-exec env -u TMPDIR -u CCACHE_DIR --chdir=/mainstay HOME=/root LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin "${@:3}"
+exec env -u TMPDIR -u CCACHE_DIR --chdir=/mainstay HOME=/root LANG=C.UTF-8 PATH=/usr/local/bin:/usr/sbin:/usr/bin "${@:3}"

@@ -7,8 +7,9 @@ packages=$(readlink -f "$1")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)
 . "$top/.ci/setup.sh"
 tests=$top/tests/system
-adapter=$(mktemp --suffix=.so)
-trap 'rm -f "$adapter"' EXIT
+adapter=$(mktemp --suffix=.so) toolchain=$(mktemp)
+trap 'rm -f "$adapter" "$toolchain"' EXIT
+pack_toolchain >"$toolchain"
 if [ $# -ge 3 ]; then
   cp "$3" "$adapter"
 else
@@ -18,6 +19,7 @@ fresh_debian /dev/null --variant=minbase --format=null \
   --customize-hook='mkdir -p "$1/mainstay/tests/system"' \
   --customize-hook="copy-in '$packages' /mainstay" \
   --customize-hook="copy-in '$tests/crash_kit' '$tests/install' '$tests/lab' '$tests/packages' /mainstay/tests/system" \
+  --customize-hook="upload '$toolchain' /mainstay/toolchain.tar" \
   --customize-hook="upload '$adapter' /mainstay/adapter.so" \
   --customize-hook="upload '$(readlink -f "$2")' /mainstay/next" \
   --customize-hook="chroot \"\$1\" /mainstay/tests/system/packages/life.sh /mainstay/${packages##*/} /mainstay/adapter.so /mainstay/next"

@@ -12,8 +12,8 @@ from tests.system.lab import scratch
 from tests.system.lab.process import Process, wait_until
 
 DEFINITION = pathlib.Path(__file__).parents[1] / "install/consumer/line-printer.toml"
-# What decides what is written and how nodes talk.
-KEPT = re.compile(r"lib(absl|boost|caf|capnp|kj|lmdb|re2)[-_.]")
+# What decides what is written and how nodes talk, and the C++ runtime.
+KEPT = re.compile(r"lib(absl|boost|caf|capnp|gcc|kj|lmdb|re2|stdc\+\+)[-_.]")
 
 
 def main() -> None:

@@ -44,7 +44,8 @@ release=${release#mainstay-}
 
 say "the daemon, where Debian's packages of the libraries that it keeps are missing"
 apt install "$packages"/mainstay-[0-9]*.deb python3
-if ldconfig -p | grep -F "$(ls "$(dirname "$(daemon_of "$release")")/lib")"; then exit 1; fi
+# apt itself needs Debian's C++ runtime.
+if ldconfig -p | grep -vE 'libstdc|libgcc_s' | grep -F "$(ls "$(dirname "$(daemon_of "$release")")/lib")"; then exit 1; fi
 job libraries_job "$(daemon_of "$release")" "$adapter"
 
 say "install $release"
@@ -66,10 +67,13 @@ as_user env -C / mainstay demo --exit --orders 4 --port 0
 
 say "the manual's actors in Python and C++, as an ordinary user"
 as_user python3 -m tests.system.packages.actor_job python
-apt install "$packages"/mainstay-dev_*.deb cmake g++ make
+apt install "$packages"/mainstay-dev_*.deb g++ make
+# The loader of this system does not know the C++ runtime of the lent GCC, as on a host without that compiler.
+tar -xf /mainstay/toolchain.tar -C /
 as_user python3 -m tests.system.packages.actor_job cpp
+as_user env CXX=/usr/bin/g++ python3 -m tests.system.packages.actor_job cpp
 # The upgrade must work without the development packages.
-apt purge --autoremove mainstay-dev cmake g++ make
+apt purge --autoremove mainstay-dev g++ make
 
 chmod +x "$next_daemon"
 next=$(LD_LIBRARY_PATH=$(dirname "$(daemon_of "$release")")/lib "$next_daemon" --version)

@@ -6,7 +6,7 @@ usage() {
   cat <<'TEXT'
 usage: tests/system/packages/platforms.sh [--root DIRECTORY] [--packages DIRECTORY] [STEP...]
   Run it as root. Without a step, it runs all steps in this order:
-  root        Create a fresh Debian 13, unless it exists. It keeps its packages and its compiler cache between runs.
+  root        Create a fresh Debian 13 with this machine's toolchain, unless it exists. It keeps its packages and its compiler cache.
   copy        Replace the tree in its directory /mainstay with this one.
   quickstart  Run ./quickstart --exit there.
   check       Run ./check --quick there.
@@ -30,7 +30,9 @@ step_root() {
   [ ! -d "$root" ] || return 0
   # An interrupted run must not leave half a system under the final name.
   rm -rf --one-file-system "$root.new" && mkdir -p "$root.new" &&
-    DEBIAN_SUITE=trixie fresh_debian "$root.new" --variant=minbase && mv "$root.new" "$root"
+    DEBIAN_SUITE=trixie fresh_debian "$root.new" --variant=minbase --include=libatomic1 && pack_toolchain | tar -x -C "$root.new" &&
+    dirname "$(realpath "$(g++ -print-file-name=libstdc++.so.6)")" >"$root.new/etc/ld.so.conf.d/gcc.conf" && ldconfig -r "$root.new" &&
+    mv "$root.new" "$root"
 }
 
 # The files get the current time, so that the build cannot take a changed one for unchanged.

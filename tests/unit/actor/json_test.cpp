@@ -7,6 +7,11 @@
 namespace mainstay::actor {
 namespace {
 
+// GCC cannot see that each temporary shares the value of `order`.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wdangling-reference"
+#endif
 TEST(ActorJson, ReferencesIntoATemporaryStayValid) {
   const Json order =
       Json::parse(R"({"a":{"lines":[{"n":3},{"n":5}],"note":"a text on the heap"}})");
@@ -21,6 +26,7 @@ TEST(ActorJson, ReferencesIntoATemporaryStayValid) {
   EXPECT_EQ(note, "a text on the heap");
   EXPECT_EQ(found->text(), note);
 }
+#pragma GCC diagnostic pop
 
 TEST(ActorJson, AChangeToOneTemporaryDoesNotReachTheNext) {
   const Json order = Json::parse(R"({"lines":[3,5]})");

@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 if(NOT TARGET mainstay::actor)  # Mainstay's own tests include this directory.
   project(allocator LANGUAGES C CXX)
   find_package(mainstay 0.9 REQUIRED COMPONENTS actor actor_sandbox)

@@ -1,5 +1,5 @@
 # A project outside the tree: all it knows of Mainstay is the installed package.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(consumer LANGUAGES C CXX)
 find_package(mainstay 0.5 REQUIRED COMPONENTS base actors_kit integration)
 add_executable(consumer consumer.cpp)

@@ -1,5 +1,5 @@
 # Builds one inline variable without Mainstay, as part of an adapter, and as part of a service.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(inline_variable LANGUAGES C CXX)
 find_package(mainstay REQUIRED)
 set(CMAKE_CXX_STANDARD 20)

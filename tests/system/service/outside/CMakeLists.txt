@@ -1,5 +1,5 @@
 # Services that do wrong, built against the installed package.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(outside LANGUAGES CXX)
 find_package(mainstay 0.5 REQUIRED COMPONENTS actors_kit)
 add_library(troubled MODULE troubled.cpp)
