@@ -1,6 +1,5 @@
 """Private instances of SAP's OData server, oidc-provider and tinyproxy, on loopback. npm installs the first two below build/npm."""
 import json
-import os
 import pathlib
 import shutil
 import socket
@@ -10,12 +9,10 @@ import urllib.request
 from tests.system.lab.process import Process, free_ports, wait_until
 
 PACKAGES = ["@sap/cds@10.2.2", "@cap-js/sqlite@3.1.2", "@cap-js-community/odata-v2-adapter@1.15.10", "express@5.3.0",
-            "oidc-provider@9.16.1"]
+            "oidc-provider@9.17.0"]
 SECRET = "a secret+with&signs:for/tests-0123456789"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 HERE = pathlib.Path(__file__).parent
-# ./check --integration installs Node.js 22 there.
-ENVIRONMENT = {**os.environ, "PATH": f"{pathlib.Path('build/conda/nodejs/bin').resolve()}:{os.environ['PATH']}"}
 
 
 def install():
@@ -25,7 +22,7 @@ def install():
     if not stamp.exists() or stamp.read_text(encoding="ascii").split() != PACKAGES:
         folder.mkdir(parents=True, exist_ok=True)
         subprocess.run(["npm", "install", "--prefix", ".", "--loglevel=error", "--no-audit", "--no-fund", "--ignore-scripts", *PACKAGES],
-                       cwd=folder, env=ENVIRONMENT, check=True, timeout=400)
+                       cwd=folder, check=True, timeout=400)
         stamp.write_text(" ".join(PACKAGES), encoding="ascii")
     return folder
 
@@ -63,7 +60,7 @@ class Servers:
         for name in ("erp.js", "erp.cds"):
             shutil.copy(HERE / name, project)
         erp = Process(["env", "-C", project, "node", "erp.js", self.directory, self.plain, self.tls, self.issuer],
-                      self.directory / "erp.log", ENVIRONMENT)
+                      self.directory / "erp.log")
         cleanup(erp.end)
         proxy = Process(["tinyproxy", "-d", "-c", self.directory / "proxy.conf"], self.directory / "proxy.out")
         cleanup(proxy.end)

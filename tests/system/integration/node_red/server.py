@@ -7,7 +7,7 @@ import urllib.request
 
 from tests.system.lab.process import Process, free_ports, wait_until
 
-PACKAGES = ["node-red@4.1.18", "sparkplug-client@3.2.4"]
+PACKAGES = ["node-red@5.0.12", "sparkplug-client@3.2.4"]
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 ON_REQUEST = """

@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import signal
+import sys
 import threading
 import time
 import urllib.parse
@@ -26,6 +27,8 @@ class MirrorTest(RecipeTest):
         self.database.start()
         self.environment.update(PGHOST="127.0.0.1", PGPORT=str(self.database.port), PGUSER="postgres", PGCLIENTENCODING="UTF8",
                                 PYTHONPATH=os.path.abspath("clients/python/src"))
+        # The page's python3 must be this interpreter, which has psycopg2.
+        self.environment["PATH"] = f"{self.cluster.tool.parent}:{os.path.dirname(sys.executable)}:{os.environ['PATH']}"
         self.follow(pathlib.Path("docs/integration/reporting.md").read_text(encoding="utf-8"))
 
     def sql(self, statement):

@@ -3,7 +3,6 @@ import argparse
 import os
 import pathlib
 import re
-import sys
 import time
 import unittest
 
@@ -28,9 +27,8 @@ class RecipeTest(unittest.TestCase):
         self.cluster.start()
         self.client = self.cluster.client()
         self.addCleanup(self.client.close)
-        path = [self.cluster.tool.parent, os.path.abspath("build/conda/nodejs/bin"), os.path.dirname(sys.executable), os.environ["PATH"]]
         self.environment = {name: value for name, value in docs_commands.plain_environment().items() if not name.startswith("PG")}
-        self.environment.update(PATH=":".join(map(str, path)), MAINSTAY_ENDPOINTS=self.cluster.endpoint(1),
+        self.environment.update(PATH=f"{self.cluster.tool.parent}:{os.environ['PATH']}", MAINSTAY_ENDPOINTS=self.cluster.endpoint(1),
                                 EXAMPLES=os.path.abspath("config/examples/adapters"), XDG_CONFIG_HOME=str(self.home))
         self.commands, self.running = {}, {}
 
