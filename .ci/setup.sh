@@ -23,7 +23,7 @@ step() {
 
 # --- toolchain ---
 
-# require_version NAME MINIMUM COMMAND...: the command prints the version of a program that Debian has only in an older release.
+# require_version NAME MINIMUM COMMAND...: exits unless the command prints at least this version.
 require_version() {
   local found
   found=$("${@:3}" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)+' | head -n 1) || true
@@ -74,14 +74,12 @@ as_root() {
   fi
 }
 
-# The packages of the groups that are not there yet. PACKAGE:PROGRAM is needed only where nobody else brought the program.
+# The packages of the groups that are not there yet.
 missing_of() {
   local row name
   for row in $(packages_of "$@"); do
-    name=$(available_name "${row%%:*}")
-    installed "$name" && continue
-    [ "$row" != "${row#*:}" ] && command -v "${row#*:}" >/dev/null && continue
-    say "$name"
+    name=$(available_name "$row")
+    installed "$name" || say "$name"
   done
 }
 
@@ -132,11 +130,11 @@ fresh_debian() (
 
 # Writes this machine's GCC, CMake and Node.js as a tar archive, for a fresh Debian to unpack in its root directory.
 pack_toolchain() {
-  {
-    realpath "$(dirname "$(g++ -print-libgcc-file-name)")/../../../.." "$(dirname "$(realpath "$(command -v cmake)")")/.." \
-      "$(dirname "$(realpath "$(command -v npm)")")/.."
-    command -v cc c++ gcc g++ cmake ctest node npm
-  } | cut -c 2- | tar --create --directory / --files-from -
+  local prefixes
+  prefixes=$(realpath "$(dirname "$(g++ -print-libgcc-file-name)")/../../../.." "$(dirname "$(realpath "$(command -v cmake)")")/.." \
+    "$(dirname "$(realpath "$(command -v npm)")")/..")
+  ! grep -qx /usr <<<"$prefixes" || die "This test copies GCC, CMake and Node.js into another system, so their prefix must not be /usr."
+  { say "$prefixes" && command -v cc c++ gcc g++ cmake ctest node npm; } | cut -c 2- | tar --create --directory / --files-from -
 }
 
 # Puts single programs of the packages of the groups (`tool`, unless others are named) into build/tools and on the PATH; nothing is

@@ -33,9 +33,10 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: lukka/get-cmake@latest
-        with:
-          cmakeVersion: "~4.4.0"
+      - name: Install CMake
+        run: |
+          curl -fsSL "https://github.com/Kitware/CMake/releases/download/v4.4.4/cmake-4.4.4-linux-$(uname -m).tar.gz" |
+            tar -xz -C /usr/local --strip-components=1
       - uses: actions/setup-node@v4
         with:
           node-version: 26

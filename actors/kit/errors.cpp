@@ -58,7 +58,6 @@ std::string text_of(const caf::error& reason) {
   if (!reason) return "normal";
   if (is_restart_request(reason)) return reason.context().get_as<std::string>(0);
   if (reason.category() == caf::atom("system") && !reason.context().empty()) {
-    std::string text;
     if (reason.context().match_elements<std::string>())
       return reason.context().get_as<std::string>(0);
     return caf::to_string(reason.context());

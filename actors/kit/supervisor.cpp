@@ -43,6 +43,7 @@ constexpr Millis backoff_min{1'000}, backoff_max{60'000};
 
 std::vector<ChildRule> rules_of(const SupervisorSpec& spec) {
   std::vector<ChildRule> rules;
+  rules.reserve(spec.children.size());
   for (const ChildSpec& child : spec.children)
     rules.push_back(ChildRule{child.restart, child.critical});
   return rules;

@@ -65,9 +65,10 @@ if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
 endif()
 
-# Warnings are errors only with the compiler that the project is checked with, so that another compiler's warnings do not stop a build.
+# Warnings are errors only in the build that ./check makes, so that another compiler's warnings do not stop a build. At higher levels of
+# optimization, GCC also warns about paths that cannot run.
 set(checked_compiler OFF)
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^GNU 16\\.")
+if(MAINSTAY_QUICK AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^GNU 16\\.")
   set(checked_compiler ON)
 endif()
 option(MAINSTAY_WERROR "Treat compiler warnings as errors" ${checked_compiler})

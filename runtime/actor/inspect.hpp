@@ -104,6 +104,9 @@ using Names = std::initializer_list<std::pair<std::type_identity_t<Enum>, std::s
 // The part of the parameter `f` that is the same for reading and writing.
 template <class Derived>
 class Inspector {
+  Inspector() = default;
+  friend Derived;
+
  public:
   template <class T>
   Derived& object(T&) {

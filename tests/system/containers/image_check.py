@@ -88,5 +88,6 @@ def check(podman: Podman, tool: pathlib.Path, hosts: list[Host], next_daemon: pa
             *(f"--env=MAINSTAY_{name}={value}" for name, value in options.items())]))
     live(nodes, {"ca": str(certificates / "ca.pem"), "token": TOKEN}, stop_seconds=60)
     shutil.copy(next_daemon, next_folder)
+    (next_folder / "lib").symlink_to("../../runtime")  # The image's own C++ runtime is too old for it.
     upgrade(nodes, tool, str(certificates / "ca.pem"), next_release)
     podman("rm", "--all", "--force")

@@ -68,7 +68,7 @@ as_user env -C / mainstay demo --exit --orders 4 --port 0
 say "the manual's actors in Python and C++, as an ordinary user"
 as_user python3 -m tests.system.packages.actor_job python
 apt install "$packages"/mainstay-dev_*.deb g++ make
-# The loader of this system does not know the C++ runtime of the lent GCC, as on a host without that compiler.
+# The loader of this system does not know the C++ runtime of the copied GCC 16, as on a host without that compiler.
 tar -xf /mainstay/toolchain.tar -C /
 as_user python3 -m tests.system.packages.actor_job cpp
 as_user env CXX=/usr/bin/g++ python3 -m tests.system.packages.actor_job cpp
