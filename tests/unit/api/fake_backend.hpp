@@ -315,6 +315,7 @@ class ApiFixture {
   // Returns the consistency levels that the reads so far have requested.
   std::vector<ReadLevel> levels() const {
     std::vector<ReadLevel> all;
+    all.reserve(backend.needs.size());
     for (const ReadNeed& need : backend.needs) all.push_back(need.level);
     return all;
   }
