@@ -66,7 +66,9 @@ class InstallTest(unittest.TestCase):
 
     def test_contents(self):
         self.assertEqual([], [name for name in FILES if not (self.prefix / name).exists()])
-        self.assertEqual(sorted(listed_headers()), sorted(files_in(self.prefix / "include/mainstay")))
+        # Only a system with an old Cap'n Proto gets the header that repairs it.
+        repairs = [f"kj/{path.name}" for path in pathlib.Path(OPTIONS.build).glob("kj/*")]
+        self.assertEqual(sorted([*listed_headers(), *repairs]), sorted(files_in(self.prefix / "include/mainstay")))
         self.assertRegex(run(self.prefix / "bin/mainstayd", "--version"), r"^\d+\.\d+\.\d+$")
         build = f"{pathlib.Path(OPTIONS.build).resolve()}/"
         scripts = list(self.prefix.rglob("*.cmake"))

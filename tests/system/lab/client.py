@@ -86,6 +86,8 @@ class Client:
         while True:
             query = urllib.parse.urlencode({"prefix": prefix, "limit": 1000, "after": after}, quote_via=urllib.parse.quote)
             page = self.request("GET", f"/v1/collections/{collection}/records?{query}").json()
+            if "records" not in page:
+                raise KeyError(f"the listing of {collection} failed: {page}")
             for record in page["records"]:
                 found[record["key"]] = record
             after = page.get("next")
