@@ -80,6 +80,7 @@ write_basic_package_version_file(${CMAKE_BINARY_DIR}/mainstay-config-version.cma
 install(FILES ${CMAKE_BINARY_DIR}/mainstay-config.cmake ${CMAKE_BINARY_DIR}/mainstay-config-version.cmake
               config/cmake/MainstayDependencies.cmake config/cmake/no-gnu-unique.specs
         DESTINATION ${MAINSTAY_PACKAGE_DIR})
+install(DIRECTORY ${CMAKE_BINARY_DIR}/caf/include DESTINATION ${MAINSTAY_PACKAGE_DIR}/caf)
 # The build directory is a package too, so that an actor builds against ./quickstart without an installation.
 export(TARGETS ${MAINSTAY_INSTALL_TARGETS} mainstay_options NAMESPACE mainstay:: FILE ${CMAKE_BINARY_DIR}/mainstay-targets.cmake)
 configure_file(config/cmake/MainstayDependencies.cmake ${CMAKE_BINARY_DIR} COPYONLY)
