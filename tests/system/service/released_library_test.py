@@ -27,8 +27,8 @@ class ReleasedLibraryTest(CarelessCase):
         self.prepare({OLD: f'exec "{old}/bin/mainstayd" "$@"', CURRENT: ""})
         self.hosts.programs[CURRENT] = f'exec "{self.cluster.build.resolve()}/bin/mainstayd" "$@"'
         archives = [next(old.glob(f"*/*/libmainstay_{name}.a")) for name in ("actors_kit", "cluster", "record", "sys", "base")]
-        run("c++", "-std=gnu++20", "-fPIC", "-shared", "-DFMT_SHARED", f"-I{old.parent.parent}", "tests/system/service/careless.cpp",
-            old.parent.parent / "runtime/integration/adapter.cpp", *archives,
+        run("/usr/bin/c++", "-std=gnu++20", "-fPIC", "-shared", "-DFMT_SHARED", f"-I{old.parent.parent}",
+            "tests/system/service/careless.cpp", old.parent.parent / "runtime/integration/adapter.cpp", *archives,
             *(f"-l{name}" for name in ("re2", "xxhash", "spdlog", "boost_json", "boost_container", "fmt", "caf_io", "caf_core")),
             "-Wl,--no-undefined", "-o", self.library)
 
