@@ -1,7 +1,9 @@
 # Language level, warnings, hardening, sanitizers, compiler cache and linker: what every target of the project shares.
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
-  message(FATAL_ERROR "Mainstay needs GCC 16 or later, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}. "
-                      "Put a newer one on the PATH or in the variable CXX, and remove ${CMAKE_BINARY_DIR}.")
+set(minimum_GNU 16)
+set(minimum_Clang 22)
+if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS "${minimum_${CMAKE_CXX_COMPILER_ID}}")
+  message(FATAL_ERROR "Mainstay needs GCC ${minimum_GNU} or clang ${minimum_Clang}, but ${CMAKE_CXX_COMPILER} is version "
+                      "${CMAKE_CXX_COMPILER_VERSION}. Put a newer one on the PATH or in the variable CXX, and remove ${CMAKE_BINARY_DIR}.")
 endif()
 set(CMAKE_C_STANDARD 23)
 set(CMAKE_CXX_STANDARD 23)
@@ -28,6 +30,19 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   cmake_path(GET libgcc PARENT_PATH gcc_directory)
   add_compile_options(--gcc-install-dir=${gcc_directory})
   add_link_options(--gcc-install-dir=${gcc_directory})
+endif()
+
+# The loader may not know a GCC that is installed outside /usr. This probe calls a function that is new in GCC 16's C++ runtime.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)
+  try_run(probe_status probe_built SOURCE_FROM_CONTENT probe.cpp "#include <atomic>\nint main() { std::atomic<char>{}.notify_all(); }"
+          NO_CACHE RUN_OUTPUT_VARIABLE probe_output)
+  if(probe_built AND NOT probe_status EQUAL 0)
+    execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=libstdc++.so.6 OUTPUT_VARIABLE library OUTPUT_STRIP_TRAILING_WHITESPACE)
+    file(REAL_PATH ${library} library)
+    cmake_path(GET library PARENT_PATH directory)
+    message(FATAL_ERROR "Programs that ${CMAKE_CXX_COMPILER} builds do not start: ${probe_output}"
+                        "As root, write the line ${directory} into /etc/ld.so.conf.d/00-gcc.conf, and run ldconfig.")
+  endif()
 endif()
 
 # Hardening: an overwritten stack or an index outside a container ends the process instead of corrupting data.
@@ -65,10 +80,11 @@ if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
 endif()
 
-# Warnings are errors only in the build that ./check makes, so that another compiler's warnings do not stop a build. At higher levels of
-# optimization, GCC also warns about paths that cannot run.
+# Warnings are errors only in the build that continuous integration makes, so that another compiler or other libraries do not stop a build.
+# At higher levels of optimization, GCC also warns about paths that cannot run.
+cmake_host_system_information(RESULT system QUERY DISTRIB_VERSION_CODENAME)
 set(checked_compiler OFF)
-if(MAINSTAY_QUICK AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^GNU 16\\.")
+if(MAINSTAY_QUICK AND "${system} ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^bookworm GNU 16\\.")
   set(checked_compiler ON)
 endif()
 option(MAINSTAY_WERROR "Treat compiler warnings as errors" ${checked_compiler})
@@ -118,6 +134,8 @@ endif()
 if(MAINSTAY_SANITIZE)
   add_compile_options(-fsanitize=${MAINSTAY_SANITIZE} -fno-sanitize-recover=all)
   if(MAINSTAY_SANITIZE MATCHES undefined)
+    add_compile_options(-fsanitize=vptr -fno-sanitize-recover=vptr) # clang's group "undefined" lacks this check of dynamic types.
+    add_link_options(-fsanitize=vptr)
     add_compile_options(-fsanitize-recover=null) # The report fails the stage, and a real use of the pointer crashes anyway.
   endif()
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")

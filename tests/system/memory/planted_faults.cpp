@@ -4,6 +4,7 @@
 #include <atomic>
 #include <climits>
 #include <cstring>
+#include <stdexcept>
 #include <string>
 #include <thread>
 #include <vector>
@@ -37,6 +38,11 @@ void commit(const std::string& fault) {
   if (fault == "index") bytes[past_the_end] = 1;
   if (fault == "heap") escaped[past_the_end] = 1;
   if (fault == "integer") largest = largest + 1;
+  if (fault == "downcast") {
+    const std::logic_error error{fault};
+    const std::exception* volatile base = &error;
+    largest = static_cast<const std::runtime_error*>(base)->what() == nullptr ? 0 : 1;
+  }
   if (fault == "stack" || fault == "memset") overflow_stack(fault == "memset");
 }
 

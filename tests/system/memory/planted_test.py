@@ -58,6 +58,9 @@ class Undefined(Planted):
     def test_an_integer_overflow(self):
         self.expect("integer", "signed integer overflow")
 
+    def test_a_cast_to_the_wrong_class(self):
+        self.expect("downcast", "downcast of address .* which does not point to an object of type")
+
 
 class Thread(Planted):
     def test_a_race_between_a_handler_and_a_thread(self):
