@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <span>
 
 #include <fmt/format.h>
 
@@ -106,7 +107,7 @@ std::vector<std::pair<std::string, std::string>> DefinitionTable::filter(const s
   }
   for (const auto& [pointer, texts] : found->members()) {
     const bool several = texts.is(Type::array) && !texts.items().empty();
-    for (const Value& one : several ? texts.items() : json::Array{texts}) {
+    for (const Value& one : several ? std::span{texts.items()} : std::span{&texts, 1}) {
       if (one.is(Type::string))
         result.emplace_back(pointer, one.text());
       else
