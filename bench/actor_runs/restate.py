@@ -3,6 +3,7 @@ import contextlib
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import urllib.request
 import uuid
@@ -42,6 +43,8 @@ class Restate(Peer):
         links = json.loads(subprocess.check_output([program("ip", "iproute2"), "-json", "link"]))
         if [link["ifname"] for link in links if "UP" in link["flags"]] != ["lo"]:
             raise Unavailable("Restate must run in a network namespace that has only loopback")
+        if shutil.which("node") is None:
+            raise Unavailable("Restate's handler needs Node.js 26 on the PATH")
         with contextlib.suppress(StopIteration):
             return next(MODULES.glob("@restatedev/restate-server-*/bin/restate-server"))
         raise Unavailable("Restate is not installed. Add --fetch to install it from npm, or --alone to leave it out")
@@ -51,7 +54,7 @@ class Restate(Peer):
         return subprocess.check_output([cls.require(), "--version"], text=True).strip()
 
     def start(self) -> None:
-        self.spawn("handler", [program("node", "nodejs"), pathlib.Path(__file__).with_name("cell.mjs"), self.handler_port],
+        self.spawn("handler", [shutil.which("node"), pathlib.Path(__file__).with_name("cell.mjs"), self.handler_port],
                    {"NODE_PATH": str(MODULES), "NODE_ENV": "production", "RESTATE_LOGGING": "ERROR"})
         super().start()
 

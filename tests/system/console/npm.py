@@ -14,7 +14,7 @@ TOOLS = TOP / "build" / "npm" / "console"
 def require(*programs):
     missing = [program for program in programs if shutil.which(program) is None]
     if missing:
-        sys.exit(f"The console's tests need {', '.join(missing)} on the PATH. Run ./check once to install them.")
+        sys.exit(f"The console's tests need {', '.join(missing)} on the PATH. Install Node.js 26, and run ./check --packages.")
 
 
 def install():
