@@ -13,6 +13,19 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  # The format needs clang-format 14, which only Debian 12 has.
+  format:
+    runs-on: ubuntu-latest
+    container: debian:12
+    steps:
+      - run: apt-get update -q && apt-get install -qy --no-install-recommends ca-certificates clang-format git
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          top=$PWD && . .ci/setup.sh && . .ci/steps.sh && check_format
+        shell: bash
   check:
     runs-on: ubuntu-latest
     timeout-minutes: 120
