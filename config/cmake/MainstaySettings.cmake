@@ -52,6 +52,11 @@ if(NOT MAINSTAY_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
   add_compile_options("SHELL:-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2")
 endif()
 
+# A GCC that was itself built for glibc 2.29 or earlier measures timeouts on the wall clock, so a clock that is set back would stall threads.
+set(MAINSTAY_MONOTONIC_TIMEOUTS
+    _GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1 _GLIBCXX_USE_PTHREAD_MUTEX_CLOCKLOCK=1 _GLIBCXX_USE_PTHREAD_RWLOCK_CLOCKLOCK=1)
+add_compile_definitions(${MAINSTAY_MONOTONIC_TIMEOUTS})
+
 find_program(MAINSTAY_CCACHE ccache)
 if(MAINSTAY_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # Precompiled headers are only cacheable with these sloppiness settings (ccache manual, "Precompiled headers").

@@ -150,5 +150,11 @@ TEST_F(HookTest, TheWallClockIsWrongByAsMuchAsItIsTold) {
   EXPECT_NEAR(static_cast<double>(now - allocator_seconds_), 0, 30);
 }
 
+// For the kernel, this is the same as a wall clock that is set back by an hour during the wait.
+TEST_F(HookTest, ATimeoutDoesNotDependOnTheWallClock) {
+  control_->clock_ahead_ms = 3'600'000;
+  EXPECT_EQ(run(), 0);
+}
+
 }  // namespace
 }  // namespace mainstay::torture

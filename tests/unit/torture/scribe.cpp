@@ -1,10 +1,13 @@
 // A helper program that hook_test.cpp runs under the torture hook. It writes, syncs and renames
 // files in the given directory, as a node does. It prints the wall clock and the errno of a failed
 // call (or 0). It then prints the time of day twice: as an ordinary thread, and under the name of
-// jemalloc's background thread.
+// jemalloc's background thread. Finally, it waits for a timeout of one millisecond.
 #include <cerrno>
+#include <chrono>
+#include <condition_variable>
 #include <cstdio>
 #include <ctime>
+#include <mutex>
 #include <string>
 
 #include <fcntl.h>
@@ -36,5 +39,8 @@ int main(int count, char** arguments) {
     ::gettimeofday(&day, nullptr);
     std::printf("%lld\n", static_cast<long long>(day.tv_sec));
   }
+  std::mutex mutex;
+  std::unique_lock lock{mutex};
+  std::condition_variable{}.wait_for(lock, std::chrono::milliseconds{1}, [] { return false; });
   return good ? 0 : 1;
 }
