@@ -151,18 +151,24 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
   }
   Window& window = position.window;
   TRY_ASSIGN(Survey survey, table.survey());
-  TRY_ASSIGN(survey.behind, table.behind(window.start));
   Window next = next_window(poll, window, survey);
-  TRY_ASSIGN(Finding finding, examine_above_zero(poll, table, window, survey, next));
+  // The next pass compares the table with `next.behind`, to detect rows that have appeared below
+  // its window. The table may change between any two queries. What this pass examines is therefore
+  // queried after that summary, so that no row enters the summary unexamined.
+  TRY_ASSIGN(next.behind, table.behind(next.start));
+  survey.behind = *next.behind;
+  if (next.start != window.start) {
+    TRY_ASSIGN(survey.behind, table.behind(window.start));
+  }
+  Survey latest = survey;
+  if (window.behind && window.behind->highest != survey.behind.highest) {
+    TRY_ASSIGN(latest, table.survey());
+    latest.behind = survey.behind;
+  }
+  TRY_ASSIGN(Finding finding, examine_above_zero(poll, table, window, latest, next));
   if (finding.action == Finding::Action::stop) {
     position.stopped = finding.why;
     return {};
-  }
-  // Summarizes the rows below the next window. The next pass compares this summary with the table,
-  // to detect rows that have appeared there.
-  next.behind = survey.behind;
-  if (next.start != window.start) {
-    TRY_ASSIGN(next.behind, table.behind(next.start));
   }
   // Counts the rows whose polling column holds a placeholder for NULL, such as 0 or 1900-01-01. The
   // query is needed only if the lowest value is such a placeholder.

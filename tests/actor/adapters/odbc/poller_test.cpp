@@ -197,6 +197,34 @@ TEST_F(OdbcPoll, StopsAfterACounterResetUntilThePositionIsReset) {
   EXPECT_THAT(error_in(fetch()), HasSubstr("belongs to orders by v"));
 }
 
+TEST_F(OdbcPoll, NoticesAReloadBetweenAnyTwoQueries) {
+  create("id int, v int", "(1, 1)");
+  for (const char* highest : {"100", "200"}) {  // The second one moves the window.
+    int steps = 0;
+    for (int left = -1; left < 0; ++steps) {
+      database_.run("delete from orders");
+      add("(1, 1), (2, 50), (3, 100)");
+      inbox_ = {};
+      poll(by_version);
+      ASSERT_EQ(news(), "o/1 o/2 o/3");
+      database_.run(std::string{"update orders set v = "} + highest + " where id = 3");
+      left = steps;
+      database_.on_step = [this, &left](const std::string&) {
+        if (left-- == 0) database_.run("delete from orders; insert into orders values (4, 1)");
+        return DriverFailure{};
+      };
+      std::string seen = bodies();
+      database_.on_step = nullptr;
+      seen += bodies();
+      seen += bodies();
+      if (left >= 0) continue;
+      EXPECT_THAT(seen, testing::AnyOf(HasSubstr(R"("id":4)"), HasSubstr("--reset")))
+          << "highest version " << highest << ", after step " << steps;
+    }
+    EXPECT_GT(steps, 5);
+  }
+}
+
 TEST_F(OdbcPoll, ARowversionIsReadHoweverLateItCommits) {
   database_.product = "Microsoft SQL Server";
   database_.rewrites = {{"@@dbts", "900"}, {R"(min_active_rowversion\(\))", "30"}};
