@@ -23,7 +23,11 @@ mount --bind dev dev
 mount -t devpts devpts dev/pts
 ln -s pts/ptmx dev/ptmx
 mount -t overlay -o "lowerdir=$system/usr,upperdir=changes/upper,workdir=changes/work" usr usr
-[ -n "$system" ] || mount --bind -o ro "$programs" opt
+if [ -z "$system" ]; then
+  mount --bind -o ro "$programs" opt
+  # The programs need the C++ runtime of their compiler, which is newer than Debian's.
+  mount --bind -o ro "$(g++ -print-file-name=libstdc++.so.6)" "usr/lib/$(uname -m)-linux-gnu/libstdc++.so.6"
+fi
 mount --bind "$share" ".$share"
 mount -t proc proc proc
 mount --bind -o ro proc/sys proc/sys

@@ -18,6 +18,8 @@ boot() {
   ln -s pts/ptmx dev/ptmx
   mount --bind -o ro /usr usr
   mount --bind -o ro "$build" opt
+  # The programs need the C++ runtime of their compiler, which is newer than Debian's.
+  mount --bind -o ro "$(g++ -print-file-name=libstdc++.so.6)" "usr/lib/$(uname -m)-linux-gnu/libstdc++.so.6"
   mount -t proc proc proc
   mount --bind -o ro proc/sys proc/sys
   mount -t sysfs -o ro sysfs sys
