@@ -52,7 +52,7 @@ if(NOT MAINSTAY_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
   add_compile_options("SHELL:-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2")
 endif()
 
-# A GCC that was itself built for glibc 2.29 or earlier measures timeouts on the wall clock, so a clock that is set back would stall threads.
+# A GCC that was built for glibc 2.29 or earlier measures timeouts on the wall clock. Setting that clock back would then stall threads.
 set(MAINSTAY_MONOTONIC_TIMEOUTS
     _GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1 _GLIBCXX_USE_PTHREAD_MUTEX_CLOCKLOCK=1 _GLIBCXX_USE_PTHREAD_RWLOCK_CLOCKLOCK=1)
 add_compile_definitions(${MAINSTAY_MONOTONIC_TIMEOUTS})
