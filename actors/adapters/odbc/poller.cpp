@@ -161,7 +161,7 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
     TRY_ASSIGN(survey.behind, table.behind(window.start));
   }
   Survey latest = survey;
-  if (window.behind && window.behind->highest != survey.behind.highest) {
+  if (poll.mode == PollMode::version && window.behind != survey.behind) {
     TRY_ASSIGN(latest, table.survey());
     latest.behind = survey.behind;
   }

@@ -20,6 +20,8 @@ struct RowsBeforeWindow {
   std::string lowest;
   std::string highest;
   std::uint64_t at_highest = 0;  // The number of rows with the highest value.
+
+  bool operator==(const RowsBeforeWindow&) const = default;
 };
 
 struct Window {

@@ -197,32 +197,52 @@ TEST_F(OdbcPoll, StopsAfterACounterResetUntilThePositionIsReset) {
   EXPECT_THAT(error_in(fetch()), HasSubstr("belongs to orders by v"));
 }
 
-TEST_F(OdbcPoll, NoticesAReloadBetweenAnyTwoQueries) {
-  create("id int, v int", "(1, 1)");
-  for (const char* highest : {"100", "200"}) {  // The second one moves the window.
-    int steps = 0;
-    for (int left = -1; left < 0; ++steps) {
-      database_.run("delete from orders");
-      add("(1, 1), (2, 50), (3, 100)");
-      inbox_ = {};
-      poll(by_version);
-      ASSERT_EQ(news(), "o/1 o/2 o/3");
-      database_.run(std::string{"update orders set v = "} + highest + " where id = 3");
-      left = steps;
-      database_.on_step = [this, &left](const std::string&) {
-        if (left-- == 0) database_.run("delete from orders; insert into orders values (4, 1)");
-        return DriverFailure{};
-      };
-      std::string seen = bodies();
-      database_.on_step = nullptr;
-      seen += bodies();
-      seen += bodies();
-      if (left >= 0) continue;
-      EXPECT_THAT(seen, testing::AnyOf(HasSubstr(R"("id":4)"), HasSubstr("--reset")))
-          << "highest version " << highest << ", after step " << steps;
+class OdbcPollRace : public OdbcPoll {
+ protected:
+  // Makes `change` before each query of a pass in turn. The output of that pass and of the next two
+  // must match `expected`.
+  void race(const std::string& change, const testing::Matcher<std::string>& expected) {
+    create("id int, v int", "(1, 1)");
+    for (const std::string highest : {"100", "200"}) {  // The second one moves the window.
+      int steps = 0;
+      for (int left = -1; left < 0; ++steps) {
+        database_.run("delete from orders; insert into orders values (1, 1), (2, 50), (3, 100)");
+        inbox_ = {};
+        poll(by_version);
+        ASSERT_EQ(news(), "o/1 o/2 o/3");
+        database_.run("update orders set v = " + highest + " where id = 3");
+        left = steps;
+        database_.on_step = [this, &left, &change](const std::string&) {
+          if (left-- == 0) database_.run(change);
+          return DriverFailure{};
+        };
+        std::string seen = bodies();
+        database_.on_step = nullptr;
+        if (left >= 0) break;
+        seen += bodies();
+        seen += bodies();
+        EXPECT_THAT(seen, expected) << "highest version " << highest << ", step " << steps;
+      }
+      EXPECT_GT(steps, 5);
     }
-    EXPECT_GT(steps, 5);
   }
+
+  const testing::Matcher<std::string> arrives_ = HasSubstr(R"("id":4)"),
+                                      stops_ = HasSubstr("--reset");
+};
+
+TEST_F(OdbcPollRace, AReloadWithLowerVersionsIsNoticed) {
+  race("delete from orders; insert into orders values (4, 1)", testing::AnyOf(arrives_, stops_));
+}
+
+TEST_F(OdbcPollRace, AReloadWithARepeatedVersionIsNoticed) {
+  race("delete from orders; insert into orders values (4, 1), (5, 50), (6, 50)",
+       testing::AnyOf(arrives_, stops_));
+}
+
+TEST_F(OdbcPollRace, AnOrdinaryChangeStopsNothing) {
+  race("delete from orders where id = 2; insert into orders values (4, 300)",
+       testing::AllOf(arrives_, testing::Not(stops_)));
 }
 
 TEST_F(OdbcPoll, ARowversionIsReadHoweverLateItCommits) {
