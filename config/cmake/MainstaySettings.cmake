@@ -85,7 +85,7 @@ if(NOT DEFINED CMAKE_UNITY_BUILD)
   set(CMAKE_UNITY_BUILD ON)
 endif()
 
-# Warnings are errors only in the build that continuous integration makes, so that another compiler or other libraries do not stop a build.
+# Warnings are errors only in the quick build with GCC 16 on Debian 12, so that another compiler or other libraries do not stop a build.
 # At higher levels of optimization, GCC also warns about paths that cannot run.
 cmake_host_system_information(RESULT system QUERY DISTRIB_VERSION_CODENAME)
 set(checked_compiler OFF)
@@ -139,7 +139,7 @@ endif()
 if(MAINSTAY_SANITIZE)
   add_compile_options(-fsanitize=${MAINSTAY_SANITIZE} -fno-sanitize-recover=all)
   if(MAINSTAY_SANITIZE MATCHES undefined)
-    add_compile_options(-fsanitize=vptr -fno-sanitize-recover=vptr) # clang's group "undefined" lacks this check of dynamic types.
+    add_compile_options(-fsanitize=vptr) # clang's group "undefined" lacks this check of dynamic types.
     add_link_options(-fsanitize=vptr)
     add_compile_options(-fsanitize-recover=null) # The report fails the stage, and a real use of the pointer crashes anyway.
   endif()
