@@ -153,13 +153,14 @@ Result<void> Poller::begin_pass(const Poll& poll, const PolledTable& table,
   TRY_ASSIGN(Survey survey, table.survey());
   Window next = next_window(poll, window, survey);
   // The next pass compares the table with `next.behind`, to detect rows that have appeared below
-  // its window. The table may change between any two queries. What this pass examines is therefore
-  // queried after that summary, so that no row enters the summary unexamined.
+  // its window. The table may change between any two queries, so that summary is queried first.
+  // This pass then sees every row that the summary includes.
   TRY_ASSIGN(next.behind, table.behind(next.start));
   survey.behind = *next.behind;
   if (next.start != window.start) {
     TRY_ASSIGN(survey.behind, table.behind(window.start));
   }
+  // If the rows below the window have changed, the highest version may be outdated too.
   Survey latest = survey;
   if (poll.mode == PollMode::version && window.behind != survey.behind) {
     TRY_ASSIGN(latest, table.survey());
