@@ -85,6 +85,14 @@ class InstallTest(unittest.TestCase):
         for library, kind in (("plain", "u"), ("adapter", "V"), ("service", "V")):
             self.assertIn(f" {kind} counter\n", run("nm", "--dynamic", built / f"lib{library}.so"), library)
 
+    def test_an_adapter_needs_only_libraries_that_the_daemon_needs(self):
+        """The packages install no other library on a host."""
+        built = self.package.build(HERE / "consumer", "line_printer", options=[GCC])
+        adapter, daemon = (set(re.findall(r"(\S+) =>", run("ldd", file)))
+                           for file in (built / "libline_printer.so", self.prefix / "bin/mainstayd"))
+        self.assertIn("libstdc++.so.6", adapter)
+        self.assertEqual(set(), adapter - daemon)
+
     def test_a_gcc_project_can_run_clang_tidy(self):
         options = [GCC, "-DCMAKE_CXX_FLAGS=-Werror", "-DCMAKE_CXX_CLANG_TIDY=clang-tidy-22;--checks=-*,bugprone-use-after-move"]
         built = self.package.build(HERE / "consumer", "line_printer", options=options)
