@@ -10,7 +10,7 @@ mainstay_test_program(consensus_tests FOLDERS paper unit/consensus unit/lineariz
 mainstay_test_program(record_tests FOLDERS unit/placement unit/record unit/region unit/wire)
 mainstay_test_program(recovery_tests FOLDERS unit/backup unit/torture unit/upgrade)
 mainstay_test_program(hub_tests FOLDERS unit/integration)
-target_compile_options(hub_tests PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-missing-field-initializers>) # Queries name only some fields.
+target_compile_options(hub_tests PRIVATE -Wno-missing-field-initializers) # Queries name only some fields.
 mainstay_test_program(api_tests FOLDERS unit/actor unit/api unit/cluster unit/daemon unit/doctor unit/events system/actors)
 mainstay_test_program(tool_tests FOLDERS unit/tool)
 mainstay_test_program(adapter_tests FOLDERS actor/adapters unit/tryton)

@@ -58,6 +58,8 @@ if(MAINSTAY_TESTS)
   find_library(RAPIDCHECK_LIBRARY rapidcheck REQUIRED)
   add_library(mainstay_rapidcheck INTERFACE)
   target_link_libraries(mainstay_rapidcheck INTERFACE ${RAPIDCHECK_LIBRARY})
+  # RapidCheck uses std::aligned_storage, which C++23 deprecates. Unlike GCC, clang reports that in system headers too.
+  target_compile_options(mainstay_rapidcheck INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 endif()
 if(MAINSTAY_BENCH)
   find_package(benchmark REQUIRED)
