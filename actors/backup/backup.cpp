@@ -74,6 +74,7 @@ Value catalogue_of(const backup::Remembered& remembered, const backup::StorageOp
 std::vector<std::string> member_fingerprints(store::NodeStore& node, Index applied) {
   const auto membership = node.log().membership_at(applied).value_or(consensus::Membership{});
   std::vector<std::string> fingerprints;
+  fingerprints.reserve(membership.members.size());
   for (const consensus::Member& member : membership.members)
     fingerprints.push_back(backup::member_fingerprint(member.id, member.peer_address,
                                                       membership.members.size(), node.directory()));

@@ -147,6 +147,7 @@ void ServiceHost::show_quarantines() {
 // Returns the status of each service that is running, has failed or is quarantined.
 std::vector<kit::ChildStatus> ServiceHost::states() const {
   std::vector<kit::ChildStatus> all;
+  all.reserve(running_.size());
   for (const auto& [name, running] : running_) all.push_back(running.status);
   for (const auto& [name, failed] : failed_)
     if (!running_.contains(name)) all.push_back(failed.status);

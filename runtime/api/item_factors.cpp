@@ -14,7 +14,7 @@ namespace {
 
 Result<std::string> item_key_of(const Call& call) {
   TRY(call.principal.need_collection("items"));
-  const std::string key{call.request.captures.at(0)};
+  std::string key{call.request.captures.at(0)};
   if (key.empty() || key.size() > limits::record_key_bytes_max || well_formed(key) != key)
     return fail(Errc::invalid_argument, "the key of an item has 1 to 400 bytes of UTF-8 text");
   return key;

@@ -179,8 +179,8 @@ void LetterLines::each_before(Line line, const Row& message, const std::string& 
                               const Test& visit) const {
   const std::string start = names_.empty() ? "" : line_of_message(line, message);
   if (start.empty()) return;
-  auto at = names_.lower_bound(start + sort_key_in_line(line, message, sort_key));
-  while (at != names_.begin() && (--at)->first.starts_with(start))
+  const auto own = names_.lower_bound(start + sort_key_in_line(line, message, sort_key));
+  for (std::reverse_iterator at{own}; at != names_.rend() && at->first.starts_with(start); ++at)
     if (!visit(at->second)) return;
 }
 

@@ -38,7 +38,7 @@ void apply(Config& config, const std::string& where, std::string_view name, std:
     return;
   }
   auto set = option->set(config, text);
-  if (!set) findings.add(where + ": " + option->name.data() + ": " + set.error().message);
+  if (!set) findings.add(where + ": " + std::string{option->name} + ": " + set.error().message);
 }
 
 void apply_environment(Config& config, const Settings& environment, Findings& findings,
@@ -190,7 +190,7 @@ Config default_config(NodeId node) {
   for (const Option& option : options())
     if (!option.default_text.empty()) {
       auto set = option.set(config, option.default_text);
-      ASSERT_MSG(set.has_value(), option.name.data());
+      ASSERT_MSG(set.has_value(), std::string{option.name}.c_str());
     }
   config.node_id = node.value;
   return config;

@@ -130,6 +130,7 @@ void Router::dispatch(std::size_t found, Request request, const Responder& respo
 
 std::vector<std::string> Router::patterns() const {
   std::vector<std::string> all;
+  all.reserve(resources_.size());
   for (const Resource& resource : resources_) all.push_back(resource.pattern);
   return all;
 }

@@ -133,6 +133,7 @@ Result<std::unique_ptr<Adapter>> AdapterKinds::make(std::string_view kind,
 
 std::vector<std::string> AdapterKinds::names() const {
   std::vector<std::string> names;
+  names.reserve(factories_.size());
   for (const auto& [name, factory] : factories_) names.push_back(name);
   return names;
 }

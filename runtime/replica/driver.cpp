@@ -82,10 +82,13 @@ void Driver::tick(std::uint32_t periods, Micros lateness) {
   watch_reach(std::min(periods, catch_up_ticks_max));
   for (std::uint32_t i = 0; i < std::min(periods, catch_up_ticks_max); ++i) core_.tick();
   watch_applier(std::min(periods, catch_up_ticks_max));
-  if (suspect() && (suspect_ticks_ -= std::min(suspect_ticks_, periods)) == 0)
-    log_warn("replica",
-             "too few other nodes were available to check this node's data for corruption, so the "
-             "node continues with unverified data");
+  if (suspect()) {
+    suspect_ticks_ -= std::min(suspect_ticks_, periods);
+    if (suspect_ticks_ == 0)
+      log_warn("replica",
+               "too few other nodes were available to check this node's data for corruption, so "
+               "the node continues with unverified data");
+  }
   // The rest of the function proposes a check entry if one is due.
   if (ticks_to_check_ > periods) {
     ticks_to_check_ -= periods;

@@ -93,7 +93,7 @@ Result<void> SnapshotFiles::check_space(std::uint64_t wanted) const {
 Result<path> SnapshotFiles::copy(const lmdb::Env& env, std::uint64_t used_bytes,
                                  const std::function<bool()>& go_on) {
   TRY(check_space(used_bytes));
-  const path directory = directory_ / copying_name;
+  path directory = directory_ / copying_name;
   TRY(sys::remove_durably(directory));
   TRY(sys::make_directory(directory));
   if (auto written = write_copy(env, used_bytes, go_on); !written) {
@@ -251,7 +251,7 @@ Result<void> SnapshotFiles::stage_chunk(const SnapshotMeta& meta, std::uint64_t 
 }
 
 Result<path> SnapshotFiles::finish(const SnapshotMeta& meta) {
-  TRY_ASSIGN(const path part, path_of(meta.id, part_ending));
+  TRY_ASSIGN(path part, path_of(meta.id, part_ending));
   // After a failed sync, the page cache holds bytes that no later sync writes to the disk. The file
   // would then pass the checks below without being durable. A file that an earlier process left may
   // be in that state. The file is therefore accepted only if `receiving_` names it, which means

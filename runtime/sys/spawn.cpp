@@ -130,7 +130,7 @@ bool prepare_child(const Launch& launch) {
   ::sigset_t all, before;
   sigfillset(&all);
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  const ::pid_t id = ::vfork();
+  const ::pid_t id = ::vfork();  // NOLINT(bugprone-unsafe-functions)
   if (id == 0) become_child(launch);
   if (id < 0) launch.error = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);

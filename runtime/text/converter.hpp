@@ -1,6 +1,7 @@
 // A wrapper around the C library's iconv, and the lookup of character encodings by name.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>

@@ -18,7 +18,7 @@ constexpr Millis version_wait_max{10'000};
 
 // Returns the directory in which the packages install the releases.
 Result<fs::path> releases_folder(const config::Settings& environment) {
-  if (const std::string given = variable(environment, upgrade::releases_variable); !given.empty())
+  if (std::string given = variable(environment, upgrade::releases_variable); !given.empty())
     return given;
   TRY_ASSIGN(const fs::path self, this_program());
   return self.parent_path().parent_path() / "lib/mainstay/releases";
@@ -60,7 +60,7 @@ Result<fs::path> find_daemon(const config::Settings& environment, const std::str
   TRY_ASSIGN(const fs::path self, this_program());
   std::istringstream folders{self.parent_path().string() + ":" + variable(environment, "PATH")};
   for (std::string folder; std::getline(folders, folder, ':');) {
-    const fs::path daemon = fs::path{folder} / "mainstayd";
+    fs::path daemon = fs::path{folder} / "mainstayd";
     if (!folder.empty() && ::access(daemon.c_str(), X_OK) == 0) return daemon;
   }
   return fail(Errc::not_found,
@@ -70,9 +70,9 @@ Result<fs::path> find_daemon(const config::Settings& environment, const std::str
 Result<fs::path> find_release(const config::Settings& environment, const std::string& name) {
   std::error_code none;
   const bool is_path = name.find('/') != std::string::npos || fs::is_regular_file(name, none);
-  TRY_ASSIGN(const fs::path program, name == "this" ? own_release(environment)
-                                     : is_path      ? find_daemon(environment, name)
-                                                    : installed_release(environment, name));
+  TRY_ASSIGN(fs::path program, name == "this" ? own_release(environment)
+                               : is_path      ? find_daemon(environment, name)
+                                              : installed_release(environment, name));
   TRY_ASSIGN(const sys::Ran ran,
              sys::run_program({program.string(), "--version"}, version_wait_max));
   // `mainstayd --version` prints a version number, so its output starts with a digit.

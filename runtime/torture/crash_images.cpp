@@ -16,6 +16,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/record/versions/version.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/torture/crash_image.hpp"
@@ -107,8 +108,7 @@ std::vector<Nemesis::Promise> Nemesis::watch_promises(std::uint32_t node, Millis
       const auto seen = view(other);
       if (!seen || text_of(*seen, "role") != "leader") continue;
       Promise promise;
-      const json::Value* members = seen->find("members");
-      for (const json::Value& member : members != nullptr ? members->items() : json::Array{}) {
+      for (const json::Value& member : json::items_at(*seen, "members")) {
         if (number_at(member, "id") != node) continue;
         promise.index = std::min(number_at(member, "match"), number_at(*seen, "commit"));
       }
@@ -168,6 +168,7 @@ void Nemesis::check_images(InjectedFault& struck, const std::vector<Promise>& pr
   std::vector<std::uint64_t> positions;
   std::uint64_t end = 0;
   for (const Promise& promise : promises) end = std::max(end, promise.position);
+  positions.reserve(options_.images);
   for (std::uint32_t i = 0; i < options_.images; ++i)
     positions.push_back(random_.between(1, std::max<std::uint64_t>(1, end)));
   std::sort(positions.begin(), positions.end());

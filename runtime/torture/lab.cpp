@@ -113,6 +113,7 @@ Result<void> Lab::make_hosts() {
   }
   TRY_ASSIGN(Host clients, Host::here(address_of_host(clients_host)));
   hosts_.push_back(std::move(clients));
+  ports.reserve(hosts_.size());
   for (const Host& host : hosts_) ports.push_back({host.address(), host.device()});
   switch_ = std::make_unique<PacketSwitch>(std::move(ports), options_.seed);
   for (std::uint32_t from = 1; from <= options_.nodes; ++from)

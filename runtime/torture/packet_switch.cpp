@@ -79,6 +79,7 @@ class PacketSwitch::Core {
  private:
   void run() {
     std::vector<pollfd> polled;
+    polled.reserve(ports_.size());
     for (const Port& port : ports_) polled.push_back({port.device, POLLIN, 0});
     polled.push_back({wake_, POLLIN, 0});
     while (!ending_) {

@@ -85,10 +85,10 @@ class Plot {
   // Draws up to twelve labels on the time axis.
   std::string times() const {
     std::string out;
-    const double step = std::max(1.0, std::ceil(seconds_ / 12));
-    for (double second = 0; second < seconds_; second += step)
-      out += fmt::format(R"(<text x="{:.1f}" y="{:.0f}">{:.0f} s</text>)", x(second),
-                         plot_height + 14, second);
+    const int step = std::max(1, static_cast<int>(std::ceil(seconds_ / 12)));
+    for (int second = 0; second < seconds_; second += step)
+      out += fmt::format(R"(<text x="{:.1f}" y="{:.0f}">{} s</text>)", x(second), plot_height + 14,
+                         second);
     return out;
   }
 

@@ -77,9 +77,10 @@ Result<void> Workbook::select_named() {
     if (sheet.name == form_.sheet) return select(sheet);
   for (const SheetEntry& sheet : sheets)
     if (lower(trimmed(sheet.name)) == lower(trimmed(form_.sheet))) return select(sheet);
-  std::uint64_t position = unsigned_of(form_.sheet).value_or(0);
+  const std::uint64_t wanted = unsigned_of(form_.sheet).value_or(0);
+  std::uint64_t position = 0;
   for (const SheetEntry& sheet : sheets)
-    if (position != 0 && !sheet.is_hidden && --position == 0) return select(sheet);
+    if (!sheet.is_hidden && ++position == wanted) return select(sheet);
   return fail(Errc::invalid_argument, fmt::format("there is no sheet '{}'. The workbook has {}",
                                                   form_.sheet, sheet_names(sheets)));
 }

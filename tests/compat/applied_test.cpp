@@ -68,7 +68,7 @@ std::string unfolded(std::string text) {
   for (std::size_t at = text.find("\\times{"); at != std::string::npos;
        at = text.find("\\times{")) {
     const std::size_t end = text.find('}', at);
-    const int times = std::atoi(text.c_str() + at + 7);
+    const int times = std::stoi(text.substr(at + 7, end - at - 7));
     std::string more;
     for (int i = 1; i < times; ++i) more += text[at - 1];
     text.replace(at, end - at + 1, more);

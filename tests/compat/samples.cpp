@@ -202,6 +202,7 @@ Sample framed(std::string name, wire::Body body) {
 Result<std::string> read_and_write_log_batch(const Bytes& bytes) {
   TRY_ASSIGN(const record::LogBatch log_batch, wire::decode_log_batch(bytes));
   std::vector<Bytes> batches;
+  batches.reserve(log_batch.batches.size());
   for (const auto& part : log_batch.batches) batches.emplace_back(wire::encode(part));
   return wire::encode_log_batch(log_batch.wall_millis, batches);
 }

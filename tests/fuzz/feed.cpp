@@ -14,6 +14,7 @@ constexpr std::size_t table_bytes = 8;
 
 std::string write(const record::LogBatch& log_batch) {
   std::vector<Bytes> batches;
+  batches.reserve(log_batch.batches.size());
   for (const auto& batch : log_batch.batches) batches.emplace_back(wire::encode(batch));
   return wire::encode_log_batch(log_batch.wall_millis, batches, log_batch.proof);
 }

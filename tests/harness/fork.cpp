@@ -38,6 +38,7 @@ void Simulation::fork() {
   const consensus::Membership members = invariants_.membership();
   if (!disks_may_be_lost() || members.voters().size() != nodes_.size()) return;
   std::vector<SimNode*> all;
+  all.reserve(nodes_.size());
   for (auto& [id, node] : nodes_) all.push_back(node.get());
   if (!records_of(*all.front())->state().find_collection(names::stock)) return;
   invariants_.suspend();

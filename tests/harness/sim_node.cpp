@@ -403,6 +403,7 @@ void SimNode::write_disk() {
   const std::size_t count = persists_.size();
   after(world_.random.between(settings_.disk_min, settings_.disk_max), [this, count] {
     std::vector<const Persist*> group;
+    group.reserve(count);
     for (std::size_t i = 0; i < count; ++i) group.push_back(&persists_[i]);
     world_.trace.mark("write", id_.value, group.size());
     world_.invariants.writing(key(), group);

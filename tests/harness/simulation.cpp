@@ -56,6 +56,7 @@ SeedResult run(Simulation& simulation) {
 
 std::vector<NodeId> Simulation::node_ids() const {
   std::vector<NodeId> ids;
+  ids.reserve(nodes_.size());
   for (const auto& [id, node] : nodes_) ids.push_back(id);
   return ids;
 }

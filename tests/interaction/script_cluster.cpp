@@ -281,6 +281,7 @@ void ScriptCluster::propose(const Words& words) {
   if (words.size() < 3) throw ScriptError{"propose NODE TEXT [COUNT]"};
   const std::uint64_t count = words.size() > 3 ? number(words[3]) : 1;
   std::vector<Bytes> payloads;
+  payloads.reserve(count);
   for (std::uint64_t i = 0; i < count; ++i)
     payloads.emplace_back(count == 1 ? words[2] : words[2] + std::to_string(i + 1));
   const Result<Index> index = node(id_of(words, 1)).core->propose(std::move(payloads));

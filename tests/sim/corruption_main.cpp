@@ -19,6 +19,7 @@ namespace {
 // Returns the git commit of the current directory, or an empty string if git is unavailable.
 std::string commit() {
   std::string found;
+  // NOLINTNEXTLINE(bugprone-command-processor): The command is constant.
   std::FILE* const git = ::popen("git describe --always --dirty 2>/dev/null", "r");
   if (git == nullptr) return found;
   for (int letter = 0; (letter = std::fgetc(git)) > ' ';) found += static_cast<char>(letter);

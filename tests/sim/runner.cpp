@@ -252,6 +252,7 @@ class Pool {
     unsigned long long seed = 0, bad = 0, events = 0, simulated = 0, committed = 0, elections = 0;
     unsigned long long calls = 0, acknowledged = 0, undecided = 0, faults = 0;
     unsigned long long changes = 0, quarantines = 0;
+    // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): Our worker wrote the line.
     std::sscanf(line.c_str(), "end %llu %llu %llu %llu %llu %llu %llu %llu %llu %llu %llu %llu",
                 &seed, &bad, &events, &simulated, &committed, &elections, &calls, &acknowledged,
                 &undecided, &faults, &changes, &quarantines);

@@ -247,12 +247,14 @@ std::optional<WallTime> parse_http_date(std::string_view text) {
   char name[4] = "";
   // The three formats are "Sun, 06 Nov 1994 08:49:37", "Sunday, 06-Nov-94 08:49:37" and "Sun Nov 6
   // 08:49:37 1994".
+  // NOLINTBEGIN(bugprone-unchecked-string-to-number-conversion): The widths rule out an overflow.
   const bool found = std::sscanf(copy.c_str(), "%*[A-Za-z], %2u %3[A-Za-z] %4d %2u:%2u:%2u", &day,
                                  name, &year, &hour, &minute, &second) == 6 ||
                      std::sscanf(copy.c_str(), "%*[A-Za-z], %2u-%3[A-Za-z]-%2d %2u:%2u:%2u", &day,
                                  name, &year, &hour, &minute, &second) == 6 ||
                      std::sscanf(copy.c_str(), "%*[A-Za-z] %3[A-Za-z] %2u %2u:%2u:%2u %4d", name,
                                  &day, &hour, &minute, &second, &year) == 6;
+  // NOLINTEND(bugprone-unchecked-string-to-number-conversion)
   const auto month = std::find(months.begin(), months.end(), name) - months.begin();
   if (year < 100) year += year < 70 ? 2000 : 1900;
   const std::chrono::year_month_day date{std::chrono::year{year},

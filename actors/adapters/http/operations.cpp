@@ -161,7 +161,8 @@ Result<http::Call> operation_call(HttpCalls& calls, const HttpOut& out, const Ef
   const bool structured = out.form == HttpOut::Form::structured;
   add_header(call, "Content-Type",
              structured ? "application/cloudevents+json" : "application/json");
-  call.body = Bytes{json::to_text(structured ? cloud_event(out, effect, std::move(body)) : body)};
+  if (structured) body = cloud_event(out, effect, std::move(body));
+  call.body = Bytes{json::to_text(body)};
   if (out.form == HttpOut::Form::binary) add_event_headers(call, out, effect);
   return call;
 }

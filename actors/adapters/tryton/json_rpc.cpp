@@ -122,8 +122,8 @@ Value names(const std::vector<std::string>& fields) {
 
 Result<Url> parse_url(std::string_view url) {
   Url parsed;
-  const Failure wrong = fail(Errc::invalid_argument,
-                             "expected http://host:port/database/ or https://host:port/database/");
+  Failure wrong = fail(Errc::invalid_argument,
+                       "expected http://host:port/database/ or https://host:port/database/");
   for (const std::string_view scheme : {"http://", "https://"}) {
     if (!url.starts_with(scheme)) continue;
     parsed.tls = scheme == "https://";

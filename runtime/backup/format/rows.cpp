@@ -33,7 +33,7 @@ std::optional<FiledRow> take_row(std::string_view& rest) {
   if (!value_bytes) return std::nullopt;
   const auto value = take(rest, store::get_little<std::uint32_t>(value_bytes->data()));
   if (!value) return std::nullopt;
-  return FiledRow{number, *key, *value};
+  return FiledRow{number, *key, value};
 }
 
 }  // namespace

@@ -277,6 +277,7 @@ std::vector<Stretch> stretches_of(const std::vector<SegmentName>& segments) {
 std::vector<LogPoint> reach_of_sets(const Archive& archive) {
   const Planner planner{archive};
   std::vector<LogPoint> found;
+  found.reserve(archive.sets.size());
   for (const SetName& set : archive.sets)
     found.push_back(planner.is_superseded(set) ? point_of(set) : planner.reach(set));
   return found;

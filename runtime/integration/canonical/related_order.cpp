@@ -313,7 +313,7 @@ Result<const Value*> RelatedOrder::line_for(const Value& line) const {
   if (!matcher_) return fail(Errc::not_found, absence_);
   const auto index = matcher_->match_line(line);
   if (!index) return fail(Errc::not_found, document_ + " " + index.error().message);
-  const Fact& matched = named_ ? *named_ : *order();
+  const Fact& matched = named_ ? *named_ : *own_;
   if (const std::string key = order_key_of(Value{}, line); !key.empty() && key != matched.key)
     return fail(
         Errc::not_found,

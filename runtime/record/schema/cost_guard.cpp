@@ -77,7 +77,7 @@ Result<CostGuard::InForcePtr> CostGuard::in_force(const std::string& collection,
   const Revision revision = found.record->revision;
   if (InForcePtr known = remembered(collection, revision)) return known;
   TRY_ASSIGN(Declaration declaration, parse_declaration(found.record->value.view()));
-  const auto read = std::make_shared<InForce>();
+  auto read = std::make_shared<InForce>();
   read->revision = revision;
   read->declaration = std::move(declaration);
   const std::lock_guard guard{mutex_};

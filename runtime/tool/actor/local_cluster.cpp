@@ -106,7 +106,7 @@ Result<fs::path> services_directory_of(const fs::path& process) {
   if (error) return Failure{sys::system_error("enter", process / "cwd", error.value())};
   const auto parsed = config::parse_command_line(words, environment_of_process(process), "");
   const std::string& configured = parsed.loaded.config.services_directory;
-  const fs::path services = fs::canonical(configured, error);
+  fs::path services = fs::canonical(configured, error);
   fs::current_path(own, ignored);
   if (!parsed.run) return fail(Errc::invalid_argument, std::string{trimmed(parsed.output, "\n")});
   if (configured.empty())

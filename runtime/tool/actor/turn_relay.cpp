@@ -49,7 +49,7 @@ Result<json::Value> TurnRelay::step() {
     return json::Value{};
   }
   // A killed run of the program may have left half a line, which is not valid JSON.
-  const json::Value message = json::parse(*line).value_or(json::Value{});
+  json::Value message = json::parse(*line).value_or(json::Value{});
   const bool is_end = message.find("end") != nullptr;
   if (!is_in_turn_ || (!is_end && message.find("read") == nullptr)) return message;
   continue_turn(*std::move(line), is_end);

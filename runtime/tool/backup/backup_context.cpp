@@ -17,7 +17,7 @@ namespace {
 std::optional<std::filesystem::path> deployment_of(ContextSettings& context) {
   for (const char* setting : {"ca", "token_file"}) {
     if (context[setting].empty()) continue;
-    const auto folder = std::filesystem::path{context[setting]}.parent_path();
+    auto folder = std::filesystem::path{context[setting]}.parent_path();
     std::error_code error;
     if (std::filesystem::exists(folder / "deployment.json", error)) return folder;
   }

@@ -193,6 +193,7 @@ json::Value document_of(const Kit& kit) {
                                          {"api_address", text(node.api_address)}}));
   for (const KitRepository& one : kit.repositories) {
     std::vector<std::string> recipients;
+    recipients.reserve(one.keys.size());
     for (const KitKey& key : one.keys) recipients.push_back(key.recipient);
     json::Value& repository =
         repositories.emplace_back(json::Value::object({{"service", text(one.service)},

@@ -123,6 +123,7 @@ std::vector<const CLI::Option*> options_of(const CLI::App& command) {
 
 const CLI::App& chosen_in(const CLI::App& app) {
   const auto chosen = app.get_subcommands();
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): No caller passes a temporary.
   return chosen.empty() ? app : chosen_in(*chosen.front());
 }
 

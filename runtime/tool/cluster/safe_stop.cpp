@@ -106,7 +106,7 @@ cluster::StopSafety can_stop_and_rejoin(const Run& run, const ClusterStatus& see
 // certificate files. Only the node itself can check those files, and it reports the result at
 // /sparez.
 Result<cluster::StopSafety> can_stop_and_restart(Run& run, const ClusterStatus& seen, NodeId node) {
-  const cluster::StopSafety answer = can_stop_and_rejoin(run, seen, node);
+  cluster::StopSafety answer = can_stop_and_rejoin(run, seen, node);
   const NodeStatus* own = responding_node(seen, node);
   if (!answer.ok() || own == nullptr) return answer;
   TRY_ASSIGN(client::Session * session, run.session());

@@ -38,6 +38,7 @@ std::string host_in(std::string text) {
 
 std::vector<std::string> hosts_in(const CertsOptions& options) {
   std::vector<std::string> hosts;
+  hosts.reserve(options.hosts.size());
   for (const std::string& text : options.hosts) hosts.push_back(host_in(text));
   return hosts;
 }

@@ -282,7 +282,7 @@ class Import {
 Result<ImportPosition> where_to_begin(Run& run, const ImportCommand& options,
                                       const PositionFile& position_file) {
   TRY_ASSIGN(const cluster::ClusterView view, cluster_view(run));
-  const ImportPosition beginning{.cluster = to_string(view.cluster)};
+  ImportPosition beginning{.cluster = to_string(view.cluster)};
   if (options.restart) return beginning;
   TRY_ASSIGN(ImportPosition kept, position_file.read(options.source.collection));
   if (kept.cluster.empty()) kept.cluster = beginning.cluster;

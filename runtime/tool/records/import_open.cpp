@@ -136,9 +136,9 @@ Result<std::string> check_encoding(const ImportOptions& options, std::string_vie
   if (!options.encoding.empty()) return std::string{};
   const text::ChanceUtf8 found = text::chance_utf8_in(beginning);
   if (found.line == 0) return std::string{};
-  const std::string doubt = "line " + std::to_string(found.line) +
-                            " may be valid UTF-8 only by chance. Name the file's encoding with "
-                            "--encoding, such as gbk or utf-8";
+  std::string doubt = "line " + std::to_string(found.line) +
+                      " may be valid UTF-8 only by chance. Name the file's encoding with "
+                      "--encoding, such as gbk or utf-8";
   if (found.invalid_line == 0) return doubt;
   return fail(Errc::invalid_argument, "nothing was imported, because line " +
                                           std::to_string(found.invalid_line) +

@@ -41,15 +41,15 @@ Result<ImportPosition> parse_position(const std::string& text, const std::string
     return fail(
         Errc::corrupt,
         "cannot read the saved import position. Use --restart to import from the beginning");
-  const ImportPosition position{.lines = number_at(*document, "lines"),
-                                .items = number_at(*document, "items"),
-                                .last = text_of(*document, "last"),
-                                .refused = number_at(*document, "refused"),
-                                .cluster = text_of(*document, "cluster"),
-                                .began = number_at(*document, "began"),
-                                .ended = number_at(*document, "ended"),
-                                .has_old_hash = number_at(*document, "format") < 2,
-                                .options = text_of(*document, "options")};
+  ImportPosition position{.lines = number_at(*document, "lines"),
+                          .items = number_at(*document, "items"),
+                          .last = text_of(*document, "last"),
+                          .refused = number_at(*document, "refused"),
+                          .cluster = text_of(*document, "cluster"),
+                          .began = number_at(*document, "began"),
+                          .ended = number_at(*document, "ended"),
+                          .has_old_hash = number_at(*document, "format") < 2,
+                          .options = text_of(*document, "options")};
   const std::string other = text_of(*document, "collection");
   if (other == collection) return position;
   if (position.items == 0) return ImportPosition{};

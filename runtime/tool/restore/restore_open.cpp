@@ -118,7 +118,7 @@ class PastNode final : public api::Backend {
 
 // Accepts only a loopback address, because the server has no TLS and by default no authentication.
 Result<config::Endpoint> address_of(const std::string& text) {
-  TRY_ASSIGN(const config::Endpoint address, config::parse_endpoint(text));
+  TRY_ASSIGN(config::Endpoint address, config::parse_endpoint(text));
   if (address.host == "127.0.0.1" || address.host == "::1") return address;
   return fail(Errc::invalid_argument,
               "'" + text +

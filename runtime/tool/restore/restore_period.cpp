@@ -52,15 +52,14 @@ void warn_of_later_writes(Run& run, const std::string& collection, std::uint64_t
   for (const RecordToRestore& record : records) keys.insert(record.key);
   std::uint64_t writes = 0;
   std::string newest;
+  const auto count_write = [&](const json::Value& change) {
+    if (!keys.contains(text_of(change, "key"))) return;
+    ++writes;
+    newest = text_of(change, "time");
+  };
   // With a backup, the revision can be unknown, or older than the cluster's history.
-  const bool is_counted = revision != 0 &&
-                          each_change(run, collection, revision,
-                                      [&](const json::Value& change) {
-                                        if (!keys.contains(text_of(change, "key"))) return;
-                                        ++writes;
-                                        newest = text_of(change, "time");
-                                      }) &&
-                          writes >= keys.size();
+  const bool is_counted =
+      revision != 0 && each_change(run, collection, revision, count_write) && writes >= keys.size();
   print_notice(
       run, fmt::format("this undoes {} after the restore point{}, including correct ones. To undo "
                        "only one period, add --until TIME",

@@ -376,7 +376,7 @@ Result<std::vector<std::string>> apply_until(Run& run, RecordsOptions options, P
   options.source.before.clear();
   options.source.entry = 0;
   TRY_ASSIGN(const backup::Moment last, wanted_moment(run, options));
-  const auto too_early = fail(Errc::invalid_argument, "--until must be after the restore point");
+  auto too_early = fail(Errc::invalid_argument, "--until must be after the restore point");
   if (first.at && last.at <= first.at) return too_early;
   TRY_ASSIGN(const Past end, past_of(run, options, last));
   if (end.revision < past.revision) return too_early;

@@ -83,6 +83,7 @@ class BootstrapTest : public fixtures::ActorTest {
 
   std::vector<std::uint64_t> linked_ids() const {
     std::vector<std::uint64_t> ids;
+    ids.reserve(linked.size());
     for (const peer_link::Peer& peer : linked) ids.push_back(peer.id.value);
     return ids;
   }

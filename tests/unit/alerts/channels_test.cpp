@@ -33,7 +33,8 @@ std::string serve_mail(int listener, MailScript script) {
   respond("220 ready");
   for (char c = 0; ::read(peer, &c, 1) == 1;) {
     all += c;
-    if (!(line += c).ends_with("\r\n")) continue;
+    line += c;
+    if (!line.ends_with("\r\n")) continue;
     line.resize(line.starts_with("EHLO") ? 4 : line.size() - 2);
     if (!response.starts_with("354") || line == ".")
       respond(script.contains(line) ? script.at(line) : "250 ok");

@@ -120,6 +120,7 @@ TEST_F(AccessTest, UnknownTokensDoNotPileUp) {
   backend.hold_barriers = true;
   const std::string unknown = "mst_other000_" + std::string{secret};
   std::vector<std::shared_ptr<Recorder>> waiting;
+  waiting.reserve(limits::token_rechecks_max);
   for (std::size_t i = 0; i < limits::token_rechecks_max; ++i)
     waiting.push_back(begin(Method::get, "/v1/cluster", "", with(unknown)));
   EXPECT_LE(backend.last_deadline, clock.monotonic() + Millis{limits::token_recheck_ms_max});

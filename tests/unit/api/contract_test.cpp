@@ -41,10 +41,12 @@ const Value& member(const Value& object, std::string_view name) {
 // Follows "$ref" references, and returns the value that they lead to.
 const Value& resolved(const Value& value) {
   const Value* reference = value.find("$ref");
+  // NOLINTBEGIN(bugprone-return-const-ref-from-parameter): The values belong to document().
   if (reference == nullptr) return value;
   const Value* found = json::find(document(), reference->text().substr(1));
   EXPECT_NE(found, nullptr) << reference->text();
   return found != nullptr ? resolved(*found) : value;
+  // NOLINTEND(bugprone-return-const-ref-from-parameter)
 }
 
 Method method_of(std::string_view name) {

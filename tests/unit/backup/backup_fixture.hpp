@@ -39,6 +39,7 @@ inline std::string noise(Random& random, std::size_t bytes) {
 // Runs a shell command, expects it to succeed, and returns its standard output.
 inline std::string output_of(const std::string& command) {
   std::string output;
+  // NOLINTNEXTLINE(bugprone-command-processor): The test writes the command.
   std::FILE* pipe = ::popen(("set -e; " + command).c_str(), "r");
   if (pipe == nullptr) return "no shell";
   for (int c = std::fgetc(pipe); c != EOF; c = std::fgetc(pipe)) output += static_cast<char>(c);

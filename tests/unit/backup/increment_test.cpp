@@ -146,7 +146,9 @@ TEST_F(IncrementTest, WithoutItsFullSetIsRefusedByName) {
   const Manifest increment = write_increment({{{0, "a"}, "2"}}, about(2)).value();
   const sys::Path folder = directory_.path() / SetName::of(full).folder();
   std::filesystem::rename(folder, folder.parent_path() / "elsewhere");
-  const Error missing = read(increment).error();
+  const auto without_full = read(increment);
+  ASSERT_FALSE(without_full);
+  const Error& missing = without_full.error();
   EXPECT_EQ(missing.code, Errc::not_found);
   EXPECT_THAT(missing.message, ::testing::HasSubstr(SetName::of(full).text()));
   // A different full backup is put in the folder of the missing one.

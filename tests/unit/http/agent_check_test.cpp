@@ -85,8 +85,9 @@ TEST_F(AgentCheckTest, ATakenPortIsAnError) {
 
 TEST(AgentLine, TheExampleOfALoadBalancerIsGood) {
   // If haproxy is not installed, ./check unpacks it into build/tools.
-  FILE* pipe =
-      popen("PATH=$PATH:/usr/sbin:build/tools haproxy -c -q -f config/examples/haproxy.cfg", "w");
+  const char* command =
+      "PATH=$PATH:/usr/sbin:build/tools haproxy -c -q -f config/examples/haproxy.cfg";
+  FILE* pipe = popen(command, "w");  // NOLINT(bugprone-command-processor): It is constant.
   ASSERT_NE(pipe, nullptr);
   EXPECT_EQ(pclose(pipe), 0);
 }

@@ -21,6 +21,7 @@ class MetricHistoryTest : public testing::Test {
   // Returns the reads per second of each point, or -1 for a point without data.
   static std::vector<double> rates_of(const HistorySeries& series) {
     std::vector<double> rates;
+    rates.reserve(series.points.size());
     for (const HistoryPoint& point : series.points)
       rates.push_back(point.nodes == 0 ? -1 : point.sample.reads);
     return rates;

@@ -50,6 +50,7 @@ std::string all_instruments() {
 
 TEST(NodeMetricsTest, PassesPromtool) {
   // If promtool is not installed, the ./check script unpacks it into build/tools.
+  // NOLINTNEXTLINE(bugprone-command-processor): The test writes the command.
   FILE* pipe = popen("PATH=$PATH:build/tools promtool check metrics", "w");
   ASSERT_NE(pipe, nullptr);
   const std::string text = all_instruments();

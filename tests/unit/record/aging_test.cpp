@@ -9,6 +9,7 @@ namespace {
 
 std::vector<Command> puts(const std::string& name, std::size_t count) {
   std::vector<Command> commands;
+  commands.reserve(count);
   for (std::size_t i = 0; i < count; ++i)
     commands.push_back(put(name + std::to_string(i), "k" + std::to_string(i), "1"));
   return commands;

@@ -66,6 +66,7 @@ TEST(Budgets, WhatAnEntryHasNoTimeForIsBusyAndRunsLater) {
   Orders replica;
   replica.one(10, put("a", "large", object_of(limits::mib)));
   std::vector<Command> patches;
+  patches.reserve(40);
   for (std::size_t i = 0; i < 40; ++i)
     patches.push_back(transaction(
         "patch-" + std::to_string(i),

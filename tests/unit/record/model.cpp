@@ -135,6 +135,7 @@ const std::vector<Variant>& variants() {
 Command to_command(const Request& request) {
   if (request.fence) return fence(request.operation);
   std::vector<Action> actions;
+  actions.reserve(request.acts.size());
   for (const Act& act : request.acts) actions.push_back(to_action(act));
   Command command = transaction(request.operation, std::move(actions));
   std::string text = hex_of(command.request_hash);

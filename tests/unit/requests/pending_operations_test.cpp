@@ -56,6 +56,7 @@ class PendingOperationsTest : public ::testing::Test {
 
   static std::vector<std::string> names(const OutgoingBatch& out) {
     std::vector<std::string> names;
+    names.reserve(out.batch.commands.size());
     for (const record::Command& command : out.batch.commands) names.push_back(command.operation);
     return names;
   }

@@ -73,7 +73,7 @@ class Life {
       case 5:
         RC_ASSERT(node_->log().verify().has_value());
         break;
-      case 6:
+      default:
         kill();
         break;
     }

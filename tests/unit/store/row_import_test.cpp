@@ -33,6 +33,7 @@ std::vector<consensus::Entry> random_entries(consensus::Index first, std::size_t
   while (entries.size() < count) {
     const consensus::Index index = first + entries.size();
     std::vector<record::Command> batch;
+    batch.reserve(5);
     for (std::uint64_t i = 0; i < 5; ++i) batch.push_back(commands.next(5 * index + i));
     entries.push_back(index % 9 == 0    ? check_entry(index, 4)
                       : index % 31 == 0 ? membership_entry(index, 4, members({1, 2}))

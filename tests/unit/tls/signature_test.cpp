@@ -18,6 +18,7 @@ class SignatureTest : public TlsTest {
     const std::string command = "cd '" + at.string() +
                                 "' && openssl cms -verify -binary -purpose any -CAfile ca/ca.pem "
                                 "-inform DER -in text.p7s -content text >/dev/null 2>&1";
+    // NOLINTNEXTLINE(bugprone-command-processor): The test writes the command.
     return std::system(command.c_str()) == 0;
   }
 };

@@ -301,7 +301,7 @@ std::optional<ExportReport> ExportChange::check_output(
   const Value job = plan.version.value();
   if (now.effects.empty()) {
     if (has_good_parts(job)) return std::nullopt;
-    const ExportReport lost{
+    ExportReport lost{
         ExportReport::Kind::letter,
         fmt::format("the output of {} was sent, but has since been corrected to 0, which the "
                     "mapping skips. Correct it in the external system",

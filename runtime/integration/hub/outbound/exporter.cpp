@@ -61,6 +61,7 @@ constexpr record::Revision lag_max = 10'000;
 // Returns the distinct collections that the exporter reads, starting with the exported ones.
 std::vector<std::string> collections_read(const AdapterDefinition& definition) {
   std::vector<std::string> all;
+  all.reserve(definition.exports.size());
   for (const ExportDefinition& one : definition.exports) all.push_back(one.collection);
   for (const ExportDefinition& one : definition.exports)
     if (const auto facts = facts_of(one.collection); !facts.empty())

@@ -60,6 +60,7 @@ class Counterpart {
   std::vector<std::string> targets() {
     const std::lock_guard lock{mutex_};
     std::vector<std::string> all;
+    all.reserve(asked_.size());
     for (const auto& request : asked_) all.push_back(request.target);
     return all;
   }

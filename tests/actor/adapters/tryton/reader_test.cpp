@@ -59,6 +59,7 @@ class TrytonReaderTest : public testing::Test {
   }
   static std::vector<std::string> ids(const Page& page) {
     std::vector<std::string> all;
+    all.reserve(page.messages.size());
     for (const auto& message : page.messages)
       all.push_back(message.id.substr(message.id.find(',') + 1));
     return all;

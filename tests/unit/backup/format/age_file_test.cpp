@@ -46,6 +46,7 @@ TEST_F(AgeFileTest, IsRefusedWhereverAByteChanged) {
   // The offset of the first chunk. Each of the two chunks has a 16-byte authentication tag.
   const std::size_t begin = file.size() - content.size() - 2 * 16;
   std::vector<std::size_t> offsets;
+  offsets.reserve(begin + 16);
   for (std::size_t at = 0; at < begin + 16; ++at) offsets.push_back(at);
   for (std::size_t at = begin + chunk - 16; at < file.size(); ++at) offsets.push_back(at);
   for (int i = 0; i < 200; ++i) offsets.push_back(random.between(0, file.size() - 1));
@@ -61,6 +62,7 @@ TEST_F(AgeFileTest, IsRefusedWhereverItIsCut) {
   const std::string file = sealed(noise(random, 2 * chunk), chunk);
   const std::size_t begin = file.size() - 2 * (chunk + 16);
   std::vector<std::size_t> sizes;
+  sizes.reserve(begin + 20);
   for (std::size_t size = 0; size < begin + 20; ++size) sizes.push_back(size);
   for (std::size_t size = begin + chunk; size < begin + chunk + 40; ++size) sizes.push_back(size);
   for (int i = 0; i < 200; ++i) sizes.push_back(random.between(0, file.size() - 1));

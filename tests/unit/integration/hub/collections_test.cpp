@@ -13,6 +13,7 @@ namespace {
 
 std::vector<std::string> index_names(const record::Declaration& declaration) {
   std::vector<std::string> names;
+  names.reserve(declaration.indexes.size());
   for (const record::IndexDeclaration& index : declaration.indexes) names.push_back(index.name);
   return names;
 }

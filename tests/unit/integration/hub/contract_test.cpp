@@ -17,7 +17,7 @@ using testing::IsEmpty;
 struct ContractTest : testing::Test {
   // Parses a definition with the one message type "ship". `entry` is its entry in `types`.
   Result<AdapterDefinition> parse(const std::string& entry) const {
-    const std::string mapping = fmt::format(
+    std::string mapping = fmt::format(
         R"({{"mapping":"m","version":1,"records":[{{"collection":"shipments","key":"/id"{}}}]}})",
         output);
     const std::string text =

@@ -90,7 +90,7 @@ class LabHub final : public cluster::Port {
     view_.demand_none();
     if (const auto valid = validate(command); !valid) return Failure{valid.error()};
     if (on_commit) on_commit(command);
-    const auto outcome = run(std::move(command));
+    auto outcome = run(std::move(command));
     // A kill here leaves the command committed without the worker's knowledge.
     executioner_.point();
     return outcome;

@@ -22,6 +22,7 @@ std::string offered(const std::string& script, const std::vector<std::string>& w
   command += "); COMP_CWORD=" + std::to_string(words.size() - 1) +
              "; _mainstay; echo \"${COMPREPLY[@]}\"'";
   const auto close = [](std::FILE* pipe) { ::pclose(pipe); };
+  // NOLINTNEXTLINE(bugprone-command-processor): The test writes the command.
   const std::unique_ptr<std::FILE, decltype(close)> pipe{::popen(command.c_str(), "r"), close};
   std::string text(4096, '\0');
   text.resize(std::fread(text.data(), 1, text.size(), pipe.get()));

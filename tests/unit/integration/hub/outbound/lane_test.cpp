@@ -168,8 +168,7 @@ TEST_F(LaneTest, ACommitThatComesThroughLateIsNotOverwritten) {
                                    [&](const record::Action& one) { return one.key == key; });
     if (!makes) return;
     cluster.on_commit = nullptr;
-    record::Command earlier = command;
-    EXPECT_FALSE(cluster.run(earlier).refused);
+    EXPECT_FALSE(cluster.run(command).refused);
     auto row = effect_row(*cluster.value(hub::effects, key)).value();
     row.state = EffectState::acknowledged;
     cluster.put(hub::effects, key, json::to_text(to_value(row)));
