@@ -8,6 +8,7 @@ rejects is written as str(key). A timedelta is written as a number of seconds.
 from __future__ import annotations
 
 import builtins
+import io
 import json
 import os
 import re
@@ -402,6 +403,8 @@ def serve(*kinds: Kind) -> NoReturn:
     except OSError:
         sys.exit("A Mainstay node must start this program. Use `mainstay actor deploy` or `mainstay actor run`.")
     os.set_inheritable(_NODE, False)
+    if isinstance(sys.stdout, io.TextIOWrapper) and not sys.stdout.closed:  # It may hold output of the start, and pdb keeps using it.
+        sys.stdout.reconfigure(line_buffering=True)
     sys.stdout = sys.stderr  # This one is line-buffered.
     imported: set[str] = set()
 

@@ -100,6 +100,11 @@ class RunTest(ShortLoopTest):
         self.assertEqual(1, self.call())
         self.assertEqual(9, worker.process.wait(60))
 
+    def test_output_of_the_start_appears_while_the_worker_runs(self):
+        self.start()
+        self.write("main.py", program(start="print('prices loaded')"))
+        self.assertIn("prices loaded", self.attach("--", "python3", "main.py").log.read_text())
+
     def test_a_killed_tool_leaves_nothing_in_the_way(self):
         self.start()
         self.write("main.py", program(1))

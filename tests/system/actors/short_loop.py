@@ -44,7 +44,7 @@ class ShortLoopTest(unittest.TestCase):
                                                     "cluster.failback_delay": "1s"})
         self.cluster.start()
         self.environment = {**os.environ, "PATH": f"{self.cluster.tool.parent}:{os.environ['PATH']}",
-                            "MAINSTAY_ENDPOINTS": ",".join(self.cluster.endpoints)}
+                            "MAINSTAY_ENDPOINTS": ",".join(self.cluster.endpoints), "PYTHONUNBUFFERED": ""}
 
     def actors(self, node=1):
         return self.cluster.node_directory(node) / "services/actors"
