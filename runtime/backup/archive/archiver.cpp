@@ -135,6 +135,9 @@ Result<Archiver::Goal> Archiver::begin() {
 
 bool Archiver::can_wait(const record::StateReader& view, const Goal& applied) const {
   if (!reached_ || applied.entry == reached_->entry) return false;
+  // The first segment never waits. Without its receipt, `backup verify` cannot show that the
+  // repository is current.
+  if (log_.end.entry < log_.first) return false;
   // A node that is short of space discards even waiting entries. That gap must show at once.
   if (parts_.node->log().first_index() > log_.end.entry + 1) return false;
   const bool is_recent = applied.millis >= reached_->millis &&

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/backup/restore/rebuild_plan.hpp"
+#include "runtime/record/regions/pairing.hpp"
 #include "tests/actor/backup/memory_storage.hpp"
 #include "tests/unit/store/store_fixture.hpp"
 
@@ -95,6 +96,17 @@ TEST_F(ArchiverTest, ChecksAloneAreNoReasonForAFile) {
   run({entry(4)});
   save();
   EXPECT_THAT(files(), ElementsAre("3-4"));
+}
+
+TEST_F(ArchiverTest, BookkeepingWaitsOnlyAfterTheFirstFile) {
+  save();
+  for (const Index index : {3U, 4U}) {
+    const record::Action heartbeat{record::ActionKind::put, record::system_collection::regions,
+                                   "heartbeat", Bytes{std::to_string(index)}};
+    run({batch_entry(index, 1, {store::command_of("op" + std::to_string(index), {heartbeat})})});
+    save();
+    EXPECT_THAT(files(), ElementsAre("3-3")) << index;
+  }
 }
 
 TEST_F(ArchiverTest, WhatDidNotArriveIsStillNeeded) {

@@ -44,7 +44,8 @@ class RemoteStorageCase(unittest.TestCase):
             self.assertNotRegex(command, r"/etc/|plant\.example")
             if "s3://" in command:
                 self.assertIn("http://127.0.0.1:", command, "without an endpoint, the request would go to Amazon")
-            self.assertIsNone(run(command, expected, self.cluster, self.place), command)
+            if wrong := run(command, expected, self.cluster, self.place):
+                self.fail(f"{command}: {wrong}\nThe node's log ends with:\n{self.cluster.processes[1].log_tail(60)}")
 
     def use_bucket(self, endpoint, bucket, server):
         """`server` is the module that has the access key. Returns the tool's words for the repository."""
