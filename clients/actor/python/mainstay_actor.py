@@ -8,7 +8,6 @@ rejects is written as str(key). A timedelta is written as a number of seconds.
 from __future__ import annotations
 
 import builtins
-import io
 import json
 import os
 import re
@@ -16,13 +15,14 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Coroutine, Mapping, Set
+from contextlib import suppress
 from copy import deepcopy
 from datetime import date, datetime, time as time_of_day, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from functools import cached_property
 from types import FrameType
-from typing import Any, NamedTuple, NoReturn
+from typing import Any, NamedTuple, NoReturn, cast
 from urllib.parse import unquote
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
@@ -403,8 +403,9 @@ def serve(*kinds: Kind) -> NoReturn:
     except OSError:
         sys.exit("A Mainstay node must start this program. Use `mainstay actor deploy` or `mainstay actor run`.")
     os.set_inheritable(_NODE, False)
-    if isinstance(sys.stdout, io.TextIOWrapper) and not sys.stdout.closed:  # It may hold output of the start, and pdb keeps using it.
-        sys.stdout.reconfigure(line_buffering=True)
+    # The original stream may hold output from startup, and pdb keeps writing to it. The program may have closed or replaced it.
+    with suppress(AttributeError, OSError, ValueError):
+        cast(Any, sys.stdout).reconfigure(line_buffering=True)
     sys.stdout = sys.stderr  # This one is line-buffered.
     imported: set[str] = set()
 
