@@ -403,7 +403,7 @@ def serve(*kinds: Kind) -> NoReturn:
     except OSError:
         sys.exit("A Mainstay node must start this program. Use `mainstay actor deploy` or `mainstay actor run`.")
     os.set_inheritable(_NODE, False)
-    # The original stream may hold output from startup, and pdb keeps writing to it. The program may have closed or replaced it.
+    # The original stream may hold output from startup, and pdb keeps writing to it. The program may have closed, detached or replaced it.
     with suppress(AttributeError, OSError, ValueError):
         cast(Any, sys.stdout).reconfigure(line_buffering=True)
     sys.stdout = sys.stderr  # This one is line-buffered.

@@ -105,6 +105,15 @@ class RunTest(ShortLoopTest):
         self.write("main.py", program(start="print('prices loaded')"))
         self.assertIn("prices loaded", self.attach("--", "python3", "main.py").log.read_text())
 
+    def test_a_program_may_detach_close_or_replace_its_output(self):
+        self.start()
+        for calls, start in enumerate(("raw = sys.stdout.detach()", "sys.stdout.close()", "sys.stdout = io.StringIO()"), 1):
+            self.write("main.py", program("turn.state['calls']", start=f"import io, sys; {start}"))
+            worker = self.attach("--", "python3", "main.py")
+            self.assertEqual(calls, self.call())
+            worker.process.send_signal(signal.SIGINT)
+            worker.process.wait(60)
+
     def test_a_killed_tool_leaves_nothing_in_the_way(self):
         self.start()
         self.write("main.py", program(1))
