@@ -51,3 +51,16 @@ mainstay_library(integration
     canonical/order_lines.cpp hub/followers.cpp canonical/line_matching.cpp canonical/order_references.cpp mapping/id_fields.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS mainstay_text Boost::headers absl::time fmt::fmt)
+
+# As one unit, this library would take over two minutes after every edit, and use only one core.
+set_target_properties(mainstay_integration PROPERTIES UNITY_BUILD_MODE GROUP)
+get_target_property(sources mainstay_integration SOURCES)
+foreach(source IN LISTS sources)
+  set(group rest)
+  if(source MATCHES "^(canonical|mapping)/|^hub/(inbound|outbound)/")
+    set(group ${CMAKE_MATCH_1}${CMAKE_MATCH_2})
+  elseif(source MATCHES "^hub/[^/]+$")
+    set(group hub)
+  endif()
+  set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+endforeach()
