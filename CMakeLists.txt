@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 4.4)
 # C only for the checks of imported packages (CapnProto looks for libatomic in C).
-project(mainstay VERSION 0.9.0 DESCRIPTION "Actor-based runtime for operational records" LANGUAGES C CXX)
+project(mainstay VERSION 0.10.0 DESCRIPTION "Actor-based runtime for operational records" LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/config/cmake")
 
@@ -11,7 +11,7 @@ option(MAINSTAY_QUICK "Optimize only the request path, as ./quickstart does (not
 option(MAINSTAY_FUZZ "Build the fuzzers (clang only)" OFF)
 option(MAINSTAY_COVERAGE "Count which lines the tests reach (clang only)" OFF)
 option(MAINSTAY_MUTANTS "Compile the planted bugs of tests/sim/mutants.def in (never install such a build)" OFF)
-option(MAINSTAY_NEXT "Build the test release 0.10.0 instead, which knows a later cluster version (tests/next)" OFF)
+option(MAINSTAY_NEXT "Build the test release 0.11.0 instead, which knows a later cluster version (tests/next)" OFF)
 set(MAINSTAY_SANITIZE "" CACHE STRING "Sanitizers: empty, 'address', 'address,undefined' or 'thread'")
 
 set(MAINSTAY_RUNTIME_DIR lib/mainstay/runtime) # Packages put the compiler's C++ runtime there (release/debian/rules).

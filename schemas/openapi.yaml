@@ -10,7 +10,7 @@
 openapi: 3.1.0
 info:
   title: Mainstay
-  version: 0.9.0
+  version: 0.10.0
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: >-
     You can send any request, including a write, to any node. Errors are problem documents (RFC 9457). The API rejects unknown query

@@ -314,7 +314,7 @@ class Kinds {
 //
 // The constant is not `inline`, because the dynamic linker would then give all libraries the value
 // from the first library that was loaded.
-constexpr char interface_release[] = "0.9.0";
+constexpr char interface_release[] = "0.10.0";
 using AddServices = void (*)(Kinds& kinds);
 
 }  // namespace mainstay::service

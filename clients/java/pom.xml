@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>mainstay</groupId>
   <artifactId>mainstay-client</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <description>Client for Mainstay's records, ledgers, transactions, change feed and actors</description>
   <licenses>
     <license>

@@ -3,7 +3,7 @@
 name: mainstay
 
 x-image: &image
-  image: ${MAINSTAY_IMAGE:-mainstay:0.9.0}
+  image: ${MAINSTAY_IMAGE:-mainstay:0.10.0}
   read_only: true
   tmpfs: [/tmp]
 

@@ -36,7 +36,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: restore
-          image: registry.example/mainstay:0.9.0  # Edit
+          image: registry.example/mainstay:0.10.0  # Edit
           command: [mainstay, restore, cluster]
           args:
             - --from=s3://plant-backups/mainstay  # Edit

@@ -1,11 +1,11 @@
-// The record format of "next" (0.10.0), a made-up future release for testing upgrades. That release
+// The record format of "next" (0.11.0), a made-up future release for testing upgrades. That release
 // adds one cluster version.
 //
 // In that version, a record's `origin_region` is 1 plus the ID of the node that accepted the write,
 // or 1 if the record predates the upgrade. Earlier versions store 0, so a downgrade loses the node
 // IDs.
 //
-// `-DMAINSTAY_NEXT=ON` builds the programs with this format as cluster version 6. Tests also pass
+// `-DMAINSTAY_NEXT=ON` builds the programs with this format as cluster version 7. Tests also pass
 // it to a store or a simulated node as the format of version 2.
 #pragma once
 

@@ -17,8 +17,8 @@
 namespace mainstay::next {
 
 // This must match the release number in this directory's CMakeLists.txt.
-inline constexpr std::string_view release = "0.10.0";
-inline constexpr record::ClusterVersion version = 6;
+inline constexpr std::string_view release = "0.11.0";
+inline constexpr record::ClusterVersion version = 7;
 
 static_assert(1 + record::own_forms.size() < version,
               "this tree has reached the cluster version of the test release: raise that version");

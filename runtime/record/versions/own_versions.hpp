@@ -10,11 +10,11 @@
 namespace mainstay::record {
 
 // The record conversion of each version. So far, no version changes the form of records.
-inline constexpr std::array own_forms{same_form, same_form, same_form, same_form};
+inline constexpr std::array own_forms{same_form, same_form, same_form, same_form, same_form};
 
 // The first release that supports each version.
-inline constexpr std::array<std::string_view, own_forms.size()> own_releases{"0.5.1", "0.6.0",
-                                                                             "0.7.0", "0.8.0"};
+inline constexpr std::array<std::string_view, own_forms.size()> own_releases{
+    "0.5.1", "0.6.0", "0.7.0", "0.8.0", "0.10.0"};
 
 static_assert(!own_releases.back().empty(), "each version needs a release");
 

@@ -20,7 +20,7 @@ from tests.system.lab.writers import verify
 
 from .hosts import GOOD, Hosts
 
-OLD, NEW = "0.9.1", "0.9.2"
+OLD, NEW = "0.10.1", "0.10.2"
 MEASURED = "12s"  # the shortest watch with which reads and writes are measured
 TRIES_A_CLUSTER = 2
 PATIENCE = 900 * SLOWNESS
@@ -57,7 +57,7 @@ BAD = {
     "later-crash": Bad(AS_A_NODE + CRASH_WHEN_READY + GOOD, r"^node \d: .*stopped unexpectedly"),
     "wrong-apply": Bad(forgets_after(1),
                        r"^the nodes' records have diverged$|^node \d: .*(stopped|exited)|^node \d and .* return different results"),
-    "rare-command": Bad("LAB_WRONG=patch " + GOOD, r"^node \d: release 0.9.2 failed the upgrade rehearsal: after applying log entries"),
+    "rare-command": Bad("LAB_WRONG=patch " + GOOD, r"^node \d: release 0.10.2 failed the upgrade rehearsal: after applying log entries"),
     "wrong-read": Bad("LAB_WRONG=read " + GOOD, r"^node \d and .* return different results for the test read 'revision", "10s"),
 }
 

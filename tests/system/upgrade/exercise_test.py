@@ -15,7 +15,7 @@ from tests.system.lab.cases import run_tests
 from .hosts import GOOD
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD, NEW = "0.9.1", "0.9.2"
+OLD, NEW = "0.10.1", "0.10.2"
 SEED = "11"  # an early fault lets nodes come back with both releases: see --plan
 # A node remembers for a second what it was told, where the others remember two days.
 FORGETFUL = "LAB_RETENTION_WINDOW_MS=1000 " + GOOD

@@ -22,7 +22,7 @@ from .hosts import GOOD, Hosts
 from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD, NEW = "0.8.0", "0.9.0"
+OLD, NEW = "0.9.0", "0.10.0"
 
 
 class ManualTest(unittest.TestCase):

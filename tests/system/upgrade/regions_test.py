@@ -14,7 +14,7 @@ from tests.system.lab.regions import PATIENCE_SECONDS, Regions
 from .hosts import GOOD
 
 OPTIONS = argparse.Namespace(build="build/check")
-OLD, CURRENT, NEW = "0.5.1", "0.9.0", "0.9.1"
+OLD, CURRENT, NEW = "0.5.1", "0.10.0", "0.10.1"
 QUICKLY = ("--accept-gap", "--watch", "1s", "--wait", "--deadline", "50s")
 
 

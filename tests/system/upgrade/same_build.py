@@ -18,7 +18,7 @@ from tests.system.lab.process import SLOWNESS, wait_until
 
 from .hosts import GOOD, Hosts
 
-RELEASES = ("0.9.1", "0.9.2")
+RELEASES = ("0.10.1", "0.10.2")
 
 
 class Outcome(typing.NamedTuple):

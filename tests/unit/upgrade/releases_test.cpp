@@ -27,7 +27,8 @@ TEST(Releases, ThisOneKnowsWhichVersionsThoseBeforeItKnow) {
   EXPECT_EQ(version_known_by("0.5.1"), 2U);
   EXPECT_EQ(version_known_by("0.7.0"), 4U);
   EXPECT_EQ(version_known_by("0.8.0"), 5U);
-  EXPECT_EQ(version_known_by("0.10.0"), record::newest_version());
+  EXPECT_EQ(version_known_by("0.9.0"), 5U);
+  EXPECT_EQ(version_known_by("0.10.0"), 6U);
   EXPECT_EQ(version_known_by("99.0.0"), record::newest_version());
 }
 

@@ -19,7 +19,7 @@ from .model import (ActionResult, Balance, BatchOutcome, Change, Cluster, Commit
                     Member, OperationState, Posted, Posting, Record, Region, RegionConflict, Reset,
                     Token, Transaction, Version, Written)
 
-__version__ = "0.9.0"
+__version__ = "0.10.0"
 __all__ = ["ActionResult", "Answer", "AsyncClient", "AsyncCollection", "AsyncLedger", "Balance",
            "BatchOutcome", "Change", "ChangePage", "Client", "Cluster", "Collection", "Committed",
            "Entry", "Ledger", "Level", "Member", "OperationState", "Page", "Policy", "Posted",

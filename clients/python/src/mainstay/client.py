@@ -324,7 +324,7 @@ class Client(ActorCalls, AdminCalls, AnswerCalls):
         return result
 
     def _headers(self, level: Level | None) -> dict[str, str]:
-        headers = {"User-Agent": "mainstay-python/0.9.0"}
+        headers = {"User-Agent": "mainstay-python/0.10.0"}
         if self._token:
             headers["Authorization"] = f"Bearer {self._token}"
         if level is Level.SESSION and self._session.token:

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { act, checkAccessibility, confirmDialog, gone, lab, open, see, settings, test, until } from '../harness.mjs';
 
-const [old, fresh] = ['0.9.1', '0.9.2'];
+const [old, fresh] = ['0.10.1', '0.10.2'];
 const request = (...words) => lab.call('separate_request', ...words);
 const progress = () => request('GET', 'v1/upgrade/progress');
 const denial = (page, name) => page.getByRole('button', { name, exact: true, disabled: true }).getAttribute('title');

@@ -7,7 +7,7 @@ find_package(mainstay 99 QUIET)
 if(mainstay_FOUND)
   message(FATAL_ERROR "find_package accepted a request for a later release")
 endif()
-foreach(version 0.5 0.5.0 0.5.1 0.6 0.6.0 0.7 0.7.0 0.8 0.8.0 0.9)
+foreach(version 0.5 0.5.0 0.5.1 0.6 0.6.0 0.7 0.7.0 0.8 0.8.0 0.9 0.9.0 0.10)
   find_package(mainstay ${version} REQUIRED COMPONENTS actors_kit integration)
 endforeach()
 

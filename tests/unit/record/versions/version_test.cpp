@@ -68,7 +68,7 @@ TEST_F(VersionTest, ConvertingTwiceIsConvertingOnce) {
 }
 
 TEST(KnownForms, ThisReleaseLosesNothingOnItsWayBackToTheFirstOne) {
-  EXPECT_EQ(newest_version(), 5U);
+  EXPECT_EQ(newest_version(), 6U);
   Record record;
   EXPECT_FALSE(convert(record, known_forms(), 1, newest_version()));
   EXPECT_FALSE(convert(record, known_forms(), newest_version(), 1));
