@@ -114,7 +114,15 @@ Result<std::unique_ptr<integration::Adapter>> make_checked(const AdapterDefiniti
   context.call_timeout = definition.effects.call_timeout;
   context.directory = definition.directory;
   auto made = kinds.make(definition.kind, context);
-  if (!made) return Failure{made.error()};
+  integration::MissingDeclarations missing = definition.missing;
+  if (!made && made.error().code != integration::MissingDeclarations::code)
+    return Failure{made.error()};
+  if (!made) missing.adopt(made.error());
+  if (const auto declared = missing.check(); !declared)
+    return fail(declared.error().code,
+                "required settings are missing. Adjust these lines to what the external system "
+                "does, and add them:\n\n" +
+                    declared.error().message);
   const integration::AdapterTraits traits = (*made)->traits();
   if (definition.source && !traits.has_source)
     return fail(Errc::invalid_argument,

@@ -28,7 +28,8 @@ struct OneAdapter {
 };
 // Reads one definition file. It fails with the same configuration errors that AdapterFiles reports.
 Result<OneAdapter> read_adapter(const std::string& file);
-// Creates the adapter, and checks that it supports the features that its definition uses.
+// Creates the adapter, and checks that it supports the features that its definition uses. If
+// required settings are missing, it fails with MissingDeclarations::code, and lists all of them.
 Result<std::unique_ptr<integration::Adapter>> make_checked(
     const integration::AdapterDefinition& definition, const integration::AdapterKinds& kinds);
 

@@ -27,6 +27,7 @@
 #include "runtime/base/time.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/contract.hpp"
+#include "runtime/integration/hub/missing_declarations.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
 
 namespace mainstay::integration {
@@ -134,6 +135,9 @@ struct AdapterDefinition {
   // Like `hash`, but it leaves out secrets and site addresses. The code that loads the files sets
   // it.
   std::string content_hash = {};
+  // The required settings outside [settings] that the file lacks. The adapter must not run while
+  // one is missing.
+  MissingDeclarations missing = {};
 };
 
 // The adapters that a node can run, according to the files in its adapter directory.
@@ -151,7 +155,8 @@ using DefinitionsProvider = std::function<DefinitionsPtr()>;
 // Returns the text of a mapping file that a definition names.
 using ReadFile = std::function<Result<std::string>(const std::string& name)>;
 // Parses a definition. `text` is the TOML file converted to JSON. Errors: invalid_argument, naming
-// the file, the field and the expected value.
+// the file, the field and the expected value. A missing declaration is no error, but is listed in
+// the result's `missing`.
 Result<AdapterDefinition> parse_definition(const std::string& name, const json::Value& text,
                                            const ReadFile& read);
 
