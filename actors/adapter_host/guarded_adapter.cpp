@@ -8,6 +8,7 @@
 #include "runtime/integration/hub/inbound/deleted_items.hpp"
 #include "runtime/integration/hub/inbound/listed_items.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
@@ -31,6 +32,7 @@ class GuardedAdapter final : public integration::Adapter,
                              public integration::FindsDeleted,
                              public integration::ReadsListedItems,
                              public integration::SkipsUnreadable,
+                             public integration::HoldsMessages,
                              public integration::ObservesPast,
                              public integration::TestsLookups,
                              public integration::FindsKeys,
@@ -64,6 +66,11 @@ class GuardedAdapter final : public integration::Adapter,
   std::string unreadable() const override {
     const auto* skipping = dynamic_cast<const integration::SkipsUnreadable*>(inner_.get());
     return skipping != nullptr ? skipping->unreadable() : "";
+  }
+  std::optional<integration::MissingFact> missing_for(
+      const integration::RawMessage& message) const override {
+    const auto* holder = dynamic_cast<const integration::HoldsMessages*>(inner_.get());
+    return holder != nullptr ? holder->missing_for(message) : std::nullopt;
   }
   std::optional<WallTime> observed_at() const override {
     const auto* observer = dynamic_cast<const integration::ObservesPast*>(inner_.get());

@@ -89,6 +89,8 @@ Source::Source(const AdapterDefinition& definition, AdapterEpoch epoch, Adapter&
 Source::~Source() = default;
 
 Result<Step> Source::load() {
+  TRY_ASSIGN(const Step resumed, resume_held(port_, epoch_, definition_.hash, true));
+  if (resumed == Step::ended) return resumed;
   TRY_ASSIGN(auto view, port_.view());
   const SavedPosition saved = saved_position(*view, epoch_.adapter);
   if (!MUTANT(takeover_from_the_beginning)) position_ = saved.position;

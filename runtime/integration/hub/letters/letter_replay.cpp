@@ -1,5 +1,6 @@
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 
+#include <functional>
 #include <utility>
 
 #include "runtime/base/mutant.hpp"
@@ -20,9 +21,39 @@ constexpr std::size_t letters_replayed_max = 100;  // The maximum number of dead
 // `last` time after the command's, so it is not selected twice. A dead letter that needs
 // confirmation is replayed only if the command names it.
 bool is_due(const CommandRow& command, std::string_view key, const LetterRow& letter) {
-  return letter.state == LetterState::parked && letter.is_replayable() &&
-         (!letter.needs_confirmation() || text_of(command.arguments, "letter") == key) &&
+  return (!letter.needs_confirmation() || text_of(command.arguments, "letter") == key) &&
          letter.last <= command.at && is_meant(command.arguments, key, letter);
+}
+
+struct ReplayBatch {
+  std::vector<Action> actions = {};
+  std::string reached = {};  // The key of the last dead letter in this or an earlier batch.
+  bool more = false;
+};
+
+// Returns one commit's patches that mark the selected dead letters after the key `after`.
+ReplayBatch next_replay_batch(
+    const record::StateReader& view, const std::string& adapter, const std::string& after,
+    const std::function<bool(std::string_view key, const LetterRow&)>& selects) {
+  ReplayBatch batch{.reached = after};
+  std::size_t bytes = 0;
+  const auto visit = [&](std::string_view key, const Value& value, const record::Record& record) {
+    const auto letter = letter_row(value);
+    if (!letter || letter->state != LetterState::parked || !letter->is_replayable() ||
+        !selects(key, *letter))
+      return true;
+    // The whole row counts towards the size limit, because applying the patch reads it.
+    bytes += record.value.size();
+    batch.more = batch.actions.size() == letters_replayed_max ||
+                 (!batch.actions.empty() && bytes > commit_bytes_max);
+    if (batch.more) return false;
+    batch.reached = key;
+    batch.actions.push_back(patch_action(hub::letters, std::string{key},
+                                         letter_patch(LetterState::replay, letter->last)));
+    return true;
+  };
+  scan_open(view, hub::letters, adapter, visit, after);
+  return batch;
 }
 
 }  // namespace
@@ -47,34 +78,34 @@ Bytes author_of_replay(const std::optional<record::Record>& request, std::string
   return record::encode_author(*author);
 }
 
+Result<Step> resume_held(cluster::Port& port, const AdapterEpoch& epoch, std::string_view hash,
+                         bool inbound) {
+  const auto resumes = [hash, inbound](std::string_view, const LetterRow& letter) {
+    return letter.resumes_under(hash) && (letter.direction == "in") == inbound;
+  };
+  for (ReplayBatch batch{.more = true}; batch.more;) {
+    {
+      TRY_ASSIGN(const auto view, port.view());
+      batch = next_replay_batch(*view, epoch.adapter, batch.reached, resumes);
+    }
+    if (batch.actions.empty()) break;
+    TRY_ASSIGN(const Step step, commit_actions(port, epoch, std::move(batch.actions)));
+    if (step == Step::ended) return step;
+  }
+  return Step::idle;
+}
+
 Result<Step> replay_letters(cluster::Port& port, const AdapterEpoch& epoch, CommandRow command) {
-  std::vector<Action> actions;
-  std::size_t bytes = 0;
-  bool more = false;
-  // The key at which the previous batch ended. Earlier dead letters are not scanned again.
-  std::string reached = text_of(command.progress, "reached");
+  ReplayBatch batch;
   Bytes author;
   {
     TRY_ASSIGN(const auto view, port.view());
     author =
         author_of_replay(view->find_record(hub::commands, command_key(command)), epoch.adapter);
-    scan_open(
-        *view, hub::letters, epoch.adapter,
-        [&](std::string_view key, const Value& value, const record::Record& record) {
-          const auto letter = letter_row(value);
-          if (!letter || !is_due(command, key, *letter)) return true;
-          // The whole row counts towards the size limit, because applying the patch reads it.
-          bytes += record.value.size();
-          more = actions.size() == letters_replayed_max ||
-                 (!actions.empty() && bytes > commit_bytes_max);
-          if (more) return false;
-          reached = key;
-          actions.push_back(patch_action(hub::letters, std::string{key},
-                                         letter_patch(LetterState::replay, letter->last)));
-          return true;
-        },
-        std::string{reached});
+    batch = next_replay_batch(*view, epoch.adapter, text_of(command.progress, "reached"),
+                              std::bind_front(is_due, std::cref(command)));
   }
+  auto& [actions, reached, more] = batch;
   // The progress field "released" counts the dead letters that all batches have marked for a retry.
   std::uint64_t released = actions.size();
   const Value* before =

@@ -20,6 +20,12 @@ bool is_meant(const json::Value& arguments, std::string_view key, const LetterRo
 // Commits one batch of the replay. Errors: those of the port.
 Result<Step> replay_letters(cluster::Port& port, const AdapterEpoch& epoch, CommandRow command);
 
+// Marks the dead letters that were held under another definition for a retry (holds.hpp). `hash`
+// belongs to the current definition. The source worker calls it with `inbound` at its start, and
+// the exporter without. Errors: those of the port.
+Result<Step> resume_held(cluster::Port& port, const AdapterEpoch& epoch, std::string_view hash,
+                         bool inbound);
+
 // Returns the author to record for a replay, which is the API caller who wrote the dead letter or
 // command row `request`. The result is empty if the hub wrote that row.
 Bytes author_of_replay(const std::optional<record::Record>& request, std::string_view adapter);

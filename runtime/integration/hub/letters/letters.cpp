@@ -62,6 +62,8 @@ Value to_value(const LetterRow& row) {
   value.set("last", Value::string(row.last));
   value.set("state", Value::string(std::string{to_string(row.state)}));
   if (!row.barrier.empty()) value.set("barrier", Value::string(row.barrier));
+  record::set_if_any(value, "missing", row.missing);
+  record::set_if_any(value, "definition", row.definition);
   value.set("edited", Value::boolean(row.edited));
   value.set("revision", Value::number(row.revision));
   if (is_open(row.state)) value.set("open", Value::string(row.adapter));
@@ -110,6 +112,8 @@ Result<LetterRow> letter_row(const Value& value) {
   if (!state) in.wrong("state", "a known state");
   row.state = state.value_or(LetterState::parked);
   row.barrier = in.text("barrier");
+  row.missing = in.text("missing");
+  row.definition = in.text("definition");
   row.edited = in.boolean("edited");
   row.revision = in.number("revision");
   return in.result(std::move(row));

@@ -3,7 +3,7 @@
 // The functions do no I/O. The states of a dead letter are:
 //
 //   parked     It waits for an operator, who can replay or discard it.
-//   replay     An operator has requested a retry.
+//   replay     An operator has requested a retry, or the definition has changed (holds.hpp).
 //   released   Its outbound operation is queued again, and waits for the receipt.
 //   resolved   The retry has succeeded, or a later message has made it obsolete.
 //   discarded  An operator has given it up.
@@ -15,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "runtime/base/json.hpp"
 #include "runtime/base/result.hpp"
@@ -87,7 +88,20 @@ struct LetterRow {
   // Identifies the stored state that blocks the message. For the class `sequence`, it is a hash of
   // the sender's counter or timestamp in the stored record.
   std::string barrier = {};
+  // Set if it waits for a declaration (holds.hpp). They are the path of the setting, and the hash
+  // of the definition that lacked it.
+  std::string missing = {};
+  std::string definition = {};
 
+  bool is_held() const { return !missing.empty(); }
+  // Returns whether a retry under the definition with this hash is automatic, and thus no decision
+  // of an operator.
+  bool resumes_under(std::string_view hash) const { return is_held() && definition != hash; }
+  // Makes it wait for `setting`, or for an operator if `setting` is "".
+  void hold_for(std::string setting, const std::string& hash) {
+    definition = setting.empty() ? "" : hash;
+    missing = std::move(setting);
+  }
   bool has_whole_body() const { return body_hash.empty(); }
   bool needs_confirmation() const { return barrier.starts_with(confirm_barrier); }
   // A truncated inbound message can be replayed, because the source reads it again.

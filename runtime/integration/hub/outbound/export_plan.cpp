@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
@@ -154,6 +155,12 @@ LetterRow ExportPlan::letter(LetterClass kind, std::string reason) const {
   letter.attempts = 1;
   letter.first = letter.last = time_text(now);
   return letter;
+}
+
+LetterRow ExportPlan::held_letter(MissingFact fact) const {
+  LetterRow held = letter(LetterClass::refused, std::move(fact.reason));
+  held.hold_for(std::move(fact.setting), definition.hash);
+  return held;
 }
 
 Action* find_action(std::vector<Action>& actions, std::string_view collection,

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "runtime/integration/hub/authors.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
@@ -23,7 +24,7 @@ enum class ExportCause : std::uint8_t {
   feed,
   // The version was found by a scan of the collection.
   catch_up,
-  // An operator has replayed its dead letter.
+  // An operator has replayed its dead letter, or the definition that held it has changed.
   replay,
   retry,    // Its dead letter was waiting for an order or an item.
   review,   // It is only checked, and nothing is sent.
@@ -72,6 +73,8 @@ struct ExportPlan {
 
   // Returns a dead letter for this version, without storing it.
   LetterRow letter(LetterClass kind, std::string reason) const;
+  // Like letter(), but the dead letter waits for a declaration.
+  LetterRow held_letter(MissingFact fact) const;
 };
 
 record::Action* find_action(std::vector<record::Action>& actions, std::string_view collection,

@@ -121,6 +121,8 @@ bool Exporter::exports(std::string_view collection) const {
 }
 
 Result<void> Exporter::load() {
+  // If the epoch has ended, the next commit reports that.
+  TRY(resume_held(port_, epoch_, definition_.hash, false));
   TRY_ASSIGN(const auto view, port_.view());
   cursor_ = committed_ = export_position(*view, epoch_.adapter);
   path_ = path_of(*view, definition_, export_path, port_.wall());

@@ -199,7 +199,7 @@ void Lane::take_letter(const std::string& key, const LetterRow& letter) {
   if (letter.adapter != epoch_.adapter || letter.direction != "out" || !is_ours(letter.subject))
     return;
   if (letter.state == LetterState::released)
-    released_.insert(key);
+    released_[key] = !letter.resumes_under(definition_.hash);
   else
     released_.erase(key);
   if (letter.state == LetterState::replay)
@@ -212,6 +212,11 @@ void Lane::take_letter(const std::string& key, const LetterRow& letter) {
   else
     letters.erase(key);
   if (letters.empty()) blocked_.erase(letter.subject);
+}
+
+bool Lane::is_replayed(const Waiting& waiting) const {
+  const auto found = released_.find(letter_key(epoch_.adapter, "out", waiting.row.key));
+  return found != released_.end() && found->second;
 }
 
 Result<void> Lane::load() {

@@ -176,9 +176,11 @@ class Lane {
   // exporter send the record under the next number.
   void skip_revision_number(Waiting& waiting, json::Value receipt,
                             std::vector<record::Action>& after);
-  // Turns the operation into a dead letter.
+  // Turns the operation into a dead letter. With `missing`, it waits for that setting (holds.hpp).
   void park(Waiting& waiting, LetterClass kind, const std::string& reason,
-            std::vector<record::Action>& after);
+            std::vector<record::Action>& after, std::string missing = {});
+  // Returns whether an operator has replayed the operation's dead letter.
+  bool is_replayed(const Waiting& waiting) const;
   std::string key_of(const Waiting& waiting) const;
 
   const AdapterDefinition& definition_;
@@ -211,7 +213,8 @@ class Lane {
   std::map<std::string, QueuePosition> positions_;  // An index of `effects_` by row key.
   // The dead letters that block each ordering key.
   std::map<std::string, std::set<std::string>> blocked_;
-  std::set<std::string> released_;  // Replayed dead letters whose operations are queued again.
+  // The dead letters whose operations are queued again, and whether an operator has asked for that.
+  std::map<std::string, bool> released_;
   std::set<std::string> asked_;  // Replayed dead letters whose operations are not queued again yet.
   PathRow path_;                 // The lane's heartbeat row, as last committed.
   std::optional<Heartbeat> heartbeat_;

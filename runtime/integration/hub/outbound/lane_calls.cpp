@@ -17,6 +17,7 @@
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
@@ -216,9 +217,7 @@ void Lane::note_result(Waiting& waiting) const {
 // take-over.
 bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action>& after) {
   // An operator's replay overrides these checks.
-  if ((restored_ == 0 && !role_.take_over) ||
-      released_.contains(letter_key(epoch_.adapter, "out", effect.key)))
-    return false;
+  if ((restored_ == 0 && !role_.take_over) || is_replayed(waiting)) return false;
   if (const auto view = port_.view();
       view && was_discarded(**view, waiting.row) && !is_news(**view, waiting.row)) {
     park(waiting, LetterClass::conflict,
@@ -266,11 +265,10 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
   // Repeating this lookup cannot help, so an operator must decide about an operation that may have
   // been sent.
   if (!found && found.error().code == Errc::outcome_unknown && definition_.kind == "http") {
-    const bool is_replayed = released_.contains(letter_key(epoch_.adapter, "out", effect.key));
     call_succeeded();
     // With no attempts, a replay sends the operation instead of looking it up again.
     if (may_be_earlier) waiting.row.attempt = 0;
-    if (was_called || (!is_replayed && is_repetition(waiting)))
+    if (was_called || (!is_replayed(waiting) && is_repetition(waiting)))
       return park(waiting, LetterClass::conflict, found.error().message, after);
     // An empty value means that the operation was not found, so it will be called.
     found = std::optional<Value>{};
@@ -415,12 +413,13 @@ void Lane::skip_revision_number(Waiting& waiting, Value receipt, std::vector<Act
 }
 
 void Lane::park(Waiting& waiting, LetterClass kind, const std::string& reason,
-                std::vector<Action>& after) {
+                std::vector<Action>& after, std::string missing) {
   ++counts_.parked;
   waiting.row.state = EffectState::parked;
   waiting.row.detail = reason;
   note_result(waiting);
-  const LetterRow letter = letter_of_step(waiting.row, kind, time_text(port_.wall()));
+  LetterRow letter = letter_of_step(waiting.row, kind, time_text(port_.wall()));
+  letter.hold_for(std::move(missing), definition_.hash);
   const std::string key = letter_key(epoch_.adapter, "out", letter.id);
   blocked_[letter.subject].insert(key);
   after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
@@ -432,6 +431,8 @@ void Lane::park(Waiting& waiting, LetterClass kind, const std::string& reason,
   Value again = letter_patch(LetterState::parked, letter.last);
   again.set("class", Value::string(letter.kind));
   again.set("reason", Value::string(reason));
+  again.set("missing", letter.is_held() ? Value::string(letter.missing) : Value{});
+  again.set("definition", letter.is_held() ? Value::string(letter.definition) : Value{});
   again.set("attempts", Value::number(letter.attempts));
   after.push_back(patch_action(hub::letters, key, again));
 }
@@ -555,7 +556,7 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
     case Verdict::done:
       return acknowledge(waiting, result.receipt, after);
     case Verdict::refused:
-      return park(waiting, LetterClass::refused, detail, after);
+      return park(waiting, LetterClass::refused, detail, after, missing_setting_of(result));
     case Verdict::unparsable:
       return park(waiting, LetterClass::unparsable, detail, after);
     case Verdict::transient:
