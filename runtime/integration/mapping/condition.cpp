@@ -36,8 +36,8 @@ class Group final : public Condition {
     }
     return all_;
   }
-  void cover(const Scope& scope, Coverage& coverage) const override {
-    for (const ConditionPtr& part : parts_) part->cover(scope, coverage);
+  void cover(const Reach& reach, Coverage& coverage) const override {
+    for (const ConditionPtr& part : parts_) part->cover(reach, coverage);
   }
 
  private:
@@ -52,8 +52,8 @@ class Not final : public Condition {
     TRY_ASSIGN(const bool good, part_->holds(scope));
     return !good;
   }
-  void cover(const Scope& scope, Coverage& coverage) const override {
-    part_->cover(scope, coverage);
+  void cover(const Reach& reach, Coverage& coverage) const override {
+    part_->cover(reach, coverage);
   }
 
  private:
@@ -95,9 +95,9 @@ class Comparison final : public Condition {
     const json::Number size = json::number_of(*number);
     return (!test_.above || size > *test_.above) && (!test_.below || size < *test_.below);
   }
-  void cover(const Scope& scope, Coverage& coverage) const override {
-    value_->cover(scope, coverage);
-    if (test_.same) test_.same->cover(scope, coverage);
+  void cover(const Reach& reach, Coverage& coverage) const override {
+    value_->cover(reach, coverage);
+    if (test_.same) test_.same->cover(reach, coverage);
   }
 
  private:

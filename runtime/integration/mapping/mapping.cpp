@@ -35,6 +35,7 @@ using rules::Compiler;
 using rules::ConditionPtr;
 using rules::Coverage;
 using rules::EachPath;
+using rules::Reach;
 using rules::RulePtr;
 using rules::Scope;
 using rules::wrong;
@@ -326,7 +327,8 @@ class Compiled final : public Mapping {
     // An instruction (a record plus related data) offers most values in several forms, such as a
     // quantity in several units. A mapping reads only one form, so unread values are not reported.
     if (!content_.expects_instruction) {
-      TRY_ASSIGN(mapped.unmapped, unread(scope));
+      Coverage coverage = covered(document);
+      mapped.unmapped = rules::unread_in(document, content_.drop, coverage);
     }
     if (budget.steps == 0) return too_much();
     mapped.guesses = std::move(budget.guesses);
@@ -372,11 +374,14 @@ class Compiled final : public Mapping {
   }
 
   // Adds the document values that any rule could read to `coverage`, and returns it.
-  Coverage covered(const Scope& scope, Coverage coverage = {}) const {
-    if (content_.when) content_.when->cover(scope, coverage);
-    if (content_.trace) content_.trace->cover(scope, coverage);
-    for (const Output& output : content_.records) cover(output, scope, coverage);
-    for (const Output& output : content_.effects) cover(output, scope, coverage);
+  Coverage covered(const Value& document, Coverage coverage = {}) const {
+    Budget budget;
+    const MapContext context;
+    const Reach reach{{{document, context, budget, &document}}};
+    if (content_.when) content_.when->cover(reach, coverage);
+    if (content_.trace) content_.trace->cover(reach, coverage);
+    for (const Output& output : content_.records) cover(output, reach, coverage);
+    for (const Output& output : content_.effects) cover(output, reach, coverage);
     return coverage;
   }
 
@@ -402,23 +407,13 @@ class Compiled final : public Mapping {
     });
   }
 
-  static void cover(const Output& output, const Scope& scope, Coverage& coverage) {
-    (void)rules::go_through(output.each, scope, [&](const Scope& at) -> Result<void> {
-      if (!coverage.step()) return too_much();
-      if (output.when) output.when->cover(at, coverage);
+  static void cover(const Output& output, const Reach& reach, Coverage& coverage) {
+    rules::reach_into(output.each, reach, [&](const Reach& items) {
+      if (output.when) output.when->cover(items, coverage);
       for (const RulePtr* rule :
            {&output.key, &output.value, &output.sequence, &output.initial, &output.subject})
-        if (*rule) (*rule)->cover(at, coverage);
-      return {};
+        if (*rule) (*rule)->cover(items, coverage);
     });
-  }
-
-  // Returns the JSON pointers of the document's values that no rule reads and "drop" does not list.
-  Result<std::vector<std::string>> unread(const Scope& scope) const {
-    Coverage coverage = covered(scope);
-    auto pointers = rules::unread_in(scope.root, content_.drop, coverage);
-    if (!coverage.step()) return too_much();
-    return pointers;
   }
 
   // Evaluates a rule as text. Returns an empty string if the rule produces no value and `optional`
@@ -539,11 +534,10 @@ Result<std::shared_ptr<const Mapping>> parse_mapping(const Value& text, const Va
 }
 
 void note_paths(const Mapping& mapping, const Value& document, std::map<std::string, bool>& found) {
-  Budget budget;
   Coverage coverage;
   coverage.paths = &found;
   if (const auto* compiled = dynamic_cast<const Compiled*>(&mapping))
-    compiled->covered({document, MapContext{}, budget, &document}, std::move(coverage));
+    compiled->covered(document, std::move(coverage));
 }
 
 std::unordered_map<const Value*, char> decimal_points_of(const Mapping& mapping,
@@ -551,9 +545,8 @@ std::unordered_map<const Value*, char> decimal_points_of(const Mapping& mapping,
   std::unordered_map<const Value*, char> points;
   Coverage coverage;
   coverage.points = &points;
-  Budget budget;
   if (const auto* compiled = dynamic_cast<const Compiled*>(&mapping))
-    compiled->covered({document, MapContext{}, budget, &document}, std::move(coverage));
+    compiled->covered(document, std::move(coverage));
   return points;
 }
 
@@ -572,10 +565,8 @@ Mapped names_in(const Mapping& mapping, const Value& document, const MapContext&
 std::function<bool(const Value&)> values_read_by(const Mapping& mapping, const Value& document) {
   const auto* compiled = dynamic_cast<const Compiled*>(&mapping);
   if (compiled == nullptr) return [](const Value&) { return true; };
-  Budget budget;
-  const MapContext context;
-  return [coverage = compiled->covered({document, context, budget, &document})](
-             const Value& value) { return coverage.has(&value); };
+  return
+      [coverage = compiled->covered(document)](const Value& value) { return coverage.has(&value); };
 }
 
 }  // namespace mainstay::integration

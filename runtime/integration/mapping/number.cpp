@@ -70,16 +70,18 @@ class DecimalOf final : public Rule {
     if (!text) return refuse(scope, text.error().message);
     return form_.value(*std::move(text));
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    value_->cover(scope, coverage);
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    value_->cover(reach, coverage);
     if (coverage.points == nullptr) return;
-    Coverage own;
-    value_->cover(scope, own);
     // `coverage.points` collects the decimal mark that the mapping expects in each document value.
     // A value is added only if it reaches this rule unchanged.
-    const std::optional<Value> input = value_->eval(scope).value_or(std::nullopt);
-    for (const Value* read : own.all())
-      if (input == *read) coverage.points->emplace(read, style_.point);
+    for (const Scope& scope : reach.scopes) {
+      Coverage own;
+      value_->cover({{scope}, reach.outer}, own);
+      const std::optional<Value> input = value_->eval(scope).value_or(std::nullopt);
+      for (const Value* read : own.all())
+        if (input == *read) coverage.points->emplace(read, style_.point);
+    }
   }
 
   const RulePtr value_;
@@ -116,8 +118,8 @@ class Total final : public Rule {
     if (!text) return refuse(scope, text.error().message);
     return form_.value(*std::move(text));
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    parts_->cover(scope, coverage);
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    parts_->cover(reach, coverage);
   }
 
   const bool sum_;
@@ -163,9 +165,9 @@ class UnitOf final : public Rule {
     if (!text) return refuse(scope, text.error().message);
     return form_.value(*std::move(text));
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
     for (const RulePtr* rule : {&value_, &from_, &to_, &item_})
-      if (*rule) (*rule)->cover(scope, coverage);
+      if (*rule) (*rule)->cover(reach, coverage);
   }
 
   const RulePtr value_;

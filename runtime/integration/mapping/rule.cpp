@@ -97,11 +97,10 @@ Outcome Rule::eval(const Scope& scope) const {
   return value;
 }
 
-void Rule::cover(const Scope& scope, Coverage& coverage) const {
-  if (!coverage.step() || scope.budget.steps == 0) return;
-  if (common_.when) common_.when->cover(scope, coverage);
-  cover_parts(scope, coverage);
-  if (common_.fallback) common_.fallback->cover(scope, coverage);
+void Rule::cover(const Reach& reach, Coverage& coverage) const {
+  if (common_.when) common_.when->cover(reach, coverage);
+  cover_parts(reach, coverage);
+  if (common_.fallback) common_.fallback->cover(reach, coverage);
 }
 
 std::string Rule::where(const Scope& scope) const {
@@ -157,7 +156,26 @@ const Value* Path::find(const Scope& scope) const {
     at = at->outer;
     if (at == nullptr) return nullptr;
   }
-  const Value* value = absolute_ ? &scope.root : at->item;
+  return follow(*at);
+}
+
+std::vector<std::pair<const Value*, const Scope*>> Path::find_all(const Reach& reach) const {
+  const Reach* at = &reach;
+  for (unsigned i = 0; i < up_; ++i) {
+    at = at->outer;
+    if (at == nullptr) return {};
+  }
+  std::vector<std::pair<const Value*, const Scope*>> found;
+  for (const Scope& start : at->scopes) {
+    if (const Value* value = follow(start))
+      found.emplace_back(value, up_ == 0 ? &start : &reach.scopes.front());
+    if (absolute_) break;
+  }
+  return found;
+}
+
+const Value* Path::follow(const Scope& start) const {
+  const Value* value = absolute_ ? &start.root : start.item;
   for (const Step& step : steps_) {
     if (value == nullptr) return nullptr;
     if (value->is(Type::array)) {
@@ -166,7 +184,7 @@ const Value* Path::find(const Scope& scope) const {
       continue;
     }
     // The lookup is a linear search, so its cost grows with the number of fields.
-    if (value->is(Type::object)) scope.budget.spend(value->members().size() / members_a_step);
+    if (value->is(Type::object)) start.budget.spend(value->members().size() / members_a_step);
     value = value->find(step.name);
   }
   return value;
@@ -204,6 +222,22 @@ Result<void> go_through(const std::vector<EachPath>& lists, const Scope& scope, 
     TRY(go_through(lists, {scope.root, scope.context, scope.budget, items[i], i, &scope}, visit,
                    level + 1));
   return {};
+}
+
+void reach_into(std::span<const EachPath> lists, const Reach& reach,
+                const std::function<void(const Reach&)>& visit) {
+  if (lists.empty()) return visit(reach);
+  Reach inner{{}, &reach};
+  for (const auto& [list, from] : lists.front().path.find_all(reach)) {
+    std::span<const Value> items;
+    if (list->is(Type::array))
+      items = list->items();
+    else if (lists.front().single && !list->is(Type::null))
+      items = {list, 1};
+    for (std::size_t i = 0; i < items.size(); ++i)
+      inner.scopes.push_back({from->root, from->context, from->budget, &items[i], i, from});
+  }
+  if (!inner.scopes.empty()) reach_into(lists.subspan(1), inner, visit);
 }
 
 }  // namespace mainstay::integration::rules

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -45,6 +46,13 @@ struct Scope {
   const Scope* outer = nullptr;  // The enclosing scope, which "../" refers to.
 };
 
+// All positions at which a rule could be evaluated. The search for unmapped fields visits each rule
+// once with all its positions, so its work grows only linearly with the document.
+struct Reach {
+  std::vector<Scope> scopes;     // It is never empty.
+  const Reach* outer = nullptr;  // The positions that "../" could refer to.
+};
+
 // Collects the values of a document that at least one rule could read.
 class Coverage {
  public:
@@ -55,11 +63,6 @@ class Coverage {
   // If not null, this map receives each path in the mapping that copies a document value, such as
   // "/order". An entry is true if the path has matched a value.
   std::map<std::string, bool>* paths = nullptr;
-  // Counts one step of the traversal. Returns false when the step limit is reached.
-  bool step() {
-    if (steps_ > 0) --steps_;
-    return steps_ > 0;
-  }
   const std::unordered_set<const Value*>& all() const { return read_; }
 
   // If not null, this map collects the document values that a $decimal rule reads without a prior
@@ -68,7 +71,6 @@ class Coverage {
 
  private:
   std::unordered_set<const Value*> read_;
-  std::size_t steps_ = limits::mapping_steps_max;
 };
 
 // Returns JSON pointers to the scalar values that are neither in `coverage` nor in `dropped`. In
@@ -83,7 +85,7 @@ class Condition {
  public:
   virtual ~Condition() = default;
   virtual Result<bool> holds(const Scope& scope) const = 0;
-  virtual void cover(const Scope& scope, Coverage& coverage) const = 0;
+  virtual void cover(const Reach& reach, Coverage& coverage) const = 0;
 };
 using ConditionPtr = std::unique_ptr<const Condition>;
 
@@ -98,7 +100,7 @@ class Rule {
   // with a JSON pointer into the document and the rule's location in the mapping.
   Outcome eval(const Scope& scope) const;
   // Adds the document values that the rule could read to `coverage`.
-  void cover(const Scope& scope, Coverage& coverage) const;
+  void cover(const Reach& reach, Coverage& coverage) const;
 
   // Returns the JSON pointer to the rule's input, for error messages.
   virtual std::string where(const Scope& scope) const;
@@ -120,7 +122,7 @@ class Rule {
  protected:
   // Subclasses implement these two. eval() and cover() call them, and apply the common options.
   virtual Outcome make(const Scope& scope) const = 0;
-  virtual void cover_parts(const Scope& scope, Coverage& coverage) const = 0;
+  virtual void cover_parts(const Reach& reach, Coverage& coverage) const = 0;
   bool has_default() const { return common_.fallback != nullptr; }
 
  private:
@@ -135,10 +137,16 @@ class Path {
   static Result<Path> parse(std::string_view text);
 
   const Value* find(const Scope& scope) const;  // Returns null if the path matches no value.
+  // Returns each value that the path matches from any position of `reach`, with a position from
+  // which it does.
+  std::vector<std::pair<const Value*, const Scope*>> find_all(const Reach& reach) const;
   std::string pointer(const Scope& scope) const;
   const std::string& text() const { return text_; }
 
  private:
+  // Follows the steps that come after the last "../".
+  const Value* follow(const Scope& start) const;
+
   bool absolute_ = false;
   // The number of "../" steps.
   unsigned up_ = 0;
@@ -168,6 +176,9 @@ struct EachPath {
 using Visit = std::function<Result<void>(const Scope&)>;
 Result<void> go_through(const std::vector<EachPath>& lists, const Scope& scope, const Visit& visit,
                         std::size_t level = 0);
+// Calls `visit` once with all items of the innermost lists, unless there are none.
+void reach_into(std::span<const EachPath> lists, const Reach& reach,
+                const std::function<void(const Reach&)>& visit);
 
 // Returns the text of a string, number or boolean, or nullopt for any other type.
 std::optional<std::string> text_of(const Value& value);

@@ -34,7 +34,7 @@ class Constant final : public Rule {
     scope.budget.bytes -= bytes_;
     return value_;
   }
-  void cover_parts(const Scope&, Coverage&) const override {}
+  void cover_parts(const Reach&, Coverage&) const override {}
 
   const Value value_;
   const std::size_t bytes_;
@@ -57,13 +57,13 @@ class Copy final : public Rule {
     scope.budget.bytes -= bytes;
     return *value;
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    const Value* value = path_.find(scope);
-    coverage.add(value);
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    const auto found = path_.find_all(reach);
+    for (const auto& [value, from] : found) coverage.add(value);
     // `coverage.paths` records for each path of the mapping whether it has matched any input value
     // so far. A rule that has a default value is left out.
     if (coverage.paths != nullptr && !has_default())
-      (*coverage.paths)[path_.text()] |= value != nullptr;
+      (*coverage.paths)[path_.text()] |= !found.empty();
   }
 
   const Path path_;
@@ -83,8 +83,8 @@ class ObjectOf final : public Rule {
     }
     return object;
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    for (const auto& [name, rule] : members_) rule->cover(scope, coverage);
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    for (const auto& [name, rule] : members_) rule->cover(reach, coverage);
   }
 
   const Members members_;
@@ -103,8 +103,8 @@ class ArrayOf final : public Rule {
     }
     return array;
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    for (const RulePtr& rule : items_) rule->cover(scope, coverage);
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    for (const RulePtr& rule : items_) rule->cover(reach, coverage);
   }
 
   const std::vector<RulePtr> items_;
@@ -143,13 +143,10 @@ class Loop final : public Rule {
     }));
     return array;
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    (void)visit(scope, [&](const Scope& at) -> Result<void> {
-      if (!coverage.step())
-        return refuse(scope, "the document is too large to check for unmapped fields");
-      if (where_) where_->cover(at, coverage);
-      value_->cover(at, coverage);
-      return {};
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    reach_into(lists_, reach, [&](const Reach& items) {
+      if (where_) where_->cover(items, coverage);
+      value_->cover(items, coverage);
     });
   }
 
@@ -231,13 +228,14 @@ class Pick final : public Rule {
 
   // The values of items that do not match the qualifiers count as unread, so that they are reported
   // as unmapped.
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    (void)go_through(lists_, scope, [&](const Scope& at) -> Result<void> {
-      if (!coverage.step())
-        return refuse(scope, "the document is too large to check for unmapped fields");
-      for (const Qualifier& one : by_) coverage.add(one.member.find(at));
-      if (rank_of(at)) value_->cover(at, coverage);
-      return {};
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    reach_into(lists_, reach, [&](const Reach& items) {
+      for (const Qualifier& one : by_)
+        for (const auto& [value, from] : one.member.find_all(items)) coverage.add(value);
+      Reach matching{{}, items.outer};
+      for (const Scope& item : items.scopes)
+        if (rank_of(item)) matching.scopes.push_back(item);
+      if (!matching.scopes.empty()) value_->cover(matching, coverage);
     });
   }
 
@@ -260,8 +258,8 @@ class FirstOf final : public Rule {
     }
     return std::nullopt;
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    for (const RulePtr& rule : rules_) rule->cover(scope, coverage);
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    for (const RulePtr& rule : rules_) rule->cover(reach, coverage);
   }
 
   const std::vector<RulePtr> rules_;
@@ -280,10 +278,10 @@ class Choice final : public Rule {
     if (!chosen) return std::nullopt;
     return chosen->eval(scope);
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    test_->cover(scope, coverage);
-    if (then_) then_->cover(scope, coverage);
-    if (otherwise_) otherwise_->cover(scope, coverage);
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    test_->cover(reach, coverage);
+    if (then_) then_->cover(reach, coverage);
+    if (otherwise_) otherwise_->cover(reach, coverage);
   }
 
   const ConditionPtr test_;
@@ -298,7 +296,7 @@ class Index final : public Rule {
 
  private:
   Outcome make(const Scope& scope) const override { return Value::number(start_ + scope.index); }
-  void cover_parts(const Scope&, Coverage&) const override {}
+  void cover_parts(const Reach&, Coverage&) const override {}
 
   const std::size_t start_;
 };
@@ -314,7 +312,7 @@ class FromContext final : public Rule {
     if (text.empty()) return std::nullopt;
     return member_ == &MapContext::revision ? Value::number(text) : Value::string(text);
   }
-  void cover_parts(const Scope&, Coverage&) const override {}
+  void cover_parts(const Reach&, Coverage&) const override {}
 
   std::string MapContext::*const member_;
 };

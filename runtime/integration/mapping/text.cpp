@@ -60,8 +60,8 @@ class OfText : public Rule {
     if (!text) return std::nullopt;
     return of(scope, *std::move(text));
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const final {
-    value_->cover(scope, coverage);
+  void cover_parts(const Reach& reach, Coverage& coverage) const final {
+    value_->cover(reach, coverage);
   }
 
   const RulePtr value_;
@@ -183,8 +183,8 @@ class Hash final : public Rule {
     if (!value) return std::nullopt;
     return budgeted_string(*this, scope, hex_of(xxh3_128(json::canonical_text(*value))));
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    value_->cover(scope, coverage);
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    value_->cover(reach, coverage);
   }
 
   const RulePtr value_;
@@ -213,8 +213,8 @@ class Joined final : public Rule {
       joined += (i == 0 ? std::string{} : separator_) + texts[i];
     return budgeted_string(*this, scope, std::move(joined));
   }
-  void cover_parts(const Scope& scope, Coverage& coverage) const override {
-    for (const RulePtr& part : parts_) part->cover(scope, coverage);
+  void cover_parts(const Reach& reach, Coverage& coverage) const override {
+    for (const RulePtr& part : parts_) part->cover(reach, coverage);
   }
 
   const How how_;

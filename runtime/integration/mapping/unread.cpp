@@ -1,6 +1,5 @@
 // Finds the fields of an input document that no mapping rule has read, so that they can be reported
-// as unmapped. A Coverage is the set of the document's values that the rules have read. Its step()
-// counts the work, and returns false once the work limit is reached.
+// as unmapped. A Coverage is the set of the document's values that the rules have read.
 #include <charconv>
 
 #include "runtime/base/json_pointer.hpp"
@@ -31,7 +30,6 @@ class Unread {
   // Adds the values below `at` that match the path `steps`, from step `next` on, to the coverage.
   // Dropped values thus count as read.
   void mark(const Value& at, const std::vector<std::string>& steps, std::size_t next) {
-    if (!coverage_.step()) return;
     if (next == steps.size()) return coverage_.add(&at);
     const std::string& step = steps[next];
     if (at.is(Type::array)) {
@@ -50,7 +48,6 @@ class Unread {
   // or array that was read as a whole is skipped.
   void walk(const Value& at, std::string& pointer) {
     if (coverage_.has(&at) || unread_.size() >= limits::mapping_unmapped_max) return;
-    if (!coverage_.step()) return;
     const std::size_t length = pointer.size();
     if (at.is(Type::array)) {
       for (std::size_t i = 0; i < at.items().size(); ++i) {

@@ -278,12 +278,11 @@ TEST(Mapping, IsBounded) {
   EXPECT_THAT(
       run(*copy, '"' + std::string(limits::record_value_bytes_max, 'x') + '"').error().message,
       HasSubstr("a value that is larger than the limit of"));
-  // The step limit also applies to a branch that is not taken, because the mapping still walks it
-  // to find out which fields it reads.
-  EXPECT_THAT(refused(R"({"collection":"c","key":{"$const":"k"},"value":{"$if":
+  // A branch that is not taken costs no steps.
+  EXPECT_EQ(refused(R"({"collection":"c","key":{"$const":"k"},"value":{"$if":
                 {"value":"/none","exists":true},"then":
                 {"$each":"/l","value":{"$each":"/l","value":1}},"else":1}})"),
-              HasSubstr("exceeds the limit of 1000000 evaluation steps"));
+            "made");
   const auto keys = mapping(R"({"mapping":"m","version":1,"records":[
     {"collection":"c","key":"k","value":1}]})");
   EXPECT_FALSE(run(*keys, R"({"k":")" + std::string(401, 'k') + "\"}"));
@@ -304,6 +303,22 @@ TEST(MappingCoverage, CountsWhatAnyRuleCouldRead) {
     "whole":{"x":[1,{"y":2}]},"g":{"q":1},"h":[{"i":1,"j/k":2},{"i":3}],"n":null})");
   ASSERT_TRUE(made) << made.error().message;
   EXPECT_THAT(made->unmapped, ElementsAre("/h/0/j~1k", "/n"));
+}
+
+// A ship notice has this shape: one flat list of levels, which the rules of each order scan again.
+TEST(MappingCoverage, GrowsLinearlyIfEachItemCouldScanTheWholeList) {
+  const auto notice = mapping(R"({"mapping":"m","version":1,"records":[
+    {"collection":"c","each":"/levels","when":{"value":"level","equals":"O"},"key":"number",
+     "value":{"carrier":{"$pick":"/levels","by":{"level":"S"},"value":"carrier"},
+              "lines":{"$each":"/levels","where":{"value":"order","same":"../number"},
+                       "value":"item"}}}]})");
+  std::string levels = R"({"level":"S","carrier":"DHL"},{"level":"O","number":"7"})";
+  for (int i = 0; i < 5'000; ++i)
+    levels += R"(,{"level":"P"},{"level":"I","order":"7","item":"A"})";
+  const auto made = run(*notice, R"({"levels":[)" + levels + R"(,{"level":"I","carrier":"x"}]})");
+  ASSERT_TRUE(made) << made.error().message;
+  EXPECT_EQ(made->records.at(0).value.find("lines")->items().size(), 5'000U);
+  EXPECT_THAT(made->unmapped, ElementsAre("/levels/10002/carrier"));
 }
 
 // --- Property tests ---
