@@ -7,6 +7,7 @@ namespace mainstay::text {
 namespace {
 
 constexpr std::size_t nowhere = std::string_view::npos;
+constexpr std::size_t row_fields_max = 250'000;
 
 std::uint64_t lines_in(std::string_view text) {
   std::uint64_t lines = 0;
@@ -35,6 +36,11 @@ class RowScanner {
         if (!take_plain(begin)) return std::nullopt;
       }
       if (!row_.fault.empty()) return broken();
+      // The rest of an overlong row is still scanned, so that it cannot become a row of its own.
+      if (row_.fields.size() > row_fields_max) {
+        row_.fields.pop_back();
+        is_too_wide_ = true;
+      }
       if (at_ == text_.size()) return ended_ ? std::optional{finish()} : std::nullopt;
       if (text_[at_++] != form_.separator) break;
     }
@@ -102,6 +108,7 @@ class RowScanner {
   }
 
   ScannedRow finish() {
+    if (is_too_wide_) row_.fault = "has more than " + std::to_string(row_fields_max) + " fields";
     row_.end = at_;
     row_.lines = lines_in(text_.substr(0, at_));
     return std::move(row_);
@@ -112,6 +119,7 @@ class RowScanner {
   const RowForm& form_;
   std::size_t at_ = 0;
   bool is_closed_ = false;  // True if the last quoted field has its closing quote.
+  bool is_too_wide_ = false;
   ScannedRow row_;
 };
 

@@ -11,6 +11,7 @@ namespace {
 constexpr std::size_t isa_bytes = 106;  // The fixed size, including the terminator.
 constexpr std::size_t una_bytes = 9;
 constexpr std::size_t segments_max = 2'000'000;
+constexpr std::size_t segment_values_max = 10'000;  // Each component of each element counts.
 
 // Returns whether `c` is ignored between segments. This includes the bytes with which old systems
 // pad the last record.
@@ -90,7 +91,9 @@ class Reader {
     Element element;
     // `tag` is true until the first element, which is the segment's tag, has ended.
     bool tag = true;
+    std::size_t values = 0;
     const auto end_component = [&] {
+      ++values;
       components.push_back(std::move(current));
       current.clear();
     };
@@ -110,6 +113,9 @@ class Reader {
       tag = false;
     };
     for (; at < text_.size(); ++at) {
+      if (values > segment_values_max)
+        return wrong(segment.begin, "more than " + std::to_string(segment_values_max) +
+                                        " values in the segment that starts");
       const char c = text_[at];
       if (c == d_.segment) {
         end_element();

@@ -176,6 +176,12 @@ TEST(Table, ManyColumnsTakeTimeInProportion) {
   }));
 }
 
+TEST(Table, ARowWithTooManyFieldsIsRefusedAlone) {
+  EXPECT_THAT(read_table("a,b\n1,2\n" + std::string(300'000, ',') + "\"x\ny\",z\n3,4\n"),
+              ElementsAre(R"({"a":"1","b":"2"})", HasSubstr("line 3 has more than 250000 fields"),
+                          R"({"a":"3","b":"4"})"));
+}
+
 TEST(Table, ColumnsWithoutAName) {
   EXPECT_THAT(read_table(",sku\n0,A\n,B\n"),
               ElementsAre(R"({"":"0","sku":"A"})", R"({"sku":"B"})"));

@@ -86,6 +86,11 @@ TEST(EdiSegments, ErrorsSayWhere) {
       error_for(isa("000000001") + "GS*PO"),
       "the input is truncated. No segment terminator ends the segment that starts at byte 107");
   EXPECT_EQ(error_for(isa("000000001") + "*x~"), "expected a segment tag at byte 107");
+  for (const char separator : {'+', ':'}) {
+    EXPECT_EQ(error_for("UNB+" + std::string(9'999, separator) + "x'"), "read");
+    EXPECT_EQ(error_for("UNB+" + std::string(10'000, separator) + "x'"),
+              "more than 10000 values in the segment that starts at byte 0");
+  }
   EXPECT_EQ(error_for("UNB+UNOC:3+A?"),
             "the input is truncated. No segment terminator ends the segment that starts at byte 0");
 }
