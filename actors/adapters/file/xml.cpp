@@ -1,6 +1,7 @@
 #include "actors/adapters/file/xml.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <sstream>
 #include <unordered_map>
 
@@ -92,9 +93,17 @@ bool is_name(std::string_view name) {
   });
 }
 
-std::string text_of(const Value& value) {
+// Fails for a character that XML 1.0 cannot hold, even as a character reference.
+Result<std::string> text_of(const Value& value, const std::string& field) {
   if (value.is(Type::null)) return "";
-  return value.is(Type::boolean) ? json::to_text(value) : value.text();
+  std::string text = value.is(Type::boolean) ? json::to_text(value) : value.text();
+  const auto is_forbidden = [](unsigned char c) {
+    return c < 0x20 && c != '\t' && c != '\n' && c != '\r';
+  };
+  if (std::ranges::any_of(text, is_forbidden) || text.contains("\uFFFE") || text.contains("\uFFFF"))
+    return fail(Errc::invalid_argument,
+                "XML cannot represent a control character. Change the field " + field);
+  return text;
 }
 
 // Appends the JSON field `name` to `parent`. An array becomes repeated elements, and a name that
@@ -116,20 +125,23 @@ Result<void> add(pugi::xml_node parent, const std::string& name, const Value& va
     if (value.is(Type::object))
       return fail(Errc::invalid_argument,
                   "an XML attribute cannot contain an object. Change the field " + name);
-    parent.append_attribute(name.c_str() + 1).set_value(text_of(value).c_str());
+    TRY_ASSIGN(const std::string text, text_of(value, name));
+    parent.append_attribute(name.c_str() + 1).set_value(text.c_str());
     return {};
   }
   pugi::xml_node node = parent.append_child(name.c_str());
   if (!value.is(Type::object)) {
-    const std::string text = text_of(value);
+    TRY_ASSIGN(const std::string text, text_of(value, name));
     if (!text.empty()) node.append_child(pugi::node_pcdata).set_value(text.c_str());
     return {};
   }
   for (const auto& [member, inner] : value.members()) {
-    if (member == "#text" && !inner.is(Type::object) && !inner.is(Type::array))
-      node.append_child(pugi::node_pcdata).set_value(text_of(inner).c_str());
-    else
+    if (member == "#text" && !inner.is(Type::object) && !inner.is(Type::array)) {
+      TRY_ASSIGN(const std::string text, text_of(inner, name));
+      node.append_child(pugi::node_pcdata).set_value(text.c_str());
+    } else {
       TRY(add(node, member, inner));
+    }
   }
   return {};
 }
@@ -252,7 +264,9 @@ Result<std::string> json_to_xml(const Value& value, std::string_view root,
     TRY(add(document, std::string{root}, value));
   std::ostringstream out;
   document.save(out, " ", pugi::format_indent, pugi::encoding_utf8);
-  return out.str();
+  // pugixml leaves a carriage return in text as it is, and a reader would turn it into a line feed.
+  return out.view() | std::views::split('\r') | std::views::join_with(std::string_view{"&#13;"}) |
+         std::ranges::to<std::string>();
 }
 
 }  // namespace mainstay::adapters

@@ -123,6 +123,25 @@ TEST(Xml, SaysItsEncodingItself) {
     EXPECT_THAT(messages_of(text, form), ElementsAre(R"(1: {"a":"Größe"})")) << text;
 }
 
+TEST(Xml, TextArrivesWholeOrIsRefused) {
+  const FileForm form = form_of(R"({"format":"xml"})", "file");
+  std::vector<std::string> characters{"\uFFFE", "\uFFFF"};
+  for (char c = 0; c < 0x20; ++c) characters.emplace_back(1, c);
+  for (const std::string& character : characters) {
+    const auto text = json::Value::string("a" + character + "b");
+    for (const json::Value& content :
+         {text, json::Value::object({{"@x", text}}), json::Value::object({{"y", text}})}) {
+      const auto document = json::Value::object({{"label", content}});
+      const auto written = write_file(document, form);
+      if (character == "\t" || character == "\n" || character == "\r")
+        EXPECT_EQ(read_part(written.value(), form).value(), document);
+      else
+        EXPECT_THAT(written ? *written : written.error().message,
+                    HasSubstr("cannot represent a control character"));
+    }
+  }
+}
+
 TEST(Xml, IsWrittenInTheEncodingThatItDeclares) {
   const FileForm form = form_of(R"({"format":"xml","encoding":"iso-8859-1"})", "file");
   const std::string text = write_file(json::parse(R"({"a":"ö"})").value(), form).value();
