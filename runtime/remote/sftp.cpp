@@ -10,6 +10,7 @@
 #include "runtime/remote/curl_handle.hpp"
 #include "runtime/remote/ssh_keys.hpp"
 #include "runtime/sys/memory_file.hpp"
+#include "runtime/sys/reachable.hpp"
 
 namespace mainstay::remote {
 
@@ -105,6 +106,11 @@ bool is_refusal(const Error& error) {
   return error.message.ends_with(": Operation failed");
 }
 
+std::string algorithm_advice() {
+  return "If this persists, let the server allow the MAC hmac-sha2-256. libssh2 before 1.11 lacks "
+         "the encrypt-then-MAC algorithms";
+}
+
 // Quotes a path for an SFTP command. A path below the user's home becomes relative.
 std::string quoted_path(std::string_view path) {
   if (path.starts_with("/~/")) path.remove_prefix(3);
@@ -114,13 +120,6 @@ std::string quoted_path(std::string_view path) {
     out += c;
   }
   return out + '"';
-}
-
-// libcurl calls this after it has looked up the server's key, and before it logs in.
-int stop_before_login(CURL*, const curl_khkey*, const curl_khkey*, curl_khmatch match,
-                      void* is_known) {
-  *static_cast<bool*>(is_known) = match == CURLKHMATCH_OK;
-  return CURLKHSTAT_REJECT;
 }
 
 }  // namespace
@@ -247,6 +246,8 @@ Result<void> Sftp::perform(const std::string& what, std::size_t bytes_max) {
   if (done.code == CURLE_LOGIN_DENIED) message += ". " + login_advice();
   if (done.code == CURLE_PEER_FAILED_VERIFICATION || no_common_key)
     message += ". " + host_key_advice();
+  else if (done.code == CURLE_FAILED_INIT)
+    message += ". " + algorithm_advice();
   return fail(code_of(done.code), std::move(message));
 }
 
@@ -254,14 +255,11 @@ Result<void> Sftp::test_connection() {
   const auto key = sys::read_file(options_.key_file, key_file_bytes_max);
   if (!key || key->find("PRIVATE KEY-----") == std::string::npos)
     return fail(Errc::unauthorized, "cannot read the private key. " + login_advice());
-  bool is_known = false;
-  handle_->reset();
-  handle_->set(CURLOPT_URL, (base_ + "/").c_str());
-  handle_->set(CURLOPT_SSH_KEYFUNCTION, &stop_before_login);
-  handle_->set(CURLOPT_SSH_KEYDATA, &is_known);
-  const auto stopped = perform("reach the server");
-  handle_->reset();
-  return is_known ? Result<void>{} : stopped;
+  known_hosts_file();
+  if (known_hosts_->keys.lines.empty())
+    return fail(Errc::unauthorized, "cannot verify " + base_ + ". " + host_key_advice());
+  const auto [host, port] = host_and_port_of(base_.substr(base_.rfind('@') + 1));
+  return sys::check_reachable(host, port, options_.call_timeout);
 }
 
 Result<void> Sftp::command(const std::string& text) {

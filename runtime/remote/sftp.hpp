@@ -60,8 +60,9 @@ class Sftp {
   // Returns "sftp://user@host:port".
   const std::string& server() const { return base_; }
 
-  // Reads the private key, connects, and verifies the server's key. It disconnects before the
-  // login, so the server sees neither a user nor a session. Call it only on a new object.
+  // Checks that the private key is readable, that the known hosts file has a key for the server,
+  // and that the port answers. It opens no SSH connection, because servers block an address whose
+  // connections end before the login.
   Result<void> test_connection();
 
   // Lists the plain files and folders. It returns a complete listing or fails. `others` receives

@@ -78,14 +78,6 @@ bool names_host(std::string_view patterns, const std::string& name) {
   return found;
 }
 
-// Returns the bare host, and the name under which known_hosts lists the host with its port.
-std::pair<std::string, std::string> known_names_of(std::string_view address) {
-  const std::size_t colon = address.ends_with(']') ? address.npos : address.rfind(':');
-  const std::string host{trimmed(address.substr(0, colon), "[]")};
-  const std::string port{colon == address.npos ? "22" : address.substr(colon + 1)};
-  return {host, port == "22" ? host : "[" + host + "]:" + port};
-}
-
 // Returns the keys that are listed for `name` (with the port) or `host` (without it), except for
 // revoked keys. A line has the form "[@marker] hosts type key".
 std::vector<KnownKey> keys_of_host(std::string_view text, const std::string& host,
@@ -107,10 +99,17 @@ std::vector<KnownKey> keys_of_host(std::string_view text, const std::string& hos
 
 }  // namespace
 
+std::pair<std::string, std::string> host_and_port_of(std::string_view address) {
+  const std::size_t colon = address.ends_with(']') ? address.npos : address.rfind(':');
+  return {std::string{trimmed(address.substr(0, colon), "[]")},
+          std::string{colon == address.npos ? "22" : address.substr(colon + 1)}};
+}
+
 HostKeys host_keys_of(std::string_view known_hosts, std::string_view address) {
   // Skip a UTF-8 byte order mark.
   if (known_hosts.starts_with("\xEF\xBB\xBF")) known_hosts.remove_prefix(3);
-  const auto [host, name] = known_names_of(address);
+  const auto [host, port] = host_and_port_of(address);
+  const std::string name = port == "22" ? host : "[" + host + "]:" + port;
   std::vector<KnownKey> keys = keys_of_host(known_hosts, lower(host), lower(name));
   std::stable_sort(keys.begin(), keys.end(), [](const KnownKey& a, const KnownKey& b) {
     return std::tie(a.lacks_port, a.type) < std::tie(b.lacks_port, b.type);

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace mainstay::remote {
 
@@ -15,8 +16,11 @@ struct HostKeys {
   bool only_rsa = false;
 };
 
-// Selects the keys of one server from the content of a known_hosts file. `address` is "host",
-// "host:port" or "[IPv6]:port". Supports hashed names, wildcards and @revoked.
+// Splits an address, which is "host", "host:port" or "[IPv6]:port".
+std::pair<std::string, std::string> host_and_port_of(std::string_view address);
+
+// Selects the keys of the server at `address` from the content of a known_hosts file. Supports
+// hashed names, wildcards and @revoked.
 HostKeys host_keys_of(std::string_view known_hosts, std::string_view address);
 
 // Explains to an operator why a server may reject this private key. Returns "" if the content of

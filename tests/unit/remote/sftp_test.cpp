@@ -1,8 +1,12 @@
 #include "runtime/remote/sftp.hpp"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include "runtime/remote/curl_handle.hpp"
+#include "runtime/sys/memory_file.hpp"
 
 namespace mainstay::remote {
 namespace {
@@ -46,6 +50,32 @@ TEST(Sftp, UrlsAreChecked) {
   for (const char* wrong : {"", "ftp://user@host/dir", "sftp://host/dir", "sftp://user@host",
                             "sftp://user:secret@host/dir", "sftp://@host/dir"})
     EXPECT_FALSE(check_sftp_url(wrong)) << wrong;
+}
+
+TEST(Sftp, TheAccessTestLeavesNoConnectionForTheServer) {
+  const int server = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  ::sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  ::socklen_t size = sizeof address;
+  ASSERT_EQ(::bind(server, reinterpret_cast<::sockaddr*>(&address), size), 0);
+  ASSERT_EQ(::getsockname(server, reinterpret_cast<::sockaddr*>(&address), &size), 0);
+  const std::string port = std::to_string(ntohs(address.sin_port));
+  const auto test = [&port](const std::string& known_host) {
+    const auto key = sys::MemoryFile::create("-----BEGIN OPENSSH PRIVATE KEY-----\n").value();
+    const auto known = sys::MemoryFile::create(known_host + " ssh-ed25519 AAAA\n").value();
+    const auto tested =
+        Sftp{{"sftp://hub@127.0.0.1:" + port + "/in", key->path().string(), known->path().string()}}
+            .test_connection();
+    return tested ? "passed" : tested.error().message;
+  };
+  const std::string name = "[127.0.0.1]:" + port;
+  EXPECT_THAT(test(name), testing::HasSubstr("cannot be reached"));
+  ASSERT_EQ(::listen(server, 8), 0);
+  EXPECT_THAT(test("other.example"), testing::HasSubstr("has no key for this server"));
+  EXPECT_EQ(test(name), "passed");
+  EXPECT_EQ(::accept(server, nullptr, nullptr), -1);
+  ::close(server);
 }
 
 TEST(Curl, ARejectedOptionFailsOnlyItsOwnCall) {
