@@ -54,9 +54,10 @@ Result<UrlParts> s3_endpoint_of(const StorageOptions& options) {
 }
 
 // Returns true if the server needs the bucket in the host name instead of the path. That applies to
-// Alibaba OSS, and to Tencent COS for buckets created since 2024.
+// Alibaba OSS and Huawei OBS, and to Tencent COS for buckets created since 2024.
 bool requires_virtual_host(std::string_view host) {
-  return host.ends_with(".aliyuncs.com") || host.ends_with(".myqcloud.com");
+  return host.ends_with(".aliyuncs.com") || host.ends_with(".myhuaweicloud.com") ||
+         host.ends_with(".myqcloud.com");
 }
 
 Result<void> check_s3_options(const StorageOptions& options) {
@@ -65,9 +66,11 @@ Result<void> check_s3_options(const StorageOptions& options) {
         "'" + options.url +
         "' requires a credentials file. Set 's3_credentials', or use --s3-credentials");
   const std::string& style = options.addressing;
-  if (!style.empty() && style != "auto" && style != "path" && style != "virtual")
+  if (!style.empty() && style != "auto" && style != "path" && style != "virtual" &&
+      style != "domain")
     return wrong_s3_setting(
-        "'s3_addressing' (--s3-addressing) must be auto, path or virtual, not '" + style + "'");
+        "'s3_addressing' (--s3-addressing) must be auto, path, virtual or domain, not '" + style +
+        "'");
   if (options.proxy.find('@') != std::string::npos)
     return wrong_s3_setting(
         "'s3_proxy' (--s3-proxy) must not contain a user name or password. Put proxy_user and "
@@ -91,6 +94,10 @@ Result<S3Address> S3Address::of(const StorageOptions& options) {
                     std::string{trimmed(rest.substr(bucket.size()), "/")},
                     options.region.empty() ? "us-east-1" : options.region};
   if (!address.prefix.empty()) address.prefix += '/';
+  if (options.addressing == "domain") {
+    address.bucket_path.clear();
+    return address;
+  }
   // Path-style addressing puts the bucket in the path (host/bucket/key), and is the default.
   // Virtual-hosted addressing puts it in the host name (bucket.host/key).
   const bool is_required = requires_virtual_host(address.host);

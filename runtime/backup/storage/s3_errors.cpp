@@ -51,6 +51,11 @@ constexpr std::array s3_error_rules = {
     S3ErrorRule{"SignatureDoesNotMatch", Errc::unauthorized, access_key_advice},
     S3ErrorRule{"PathStyleDomainForbidden", Errc::unauthorized, virtual_host_advice},
     S3ErrorRule{"SecondLevelDomainForbidden", Errc::unauthorized, virtual_host_advice},
+    S3ErrorRule{"VirtualHostDomainRequired", Errc::unauthorized, virtual_host_advice},
+    S3ErrorRule{
+        "PublicEndpointForbidden", Errc::unauthorized,
+        "Use an internal endpoint, or bind your own domain to the bucket. Set 's3_endpoint' to "
+        "that domain and s3_addressing = \"domain\" (--s3-endpoint, --s3-addressing)"},
     S3ErrorRule{"RequestTimeTooSkewed", Errc::unauthorized,
                 "Synchronize the clock of this machine"},
     S3ErrorRule{"InvalidObjectState", Errc::unauthorized,

@@ -65,8 +65,9 @@ void add_repository(CLI::App* command, const char* name, BackupSelection& select
       "File with the S3 credentials `aws_access_key_id` and `aws_secret_access_key`.");
   add("--s3-profile", where.profile, "Name of the profile to use from the --s3-credentials file.");
   add("--s3-addressing", where.addressing,
-      "Put the bucket in the URL's path (`path`) or host name (`virtual`). The default, `auto`, "
-      "uses `virtual` for Alibaba OSS and Tencent COS.");
+      "Put the bucket in the URL's path (`path`) or host name (`virtual`), or use an endpoint that "
+      "is the bucket's own domain (`domain`). The default, `auto`, "
+      "uses `virtual` for Alibaba OSS, Huawei OBS and Tencent COS.");
   add("--s3-proxy", where.proxy,
       "Connect to the S3 server through this proxy (`http://HOST:PORT`).");
   command->add_option_function<std::string>(

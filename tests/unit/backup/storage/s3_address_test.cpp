@@ -35,13 +35,19 @@ TEST(S3Address, TheBucketIsInThePathByDefault) {
 TEST(S3Address, TheBucketIsInTheHostNameOnRequestOrWhereRequired) {
   EXPECT_EQ(url_of(bucket_at("http://s3.example:9000", "virtual")),
             "http://plant.s3.example:9000/a%20b/f");
-  for (const std::string host : {"oss-cn-hangzhou.aliyuncs.com", "cos.ap-guangzhou.myqcloud.com"}) {
+  for (const std::string host : {"oss-cn-hangzhou.aliyuncs.com", "cos.ap-guangzhou.myqcloud.com",
+                                 "obs.cn-north-4.myhuaweicloud.com"}) {
     const std::string expected = "https://plant." + host + "/a%20b/f";
     EXPECT_EQ(url_of(bucket_at("https://" + host)), expected);
     EXPECT_EQ(url_of(bucket_at("https://plant." + host)), expected);
     EXPECT_EQ(S3Address::of(bucket_at("https://" + host, "path"))->bucket_path, "/plant");
   }
   EXPECT_EQ(S3Address::of(bucket_at("", "virtual"))->path_of(""), "/");
+}
+
+TEST(S3Address, TheBucketsOwnDomainNeedsNoBucketName) {
+  EXPECT_EQ(url_of(bucket_at("https://backups.example", "domain")),
+            "https://backups.example/a%20b/f");
 }
 
 TEST(S3Address, MistakesNameTheSettingAndNoPassword) {

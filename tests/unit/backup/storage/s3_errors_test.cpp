@@ -41,7 +41,9 @@ TEST(S3Errors, MessagesSayWhatToDo) {
   const auto text = [](const S3Response& response) { return s3_error("no", response).message; };
   EXPECT_THAT(text(error_response(400, "ExpiredToken")), HasSubstr("Write new ones"));
   EXPECT_THAT(text(error_response(403, "InvalidObjectState")), HasSubstr("restore-object"));
-  EXPECT_THAT(text(error_response(403, "PathStyleDomainForbidden")), HasSubstr("s3_addressing"));
+  for (const char* code :
+       {"PathStyleDomainForbidden", "VirtualHostDomainRequired", "PublicEndpointForbidden"})
+    EXPECT_THAT(text(error_response(403, code)), HasSubstr("s3_addressing")) << code;
   EXPECT_THAT(text(error_response(301, "PermanentRedirect", "<Endpoint>b.example</Endpoint>")),
               HasSubstr("at b.example. Correct 's3_region'"));
   EXPECT_THAT(text(error_response(400, "AuthorizationHeaderMalformed", "<Region>far-1</Region>")),
