@@ -33,7 +33,7 @@ class Odoo:
     def __init__(self):
         self.picking = {"id": 3, "sale_id.name": "S00017", "picking_type_code": "outgoing", "state": "assigned",
                         "carrier_tracking_ref": False}
-        self.move = {"id": 4, "sale_line_id": 41, "product_uom.name": "Units", "state": "assigned"}
+        self.move = {"id": 4, "sale_line_id": 41, "uom_id.name": "Units", "state": "assigned"}
         self.validated = 0
         order = sample("odoo/odoo_order.json")
         self.lists = {"sale.order": [order, {**order, "id": 18, "name": "S00018", "client_order_ref": "PO-7"}],

@@ -104,7 +104,7 @@ class Node:
                     raise ValueError(f"{name}: there is no {old}")
                 text = text.replace(old, new)
             path.write_text(text, encoding="utf-8")
-        for name in ("token", "secret", "shopify.token", "shopify.secret", "erp.password", "mes.password"):
+        for name in ("token", "secret", "shopify.secret", "erp.password", "mes.password"):
             (self.adapters / name).write_text(secret + "\n", encoding="ascii")
         for key in ("id_ed25519", "known_hosts"):
             (self.adapters / key).write_text("", encoding="ascii")
@@ -148,6 +148,8 @@ class Web:
 
             def do_GET(self):
                 if self.path.startswith("/admin/"):
+                    if self.headers["X-Shopify-Access-Token"] != "issued":
+                        return self.answer(401, {})
                     return self.answer(200, {"orders": [{**owner.shop_order, "id": 2, "order_number": 1002}]})
                 found = owner.orders if "/orders" in self.path else []
                 if "/shipments" in self.path:
@@ -155,7 +157,10 @@ class Web:
                 return self.answer(200, {"value": found})
 
             def do_POST(self):
-                owner.shipments.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+                body = self.rfile.read(int(self.headers["Content-Length"]))
+                if self.path == "/admin/oauth/access_token" and b"grant_type=client_credentials" in body:
+                    return self.answer(200, {"access_token": "issued", "expires_in": 86399})
+                owner.shipments.append(json.loads(body))
                 self.answer(201, {})
 
             def answer(self, status, document):
