@@ -23,25 +23,13 @@ add_dependencies(mainstay_product mainstayd mainstay ${MAINSTAY_INSTALL_TARGETS}
 install(TARGETS ${MAINSTAY_INSTALL_TARGETS} EXPORT mainstay-targets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
 # Headers keep their path from the top of the tree: "runtime/base/result.hpp" reads the same inside and outside.
 # Only listed headers are installed, because each installed path is a promise (CONTRIBUTING.md).
-foreach(kind supported internal)
-  set(list_file ${CMAKE_CURRENT_LIST_DIR}/headers-${kind}.txt)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${list_file})
-  file(STRINGS ${list_file} headers REGEX "^[a-z]")
-  foreach(header IN LISTS headers)
-    get_filename_component(folder ${header} DIRECTORY)
-    if(folder STREQUAL "schemas")
-      set(header ${CMAKE_BINARY_DIR}/${header})
-    endif()
-    install(FILES ${header} DESTINATION ${MAINSTAY_HEADER_DIR}/${folder})
-  endforeach()
+set(supported_headers ${CMAKE_CURRENT_LIST_DIR}/headers-supported.txt)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${supported_headers})
+file(STRINGS ${supported_headers} headers REGEX "^[a-z]")
+foreach(header IN LISTS headers)
+  cmake_path(GET header PARENT_PATH folder)
+  install(FILES ${header} DESTINATION ${MAINSTAY_HEADER_DIR}/${folder})
 endforeach()
-# The forwarding headers are outside the include path of this build, so that its own code cannot use them.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
-set(forwarding ${CMAKE_CURRENT_LIST_DIR}/forwarding_headers.py)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${forwarding} ${CMAKE_CURRENT_LIST_DIR}/headers-forwarding.txt)
-file(REMOVE_RECURSE ${CMAKE_BINARY_DIR}/forwarding)
-execute_process(COMMAND ${Python3_EXECUTABLE} -B ${forwarding} ${CMAKE_BINARY_DIR}/forwarding COMMAND_ERROR_IS_FATAL ANY)
-install(DIRECTORY ${CMAKE_BINARY_DIR}/forwarding/ DESTINATION ${MAINSTAY_HEADER_DIR})
 install(DIRECTORY schemas DESTINATION ${CMAKE_INSTALL_DATADIR}/mainstay FILES_MATCHING PATTERN "*.capnp" PATTERN "*.json")
 install(DIRECTORY config/ DESTINATION ${CMAKE_INSTALL_DATADIR}/mainstay FILES_MATCHING PATTERN "*.toml" PATTERN "*.service"
         PATTERN "*.json" PATTERN "*.sql" PATTERN "*.cfg" PATTERN "*.edi" PATTERN "*.xml" PATTERN "cmake" EXCLUDE PATTERN "metrics" EXCLUDE

@@ -1,9 +1,8 @@
-"""Reads the lists of installed headers, and records the headers of a release.
+"""Reads the list of installed headers, and records the headers of a release.
 
     python3 -m tests.compat.headers INCLUDE_DIRECTORY > tests/compat/released/RELEASE/headers.txt
 
-INCLUDE_DIRECTORY is include/mainstay of the installed release. Recording needs Universal Ctags. It covers only the supported headers,
-because new internal headers and names carry no promise.
+INCLUDE_DIRECTORY is include/mainstay of the installed release. Recording needs Universal Ctags.
 """
 import collections
 import functools
@@ -13,24 +12,18 @@ import re
 import subprocess
 import sys
 
-from config.cmake.forwarding_headers import forwarding_headers
 from tests.compat.releases import rows_of
 
-KINDS = ("supported", "internal", "forwarding")
-FORWARDING = forwarding_headers()
 COMMENT_OR_STRING = re.compile(r'//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"', re.DOTALL)
 
 
-def listed_headers(*kinds):
-    """The installed headers of these kinds, or of all kinds."""
-    return [header for kind in kinds or KINDS
-            for header in (FORWARDING if kind == "forwarding" else rows_of(f"config/cmake/headers-{kind}.txt"))]
+def listed_headers():
+    return rows_of("config/cmake/headers-supported.txt")
 
 
 @functools.cache
 def text_of(path):
-    """The generated headers in schemas/ are not in the tree, and count as empty."""
-    return "" if path.startswith("schemas/") else FORWARDING.get(path) or pathlib.Path(path).read_text(encoding="utf-8")
+    return pathlib.Path(path).read_text(encoding="utf-8")
 
 
 @functools.cache
@@ -46,7 +39,7 @@ def identifiers_in(header):
 
 
 def record(directory):
-    headers = sorted(listed_headers("supported"))
+    headers = sorted(listed_headers())
     tags = subprocess.check_output(["ctags", "--kinds-C++=+px", "--output-format=json", *(one for one in headers if one.endswith(".hpp"))],
                                    cwd=directory, text=True)
     names = collections.defaultdict(set)

@@ -7,7 +7,7 @@ import tarfile
 
 RELEASED = pathlib.Path(__file__).resolve().parent / "released"
 RELEASES = sorted((path.name for path in RELEASED.iterdir()), key=lambda name: [int(number) for number in name.split(".")])
-CLUSTER_VERSION = {"0.5.0": 1, "0.5.1": 2, "0.6.0": 3, "0.7.0": 4, "0.8.0": 5}
+CLUSTER_VERSION = {"0.5.0": 1, "0.5.1": 2, "0.6.0": 3, "0.7.0": 4, "0.8.0": 5, "0.9.0": 5}
 
 
 def releases_with(name):

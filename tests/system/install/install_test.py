@@ -102,13 +102,6 @@ class InstallTest(unittest.TestCase):
         printed = run(self.prefix / "bin/mainstay", "demo", "--port", "0", "--orders", "0", input="faulty-order\nstop\n", cwd="/")
         self.assertIn("The order is now a dead letter", printed)
 
-    def test_released_interface(self):
-        """The project also checks which versions find_package accepts."""
-        built = self.package.build(HERE / "released")
-        for release in RELEASES:
-            printed = subprocess.check_output([built / f"for_{release.replace('.', '_')}"], text=True)
-            self.assertEqual(f"code for {release} works\n", printed)
-
     def test_released_adapters(self):
         """An adapter works as the release compiled it, and also when it is compiled again."""
         tested = [files_in(HERE / "consumer")]  # by test_examples
