@@ -27,7 +27,6 @@ SourceMetrics::SourceMetrics(metrics::Registry& registry, const std::string& ada
       parked_{metrics::adapter_messages(registry, adapter, "parked")},
       stale_{metrics::adapter_stale(registry, adapter)},
       unmapped_{metrics::adapter_unmapped(registry, adapter)},
-      grown_{metrics::adapter_grown(registry, adapter)},
       records_{metrics::adapter_records(registry, adapter)},
       up_{metrics::adapter_source_up(registry, adapter)} {}
 
@@ -42,7 +41,6 @@ void SourceMetrics::show(const integration::Source& source) {
   grow(parked_, shown_.parked, now.parked);
   grow(stale_, shown_.stale, now.stale);
   grow(unmapped_, shown_.unmapped, now.unmapped);
-  grow(grown_, shown_.grown, now.grown);
   grow(records_, shown_.records, now.records);
   up_.set(source.trouble().empty() ? 1 : 0);
 }

@@ -31,8 +31,8 @@ class SourceMetrics {
 
  private:
   // `stale_` counts updates that were older than the stored record. `unmapped_` counts messages
-  // with fields that the mapping does not use, and `grown_` messages with a field not seen before.
-  metrics::Counter accepted_, duplicates_, parked_, stale_, unmapped_, grown_, records_;
+  // with fields that the mapping does not use.
+  metrics::Counter accepted_, duplicates_, parked_, stale_, unmapped_, records_;
   metrics::Gauge up_;
   integration::SourceCounts shown_;
 };

@@ -1,8 +1,7 @@
-// Measures the integration hub's cost per inbound message. Two benchmarks compare a message's
-// structure with the known fingerprint. The third runs the entire intake into tables in memory.
+// Measures the integration hub's cost per inbound message. The benchmark runs the entire intake
+// into tables in memory.
 #include <benchmark/benchmark.h>
 
-#include "runtime/integration/hub/inbound/fingerprint.hpp"
 #include "runtime/integration/hub/inbound/intake.hpp"
 #include "tests/unit/integration/hub/hub_lab.hpp"
 
@@ -15,26 +14,6 @@ std::string wide_order(std::uint64_t number, std::int64_t fields) {
     text += ",\"field_" + std::to_string(i) + "\":\"value " + std::to_string(i) + "\"";
   return text + "}";
 }
-
-integration::Fingerprint known_shape(const json::Value& document) {
-  integration::Fingerprint known;
-  for (int i = 0; i < 60; ++i) known = integration::compare(known, document).next;
-  return known;
-}
-
-void hub_shape_compared(benchmark::State& state) {
-  const json::Value document = json::parse(wide_order(1, state.range(0))).value();
-  const auto known = known_shape(document);
-  for (auto _ : state) benchmark::DoNotOptimize(integration::compare(known, document));
-}
-BENCHMARK(hub_shape_compared)->Arg(20)->Arg(200);
-
-void hub_shape_recognised(benchmark::State& state) {
-  const json::Value document = json::parse(wide_order(1, state.range(0))).value();
-  const auto known = known_shape(document);
-  for (auto _ : state) benchmark::DoNotOptimize(integration::teaches_nothing(known, document));
-}
-BENCHMARK(hub_shape_recognised)->Arg(20)->Arg(200);
 
 void hub_intake(benchmark::State& state) {
   using namespace integration;

@@ -245,9 +245,14 @@ Result<void> AdapterFiles::take(const std::string& file, integration::Definition
 void AdapterFiles::read(const std::vector<std::string>& definitions) {
   auto next = std::make_shared<integration::Definitions>();
   next->kinds = now_->kinds;
-  take_each(
-      definitions, *now_, *next,
-      [this](const std::string& file, integration::Definitions& into) { return take(file, into); });
+  incomplete_.clear();
+  take_each(definitions, *now_, *next,
+            [this](const std::string& file, integration::Definitions& into) {
+              Result<void> taken = take(file, into);
+              if (!taken && taken.error().code == integration::MissingDeclarations::code)
+                incomplete_.push_back(taken.error().message);
+              return taken;
+            });
   const std::lock_guard guard{mutex_};
   now_ = std::move(next);
   std::erase_if(shown_, [this](const auto& one) { return !find_definition(*now_, one.first); });

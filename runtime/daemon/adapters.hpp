@@ -51,6 +51,8 @@ class AdapterFiles {
   integration::DefinitionsPtr current() const;
   // Returns the files of a usable definition as they were loaded, without secrets. Thread-safe.
   json::Value shown(const std::string& name) const;
+  // Returns the errors of the definitions that lack required settings.
+  const std::vector<std::string>& incomplete() const { return incomplete_; }
 
  private:
   AdapterFiles(std::string directory, const sys::Clock& clock, const sys::CrashNotes* crashes);
@@ -68,6 +70,7 @@ class AdapterFiles {
   integration::DefinitionsPtr now_;
   // The result of shown() for each adapter name.
   std::map<std::string, json::Value> shown_;
+  std::vector<std::string> incomplete_;
   Libraries loader_;
   // Runs the test of a library's adapter on another thread, with a timeout.
   SettingsChecks checks_;

@@ -98,6 +98,13 @@ std::vector<std::string> check_files(const config::Config& config) {
   return problems;
 }
 
+std::vector<std::string> missing_declarations(const config::Config& config) {
+  const Libraries libraries{config.data_directory, service::interface_release, false};
+  const auto adapters =
+      AdapterFiles::open(config.adapters_directory, sys::system_clock(), nullptr, libraries);
+  return adapters ? (*adapters)->incomplete() : std::vector<std::string>{};
+}
+
 std::vector<std::string> check_as_node(const config::Config& config, const std::string& file) {
   const auto unit = sys::service_unit_of(file);
   // While `user` exists, a process that runs as root accesses files as the node's user.

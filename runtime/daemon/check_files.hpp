@@ -13,6 +13,9 @@ namespace mainstay::daemon {
 // adapters and services. It starts the program of each actor kind once.
 std::vector<std::string> check_files(const config::Config& config);
 
+// Returns the errors of the adapter definitions that lack required settings.
+std::vector<std::string> missing_declarations(const config::Config& config);
+
 // Like check_files(), but uses the permissions of the node's user if root runs the check. It also
 // checks that the node can read the configuration file `file` ("" if there is none) and write to
 // its data directory.

@@ -33,6 +33,7 @@
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/alerting.hpp"
 #include "runtime/daemon/allocator.hpp"
+#include "runtime/daemon/check_files.hpp"
 #include "runtime/daemon/child_processes.hpp"
 #include "runtime/daemon/formation_check.hpp"
 #include "runtime/daemon/load_report.hpp"
@@ -490,6 +491,11 @@ int run(const config::Config& config, const Surroundings& around) {
 int rehearse(const config::Config& config, const Surroundings& around) {
   sys::end_with_parent();
   sys::let_others_go_first();
+  // The running release ignores a failed --check-config if its own check fails too, for whatever
+  // reason. The upgrade must still not stop adapters that work now.
+  const std::vector<std::string> missing = missing_declarations(config);
+  for (const std::string& report : missing) std::fprintf(stderr, "%s\n", report.c_str());
+  if (!missing.empty()) return EXIT_FAILURE;
   const auto end = store::rehearse(store_options(config, around, {}), sys::system_random());
   if (!end) {
     std::fprintf(stderr, "%s\n", end.error().message.c_str());

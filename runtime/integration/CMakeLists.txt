@@ -18,7 +18,7 @@ mainstay_library(integration
     canonical/from_facts_lots.cpp canonical/lots.cpp
     canonical/from_facts.cpp canonical/item_units.cpp canonical/lattice.cpp canonical/origin.cpp canonical/relations.cpp hub/collections.cpp
     hub/commands.cpp hub/commit.cpp hub/reconcile/comparison.cpp hub/definition.cpp hub/derived.cpp hub/verification.cpp
-    hub/outbound/exporter.cpp hub/inbound/fingerprint.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp
+    hub/outbound/exporter.cpp hub/heartbeat.cpp hub/inbound/inbox.cpp hub/inbound/intake.cpp
     hub/outbound/lane.cpp hub/letters/letter_changes.cpp hub/letters/letter_counter.cpp hub/letters/letters.cpp hub/reconcile/pass.cpp
     hub/outbound/numbers.cpp hub/letters/open_letters.cpp hub/reconcile/reconcile.cpp hub/regions.cpp hub/inbound/removals.cpp
     hub/letters/letter_replay.cpp hub/row_feed.cpp hub/rows.cpp hub/inbound/source.cpp hub/trace/trace.cpp hub/inbound/position.cpp
@@ -35,7 +35,7 @@ mainstay_library(integration
     canonical/copies.cpp canonical/ledger_indexes.cpp canonical/item_factors.cpp canonical/lookup.cpp
     hub/move_check.cpp hub/reconcile/pass_units.cpp
     hub/status/notices.cpp hub/status/setup.cpp hub/status/backlog.cpp hub/status/renamed.cpp
-    hub/inbound/beginning.cpp hub/inbound/drift.cpp hub/inbound/intake_entries.cpp hub/inbound/intake_letters.cpp
+    hub/inbound/beginning.cpp hub/inbound/intake_entries.cpp hub/inbound/intake_letters.cpp
     hub/inbound/intake_parts.cpp hub/inbound/later_changes.cpp hub/inbound/letter_search.cpp hub/inbound/look_back.cpp
     hub/inbound/review.cpp hub/inbound/source_backfill.cpp canonical/violation.cpp hub/way_down.cpp
     canonical/instruction.cpp canonical/related_order.cpp mapping/definition_tables.cpp hub/outbound/instructed.cpp mapping/unread.cpp
@@ -46,7 +46,7 @@ mainstay_library(integration
     hub/purge/actor_mail.cpp hub/purge/finished_status.cpp
     hub/inbound/update_doubts.cpp hub/outbound/undone.cpp
     hub/contract.cpp hub/inbound/content_hash.cpp hub/inbound/contract_decision.cpp hub/inbound/intake_repeats.cpp
-    hub/inbound/replaced_document.cpp hub/inbound/updated_record.cpp
+    hub/inbound/updated_record.cpp
     hub/purge/order_links.cpp hub/manual_status.cpp
     canonical/order_lines.cpp hub/followers.cpp canonical/line_matching.cpp canonical/order_references.cpp mapping/id_fields.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record

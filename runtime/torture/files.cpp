@@ -33,8 +33,10 @@ format = "json"
 subject = "/number"
 [source]
 poll = "100ms"
-[source.types]
-order = "erp-order.json"
+[source.types.order]
+mapping = "erp-order.json"
+messages = "states"
+newer = "sequence"
 )";
 
 constexpr const char* wms_definition = R"(kind = "file"

@@ -40,8 +40,9 @@ path = "/jobs/{{key}}"
 form = "plain"
 [source]
 poll = "100ms"
-[source.types]
-report = "mes-report.json"
+[source.types.report]
+mapping = "mes-report.json"
+messages = "events"
 [[export]]
 collection = "orders"
 mapping = "mes-job.json"

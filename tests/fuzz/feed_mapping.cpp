@@ -3,7 +3,6 @@
 #include "runtime/base/assert.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/collections.hpp"
-#include "runtime/integration/hub/inbound/fingerprint.hpp"
 #include "runtime/integration/mapping/mapping.hpp"
 
 namespace mainstay::fuzz {
@@ -34,13 +33,6 @@ void check_mapped(const Mapped& mapped, const json::Value& document) {
   }
 }
 
-void check_fingerprint(const json::Value& document) {
-  const auto first = integration::compare({}, document).next;
-  ASSERT_MSG(integration::compare(first, document).drift == integration::Drift::unchanged,
-             "what was seen is known");
-  ASSERT_MSG(integration::Fingerprint::parse(first.to_json()).value() == first, "is read again");
-}
-
 }  // namespace
 
 bool feed_mapping(std::string_view text) {
@@ -50,7 +42,6 @@ bool feed_mapping(std::string_view text) {
   const auto rules = json::parse(text.substr(0, at));
   const auto document = json::parse(text.substr(at + line.size()));
   if (!rules || !document) return false;
-  check_fingerprint(*document);
   const auto mapping = integration::Mapping::parse(*rules);
   if (!mapping) {
     ASSERT_MSG(!mapping.error().message.empty(), "a refusal says why");

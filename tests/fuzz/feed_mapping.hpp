@@ -9,8 +9,7 @@
 namespace mainstay::fuzz {
 
 // Applies the mapping to the document, and returns whether that produced a result. A valid mapping
-// must either report an error or give the same result every time, within its limits. The document's
-// fingerprint must be unchanged after it is written and read again.
+// must either report an error or give the same result every time, within its limits.
 bool feed_mapping(std::string_view text);
 
 std::vector<std::string> mapping_samples();

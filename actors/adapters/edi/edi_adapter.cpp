@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 
 #include <fmt/format.h>
 
@@ -253,25 +254,14 @@ Result<std::vector<RawMessage>> EdiAdapter::split(const std::string& file) {
   // position valid.
   for (const Interchange& interchange : interchanges) {
     if (interchange.test && !options_.read_tests) continue;
-    for (RawMessage& message : functional_rejections(interchange)) {
-      if (old_rejections_)
-        old_rejections_->push_back({"rejected_by_partner", message.id,
-                                    "the partner has rejected this interchange. Check that a "
-                                    "corrected document was sent"});
-      else
-        messages.push_back(std::move(message));
-    }
+    std::ranges::move(functional_rejections(interchange), std::back_inserter(messages));
   }
   return messages;
 }
 
-Result<integration::Page> EdiAdapter::backfill(const integration::Range& range,
-                                               const std::string& position,
-                                               std::size_t messages_max) {
-  old_rejections_.emplace();
-  auto page = source_.backfill(range, position, messages_max);
-  TRY(report(*std::exchange(old_rejections_, std::nullopt)));
-  return page;
+bool EdiAdapter::is_from_partner(const Interchange& interchange) const {
+  return options_.partner_ids.empty() ||
+         std::ranges::contains(options_.partner_ids, interchange.sender.id);
 }
 
 Result<std::vector<Value>> EdiAdapter::decode(const RawMessage& message) {
@@ -286,6 +276,11 @@ Result<std::vector<Value>> EdiAdapter::decode(const RawMessage& message) {
   const Interchange& interchange = interchanges[0];
   const Group& group = interchange.groups[0];
   const Transaction& transaction = group.transactions[0];
+  if (!is_from_partner(interchange))
+    return fail(Errc::invalid_argument,
+                fmt::format("the sender '{}' is not listed in partner_id. If it is this partner, "
+                            "add it to that setting, and replay the dead letter",
+                            interchange.sender.id));
   if (!transaction.fault.message.empty())
     return fail(Errc::invalid_argument, transaction.fault.message);
   if (interchange.test && !options_.read_tests)
@@ -330,10 +325,11 @@ Result<void> EdiAdapter::answer_replay(const RawMessage& message) {
 // therefore finds the same files and writes nothing.
 //
 // A group without a control number is not acknowledged, because the partner could not match the
-// acknowledgement to it.
+// acknowledgement to it. Neither is an interchange from another sender than the partner.
 Result<void> EdiAdapter::answer(const std::string& text, const std::string& occasion) {
   TRY_ASSIGN(const std::vector<Interchange> interchanges, edi::read_interchanges(text));
   for (const Interchange& interchange : interchanges) {
+    if (!is_from_partner(interchange)) continue;
     edi::Envelope envelope = envelope_now();
     envelope.standard = interchange.standard;
     envelope.delimiters = interchange.delimiters;

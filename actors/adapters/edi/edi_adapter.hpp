@@ -52,6 +52,9 @@ struct EdiAdapterOptions {
   bool always_contrl = false;   // Sends a CONTRL even if the sender did not request one.
   FolderSink acknowledgements;  // The destination of the acknowledgements.
   edi::Envelope envelope;  // The envelope of outbound interchanges. Its sender is our own identity.
+  // The IDs under which the partner sends. Without an envelope, the list is empty and any sender
+  // is accepted.
+  std::vector<std::string> partner_ids;
   std::uint64_t first_control = 1;
   std::vector<EdiOut> out;
   std::vector<edi::Guide> guides;
@@ -82,9 +85,12 @@ class EdiAdapter final : public integration::Adapter,
   Result<void> probe() override;
   Result<void> test_access() override;
   Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
-                                     std::size_t messages_max) override;
+                                     std::size_t messages_max) override {
+    return source_.backfill(range, position, messages_max);
+  }
 
  private:
+  bool is_from_partner(const edi::Interchange& interchange) const;
   // Returns the messages for the content of one inbound file. These are its transactions and the
   // partner's rejections of our documents.
   Result<std::vector<integration::RawMessage>> split(const std::string& file);
@@ -120,9 +126,6 @@ class EdiAdapter final : public integration::Adapter,
   // The cluster's counters, which supply the control numbers. If this pointer is null, a control
   // number is derived from a hash of the document's name.
   integration::Numbers* numbers_ = nullptr;
-  // Set only during a backfill, which reads archived files again. It collects the partner's
-  // rejections in those files, so that they become notices instead of dead letters.
-  std::optional<std::vector<integration::Notice>> old_rejections_;
 };
 
 Result<std::unique_ptr<integration::Adapter>> make_edi_adapter(

@@ -1,5 +1,6 @@
 #include "actors/adapters/edi/edi_settings.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 
@@ -31,6 +32,17 @@ void take_delimiters(Settings& settings, edi::Envelope& envelope) {
   envelope.delimiters = {text[0], text[1], one(text[2]), one(text[3]), text[4]};
 }
 
+// `partner_id` is one ID or a list. The first ID is the address of outbound interchanges.
+std::vector<std::string> take_partner_ids(Settings& settings) {
+  const json::Value* value = settings.value("partner_id");
+  if (value == nullptr || !value->is(json::Type::array))
+    return {settings.required_text("partner_id")};
+  std::vector<std::string> ids = settings.texts("partner_id");
+  if (!ids.empty() && !std::ranges::contains(ids, "")) return ids;
+  settings.wrong("partner_id", "expected an ID or a list of IDs");
+  return {""};
+}
+
 edi::Envelope take_envelope(Settings settings, EdiAdapterOptions& options) {
   edi::Envelope envelope;
   options.first_control = settings.integer("first_control", 1, 1, control_max);
@@ -38,8 +50,9 @@ edi::Envelope take_envelope(Settings settings, EdiAdapterOptions& options) {
   envelope.standard = x12 ? edi::Standard::x12 : edi::Standard::edifact;
   envelope.sender = {settings.text("own_qualifier", x12 ? "ZZ" : ""),
                      settings.required_text("own_id")};
+  options.partner_ids = take_partner_ids(settings);
   envelope.receiver = {settings.text("partner_qualifier", x12 ? "ZZ" : ""),
-                       settings.required_text("partner_id")};
+                       options.partner_ids.front()};
   if (x12 && (envelope.sender.id.size() > 15 || envelope.receiver.id.size() > 15))
     settings.wrong("own_id",
                    "for X12, 'own_id' and 'partner_id' must have at most 15 characters each");

@@ -13,7 +13,7 @@
 //   hub-effects         <adapter>/<effect key>       Outbound operations and their receipts
 //   hub-letters         <adapter>/<in|out>/<id>      Dead letters: raw bytes, reason, attempts
 //   hub-commands        <adapter>/<command id>       Operator commands, such as a backfill
-//   hub-fingerprints    <adapter>/<type>             The structure of the messages so far
+//   hub-fingerprints    <adapter>/<type>             Written only by earlier releases
 //   hub-reconciliations <adapter>/<name>             Results of comparisons with an external system
 //   hub-discrepancies   <adapter>/<name>/<key>       One open or resolved discrepancy
 //   hub-paths           <adapter>/<path>             The last heartbeat of one of its workers

@@ -133,20 +133,23 @@ class Parser {
     return {};
   }
 
-  // Parses one entry of `types`. It is a table with a contract, or only the name of a mapping file.
+  // Parses one entry of `types`. For the mere name of a mapping file, it drafts the contract.
   Result<void> parse_type(const std::string& where, const std::string& type, const Value& value,
                           SourceDefinition& source) {
     Value rules;
     if (value.is(Type::string)) {
       TRY_ASSIGN(source.types[type], mapping(where, value.text(), &rules));
-      source.contract_drafts[type] = draft_contract({out_, type, rules}, value.text());
+      out_.missing.add("[source]",
+                       fmt::format("State what the messages of type '{}' mean. This table "
+                                   "replaces the entry in 'types'.",
+                                   type),
+                       draft_contract({out_, type, rules}, value.text()));
       return {};
     }
     if (!value.is(Type::object) || text_of(value, "mapping").empty())
-      return fail(Errc::invalid_argument,
-                  where +
-                      ": expected the name of a mapping file, or a table with 'mapping' and "
-                      "'messages'");
+      return fail(Errc::invalid_argument, where +
+                                              ": expected a table with 'mapping' and "
+                                              "'messages'");
     Table in{where, value};
     TRY_ASSIGN(source.types[type], mapping(where + ".mapping", in.text("mapping", ""), &rules));
     source.contracts[type] = read_contract(in, {out_, type, rules});

@@ -48,14 +48,14 @@ struct SourceDefinition {
   // The interval at which the hub rereads all items of a polled source to find changes that polling
   // has missed. If it is set, the hub applies such changes. Otherwise it only reports them.
   std::optional<Millis> look_back = {};
-  std::map<std::string, Contract> contracts = {};  // The contract of each declared type.
-  // For each undeclared type, the TOML text of a contract to start from.
-  std::map<std::string, std::string> contract_drafts = {};
+  std::map<std::string, Contract> contracts = {};  // The contract of each entry of `types`.
 
-  // Returns null for an undeclared type.
-  const Contract* contract_of(const std::string& type) const {
+  // A dead letter can have a type that the definition lacks. Its contract is that of events, which
+  // never change a record.
+  const Contract& contract_of(const std::string& type) const {
+    static const Contract events;
     const auto found = contracts.find(type);
-    return found == contracts.end() ? nullptr : &found->second;
+    return found == contracts.end() ? events : found->second;
   }
 };
 

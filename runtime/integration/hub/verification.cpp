@@ -35,6 +35,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
 #include "runtime/integration/hub/heartbeat.hpp"
+#include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/regions.hpp"
@@ -128,9 +129,12 @@ Action put_recovery(const record::StateReader& view, const CommandRow& verificat
     lost_since = text_of(earlier->arguments, "lost_since");
   }
   bool is_unstarted = !has_position(view, verification.adapter, "source");
-  // A stored message structure (fingerprint) also proves that the source has read something.
-  scan_rows(view, hub::fingerprints, verification.adapter + "/",
-            [&is_unstarted](std::string_view, const Value&) { return is_unstarted = false; });
+  // Any row about a message also proves that the source has read something. Earlier releases
+  // have written such rows to `hub-fingerprints`.
+  for (const char* collection : {hub::inbox, hub::fingerprints})
+    scan_rows(view, collection, verification.adapter + "/",
+              [&is_unstarted](std::string_view, const Value&) { return is_unstarted = false; });
+  if (has_memory(view, verification.adapter)) is_unstarted = false;
   sweep.arguments = Value::object(
       {{"lost_since", Value::string(lost_since)}, {"unstarted", Value::boolean(is_unstarted)}});
   return put_command(sweep);

@@ -343,14 +343,6 @@ class Compiled final : public Mapping {
   }
 
   // Returns whether the mapping's "drop" list covers this field, which is given as pointer steps.
-  bool drops(const std::vector<std::string>& field) const {
-    return std::ranges::any_of(content_.drop, [&field](const auto& steps) {
-      return steps.size() <= field.size() &&
-             std::equal(steps.begin(), steps.end(), field.begin(),
-                        [](const auto& a, const auto& b) { return a == "*" || a == b; });
-    });
-  }
-
   // Identifies the records that a document would write, without computing their values. It
   // evaluates only the trace ID and each record's key and sequence (version order). If any key
   // cannot be evaluated, the result has no records.
@@ -548,12 +540,6 @@ std::unordered_map<const Value*, char> decimal_points_of(const Mapping& mapping,
   if (const auto* compiled = dynamic_cast<const Compiled*>(&mapping))
     compiled->covered(document, std::move(coverage));
   return points;
-}
-
-bool is_dropped(const Mapping& mapping, std::string_view field) {
-  const auto* compiled = dynamic_cast<const Compiled*>(&mapping);
-  return compiled != nullptr && json::check_pointer(field) &&
-         compiled->drops(rules::steps_of(field));
 }
 
 Mapped names_in(const Mapping& mapping, const Value& document, const MapContext& context) {

@@ -24,10 +24,6 @@ void note_paths(const Mapping& mapping, const json::Value& document,
 std::unordered_map<const json::Value*, char> decimal_points_of(const Mapping& mapping,
                                                                const json::Value& document);
 
-// Returns whether the mapping's "drop" list, which names the fields that it ignores on purpose,
-// contains this field or one of its parents. In `field`, "*" stands for all items.
-bool is_dropped(const Mapping& mapping, std::string_view field);
-
 // Evaluates only the trace ID and the records' keys and sequences (version order), so it also works
 // for a document whose values the mapping rejects. If any key cannot be read, the result has no
 // records.

@@ -153,23 +153,26 @@ class Split final : public OfText {
 // Implements $date, which parses a date or time and formats it as `form` specifies.
 class DateOf final : public OfText {
  public:
-  DateOf(RulePtr value, DateForm form) : OfText{std::move(value)}, form_{std::move(form)} {}
+  DateOf(RulePtr value, DateForm form, bool assumes_old_offset)
+      : OfText{std::move(value)}, form_{std::move(form)}, assumes_old_offset_{assumes_old_offset} {}
 
  private:
   Outcome of(const Scope& scope, std::string text) const override {
     bool is_guess = false;
-    auto date = date_text(text, form_, &is_guess);
+    auto date = date_text(text, form_, assumes_old_offset_ ? nullptr : &is_guess);
     // A daylight saving change repeats or skips an hour of local time, so the conversion of a time
     // in that hour is a guess. Only the first guess in a document is reported.
     if (is_guess && scope.budget.guesses.empty())
-      scope.budget.guesses.push_back("the clocks changed around the local time '" +
-                                     text.substr(0, 48) +
-                                     "', so the stored time may be off by an hour");
+      scope.budget.guesses.push_back(
+          "the clocks changed around the local time '" + text.substr(0, 48) +
+          "', so its UTC offset is unknown. To use the offset from before such a change, add "
+          "\"assume_old_offset\": true to the $date rule");
     if (!date) return refuse(scope, date.error().message);
     return budgeted_string(*this, scope, *std::move(date));
   }
 
   const DateForm form_;
+  const bool assumes_old_offset_;
 };
 
 // Implements $hash, which returns a hash of the value's canonical JSON.
@@ -325,7 +328,8 @@ Result<RulePtr> build_date(Compiler& compiler, const Value& text, const std::str
   TRY_ASSIGN(form.as, pattern_of(as, location + ".as"));
   if (const auto good = check_form(form); !good)
     return wrong(location + ".pattern", good.error().message);
-  return std::make_unique<DateOf>(std::move(value), std::move(form));
+  TRY_ASSIGN(const bool assumes_old_offset, compiler.flag(text, "assume_old_offset", location));
+  return std::make_unique<DateOf>(std::move(value), std::move(form), assumes_old_offset);
 }
 
 Result<RulePtr> build_hash(Compiler& compiler, const Value& text, const std::string& location) {
@@ -389,7 +393,7 @@ Result<RulePtr> build_format(Compiler& compiler, const Value& text, const std::s
 const std::vector<Operator>& text_operators() {
   static const std::vector<Operator> table = {
       {"$concat", {"separator"}, build_concat},
-      {"$date", {"pattern", "zone", "offset", "as"}, build_date},
+      {"$date", {"pattern", "zone", "offset", "as", "assume_old_offset"}, build_date},
       {"$format", {}, build_format},
       {"$hash", {}, build_hash},
       {"$key", {}, build_key},

@@ -281,32 +281,30 @@ void AdapterCheck::check_exports() {
         {preview->letters.first});
 }
 
-// The report ends with a contract for each message type that has none. That is advice, and does not
-// affect the exit code.
 int AdapterCheck::finish() const {
-  std::string report = fmt::format("{}", fmt::join(lines_, "\n"));
-  json::Array drafts;
-  if (definition_.source && !definition_.source->contract_drafts.empty()) {
-    report +=
-        "\n\nThese message types have no contract, so the hub cannot tell a correction from a "
-        "second document.\nReplace their entries in 'types' with these tables, and adjust them to "
-        "what the sender does:";
-    for (const auto& [type, draft] : definition_.source->contract_drafts) {
-      report += "\n\n" + draft;
-      drafts.push_back(json::Value::object({{"type", text(type)}, {"toml", text(draft)}}));
-    }
-  }
-  print(run_,
-        json::Value::object({{"checks", json::Value::array(checks_)},
-                             {"contracts", json::Value::array(std::move(drafts))}}),
-        report);
+  print(run_, json::Value::object({{"checks", json::Value::array(checks_)}}),
+        fmt::format("{}", fmt::join(lines_, "\n")));
   return static_cast<int>(worst_);
+}
+
+// Prints the lines that the definition lacks as they are, so that the user can copy them.
+int report_missing_declarations(Run& run, const std::string& report) {
+  const json::Value check = json::Value::object({{"result", text("error")},
+                                                 {"subject", text("definition")},
+                                                 {"detail", text(report)},
+                                                 {"examples", json::Value::array({})}});
+  print(run, json::Value::object({{"checks", json::Value::array({check})}}),
+        "error   definition: " + report);
+  return exit_code_of(Errc::invalid_argument);
 }
 
 Result<int> check_adapter(Run& run, const AdapterCheckOptions& options) {
   start_logging({LogLevel::error});
   TRY_ASSIGN(const daemon::OneAdapter from, daemon::read_adapter(options.file));
-  TRY_ASSIGN(const auto adapter, daemon::make_checked(from.definition, *from.kinds));
+  auto made = daemon::make_checked(from.definition, *from.kinds);
+  if (!made && made.error().code == integration::MissingDeclarations::code)
+    return report_missing_declarations(run, made.error().message);
+  TRY_ASSIGN(const auto adapter, std::move(made));
   if (auto* reader = dynamic_cast<integration::ReadsMappings*>(adapter.get());
       reader != nullptr && from.definition.source)
     reader->take_mappings(from.definition.source->types);
@@ -330,7 +328,7 @@ void add_adapter_commands(CLI::App& app, Run& run) {
       "check",
       "Try an adapter definition without changing anything. The command connects to the external "
       "system, verifies its tables, maps some messages, and counts what new exports would send. "
-      "It prints a contract to start from for each message type that has none. The exit code is 1 "
+      "If required settings are missing, it prints the lines to add. The exit code is 1 "
       "after a warning, 2 if the definition is invalid, and 7 if a check "
       "fails.");
   check->add_option("file", options->file, "Adapter definition (a TOML file).")->required();

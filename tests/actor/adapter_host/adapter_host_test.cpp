@@ -98,6 +98,7 @@ class AdapterHostTest : public fixtures::ActorTest {
     definition->kind = "one-order";
     definition->hash = hash;
     definition->source.emplace().types["order"] = *mapping;
+    definition->source->contracts["order"] = {};
     std::erase_if(definitions.usable, [&name](const auto& one) { return one->name == name; });
     definitions.usable.push_back(std::move(definition));
   }

@@ -85,7 +85,8 @@ inline integration::DefinitionsPtr hub_definitions() {
   auto all = std::make_shared<integration::Definitions>();
   all->kinds = std::move(kinds);
   for (const auto& [name, text] :
-       {std::pair{"wms", R"({"kind":"json","source":{"types":{"order":"in.json"}}})"},
+       {std::pair{"wms", R"({"kind":"json","source":{"types":{"order":
+                               {"mapping":"in.json","messages":"states","newer":"arrival"}}}})"},
         std::pair{"erp",
                   R"({"kind":"json","export":[{"collection":"orders","mapping":"out.json"}]})"}}) {
     auto definition = integration::parse_definition(name, json::parse(text).value(), read);

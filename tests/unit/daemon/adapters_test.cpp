@@ -37,7 +37,7 @@ class DaemonAdaptersTest : public testing::Test {
   }
   std::string line_printer(const std::string& settings = "in = \"i\"\nout = \"o\"\n") {
     return "kind = \"line-printer\"\nlibrary = \"" LINE_PRINTER "\"\n[settings]\n" + settings +
-           "[source]\ntypes = {line = \"m.json\"}\n";
+           "[source]\ntypes = {line = {mapping = \"m.json\", messages = \"events\"}}\n";
   }
 
   api::ManualClock clock;
@@ -85,20 +85,23 @@ TEST_F(DaemonAdaptersTest, ADefinitionWithALibraryIsLoaded) {
 TEST_F(DaemonAdaptersTest, MistakesAreNamedWithTheFile) {
   write("printer.toml", "kind = ");
   EXPECT_THAT(refusal(), HasSubstr("printer.toml:1"));
-  write("printer.toml", "kind = \"none\"\n[source]\ntypes = {line = \"m.json\"}\n");
+  write("printer.toml",
+        "kind = \"none\"\n[source]\ntypes = {line = {mapping = \"m.json\", messages = "
+        "\"events\"}}\n");
   EXPECT_THAT(refusal(), HasSubstr("unknown adapter kind 'none'. Available kinds:"));
   write("printer.toml", line_printer(""));
   EXPECT_THAT(refusal(), HasSubstr("settings.in and settings.out"));
   write("printer.toml",
-        "kind = \"x\"\nlibrary = \"/none.so\"\n[source]\ntypes = {l = \"m.json\"}\n");
+        "kind = \"x\"\nlibrary = \"/none.so\"\n[source]\ntypes = {l = {mapping = \"m.json\", "
+        "messages = \"events\"}}\n");
   EXPECT_THAT(refusal(), HasSubstr("'/none.so' cannot be loaded"));
   EXPECT_THAT(AdapterFiles::open(directory + "/none", clock).error().message,
               HasSubstr("cannot be read"));
 }
 
 TEST_F(DaemonAdaptersTest, ALibraryThatIsNoAdapterIsRefused) {
-  write("x.toml",
-        "kind = \"x\"\nlibrary = \"" NO_ADAPTER "\"\n[source]\ntypes = {l = \"m.json\"}\n");
+  write("x.toml", "kind = \"x\"\nlibrary = \"" NO_ADAPTER
+                  "\"\n[source]\ntypes = {l = {mapping = \"m.json\", messages = \"events\"}}\n");
   EXPECT_THAT(refusal(), HasSubstr("is not an adapter library"));
 }
 
@@ -124,7 +127,9 @@ TEST_F(AdapterFilesTest, WhatHasChangedIsTakenWhenItStaysAsItIs) {
 TEST_F(AdapterFilesTest, AMistakeConcernsItsAdapterAloneWhichGoesOnAsItWas) {
   const auto before = poll();
   write("shop.toml", "kind = ");
-  write("new.toml", "kind = \"none\"\n[source]\ntypes = {line = \"m.json\"}\n");
+  write("new.toml",
+        "kind = \"none\"\n[source]\ntypes = {line = {mapping = \"m.json\", messages = "
+        "\"events\"}}\n");
   const auto after = poll(2);
   EXPECT_EQ(after->usable, before->usable);
   EXPECT_THAT(after->mistakes.at("shop"), HasSubstr("shop.toml:1"));
@@ -140,7 +145,7 @@ TEST_F(AdapterFilesTest, WhatADefinitionNamesMayComeLater) {
   write("new.toml",
         "kind = \"line-printer\"\nlibrary = \"late.so\"\n"
         "[settings]\nin = \"i\"\nout = \"o\"\n"
-        "[source]\ntypes = {line = \"late.json\"}\n");
+        "[source]\ntypes = {line = {mapping = \"late.json\", messages = \"events\"}}\n");
   EXPECT_THAT(poll(2)->mistakes.at("new"), HasSubstr("late.json"));
   std::filesystem::copy_file(directory + "/m.json", directory + "/late.json");
   EXPECT_THAT(poll(2)->mistakes.at("new"), HasSubstr("late.so"));

@@ -54,12 +54,28 @@ TEST(CheckFiles, TypesOfFilesWithoutAMappingAreNamed) {
         << "kind = \"file\"\n[settings]\ndirectory = \"shop\"\n"
            "[[settings.in]]\ntype = \"order\"\npattern = \"*\"\nformat = \"json\"\n"
            "[source]\ntypes = {"
-        << type << " = \"m.json\"}\n";
+        << type << " = {mapping = \"m.json\", messages = \"events\"}}\n";
     return check_files(config);
   };
   EXPECT_THAT(check("order"), IsEmpty());
   EXPECT_THAT(check("orders"),
               ElementsAre(HasSubstr("type 'order', but this type has no mapping")));
+}
+
+TEST(CheckFiles, OnlyAMissingDeclarationStopsTheRehearsal) {
+  const fixtures::TemporaryDirectory directory;
+  config::Config config;
+  config.adapters_directory = directory.path().string();
+  std::ofstream{directory.path() / "m.json"}
+      << R"({"mapping":"m","version":1,"records":[{"collection":"c","key":"/a","value":"."}]})";
+  std::ofstream{directory.path() / "broken.toml"} << "kind = 1\n";
+  EXPECT_THAT(missing_declarations(config), IsEmpty());
+  std::ofstream{directory.path() / "shop.toml"}
+      << "kind = 'file'\nsource.types.order = 'm.json'\n[settings]\ndirectory = 'shop'\n"
+         "arrival = 'rename'\nin = [{type = 'order', pattern = '*', format = 'json'}]\n";
+  const auto lacks_contract = HasSubstr("[source.types.order]\nmapping = \"m.json\"");
+  EXPECT_THAT(missing_declarations(config), ElementsAre(lacks_contract));
+  EXPECT_THAT(check_files(config), ElementsAre(HasSubstr("broken"), lacks_contract));
 }
 
 TEST(CheckFiles, AFileThatMayNotBeReadIsNotMissing) {

@@ -34,7 +34,7 @@ class SampleFiles : public ::testing::Test {
 
   void define(const std::string& settings) {
     const auto file = directory_.path() / "shop.toml";
-    std::ofstream{file} << R"(source = {types = {part = "in.json"}}
+    std::ofstream{file} << R"(source = {types = {part = {mapping = "in.json", messages = "events"}}}
       export = [{collection = "parts", mapping = "out.json"}]
       reconcile = [{name = "stock", collection = "parts", mapping = "in.json"}]
       )" << settings;

@@ -1,4 +1,4 @@
-// Decides what a message of a declared type does to a record that is already stored. The inbox has
+// Decides what a message does to a record that is already stored. The inbox has
 // dropped duplicate deliveries before. The function is pure.
 //
 //   events   Equal content is a duplicate. Other content is held.

@@ -21,7 +21,6 @@
 #include "runtime/integration/canonical/violation.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/inbound/drift.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
@@ -54,10 +53,6 @@ const std::string& subject_of(const RawMessage& message) {
   return message.subject.empty() ? message.id : message.subject;
 }
 
-std::string shape_key(const std::string& adapter, const std::string& type) {
-  return adapter + "/" + key_part(type);
-}
-
 // Returns a copy of `mapped` without its value. A merge that contains all lines of a document
 // counts as a put, because it replaces that document.
 MappedRecord without_value(const MappedRecord& mapped) {
@@ -82,11 +77,6 @@ Intake::Intake(const AdapterDefinition& definition, const AdapterEpoch& epoch, A
       letters_{epoch.adapter, [this](const LetterRow& letter) { return records_of(letter); }} {}
 
 void Intake::follow(const record::StateReader& view) {
-  if (shapes_.empty())
-    for (const auto& [type, mapping] : definition_.source->types)
-      if (const auto row = find_value(view, hub::fingerprints, shape_key(epoch_.adapter, type)))
-        if (auto shape = Fingerprint::parse(*row))
-          shapes_.insert_or_assign(type, std::make_shared<const Fingerprint>(*std::move(shape)));
   letters_.follow(view);
 }
 
@@ -108,13 +98,17 @@ std::vector<Incoming> Intake::due(const record::StateReader& view) const {
   return due;
 }
 
+// With the order `latest`, only a held message and the messages behind it block their ordering key.
 bool Intake::waits_behind(const Incoming& incoming) const {
-  if (definition_.source->order == SubjectOrder::latest || MUTANT(parked_subject_overtaken))
-    return false;
-  const auto& letters = letters_.of(subject_of(incoming.message));
-  // A retried dead letter waits only for earlier dead letters.
-  return !letters.empty() &&
-         (!incoming.letter || letters.begin()->first.second != incoming.letter_key);
+  if (MUTANT(parked_subject_overtaken)) return false;
+  for (const auto& [sort_key, letter] : letters_.of(subject_of(incoming.message))) {
+    // A retried dead letter waits only for earlier dead letters.
+    if (incoming.letter && sort_key.second == incoming.letter_key) return false;
+    if (definition_.source->order == SubjectOrder::strict || letter.row.is_held() ||
+        letter.row.kind == to_string(LetterClass::behind))
+      return true;
+  }
+  return false;
 }
 
 const record::Declaration& Intake::declaration_of(const record::StateReader& view,
@@ -142,8 +136,12 @@ void Intake::reject(const Incoming& incoming, const Error& error, Plan& plan) {
        to_string(error), plan);
 }
 
+void Intake::hold(const Incoming& incoming, MissingFact fact, Plan& plan) {
+  park(incoming, LetterClass::refused, std::move(fact.reason), plan, {}, std::move(fact.setting));
+}
+
 void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,
-                  std::string barrier) {
+                  std::string barrier, std::string missing) {
   const RawMessage& message = incoming.message;
   plan.end = Plan::End::parked;
   plan.actions.clear();
@@ -181,13 +179,21 @@ void Intake::park(const Incoming& incoming, LetterClass kind, std::string reason
   letter.kind = to_string(kind);
   letter.reason = beginning_of(reason, reason_bytes_max);
   letter.barrier = std::move(barrier);
+  letter.hold_for(std::move(missing), definition_.hash);
   letter.body = well_formed(beginning_of(message.body, limits::record_value_bytes_max));
   letter.body_bytes = 0;
   letter.body_hash.clear();
   letter.content_type = message.content_type;
   letter.mapping = plan.inbox.mapping;
   letter.attempts += 1;
-  if (letter.first.empty()) letter.first = now;
+  if (letter.first.empty()) {
+    letter.first = now;
+    // This time orders the retries, so it must differ from that of the dead letter in front.
+    const auto& earlier = letters_.of(letter.subject);
+    if (kind == LetterClass::behind && !earlier.empty())
+      if (const auto in_front = time_of(earlier.rbegin()->first.first))
+        letter.first = std::max(now, time_text(*in_front + Millis{1}));
+  }
   letter.last = now;
   letter.state = LetterState::parked;
   Action put = put_action(hub::letters, plan.letter_key, to_value(letter));
@@ -223,83 +229,17 @@ void Intake::add_notices(const record::StateReader& view, Plan& plan) const {
   for (Notice& notice : plan.notices)
     if (notice.document.empty())
       notice.document = plan.inbox.trace.empty() ? plan.inbox.id : plan.inbox.trace;
-  for (Action& action : notice_changes(view, epoch_.adapter, plan.notices)) {
-    if (plan.has_room_for(bytes_of(action)))
-      plan.add(std::move(action));
-    else
-      plan.before.push_back({std::move(action)});
-  }
+  for (Action& action : notice_changes(view, epoch_.adapter, plan.notices))
+    plan.add_or_precede(std::move(action));
 }
 
-// Compares the document with the fingerprint of its type. Added fields are accepted and reported. A
-// breaking change creates a dead letter and returns false. Replaying that dead letter accepts the
-// changed structure.
-bool Intake::fits_shape(const Incoming& incoming, const Mapping& mapping, const Value& document,
-                        Plan& plan, const Shapes& shapes) {
-  const std::string& type = incoming.message.type;
-  static const Fingerprint nothing_known;
-  const auto found = shapes.find(type);
-  const Fingerprint& known = plan.learned            ? *plan.learned
-                             : found != shapes.end() ? *found->second
-                                                     : nothing_known;
-  if (teaches_nothing(known, document)) return true;
-  Compared compared = compare(known, document);
-  const auto changes = [&compared] {
-    std::string text;
-    for (const std::string& change : compared.changes) text += (text.empty() ? "" : "; ") + change;
-    return text;
-  };
-  const DriftEffect effect =
-      incoming.letter ? DriftEffect{} : effect_of_drift(mapping, known, document, compared);
-  if (!effect.missing.empty())
-    plan.notice({"missing_field", "",
-                 fmt::format("this is the first message of type '{}' without {}. If the mapping "
-                             "needs such a field, mark it as required",
-                             type, fmt::join(effect.missing, ", "))});
-  // A missing CSV column is always breaking, because the columns of a table do not vary between
-  // documents.
-  if (effect.parks ||
-      (!effect.missing.empty() && incoming.message.content_type.starts_with("text/csv"))) {
-    park(incoming, LetterClass::drift,
-         "the message has a different structure than earlier messages of type '" + type +
-             "': " + changes() + ". To accept the new structure, replay this dead letter",
-         plan);
-    return false;
-  }
-  if (compared.drift != Drift::unchanged && !is_preview_) {
-    plan.grown = true;
-    log_warn("adapter", "{}: the structure of messages of type '{}' has changed: {}",
-             epoch_.adapter, type, changes());
-  }
-  plan.learned = std::make_shared<const Fingerprint>(std::move(compared.next));
-  return true;
-}
-
-// Adds the writes for the fingerprints that the group's messages have changed.
-void Intake::add_shapes(const Group& group, std::vector<Action>& with) const {
-  for (const auto& [type, shape] : group.shapes) {
-    const auto known = shapes_.find(type);
-    if (known != shapes_.end() && known->second == shape) continue;
-    // A fingerprint is written if it is the type's first or its fields have changed. A higher count
-    // of documents seen causes a write only once, when the count reaches its limit.
-    const bool learned = known == shapes_.end() || known->second->fields() != shape->fields() ||
-                         (shape->documents() == limits::fingerprint_documents &&
-                          known->second->documents() < limits::fingerprint_documents);
-    if (!learned) continue;
-    Value row = shape->to_json();
-    row.set("adapter", Value::string(epoch_.adapter));
-    row.set("type", Value::string(type));
-    row.set("at", Value::string(time_text(port_.wall())));
-    with.push_back(put_action(hub::fingerprints, shape_key(epoch_.adapter, type), row));
-  }
-}
-
-void Intake::plan_records(const record::StateReader& view, const Incoming& incoming, Plan& plan,
-                          const Shapes& shapes) {
+void Intake::plan_records(const record::StateReader& view, const Incoming& incoming, Plan& plan) {
   const RawMessage& message = incoming.message;
   const auto type = definition_.source->types.find(message.type);
   const bool is_mapped = type != definition_.source->types.end();
   if (is_mapped) plan.inbox.mapping = type->second->label();
+  if (const auto* holder = dynamic_cast<const HoldsMessages*>(&adapter_))
+    if (auto fact = holder->missing_for(message)) return hold(incoming, *std::move(fact), plan);
   // The message is decoded even if it has no mapping, because a decoding error is the more useful
   // reason.
   auto documents = adapter_.decode(message);
@@ -319,7 +259,6 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
   const auto refuse = [&](const auto& why) { park(incoming, LetterClass::refused, why, plan); };
   RecordNames names;
   for (const Value& document : *documents) {
-    if (!fits_shape(incoming, mapping, document, plan, shapes)) return;
     auto mapped = mapping.apply(document, context);
     if (!mapped) return refuse(to_string(mapped.error()));
     if (plan.inbox.trace.empty())
@@ -327,8 +266,8 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
     plan.unmapped = plan.unmapped || !mapped->unmapped.empty();
     if (definition_.kind == "edi" && !incoming.is_of_past())
       std::ranges::move(notices_of_unmapped(message, *mapped), std::back_inserter(plan.notices));
-    if (!mapped->guesses.empty() && !incoming.is_of_past())
-      plan.notice({"guessed_time", "", mapped->guesses.front()});
+    if (!mapped->guesses.empty())
+      return hold(incoming, {"assume_old_offset", std::move(mapped->guesses.front())}, plan);
     for (MappedRecord& record : mapped->records) {
       if (!names.emplace(record.collection, record.key).second)
         return refuse(
@@ -349,8 +288,7 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
 //   2. Drop a duplicate, and park a message that reuses an ID and version for other content.
 //   3. Park it if the store has rejected it or it must wait. Otherwise plan its records.
 //   4. Add its inbox row, even if it was parked, so that it counts as received.
-Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
-                          const Shapes& shapes) {
+Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming) {
   const RawMessage& message = incoming.message;
   Plan plan;
   plan.inbox = identity_of(epoch_.adapter, message);
@@ -404,7 +342,7 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
     park(incoming, LetterClass::behind,
          "an earlier message with the same ordering key is a dead letter. Resolve it first", plan);
   else
-    plan_records(view, incoming, plan, shapes);
+    plan_records(view, incoming, plan);
   if (plan.end == Plan::End::accepted)
     fit_into_commits(view, incoming, bytes_of(put_action(hub::inbox, key, to_value(plan.inbox))),
                      plan);
@@ -423,14 +361,12 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming,
 }
 
 void Intake::count(const Group& group) {
-  shapes_ = group.shapes;
   group_max_ = std::max(group_max_, 2 * group.plans.size());
   for (const Plan& plan : group.plans) {
     counts_.fetched += 1;
     counts_.records += plan.records;
     counts_.stale += plan.stale;
     if (plan.unmapped) ++counts_.unmapped;
-    if (plan.grown) ++counts_.grown;
     if (plan.end == Plan::End::duplicate) ++counts_.duplicates;
     if (plan.end == Plan::End::accepted) ++counts_.accepted;
     if (plan.end == Plan::End::parked) ++counts_.parked;
@@ -478,7 +414,6 @@ Result<Step> Intake::settle(const Group& group, const record::Outcome& outcome) 
 Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at, Group& group) {
   TRY_ASSIGN(const auto view, port_.view());
   group.command.checks.push_back(check_of(epoch_));
-  group.shapes = shapes_;
   awaits_peer_ = record::read_pairing(*view).awaits_return();
   for (; at < messages.size() && group.plans.size() < group_max_ && group.parts.empty(); ++at) {
     // This group writes a dead letter with the message's ordering key. The message waits for the
@@ -491,13 +426,9 @@ Result<void> Intake::plan_group(std::vector<Incoming>& messages, std::size_t& at
     // A commit has only one author, so a message with another author starts the next group.
     if (!group.plans.empty() && author != group.command.author) break;
     group.command.author = std::move(author);
-    Plan one = plan(*view, messages[at], group.shapes);
+    Plan one = plan(*view, messages[at]);
     const bool fits = group.plans.empty() || (group.has_room_for(one) && !group.touches(one));
     if (!fits) break;
-    // Only accepted messages update the fingerprint. Otherwise one malformed message would make all
-    // correct ones count as drift.
-    if (one.end == Plan::End::accepted && one.learned)
-      group.shapes.insert_or_assign(messages[at].message.type, one.learned);
     if (one.end == Plan::End::parked && MUTANT(parked_message_dropped)) continue;
     group.add(std::move(one));
   }
@@ -520,7 +451,6 @@ Result<Step> Intake::take(std::vector<Incoming> messages, std::vector<Action> wi
     TRY(plan_group(messages, at, group));
     const bool last = at == messages.size();
     std::vector<Action> more;
-    add_shapes(group, more);
     if (last || MUTANT(position_before_messages)) more.insert(more.end(), with.begin(), with.end());
     // Actions that do not fit beside the messages follow in separate commits. If the read position
     // is lost in such a commit, the messages are fetched again and dropped as duplicates.

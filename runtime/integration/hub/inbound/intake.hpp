@@ -11,17 +11,16 @@
 //   take()                    repeats the following until all messages are committed
 //     plan_group()            collects the messages for one commit
 //       plan()                one message: duplicate check and inbox row
-//         plan_records()      decoding, structure check and mapping
+//         plan_records()      decoding and mapping
 //           plan_record()     one resulting record, or plan_entry() for a ledger entry
 //     commit()                then count() on success, or settle() after a rejection
 //
-// The inbox is the collection with one row per received message. A "shape", or fingerprint, is the
-// known structure of the messages of one type. A notice informs an operator and blocks nothing.
+// The inbox is the collection with one row per received message. A notice informs an operator and
+// blocks nothing.
 #pragma once
 
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -31,7 +30,7 @@
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/epoch.hpp"
-#include "runtime/integration/hub/inbound/fingerprint.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/letters/open_letters.hpp"
 #include "runtime/integration/hub/move_check.hpp"
@@ -49,7 +48,6 @@ struct SourceCounts {
   std::uint64_t records = 0;   // Records that were changed.
   std::uint64_t stale = 0;     // Record updates that were skipped as outdated.
   std::uint64_t unmapped = 0;  // Messages with fields that no mapping rule covers.
-  std::uint64_t grown = 0;     // Messages with fields that no earlier message had.
 };
 
 // A message to be processed, with the circumstances under which it was read.
@@ -126,22 +124,12 @@ class Intake {
   struct Plan;
   struct Group;
 
-  // The fingerprint of each message type. They are shared pointers because they can be large and
-  // rarely change.
-  using Shapes = std::map<std::string, std::shared_ptr<const Fingerprint>>;
-
   // Decides whether a message is a duplicate, is accepted or fails, and computes its writes.
-  Plan plan(const record::StateReader& view, Incoming& incoming, const Shapes& shapes);
+  Plan plan(const record::StateReader& view, Incoming& incoming);
   // Decodes and maps the message, and plans each resulting record.
-  void plan_records(const record::StateReader& view, const Incoming& incoming, Plan& plan,
-                    const Shapes& shapes);
-  // Returns false, and parks the message, if its structure has changed in a breaking way.
-  bool fits_shape(const Incoming& incoming, const Mapping& mapping, const json::Value& document,
-                  Plan& plan, const Shapes& shapes);
+  void plan_records(const record::StateReader& view, const Incoming& incoming, Plan& plan);
   // Fills `group` with the plans of the messages from index `at` on, and advances `at`.
   Result<void> plan_group(std::vector<Incoming>& messages, std::size_t& at, Group& group);
-  // Appends the writes for the fingerprints that the group has changed to `with`.
-  void add_shapes(const Group& group, std::vector<record::Action>& with) const;
   // Attaches the message's existing dead letter to `incoming`, if its stored body is truncated.
   void find_letter(const InboxRow& message, Incoming& incoming) const;
   // These functions check special cases of one record update, and may turn `plan` into a dead
@@ -154,7 +142,7 @@ class Intake {
   //   purge        The record was archived and removed.
   //   reread       The message may have been read before, and could undo a later change.
   //   other_topic  A message with the same ID from another topic wrote the record.
-  //   reuse        The sender has reused the message's ID for another document.
+  //   poll         A poll has already read the state that a webhook's sequence names.
   bool admits_contract(const Update& update, Plan& plan);
   bool admits_order(const record::StateReader& view, Update& update, Plan& plan);
   bool admits_late(const record::StateReader& view, const LateUpdate& update, Plan& plan);
@@ -164,8 +152,7 @@ class Intake {
                      const MappedRecord& mapped, const json::Value& result, Plan& plan);
   bool meets_other_topic(const Incoming& incoming, const MappedRecord& mapped, bool changes,
                          Plan& plan);
-  bool admits_reuse(const record::StateReader& view, const Incoming& incoming,
-                    const MappedRecord& mapped, const json::Value& stored, Plan& plan);
+  bool meets_poll(const record::StateReader& view, const Update& update, Plan& plan) const;
   // Returns whether a message with a known ID and version is another state of its own records.
   bool restates_records(const record::StateReader& view, const Incoming& incoming,
                         const Plan& plan);
@@ -187,7 +174,9 @@ class Intake {
   // Replaces the writes in `plan` with a dead letter. `barrier` identifies the stored state that
   // blocks the message.
   void park(const Incoming& incoming, LetterClass kind, std::string reason, Plan& plan,
-            std::string barrier = {});
+            std::string barrier = {}, std::string missing = {});
+  // Like park(), but the dead letter waits for a declaration (holds.hpp).
+  void hold(const Incoming& incoming, MissingFact fact, Plan& plan);
   // Resolves the message's own dead letter, and the older ones that the message makes obsolete.
   void resolve_letters(const record::StateReader& view, const Incoming& incoming, Plan& plan);
   // Adds a dead letter about an update that was skipped although it might be current.
@@ -213,13 +202,13 @@ class Intake {
                   const record::Declaration& declaration, const MappedRecord& mapped, Plan& plan);
   // Returns whether a ledger entry is a duplicate although its free-form data, `read`, differs from
   // the `stored` data.
-  bool repeats_entry(const Incoming& incoming, const std::string& key, const json::Value& stored,
-                     const json::Value& read, Plan& plan) const;
+  bool repeats_entry(const Incoming& incoming, const json::Value& stored, const json::Value& read,
+                     const Plan& plan) const;
   // Spreads a message with many records over several commits, or parks it if that is impossible.
   void fit_into_commits(const record::StateReader& view, const Incoming& incoming,
                         std::size_t inbox_bytes, Plan& plan);
   Result<record::Outcome> commit(Group& group);
-  // Returns whether strict ordering makes the message wait for an earlier dead letter.
+  // Returns whether the message must wait for an earlier dead letter.
   bool waits_behind(const Incoming& incoming) const;
   // Handles a rejected commit, so that the next attempt can succeed.
   Result<Step> settle(const Group& group, const record::Outcome& outcome);
@@ -242,7 +231,6 @@ class Intake {
   // The maximum number of messages per commit. It shrinks after a rejection, because all messages
   // of a rejected commit must be planned again.
   std::size_t group_max_ = SIZE_MAX;
-  Shapes shapes_;  // The fingerprints as of the last commit.
   bool is_preview_ = false;
   bool awaits_peer_ = false;  // This region has taken over, and the other has not returned.
 };

@@ -35,8 +35,8 @@ bool contradicts_data(const Value& stored, const Value& read) {
 // Returns whether an entry is a duplicate of a stored entry from which it differs only in `data`.
 // `stored` and `read` are the two `data` values. A changed mapping or definition can give the same
 // message different `data`. The stored entry is kept in that case.
-bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, const Value& stored,
-                           const Value& read, Plan& plan) const {
+bool Intake::repeats_entry(const Incoming& incoming, const Value& stored, const Value& read,
+                           const Plan& plan) const {
   if (without_origin(stored) == without_origin(read) &&
       text_of(origin_in(stored), "system") == text_of(origin_in(read), "system"))
     return true;                                     // Two files can contain the same entry.
@@ -55,13 +55,7 @@ bool Intake::repeats_entry(const Incoming& incoming, const std::string& key, con
   const bool is_same_item = id.empty() ? incoming.is_of_past()
                                        : id == message.id && !reads_files(definition_) &&
                                              (incoming.is_of_past() || only_polls(definition_));
-  if (!is_same_item || !contradicts_data(stored, read)) return is_same_item;
-  // The entry of a declared type is an event, so other content is held.
-  if (definition_.source->contract_of(message.type) != nullptr) return false;
-  plan.notice({"changed_entry", key,
-               "the ledger entry was read again with the same quantity but other data. The "
-               "ledger keeps the first data"});
-  return true;
+  return is_same_item && !contradicts_data(stored, read);
 }
 
 // Plans the write of one ledger entry. Returns false if the message has become a dead letter.
@@ -89,7 +83,7 @@ bool Intake::plan_entry(const record::StateReader& view, const Incoming& incomin
     // other fields.
     const Value data = std::exchange(entry->data, stored ? stored->data : Value{});
     if (stored && *stored == *entry &&
-        (data == stored->data || repeats_entry(incoming, mapped.key, stored->data, data, plan)))
+        (data == stored->data || repeats_entry(incoming, stored->data, data, plan)))
       return true;
     reject(incoming, {Errc::conflict, "entry '" + mapped.key + "' exists with other content"},
            plan);

@@ -94,10 +94,9 @@ bool Intake::is_superseded(const record::StateReader& view, const Incoming& inco
   // message.
   if (row.barrier == skipped_barrier) return plan.outdated.contains(row.subject);
   // A held message may be a second document, and a change is not part of the next change.
-  const Contract* contract = definition_.source->contract_of(row.type);
+  const Contract& contract = definition_.source->contract_of(row.type);
   if (row.barrier == contract_barrier ||
-      (contract != nullptr && contract->messages == Contract::Messages::changes &&
-       row.content_type != unreadable_content))
+      (contract.messages == Contract::Messages::changes && row.content_type != unreadable_content))
     return false;
   // A retried message supersedes nothing, and neither does a message whose updates were all
   // outdated.

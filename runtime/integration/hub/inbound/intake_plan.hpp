@@ -17,7 +17,7 @@ namespace mainstay::integration {
 struct Intake::Update {
   const Incoming& incoming;
   const Mapping& mapping;
-  const Contract* contract;  // Null for an undeclared type.
+  const Contract& contract;
   const MappedRecord& mapped;
   std::optional<json::Value> stored = {};  // Empty if the record is missing or deleted.
   WallTime stored_at = {};
@@ -62,10 +62,6 @@ struct Intake::Plan {
   std::string disputed_subject, dispute;
   // Whether the message has fields that no mapping rule covers.
   bool unmapped = false;
-  // Whether its structure differs from that of earlier messages.
-  bool grown = false;
-  // The updated description of the structure of this message type, or null if it is unchanged.
-  std::shared_ptr<const Fingerprint> learned;
   // The records that the message writes or leaves unchanged, without the skipped ones. For a failed
   // message, the records that it would have written. Their values are omitted.
   std::map<RecordName, MappedRecord> named;
@@ -91,6 +87,13 @@ struct Intake::Plan {
     if (inbox.remark.empty() || (warn && !warns)) inbox.remark = std::move(text);
     warns = warns || warn;
   }
+  // Adds a write that need not be atomic with the message's records.
+  void add_or_precede(record::Action action) {
+    if (has_room_for(bytes_of(action)))
+      add(std::move(action));
+    else
+      before.push_back({std::move(action)});
+  }
   // Returns whether an extra write of `more` bytes fits into the message's commit. If not, the
   // caller adds it to `before`.
   bool has_room_for(std::size_t more) const {
@@ -110,8 +113,6 @@ struct Intake::Group {
   ActionGroups before;
   // The leading commits. If there are any, the group has only one plan.
   std::vector<record::Command> parts;
-  // The known structure of each message type, including the changes by this group.
-  Shapes shapes;
   std::size_t bytes = 0;
 
   bool has_room_for(const Plan& plan) const {

@@ -3,12 +3,12 @@
 // or turn the message into a dead letter ("park" it):
 //
 //   meets_purge()        The record was purged, that is, archived and removed.
-//   admits_reuse()       The sender of an undeclared type has reused the message's ID.
+//   meets_poll()         A poll has already read the state that a webhook's sequence names.
 //   admits_late()        The update appears older than the stored record.
 //   review_of()          The update is implausible for the stored record.
 //   meets_other_topic()  A message with the same ID from another topic wrote the record.
 //   admits_reread()      The message may have been read before, and could undo a later change.
-//   admits_contract()    The contract of a declared type holds the message.
+//   admits_contract()    The contract of its type holds the message.
 //
 // `Incoming` is the message with the circumstances of its reading. Its `letter` is set if a dead
 // letter is being retried. `MappedRecord` is one update that the mapping has produced: a put, a
@@ -23,6 +23,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/content_hash.hpp"
@@ -30,7 +31,6 @@
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/lost_changes.hpp"
 #include "runtime/integration/hub/inbound/removals.hpp"
-#include "runtime/integration/hub/inbound/replaced_document.hpp"
 #include "runtime/integration/hub/inbound/rereading.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
@@ -38,6 +38,7 @@
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/list_merge.hpp"
+#include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::integration {
 
@@ -60,9 +61,10 @@ bool is_current_state(const AdapterDefinition& definition, const Incoming& incom
 }
 
 // Returns whether the message may carry current data. Backfills and replays are expected to bring
-// old data, unless they recover lost messages or were only waiting for an earlier dead letter.
+// old data, unless they recover lost messages or were only waiting.
 bool may_be_news(const Incoming& incoming) {
-  if (incoming.letter) return incoming.letter->kind == to_string(LetterClass::behind);
+  if (incoming.letter)
+    return incoming.letter->kind == to_string(LetterClass::behind) || incoming.letter->is_held();
   return !incoming.is_of_past() || incoming.recovers;
 }
 
@@ -83,24 +85,16 @@ struct UpdateReview {
 
 // Runs the checks of update_doubts.hpp. A confirmed message gets only their notices.
 UpdateReview review_of(const RecordUpdate& update, const Incoming& incoming, const Mapping& mapping,
-                       const Contract* contract) {
+                       const Contract& contract) {
   UpdateReview review{"", notices_of_update(update), {}};
   if (is_confirmed(incoming)) return review;
-  std::string doubt = doubt_of_sender(update);
-  if (doubt.empty())
-    doubt = contract == nullptr ? doubt_of_identity(update) : doubt_of_status(update, *contract);
+  std::string doubt = doubt_of_status(update, contract);
   if (doubt.empty()) doubt = doubt_of_lines(update);
   if (doubt.empty()) doubt = doubt_of_original(update, mapping.name());
   if (!doubt.empty()) review.doubt = with_replay_advice(doubt);
   // A record that is older than its contract has no hash, so only its history can show an edit.
-  const bool asks_history = contract == nullptr
-                                ? reads_files(update.definition)
-                                : !is_edited(update.mapped.collection, update.stored).has_value();
-  if (!incoming.letter && asks_history) review.kept = edited_since_same_content(update);
-  if (review.kept && contract == nullptr)
-    review.notices = {Notice{"kept_edit", update.mapped.key,
-                             "a file repeats this document unchanged, so the hub has kept the "
-                             "later edits of the record"}};
+  if (!incoming.letter && !is_edited(update.mapped.collection, update.stored).has_value())
+    review.kept = edited_since_same_content(update);
   return review;
 }
 
@@ -230,34 +224,77 @@ bool Intake::meets_purge(const record::StateReader& view, const Incoming& incomi
   return true;
 }
 
+// An adapter with a webhook and a poll receives each state twice, and several states can share a
+// sequence, such as a time in whole seconds. A poll reads the present, whereas a webhook may be
+// hours late. The hub therefore remembers the sequence that a poll has read, and skips a webhook
+// with that sequence unless it advances the status. If the webhook was newer, the next poll brings
+// its change.
+bool Intake::meets_poll(const record::StateReader& view, const Update& update, Plan& plan) const {
+  const RawMessage& message = update.incoming.message;
+  const MappedRecord& mapped = update.mapped;
+  const Value* webhook =
+      definition_.kind == "http" ? definition_.settings.find("webhook") : nullptr;
+  if (webhook == nullptr || update.contract.messages != Contract::Messages::states ||
+      update.contract.newer != Contract::Newer::sequence || mapped.sequence.empty() ||
+      mapped.operation == MappedRecord::Operation::remove)
+    return false;
+  const std::string key =
+      fmt::format("{}/%polled/{}/{}", epoch_.adapter, key_part(update.mapping.name()),
+                  key_part(mapped.collection + "/" + mapped.key));
+  const std::string polled =
+      text_of(find_value(view, hub::states, key).value_or(Value{}), "sequence");
+  const bool is_polled =
+      poll_of(definition_, message.type) != nullptr &&
+      (is_state_version(message.version) || text_of(*webhook, "type") != message.type);
+  if (is_polled) {
+    if (polled.empty() || compare_sequences(mapped.sequence, polled) > 0)
+      plan.add_or_precede(
+          put_action(hub::states, key,
+                     Value::object({{"adapter", Value::string(epoch_.adapter)},
+                                    {"at", Value::string(plan.inbox.at)},
+                                    {"sequence", Value::string(mapped.sequence)}})));
+    return false;
+  }
+  if (!update.stored || !may_be_news(update.incoming) || polled.empty() ||
+      compare_sequences(mapped.sequence, polled) != 0 ||
+      has_same_data(mapped.collection, update.result, *update.stored) ||
+      goes_back(mapped.collection, text_of(mapped.value, "status"),
+                text_of(*update.stored, "status")))
+    return false;
+  plan.remark(fmt::format("a poll has already read the record '{}' in '{}' with this sequence, so "
+                          "the hub skipped this update",
+                          mapped.key, mapped.collection),
+              false);
+  ++plan.stale;
+  return true;
+}
+
 // Returns whether the update is in order, or is applied although it appears older than the stored
-// record or than its deletion. For a declared type, this also sets the contract's decision.
+// record or than its deletion. It also sets the contract's decision.
 bool Intake::admits_order(const record::StateReader& view, Update& update, Plan& plan) {
   const Incoming& incoming = update.incoming;
   const MappedRecord& mapped = update.mapped;
-  const Contract* contract = update.contract;
   const std::optional<Value>& stored = update.stored;
   const bool is_current =
       stored && is_current_state(definition_, incoming, update.mapping, *stored);
   const auto decide = [&](Recency recency) {
-    if (contract != nullptr && stored)
-      update.decision = decide_by_contract({*contract, mapped, *stored, update.result, recency});
+    if (stored)
+      update.decision =
+          decide_by_contract({update.contract, mapped, *stored, update.result, recency});
   };
   decide(recency_of(incoming, is_current));
   if (mapped.operation == MappedRecord::Operation::post) return true;
   if (!stored)
-    update.is_late = (contract == nullptr || contract->newer == Contract::Newer::sequence) &&
-                     !incoming.repairs && is_older_than_removal(view, mapped) &&
-                     !MUTANT(removed_record_comes_back);
-  else if (contract != nullptr)
-    update.is_late = update.decision.outcome == ContractDecision::Outcome::outdated;
+    update.is_late = update.contract.newer == Contract::Newer::sequence && !incoming.repairs &&
+                     is_older_than_removal(view, mapped) && !MUTANT(removed_record_comes_back);
   else
-    update.is_late = is_stale(mapped, *stored) && !MUTANT(stale_message_applied);
+    update.is_late = update.decision.outcome == ContractDecision::Outcome::outdated &&
+                     !MUTANT(stale_message_applied);
   if (!update.is_late) return true;
   if (stored && update.is_news)
     if (auto notice = notice_of_skipped_count(mapped, *stored)) plan.notice(*std::move(notice));
-  const LateUpdate late{epoch_.adapter,   incoming,     mapped,     stored,
-                        update.stored_at, port_.wall(), is_current, contract != nullptr};
+  const LateUpdate late{epoch_.adapter,   incoming,     mapped,    stored,
+                        update.stored_at, port_.wall(), is_current};
   if (!admits_late(view, late, plan)) return false;
   decide(Recency::newer);
   return true;
@@ -278,12 +315,8 @@ void Intake::plan_removal(const record::StateReader& view, const Update& update,
   if (update.stored &&
       !(admits_reread(view, update.incoming, mapped, {}, plan) && admits_contract(update, plan)))
     return;
-  if (auto note = note_removal(epoch_.adapter, mapped, update.stored, plan.inbox.at)) {
-    if (plan.has_room_for(bytes_of(*note)))
-      plan.add(*std::move(note));
-    else
-      plan.before.push_back({*std::move(note)});
-  }
+  if (auto note = note_removal(epoch_.adapter, mapped, update.stored, plan.inbox.at))
+    plan.add_or_precede(*std::move(note));
   if (!update.stored) return;
   plan.checks.push_back(update.unchanged);
   plan.add(record::remove_action(mapped.collection, mapped.key));
@@ -297,7 +330,7 @@ void Intake::plan_put(const record::StateReader& view, const Update& update, Val
   const RawMessage& message = update.incoming.message;
   set_origin(value, {epoch_.adapter, message.id, source_version(message.version), mapped.sequence,
                      update.mapping.label()});
-  if (update.contract != nullptr && !keeps_content) set_content_hash(mapped, value);
+  if (!keeps_content) set_content_hash(mapped, value);
   const record::Declaration& declaration = declaration_of(view, mapped.collection);
   if (!declaration.ledger && !fits_schema(update.incoming, declaration, value, plan)) return;
   Action action;
@@ -318,7 +351,7 @@ void Intake::plan_put(const record::StateReader& view, const Update& update, Val
 bool Intake::Update::needs_write() const {
   if (!stored || is_late || without_origin(result) != without_origin(*stored)) return true;
   if (moves_on(mapped, *stored)) return true;
-  return contract != nullptr && is_edited(mapped.collection, *stored).value_or(false) &&
+  return is_edited(mapped.collection, *stored).value_or(false) &&
          !repeats_statement(mapped, *stored);
 }
 
@@ -357,16 +390,13 @@ void Intake::plan_write(const record::StateReader& view, Update& update, Plan& p
     if (review.kept != stored) plan_put(view, update, *std::move(review.kept), true, plan);
     return;
   }
-  if (update.contract == nullptr && stored && !is_confirmed(incoming))
-    if (auto notice = notice_of_replacement(mapped, *stored, update.result))
-      plan.notices.push_back(*std::move(notice));
   plan_put(view, update, std::move(update.result), false, plan);
 }
 
 // A repeated statement leaves the content alone. Its sequence is still stored, because an older
 // state may yet arrive.
 void Intake::plan_duplicate(const record::StateReader& view, const Update& update, Plan& plan) {
-  const bool has_later_sequence = update.contract->newer == Contract::Newer::sequence &&
+  const bool has_later_sequence = update.contract.newer == Contract::Newer::sequence &&
                                   (update.is_late || moves_on(update.mapped, *update.stored));
   if (has_later_sequence) plan_put(view, update, *update.stored, true, plan);
 }
@@ -394,10 +424,7 @@ bool Intake::plan_record(const record::StateReader& view, const Incoming& incomi
   }
   update.result = updated_record(view, mapped, update.stored);
   update.is_news = may_be_news(incoming) && !plan.was_read && !incoming.is_of_read_file;
-  if (update.contract == nullptr && update.is_news && update.stored &&
-      mapped.operation != Operation::post &&
-      !admits_reuse(view, incoming, mapped, *update.stored, plan))
-    return false;
+  if (meets_poll(view, update, plan)) return true;
   if (!admits_order(view, update, plan)) return plan.end != Plan::End::parked;
   // A current update makes an earlier dead letter about a skipped update of this record obsolete.
   if (update.stored && may_be_news(incoming) &&

@@ -13,7 +13,6 @@
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 
 #include <fmt/format.h>
@@ -24,7 +23,6 @@
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
-#include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/mapping/clock_changes.hpp"
@@ -152,56 +150,15 @@ bool is_older_version(const LateUpdate& update, const Value& stored) {
          is_lower_version(message.version, text_of(origin, "version"));
 }
 
-// Returns whether another writer has changed the status since a message last wrote the record.
-bool has_edited_status(const record::StateReader& view, const MappedRecord& mapped,
-                       const Value& stored) {
-  for (auto version = version_at(view, mapped.collection, mapped.key); version;
-       version = version_before(view, *version)) {
-    const Value value = version->value();
-    if (origin_in(value) != origin_in(stored)) break;
-    if (text_of(value, "status") != text_of(stored, "status")) return true;
-  }
-  return false;
-}
-
-// Handles an update that moves the status backwards while the sequences do not show which state is
+// Skips an update that moves the status backwards while the sequences do not show which state is
 // newer.
-LateDecision decide_by_status(const record::StateReader& view, const LateUpdate& update,
-                              const Value& stored) {
-  const bool is_old = is_older_version(update, stored);
-  if (update.is_current && !is_old && !has_edited_status(view, update.mapped, stored))
-    return {LateOutcome::apply, ""};
-  const std::string status = text_of(update.mapped.value, "status"),
-                    before = text_of(stored, "status");
-  // A backward status change is plausible for an order, which can be reopened, and for a
-  // cancellation, which can be withdrawn. It is not plausible from "shipped" to "picked".
-  const bool is_plausible = update.mapped.collection.ends_with("orders") || status == "cancelled" ||
-                            before == "cancelled";
+LateDecision decide_by_status(const LateUpdate& update, const Value& stored) {
   return {
       .reason = fmt::format("the status {} for {} comes before the stored status {}, so the hub "
                             "skipped this update",
-                            quoted_value(status), record_name(update.mapped), quoted_value(before)),
-      .warns = !update.incoming.asked_for,
-      .is_disputed = !update.is_declared && is_plausible && !is_old};
-}
-
-// Returns whether an update with a lower sequence may be a correction. If the sequence is the time
-// at which the goods moved, a correction can lower it.
-bool may_be_backdated(const MappedRecord& mapped, const Value& stored) {
-  // A skipped test result must not hide a reason to block its lot.
-  if (mapped.collection == "quality_results")
-    return std::ranges::any_of(std::array{"verdict", "disposition"}, [&](const char* field) {
-      const std::string incoming_status = text_of(mapped.value, field);
-      return !incoming_status.empty() && incoming_status != "passed" &&
-             incoming_status != "released" && incoming_status != text_of(stored, field);
-    });
-  const auto sequence = time_of(sequence_of(stored));
-  if (!sequence ||
-      goes_back(mapped.collection, text_of(stored, "status"), text_of(mapped.value, "status")))
-    return false;
-  for (const char* field : {"shipped_at", "delivered_at", "received_at"})
-    if (time_of(text_of(stored, field)) == sequence) return true;
-  return false;
+                            quoted_value(text_of(update.mapped.value, "status")),
+                            record_name(update.mapped), quoted_value(text_of(stored, "status"))),
+      .warns = !update.incoming.asked_for};
 }
 
 bool changes_content(const MappedRecord& mapped, const Value& stored) {
@@ -241,7 +198,7 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
   if (incoming.letter && incoming.letter->barrier == skipped_barrier)
     return {LateOutcome::approved, "the hub applied a skipped update, because it was replayed"};
   if (update.stored && compare_sequences(update.mapped.sequence, sequence_of(*update.stored)) == 0)
-    return decide_by_status(view, update, *update.stored);
+    return decide_by_status(update, *update.stored);
   if (incoming.letter && incoming.letter->kind == to_string(LetterClass::sequence) &&
       (incoming.letter->barrier.empty()
            ? incoming.letter->reason.find(barrier_of(update)) != std::string::npos
@@ -268,12 +225,10 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
   if (incoming.letter || (incoming.asked_for && !update.is_current)) return decision;
   // Decide whether an operator should review the skipped update. That is the case if it would
   // change the record and may be current: its time is in the hour that repeats when daylight saving
-  // time ends, a poll has read it as the current state, or it may be a backdated correction.
+  // time ends, or a poll has read it as the current state.
   if (!update.stored) return decision;
-  const bool may_be_current =
-      update.is_current || (!update.is_declared && may_be_backdated(update.mapped, *update.stored));
   decision.is_disputed =
-      (may_repeat || (may_be_current && !is_older_version(update, *update.stored))) &&
+      (may_repeat || (update.is_current && !is_older_version(update, *update.stored))) &&
       changes_content(update.mapped, *update.stored);
   return decision;
 }

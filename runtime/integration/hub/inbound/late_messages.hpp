@@ -31,9 +31,6 @@ struct LateUpdate {
   // Whether the update is the current state, read by a poll, of the item that produced the stored
   // record.
   bool is_current = false;
-  // Whether a contract has decided that the update is outdated. Only a faulty clock or counter can
-  // then overturn that.
-  bool is_declared = false;
 };
 
 struct LateDecision {

@@ -62,28 +62,6 @@ InboxRow identity_in(const Value& row) {
   return message;
 }
 
-// Returns the topics of the expired messages that had this type, ID and version, whatever their
-// content.
-std::set<std::string> topics_in_digests(const record::StateReader& view, const InboxRow& message) {
-  std::set<std::string> topics;
-  const std::string object = object_prefix(message), id = digest_part(message.id);
-  // For a message without a version, the key has the body's hash in place of the version.
-  scan_rows(view, hub::states, message.version.empty() ? object : id_prefix(message),
-            [&](std::string_view key, const Value& row) {
-              // Returns one of the equally long hashes that follow the object's hash in the key: 0
-              // is the version, 1 the ID and 2 the body. Parts 0 and 2 are equal if the message had
-              // no version.
-              const auto part = [&](std::size_t n) {
-                return key.substr(object.size() + n * id.size(), id.size());
-              };
-              if (text_of(row, "type") == message.type && part(1) == id &&
-                  (!message.version.empty() || part(0) == part(2)))
-                topics.insert(text_of(row, "topic"));
-              return true;
-            });
-  return topics;
-}
-
 // Returns whether this message, with this body, has a dead letter in any state. Dead letters never
 // expire, so they prove that a message was received even if no other trace of it remains.
 bool has_dead_letter(const record::StateReader& view, const InboxRow& message,
@@ -103,9 +81,9 @@ std::string memory_key(const std::string& adapter) {
   return adapter + "/%memory";
 }
 
-// Returns whether any inbox rows have expired. The first accepted message created a row in
-// `hub-fingerprints`, which never expires. If no inbox row is as old as that row, the first
-// message's row has expired.
+// Returns whether an earlier release has expired any inbox rows. In such a release, the first
+// accepted message created a row in `hub-fingerprints`, which never expires. If no inbox row is as
+// old as that row, the first message's row has expired.
 bool has_forgotten(const record::StateReader& view, const std::string& adapter) {
   record::Revision first = UINT64_MAX;
   view.scan_records(hub::fingerprints, adapter + "/", "",
@@ -177,26 +155,6 @@ Recall recall(const record::StateReader& view, const InboxRow& message, const In
                                                               : Recall::duplicate;
 }
 
-Reuse reuse_of(const record::StateReader& view, const InboxRow& message, const MappedRecord& mapped,
-               const std::string& stored_version, const SourceDefinition& source) {
-  const auto has_own = [&message](const std::set<std::string>& topics) {
-    return topics.contains(message.topic) || topics.contains("");
-  };
-  if (has_own(topics_in_digests(view, message))) return Reuse::version;
-  if (message.topic.empty()) return Reuse::none;
-  // `writer` identifies the message that wrote the record, but with the topic of `message`. The ID
-  // counts as reused only if the hub has received that earlier message from another topic, and
-  // never from this topic.
-  InboxRow writer = message;
-  writer.version = stored_version;
-  const Remembered known = remembered(view, writer, false, source);
-  const std::set<std::string> topics = topics_in_digests(view, writer);
-  if (!known.first_hash.empty() || has_own(topics) ||
-      (topics.empty() && !known.records_of_other_topic.contains({mapped.collection, mapped.key})))
-    return Reuse::none;
-  return stored_version == message.version ? Reuse::version : Reuse::topic;
-}
-
 bool has_unresolved_letter(const record::StateReader& view, const InboxRow& message) {
   return std::ranges::any_of(std::array{plain_letter_key(message), distinct_letter_key(message),
                                         conflict_letter_key(message, inbox_key_of(view, message))},
@@ -232,6 +190,10 @@ Memory memory_of(const record::StateReader& view, const std::string& adapter) {
   if (!row) return {.has_gaps = has_forgotten(view, adapter)};
   return {json::flag_at(*row, "has_gaps"), json::flag_at(*row, "knows_archive"),
           json::flag_at(*row, "is_reset")};
+}
+
+bool has_memory(const record::StateReader& view, const std::string& adapter) {
+  return find_value(view, hub::states, memory_key(adapter)).has_value();
 }
 
 std::vector<Action> save_memory(const record::StateReader& view, const std::string& adapter,

@@ -39,15 +39,6 @@ enum class Recall : std::uint8_t {
 Recall recall(const record::StateReader& view, const InboxRow& message, const Incoming& incoming,
               const SourceDefinition& source);
 
-// How a message that is not a duplicate reuses the ID of the message that wrote a record.
-enum class Reuse : std::uint8_t {
-  none,
-  version,  // An expired message had the same version, but other content.
-  topic,    // The record came from another topic, under another version.
-};
-Reuse reuse_of(const record::StateReader& view, const InboxRow& message, const MappedRecord& mapped,
-               const std::string& stored_version, const SourceDefinition& source);
-
 // Whether the message has a dead letter that is open or discarded.
 bool has_unresolved_letter(const record::StateReader& view, const InboxRow& message);
 
@@ -73,6 +64,8 @@ struct Memory {
   bool operator==(const Memory&) const = default;
 };
 Memory memory_of(const record::StateReader& view, const std::string& adapter);
+// Returns whether the `Memory` row exists. It is written at the latest when an inbox row expires.
+bool has_memory(const record::StateReader& view, const std::string& adapter);
 // Returns the write that stores `memory`, or no writes if the row is up to date.
 std::vector<record::Action> save_memory(const record::StateReader& view, const std::string& adapter,
                                         const Memory& memory);

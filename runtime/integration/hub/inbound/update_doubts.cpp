@@ -7,7 +7,6 @@
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
 
 #include <algorithm>
-#include <array>
 #include <map>
 
 #include <fmt/format.h>
@@ -30,38 +29,6 @@ namespace {
 
 Decimal amount_or_zero(const Value& object, const char* name) {
   return Decimal::parse(text_of(object, name)).value_or(Decimal{});
-}
-
-// Returns the sender of an EDI message if it is not the configured partner, or "". The message's ID
-// begins with its sender.
-std::string foreign_sender(const RecordUpdate& update) {
-  if (update.definition.kind != "edi") return "";
-  const Value* envelope = update.definition.settings.find("envelope");
-  const std::string partner = envelope != nullptr ? text_of(*envelope, "partner_id") : "";
-  if (partner.empty() || update.message_id.starts_with(partner + "/")) return "";
-  return update.message_id.substr(0, update.message_id.find('/'));
-}
-
-// Returns the reason for a dead letter if a shipment that has left, or a receipt that has arrived,
-// now names another order. Otherwise returns "".
-std::string moved_shipment(const RecordUpdate& update) {
-  const std::string& collection = update.mapped.collection;
-  // Only a shipment or receipt whose goods have already moved is of interest.
-  if (moved_field(collection) == nullptr || !update.stored.is(json::Type::object) ||
-      due_of(collection, update.stored) != Due::start)
-    return "";
-  const std::string before = text_of(update.stored, "order"),
-                    now = text_of(update.mapped.value, "order");
-  if (before.empty() || now.empty() || before == now) return "";
-  if (collection == "receipts")
-    return fmt::format(
-        "the receipt '{}' has arrived for the order '{}', but now names '{}'. If the sender reuses "
-        "its IDs, add the order to the key in the mapping",
-        update.mapped.key, before, now);
-  return fmt::format(
-      "the shipment '{}' has left for the order '{}', but now names '{}'. If the sender reuses its "
-      "IDs, add the order to the key in the mapping",
-      update.mapped.key, before, now);
 }
 
 // Returns each stored line that an order change refers to, paired with its change.
@@ -93,32 +60,7 @@ bool is_unknown_job(const record::StateReader& view, const std::string& number) 
   return has_jobs;
 }
 
-// Returns why an update of a quality result needs review, or "". Some senders use the disposition,
-// which is the decision about the tested goods, as the message's version. The duplicate check then
-// cannot detect a reused ID, or a result that arrives after its disposition.
-std::string doubtful_result(const RecordUpdate& update) {
-  const auto is_versioned = [](const Value& result) {
-    const std::string disposition = text_of(result, "disposition");
-    return !disposition.empty() && disposition == text_of(origin_in(result), "version");
-  };
-  if (is_versioned(update.stored) && update.mapped.operation == MappedRecord::Operation::put &&
-      text_of(update.mapped.value, "disposition").empty())
-    return fmt::format("the message would remove the disposition of the result '{}'",
-                       update.mapped.key);
-  const std::string lot = text_of(update.stored, "lot");
-  if (lot.empty() || lot == text_of(update.mapped.value, "lot") ||
-      !(is_versioned(update.stored) || is_versioned(update.mapped.value)))
-    return "";
-  return fmt::format("the result '{}' belongs to the lot '{}', but now names another",
-                     update.mapped.key, lot);
-}
-
 }  // namespace
-
-std::string doubt_of_identity(const RecordUpdate& update) {
-  if (update.mapped.collection == "quality_results") return doubtful_result(update);
-  return update.definition.kind == "odbc" ? moved_shipment(update) : "";
-}
 
 std::string doubt_of_status(const RecordUpdate& update, const Contract& contract) {
   const std::string before = text_of(update.stored, "status");
@@ -129,31 +71,6 @@ std::string doubt_of_status(const RecordUpdate& update, const Contract& contract
     return "";
   return fmt::format("the message would undo the status '{}' of '{}', and return it to '{}'",
                      before, update.mapped.key, status);
-}
-
-std::string doubt_of_sender(const RecordUpdate& update) {
-  const std::string sender = foreign_sender(update);
-  if (sender.empty()) return "";
-  const std::string earlier = text_of(origin_in(update.stored), "id");
-  if (earlier.empty() || earlier.starts_with(sender + "/")) return "";
-  return fmt::format(
-      "the sender '{}' is not partner_id, and the record '{}' came from another sender", sender,
-      update.mapped.key);
-}
-
-bool is_later_result(const MappedRecord& mapped, const Value& stored) {
-  const auto is_equal = [&](const char* name) {
-    const Value *before = stored.find(name), *now = mapped.value.find(name);
-    return before != nullptr && now != nullptr ? *before == *now : before == now;
-  };
-  // A laboratory may reuse the ID for a retest, which must not erase a failure or a decision.
-  const bool erases =
-      (text_of(stored, "verdict") == "failed" && !is_equal("verdict")) ||
-      (stored.find("disposition") != nullptr && mapped.value.find("disposition") == nullptr);
-  return mapped.collection == "quality_results" && !erases && !sequence_of(stored).empty() &&
-         moves_on(mapped, stored) &&
-         std::ranges::all_of(std::array{"lot", "item", "sample", "characteristic", "run"},
-                             is_equal);
 }
 
 std::string doubt_of_lines(const RecordUpdate& update) {
@@ -248,10 +165,6 @@ std::vector<Notice> notices_of_unmapped(const RawMessage& message, const Mapped&
 std::vector<Notice> notices_of_update(const RecordUpdate& update) {
   const MappedRecord& mapped = update.mapped;
   std::vector<Notice> notices;
-  if (const std::string sender = foreign_sender(update); !sender.empty())
-    notices.push_back(
-        {"other_sender", sender,
-         "this sender is not partner_id. Check that its documents belong to this partner"});
   const std::string order = text_of(mapped.value, "order");
   if (order.empty()) return notices;
   // Each notice below is created with an empty `detail`, which withdraws any earlier notice of its

@@ -24,17 +24,9 @@ struct RecordUpdate {
   const json::Value& stored;  // Null for a new record.
 };
 
-// Returns why an update of an undeclared type may belong to a different document than the stored
-// one, or "".
-std::string doubt_of_identity(const RecordUpdate& update);
-// Returns why the sender of an EDI message may not change the record, or "".
-std::string doubt_of_sender(const RecordUpdate& update);
 // EDI partners send documents again under new control numbers, so a later arrival does not prove a
-// return to an earlier status. Returns why such an update of a declared type is held, or "".
+// return to an earlier status. Returns why such an update is held, or "".
 std::string doubt_of_status(const RecordUpdate& update, const Contract& contract);
-// Returns whether `mapped` is a later state of the stored quality result. It must describe the same
-// test of the same lot, and have a higher sequence.
-bool is_later_result(const MappedRecord& mapped, const json::Value& stored);
 // Returns why a line of an order change conflicts with the stored lines, or "". A mapping states
 // the kind of line change in `extension.new_quantity` and `extension.added`.
 std::string doubt_of_lines(const RecordUpdate& update);

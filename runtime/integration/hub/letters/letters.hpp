@@ -29,7 +29,7 @@ namespace mainstay::integration {
 //   conflict    It contradicts data that is already stored.
 //   refused     The mapping, the record store or the external system has rejected it.
 //   unparsable  The message cannot be decoded, or its type has no mapping.
-//   drift       The structure of the messages has changed.
+//   drift       An earlier release has held the message because its structure had changed.
 //   behind      The message waits for an earlier dead letter with the same ordering key.
 //   sequence    The message appears older than the stored record.
 enum class LetterClass : std::uint8_t {

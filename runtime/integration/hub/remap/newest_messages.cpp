@@ -60,7 +60,7 @@ std::optional<PastMessage> accepted_message(const record::StateReader& view,
   identity.hash = hex_of(xxh3_128(message.body));
   if (has_unresolved_letter(view, identity) || has_edited_letter(view, identity))
     return std::nullopt;
-  PastMessage past{message, definition.source->contract_of(message.type)};
+  PastMessage past{message, &definition.source->contract_of(message.type)};
   past.is_polled = definition.kind == "tryton" || poll_of(definition, message.type) != nullptr;
   const Remembered known = remembered_ever(view, definition, message);
   past.is_known = known.is_same;

@@ -18,7 +18,7 @@ namespace mainstay::integration {
 // A message that a remap has read again, with what the hub knows about it.
 struct PastMessage {
   const RawMessage& raw;
-  const Contract* contract = nullptr;  // That of its type, if one is declared.
+  const Contract* contract = nullptr;  // That of its type.
   // Whether it is the current state of a row or an item, instead of a message that the source
   // keeps unchanged.
   bool is_polled = false;

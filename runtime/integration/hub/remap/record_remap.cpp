@@ -146,7 +146,7 @@ Value remapped_value(const RemappedRecord& remap, const Value& stored) {
   Value value = updated_record(remap.view, mapped, stored);
   set_origin(value, {remap.definition.name, message.id, source_version(message.version),
                      mapped.sequence, mapping.label()});
-  if (remap.message.contract != nullptr) set_content_hash(mapped, value);
+  set_content_hash(mapped, value);
   return value;
 }
 

@@ -32,8 +32,7 @@ constexpr const char* merged_reason =
 
 // Returns why the messages of a type cannot be mapped again, or null.
 const char* refusal_of_type(const AdapterDefinition& definition, const std::string& type) {
-  const Contract* contract = definition.source->contract_of(type);
-  if (contract != nullptr && contract->messages == Contract::Messages::changes)
+  if (definition.source->contract_of(type).messages == Contract::Messages::changes)
     return merged_reason;
   return definition.kind == "mqtt" || consumes_messages(definition, type) ? no_past_reason
                                                                           : nullptr;

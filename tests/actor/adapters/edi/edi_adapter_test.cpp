@@ -293,8 +293,8 @@ TEST_F(EdiAdapterTest, TestInterchangesAreReadByASettingOnly) {
     return make(settings)->decode(page.messages[0]).has_value();
   };
   EXPECT_TRUE(reads(R"({"tests":"read"})"));
-  EXPECT_TRUE(reads(R"({"envelope":{"own_id":"A","partner_id":"B","test":true}})"));
-  EXPECT_FALSE(reads(R"({"envelope":{"own_id":"A","partner_id":"B"}})"));
+  EXPECT_TRUE(reads(R"({"envelope":{"own_id":"A","partner_id":"PARTNER","test":true}})"));
+  EXPECT_FALSE(reads(R"({"envelope":{"own_id":"A","partner_id":"PARTNER"}})"));
 }
 
 TEST_F(EdiAdapterTest, ALongReportIsSeveralMessages) {

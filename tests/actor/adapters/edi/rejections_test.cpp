@@ -4,7 +4,6 @@
 #include "actors/adapters/edi/edi_adapter.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "tests/actor/adapters/adapter_fixture.hpp"
-#include "tests/actor/adapters/notice_board.hpp"
 #include "tests/unit/integration/edi/samples.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
@@ -24,6 +23,7 @@ class RejectionsTest : public FolderTest {
     const auto mapping = integration::Mapping::parse(json_of(R"({"mapping":"m","version":1,
       "records":[{"collection":"orders","key":"/envelope/set","value":{"n":1}}]})"));
     hub_.definition.source->types = {{"850", mapping.value()}, {"997", mapping.value()}};
+    hub_.definition.source->contracts = {{"850", {}}, {"997", {}}};
   }
   static std::string x12(const std::string& set, const std::string& segments) {
     return edi::isa("000000002") + "GS*" + (set == "997" ? "FA" : "PO") +
@@ -49,7 +49,7 @@ class RejectionsTest : public FolderTest {
       make_edi_adapter(context(R"({"arrival":"rename"})")).value();
 };
 
-TEST_F(RejectionsTest, ARejectionNamesOurDocumentAndIsOnlyANoticeInAResync) {
+TEST_F(RejectionsTest, ARejectionNamesOurDocumentAndIsFoundByAResync) {
   for (const std::string number : {"07", "17"}) {
     integration::EffectRow sent;
     sent.adapter = "erp";
@@ -64,10 +64,7 @@ TEST_F(RejectionsTest, ARejectionNamesOurDocumentAndIsOnlyANoticeInAResync) {
   EXPECT_EQ(letters.begin()->second.trace, "PO-07");
   EXPECT_THAT(letters.begin()->second.reason, HasSubstr("AK5*R*5"));
   EXPECT_TRUE(hub_.cluster.value("orders", "997")) << "the 997 itself is still mapped";
-  NoticeBoard board;
-  board.connect(dynamic_cast<integration::ReportsNotices&>(*adapter_));
-  EXPECT_THAT(adapter_->backfill({}, "", 9).value().messages, SizeIs(1));
-  EXPECT_THAT(board.all, SizeIs(1));
+  EXPECT_THAT(adapter_->backfill({}, "", 9).value().messages, SizeIs(2));
 }
 
 TEST_F(RejectionsTest, EveryLevelOfAnAcknowledgementCanReject) {
@@ -87,6 +84,30 @@ TEST_F(RejectionsTest, EveryLevelOfAnAcknowledgementCanReject) {
     write("in/a.edi", file);
     EXPECT_THAT(adapter_->fetch("", 9).value().messages, SizeIs(rejects ? 2 : 1)) << file;
   }
+}
+
+TEST_F(RejectionsTest, AStrangersOrderIsHeldAndNotAcknowledgedUntilItsSenderIsListed) {
+  const auto expect_senders = [this](const std::string& ids) {
+    const std::string settings =
+        R"({"arrival":"rename","envelope":{"own_id":"WAREHOUSE","partner_id":)" + ids + "}}";
+    adapter_ = make_edi_adapter(context(settings)).value();
+  };
+  expect_senders(R"("ACME")");
+  write("in/a.edi", x12("850", "BEG*00*SA*PO-1**20261128~PO1*1*2*EA~"));
+  auto letters = run();
+  ASSERT_THAT(letters, SizeIs(1));
+  auto& [key, letter] = *letters.begin();
+  EXPECT_THAT(letter.reason, HasSubstr("the sender 'PARTNER' is not listed in partner_id"));
+  EXPECT_FALSE(hub_.cluster.value("orders", "850"));
+  EXPECT_THAT(names("out"), SizeIs(0));
+
+  expect_senders(R"(["ACME","PARTNER"])");
+  letter.state = integration::LetterState::replay;
+  hub_.cluster.put(integration::hub::letters, key, json::to_text(to_value(letter)));
+  EXPECT_THAT(run(), SizeIs(0));
+  EXPECT_TRUE(hub_.cluster.value("orders", "850"));
+  ASSERT_THAT(names("out"), SizeIs(1));
+  EXPECT_THAT(read("out/" + names("out")[0]), HasSubstr("AK5*A"));
 }
 
 TEST_F(RejectionsTest, ACorrectedReplayIsAcknowledged) {

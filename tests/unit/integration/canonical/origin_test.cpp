@@ -30,7 +30,7 @@ TEST_F(SourceTest, AnOlderVersionDoesNotOverwriteANewerOneThatChangedNothing) {
 }
 
 TEST_F(SourceTest, AnOlderRemovalLeavesANewerRecord) {
-  definition.source->types["gone"] = lab_mapping(R"({"mapping":"gone","version":1,"records":[
+  map_states(definition, "gone", R"({"mapping":"gone","version":1,"records":[
       {"collection":"orders","operation":"remove","key":"/id","sequence":"/seq"}]})");
   const auto remove = [this](const std::string& version) {
     give(order_message("A", version));
@@ -44,29 +44,19 @@ TEST_F(SourceTest, AnOlderRemovalLeavesANewerRecord) {
   EXPECT_EQ(cluster.count("orders"), 0u);
 }
 
-TEST_F(SourceTest, WithoutASequenceAStatusDoesNotGoBack) {
+TEST_F(SourceTest, OnlyAHigherSequenceTakesAStatusBack) {
   cluster.declare("shipments");
-  const auto with = [](const std::string& sequence) {
-    return lab_mapping(R"({"mapping":"shipment","version":1,"records":[{"collection":"shipments",
-        "key":"/id")" + sequence +
-                       R"(,"value":{"status":"/state","by":"/seq"}}]})");
-  };
-  const auto status = [this] { return cluster.text("shipments", "S", "/status"); };
-  definition.source->types["order"] = with("");
-  give(order_message("S", "1", "picked"));
-  give(order_message("S", "3", "shipped"));
-  give(order_message("S", "2", "packed"));
-  run();
-  EXPECT_EQ(status() + cluster.text("shipments", "S", "/by"), "shipped3");
-  give(order_message("C", "1", "picked"));
-  give(order_message("C", "2", "cancelled"));
-  run();
-  EXPECT_EQ(cluster.text("shipments", "C", "/status"), "cancelled");
-  definition.source->types["order"] = with(R"(,"sequence":"/seq")");
+  map_states(definition, "order", R"({"mapping":"shipment","version":1,"records":[
+      {"collection":"shipments","key":"/id","sequence":"/seq","value":{"status":"/state"}}]})");
   give(order_message("S", "4", "shipped"));
+  RawMessage tie = order_message("S", "4", "picked");
+  tie.version = "4b";
+  give(tie);
+  run();
+  EXPECT_EQ(cluster.text("shipments", "S", "/status"), "shipped");
   give(order_message("S", "5", "packed"));
   run();
-  EXPECT_EQ(status(), "packed") << "who puts them in order may take it back";
+  EXPECT_EQ(cluster.text("shipments", "S", "/status"), "packed");
 }
 
 TEST_F(SourceTest, TimesAreASequenceWithAndWithoutFractions) {

@@ -5,14 +5,11 @@
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/definition.hpp"
-#include "runtime/integration/hub/way_down.hpp"
 
 namespace mainstay::integration {
 namespace {
 
-using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::IsEmpty;
 
 struct ContractTest : testing::Test {
   // Parses a definition with the one message type "ship". `entry` is its entry in `types`.
@@ -31,7 +28,10 @@ struct ContractTest : testing::Test {
     const auto definition = parse(R"({"mapping":"m.json",)" + contract + "}");
     return definition ? "" : definition.error().message;
   }
-  std::string draft() const { return parse(R"("m.json")")->source->contract_drafts.at("ship"); }
+  std::string draft() const {
+    const std::string text = parse(R"("m.json")")->missing.check().error().message;
+    return text.substr(text.find('\n') + 1);
+  }
 
   const std::string value = R"(,"value":{"order":"/o","extension":"/x",
       "lines":{"$each":"/l","value":{"item":"i","shipped":{"$decimal":"q"}}}})";
@@ -39,19 +39,15 @@ struct ContractTest : testing::Test {
   std::string kind = "odbc", settings = "{}", output = value;
 };
 
-TEST_F(ContractTest, ATypeIsDeclaredOrOnlyNamesItsMapping) {
+TEST_F(ContractTest, ATypeThatOnlyNamesItsMappingLacksADeclaration) {
   output += R"(,"sequence":"/n")";
   const auto declared =
       parse(R"({"mapping":"m.json","messages":"states","newer":"sequence","fixed":["/order"]})");
   ASSERT_TRUE(declared) << declared.error().message;
-  EXPECT_EQ(*declared->source->contract_of("ship"),
+  EXPECT_EQ(declared->source->contract_of("ship"),
             (Contract{Contract::Messages::states, Contract::Newer::sequence, {"/order"}}));
-  EXPECT_THAT(declared->source->contract_drafts, IsEmpty());
-  EXPECT_THAT(contract_settings(*declared), ElementsAre("[source.types.ship]"));
-
-  const auto undeclared = parse(R"("m.json")");
-  EXPECT_EQ(undeclared->source->contract_of("ship"), nullptr);
-  EXPECT_THAT(contract_settings(*undeclared), IsEmpty());
+  EXPECT_TRUE(declared->missing.check());
+  EXPECT_THAT(parse(R"("m.json")")->missing.check().error().message, HasSubstr("type 'ship'"));
 }
 
 TEST_F(ContractTest, AnIncompleteContractIsRejected) {

@@ -167,7 +167,7 @@ TEST_F(TakeOverTest, AnOrderThatEachRegionCountedInAnotherSessionIsNamedOnce) {
 TEST_F(TakeOverTest, AMachineThatIsSilentUntilThePeerHasReturnedIsComparedAtItsNextCount) {
   definition.kind = "mqtt";
   definition.settings = json::parse(R"({"counters":[{"type":"order"}]})").value();
-  definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"trace":"/state",
+  map_states(definition, "order", R"({"mapping":"in","version":1,"trace":"/state",
       "records":[{"collection":"orders","key":"/id","value":{"good":"/seq"}}]})");
   const auto count = [this](const std::string& machine, const char* session, const char* job) {
     auto& sent = counterpart.messages;

@@ -284,6 +284,24 @@ inline std::shared_ptr<const Mapping> lab_mapping(const std::string& text) {
   return *mapping;
 }
 
+// Adds a message type whose messages are states. The mapping's sequence orders them if it has one,
+// and otherwise their arrival does.
+inline void map_states(AdapterDefinition& definition, const std::string& type,
+                       const std::string& mapping) {
+  const bool has_sequence = mapping.contains("\"sequence\"");
+  definition.source->types[type] = lab_mapping(mapping);
+  definition.source->contracts[type] = {
+      Contract::Messages::states,
+      has_sequence ? Contract::Newer::sequence : Contract::Newer::arrival,
+      {}};
+}
+
+// Adds a message type with the mapping and the contract of the type "order".
+inline void map_like_order(AdapterDefinition& definition, const std::string& type) {
+  definition.source->types[type] = definition.source->types.at("order");
+  definition.source->contracts[type] = definition.source->contracts.at("order");
+}
+
 // Returns the definition of the adapter "erp". It writes each message {"id":…,"state":…} to the
 // record orders/<id>. It exports each change of the state as the operation "ship/<id>/<revision>".
 inline AdapterDefinition lab_definition() {
@@ -292,7 +310,7 @@ inline AdapterDefinition lab_definition() {
   definition.kind = "lab";
   definition.source.emplace();
   definition.source->messages_max = 10;
-  definition.source->types["order"] = lab_mapping(R"({
+  map_states(definition, "order", R"({
     "mapping": "order-in", "version": 1, "trace": "/id", "drop": ["/nonce"],
     "records": [{"collection": "orders", "key": {"$path": "/id", "required": true},
                  "sequence": "/seq",

@@ -88,7 +88,7 @@ TEST_F(SourceTest, AnAdapterKeepsOnlyMessagesThatBecameTruncatedLetters) {
 }
 
 TEST_F(SourceTest, RecordsTooLargeForOneCommitParkTheirMessage) {
-  definition.source->types["parts"] = lab_mapping(R"({"mapping":"parts","version":1,"records":[
+  map_states(definition, "parts", R"({"mapping":"parts","version":1,"records":[
       {"collection":"orders","key":{"$key":["/id",{"$const":"1"}]},"value":{"state":"/state"}},
       {"collection":"orders","key":{"$key":["/id",{"$const":"2"}]},"value":{"state":"/state"}}]})");
   give(order_message("A", "1", std::string(3 * limits::mib / 2, 'x')));
@@ -113,7 +113,7 @@ TEST_F(SourceTest, ABackfillTriesALetterThatHasOnlyTheBeginning) {
   give(large);
   run();
   EXPECT_EQ(cluster.text(hub::letters, "erp/in/A@2", "/class"), "behind");
-  definition.source->types["later"] = definition.source->types["order"];
+  map_like_order(definition, "later");
   const auto ask = [this](const std::string& name) {
     CommandRow command;
     command.adapter = "erp", command.id = name, command.command = name;
@@ -140,7 +140,7 @@ TEST_F(SourceTest, ALargeLetterAndItsRecordsHaveRoomBesideEachOther) {
   }
   run();
   ASSERT_EQ(cluster.count(hub::letters), 30u);
-  definition.source->types["later"] = definition.source->types["order"];
+  map_like_order(definition, "later");
   CommandRow command;
   command.adapter = "erp", command.id = "1", command.command = "replay";
   command.at = time_text(cluster.wall());
@@ -158,7 +158,7 @@ TEST_F(SourceTest, LargeLettersThatAreReleasedAtOnceAreTakenWithSeveralCommits) 
     give(message);
   }
   run();
-  definition.source->types["later"] = definition.source->types["order"];
+  map_like_order(definition, "later");
   for (int i = 0; i < 30; ++i) {
     const std::string key = "erp/in/A-" + std::to_string(i) + "@1";
     auto letter = letter_row(*cluster.value(hub::letters, key)).value();
@@ -175,7 +175,7 @@ TEST_F(SourceTest, ANewerVersionTakesThePlaceOfVeryMany) {
     counterpart.messages.back().type = "later";
   }
   run();
-  definition.source->types["later"] = definition.source->types["order"];
+  map_like_order(definition, "later");
   give(order_message("A", "400"));
   counterpart.messages.back().type = "later";
   EXPECT_EQ(run(), Step::idle);

@@ -43,8 +43,7 @@ struct PlantLab : SourceTest {
   // Imports the sample message of the named example through the adapter "erp". `fields` lists JSON
   // fields that override those of the sample.
   void receive(const std::string& example, const std::string& fields) {
-    definition.source->types[example] =
-        lab_mapping(file_text("config/examples/adapters/" + example + ".json"));
+    map_states(definition, example, file_text("config/examples/adapters/" + example + ".json"));
     RawMessage message;
     message.id = std::to_string(counterpart.messages.size());
     message.version = "1";

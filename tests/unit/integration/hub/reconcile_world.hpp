@@ -128,6 +128,9 @@ struct ReconcileWorld {
     definition.source.emplace();
     definition.source->types["order"] = orders.mapping;
     definition.source->types["move"] = std::make_shared<PlainMapping>("stock");
+    definition.source->contracts["order"] = {
+        Contract::Messages::states, Contract::Newer::arrival, {}};
+    definition.source->contracts["move"] = {};
     put(hub::adapters, "wms", R"({"adapter":"wms","node":1,"epoch":7})");
     pass(Millis{60'000});
   }

@@ -13,7 +13,7 @@ namespace mainstay::integration {
 struct RereadTest : SourceTest {
   RereadTest() {
     cluster.version = record::distinct_histories_version;
-    definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"trace":"/id",
+    map_states(definition, "order", R"({"mapping":"in","version":1,"trace":"/id",
         "records":[{"collection":"orders","key":"/id","value":{"id":"/id","state":"/state"}}]})");
   }
   void write(std::vector<record::Action> actions) {
@@ -36,6 +36,8 @@ struct RereadTest : SourceTest {
   }
   // Expires rows as release 0.6 does. It deletes each of the adapter's rows that has a timestamp.
   void expire_in_old_release() {
+    // That release has also left the structure of the messages.
+    cluster.put(hub::fingerprints, "erp/order", R"({"adapter":"erp"})");
     pass_inbox_kept();
     std::vector<record::Action> actions;
     for (const char* collection : {hub::inbox, hub::states})

@@ -98,8 +98,7 @@ TEST_F(NewsTest, ACounterpartThatFailsHasARestWhateverItTells) {
 
 struct SweepTest : SourceTest {
   SweepTest() {
-    for (const char* type : {"a-note", "z-note"})
-      definition.source->types[type] = definition.source->types["order"];
+    for (const char* type : {"a-note", "z-note"}) map_like_order(definition, type);
     for (int i = 0; i < 30; ++i) {
       give(order_message("A-" + std::to_string(i), "1"));
       give(order_message("B-" + std::to_string(i), "1"));

@@ -54,6 +54,10 @@ struct ChangeTest : SourceTest {
     definition.source->types["change"] = mapping(R"("lists":{"lines":"line"})");
     definition.source->types["replacement"] =
         mapping(R"("initial":{"status":{"$const":"confirmed"}})");
+    definition.source->contracts["change"] = {
+        Contract::Messages::changes, Contract::Newer::arrival, {}};
+    definition.source->contracts["replacement"] = {
+        Contract::Messages::states, Contract::Newer::arrival, {}};
   }
   void deliver_message(const std::string& type, const std::string& version,
                        const std::string& lines) {

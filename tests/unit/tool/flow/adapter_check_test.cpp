@@ -21,7 +21,7 @@ class AdapterCheckTest : public ToolTest {
   std::string define(const std::string& more, const std::string& type = "thing",
                      const std::string& fields = "columns = ['n']") {
     return write_file("shop.toml", "kind = 'file'\n" + more + R"(
-        source = {types = {thing = 'in.json'}}
+        source = {types = {thing = {mapping = 'in.json', messages = 'events'}}}
         [settings]
         directory = 'exchange'
         in = [{type = 'thing', pattern = '*.ndjson', format = 'ndjson', split = 'row'}]
@@ -57,15 +57,16 @@ TEST_F(AdapterCheckTest, NamesEmptyPathsAndRejectedMessages) {
 }
 
 TEST_F(AdapterCheckTest, PrintsAContractThatTheDefinitionAccepts) {
-  const std::string sample = write_file("a.ndjson", R"({"no":"A","n":1,"note":"x","EUR":1})");
-  const Ran undeclared = tool({"adapter", "check", define(""), sample});
-  EXPECT_EQ(undeclared.code, 0) << undeclared.out;
-  const std::size_t draft = undeclared.out.find("[source.types.thing]");
-  ASSERT_NE(draft, std::string::npos) << undeclared.out;
-  const std::string declared =
-      "kind = 'file'\n" + undeclared.out.substr(draft) +
-      "\n[settings]\ndirectory = 'exchange'\n"
+  const std::string settings =
+      "\n[settings]\ndirectory = 'exchange'\narrival = 'rename'\n"
       "in = [{type = 'thing', pattern = '*.ndjson', format = 'ndjson', split = 'row'}]\n";
+  const Ran undeclared =
+      tool({"adapter", "check",
+            write_file("shop.toml", "kind = 'file'\nsource.types.thing = 'in.json'" + settings)});
+  EXPECT_EQ(undeclared.code, 2) << undeclared.out;
+  const std::size_t draft = undeclared.out.find("# In [source]");
+  ASSERT_NE(draft, std::string::npos) << undeclared.out;
+  const std::string declared = "kind = 'file'\n" + undeclared.out.substr(draft) + settings;
   expect({write_file("shop.toml", declared)}, 2, "needs an identity for each delivery");
   const Ran ran = tool(
       {"adapter", "check", write_file("shop.toml", declared + "identity = 'content_and_time'")});

@@ -11,7 +11,9 @@ using testing::HasSubstr;
 
 class AdapterPollTest : public ScriptedNodeTest {
  protected:
-  std::string define(const std::string& settings, const std::string& types = "thing = 'in.json'") {
+  std::string define(
+      const std::string& settings,
+      const std::string& types = "thing = {mapping = 'in.json', messages = 'events'}") {
     write_file("in.json", R"({"mapping":"in","version":1,"records":[{"collection":"things",
         "key":"/no","value":{"n":{"$decimal":"/n"}}}]})");
     return write_file("shop.toml", "kind = 'http'\nsource = {types = {" + types +

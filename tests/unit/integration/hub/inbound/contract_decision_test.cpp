@@ -1,4 +1,4 @@
-// Tests single cases of declared message types. contract_model_test.cpp tests long sequences.
+// Tests single cases of contracts. contract_model_test.cpp tests long sequences.
 #include "runtime/integration/hub/inbound/contract_decision.hpp"
 
 #include <fmt/format.h>
@@ -68,9 +68,9 @@ struct DeclaredTypeTest : SourceTest {
     map_to("shipments");
   }
   void map_to(const std::string& collection) {
-    definition.source->types["order"] =
-        lab_mapping(R"({"mapping":"in","version":1,"records":[{"collection":")" + collection +
-                    R"(","key":{"$const":"S"},"sequence":"/n","value":"/value"}]})");
+    map_states(definition, "order",
+               R"({"mapping":"in","version":1,"records":[{"collection":")" + collection +
+                   R"(","key":{"$const":"S"},"sequence":"/n","value":"/value"}]})");
   }
   void declare(Contract::Messages messages, Contract::Newer newer,
                std::vector<std::string> fixed = {}) {
@@ -136,6 +136,10 @@ TEST_F(DeclaredTypeTest, AClockThatWasAheadDoesNotBlockTheRecord) {
 
 TEST_F(DeclaredTypeTest, AddingAContractWritesNothingAndKeepsEarlierEdits) {
   send("1", "1", shipment(60));
+  // An earlier release stored no hash for a type without a contract.
+  json::Value old = cluster.value("shipments", "S").value();
+  old.find("origin")->erase("hash");
+  cluster.put("shipments", "S", to_text(old));
   const auto before = cluster.value("shipments", "S");
   declare(Contract::Messages::events, Contract::Newer::arrival);
   send("1", "1", shipment(60));
@@ -166,24 +170,54 @@ TEST_F(DeclaredTypeTest, TheHashShowsEditsAndMissesNoDerivableField) {
   EXPECT_EQ(shows_edit(), false);
 }
 
-TEST_F(DeclaredTypeTest, WithoutAContractAReplacedDocumentGetsANoticeWithBothValues) {
-  send("1", "1", R"({"status":"picked","order":"Z","lines":[{"item":"BOLT","shipped":"1"}]})");
-  send("2", "2", shipment(60));
-  send("3", "3", shipment(60).insert(1, R"("tracking":"T",)"));
-  EXPECT_THAT(notices(), IsEmpty());
-  send("4", "4", shipment(40, "B"));
-  ASSERT_EQ(notices().size(), 1u);
-  EXPECT_EQ(notices()[0].kind + " " + notices()[0].document, "replaced_document shipments/S");
-  EXPECT_THAT(notices()[0].detail,
-              HasSubstr("the order 'A' with 'B', and 60 C62 of BOLT with 40 C62 of BOLT"));
-  EXPECT_EQ(shipped(), "40");
+// The type "order" is polled, and the type "pushed" arrives by webhook.
+struct PollAndWebhookTest : DeclaredTypeTest {
+  PollAndWebhookTest() {
+    definition.kind = "http";
+    definition.settings = json::parse(R"({"poll":[{"type":"order"}],"webhook":{}})").value();
+    map_like_order(definition, "pushed");
+  }
+  void poll(const char* sequence, const std::string& value) {
+    send(state_version(sequence + value), sequence, value);
+  }
+  void push(const char* sequence, const std::string& value) {
+    give({std::to_string(counterpart.messages.size()), "1", "pushed", "", "application/json",
+          fmt::format(R"({{"n":"{}","value":{}}})", sequence, value)});
+    run();
+  }
+};
+
+TEST_F(PollAndWebhookTest, ALateWebhookDoesNotReplaceAPolledStateWithItsSequence) {
+  poll("7", shipment(5));
+  push("7", shipment(1));
+  EXPECT_EQ(shipped(), "5");
+  poll("7", shipment(6));
+  EXPECT_EQ(shipped(), "6");
+  push("8", shipment(2));
+  EXPECT_EQ(shipped(), "2");
+  EXPECT_EQ(cluster.count(hub::letters), 0u);
+}
+
+TEST_F(PollAndWebhookTest, APollThatOnlyConfirmsAStateProtectsItToo) {
+  push("7", shipment(4));
+  push("7", shipment(5));
+  EXPECT_EQ(shipped(), "5");
+  poll("7", shipment(5));
+  push("7", shipment(1));
+  EXPECT_EQ(shipped(), "5");
+}
+
+TEST_F(PollAndWebhookTest, AWebhookMayAdvanceThePolledStatus) {
+  poll("7", R"({"status":"picked"})");
+  push("7", shipment(1));
+  EXPECT_EQ(shipped(), "1");
 }
 
 TEST_F(DeclaredTypeTest, AStoredNoticeOfAnUnknownKindIsListedAndCanBeDismissed) {
-  const Notice old{"padded_code", "S", "a code has an outer space"};
+  const Notice old{"replaced_document", "S", "a message has replaced 60 with 40"};
   cluster.run(record::single(notice_changes(cluster.state, "erp", {old}).at(0)));
   EXPECT_THAT(notices(), testing::ElementsAre(old));
-  cluster.run(record::single(dismiss_notice("erp", "padded_code/S", old)));
+  cluster.run(record::single(dismiss_notice("erp", "replaced_document/S", old)));
   EXPECT_THAT(notices(), IsEmpty());
 }
 

@@ -68,12 +68,14 @@ class ContractModel {
 struct ContractWorld : SourceTest {
   ContractWorld(const Contract& contract, std::uint64_t seed) : model{contract}, dice{seed} {
     cluster.declare("shipments");
-    definition.source->contracts["order"] = contract;
-    definition.source->types["order"] = lab_mapping(fmt::format(
-        R"({{"mapping":"in","version":1,"records":[{{"collection":"shipments","key":"/key",
+    map_states(
+        definition, "order",
+        fmt::format(
+            R"({{"mapping":"in","version":1,"records":[{{"collection":"shipments","key":"/key",
              "operation":"{}",{}"value":"/fields"}}]}})",
-        contract.messages == Contract::Messages::changes ? "merge" : "put",
-        contract.newer == Contract::Newer::sequence ? R"("sequence":"/n",)" : ""));
+            contract.messages == Contract::Messages::changes ? "merge" : "put",
+            contract.newer == Contract::Newer::sequence ? R"("sequence":"/n",)" : ""));
+    definition.source->contracts["order"] = contract;
   }
   void TestBody() override {}
 

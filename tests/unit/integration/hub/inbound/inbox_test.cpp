@@ -14,7 +14,7 @@ namespace {
 struct IdentityTest : SourceTest {
   IdentityTest() {
     cluster.declare("customers");
-    definition.source->types["customer"] = lab_mapping(R"({"mapping":"customer","version":1,
+    map_states(definition, "customer", R"({"mapping":"customer","version":1,
         "records":[{"collection":"customers","key":"/id","value":{"state":"/state"}}]})");
   }
   static RawMessage customer(const std::string& state = "confirmed") {
@@ -99,7 +99,7 @@ TEST_F(IdentityTest, DeadLettersNeverOverwriteEachOther) {
 }
 
 TEST_F(IdentityTest, AMappingCanKeepTopicsApart) {
-  definition.source->types["order"] = lab_mapping(R"({"mapping":"order","version":1,"records":[
+  map_states(definition, "order", R"({"mapping":"order","version":1,"records":[
       {"collection":"orders","key":{"$key":[{"$context":"topic"},"/id"]},
        "value":{"state":"/state"}}]})");
   for (const char* topic : {"a", "b", "b"}) give(on_topic(topic, "same"));

@@ -15,10 +15,10 @@ struct LetterIdentityTest : RereadTest {
     map_states("");
   }
   void map_states(const std::string& more, const std::string& options = "") {
-    definition.source->types["order"] = lab_mapping(
-        R"({"mapping":"in","version":1,"trace":"/ids/0","tables":{"states":{"good":"good")" + more +
-        R"(}},"records":[{"collection":"orders","each":"/ids","key":".",)" + options +
-        R"("value":{"state":{"$lookup":"/state","table":"states"}}}]})");
+    map_states(definition, "order",
+               R"({"mapping":"in","version":1,"trace":"/ids/0","tables":{"states":{"good":"good")" +
+                   more + R"(}},"records":[{"collection":"orders","each":"/ids","key":".",)" +
+                   options + R"("value":{"state":{"$lookup":"/state","table":"states"}}}]})");
   }
   void correct_mapping() { map_states(R"(,"odd":"odd","rare":"rare")"); }
   // Adds a message to the external system. Its version is its position there, counted from 1.
@@ -75,9 +75,10 @@ TEST_F(LetterIdentityTest, APartialOrOlderMessageIsNoCorrection) {
 
 TEST_F(LetterIdentityTest, AMergeWithAllLinesIsACorrectionUnlessItsKeyIsTheRowNumber) {
   for (const std::string key : {R"("/ids/0")", R"({"$context":"id"})"}) {
-    definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"records":[
+    map_states(definition, "order",
+               R"({"mapping":"in","version":1,"records":[
         {"collection":"orders","operation":"merge","value":{"lines":[{"$decimal":"/state"}]},"key":)" +
-                                                    key + "}]}");
+                   key + "}]}");
     send("a#1", "1", "odd");
     send("a#1", "1", "5");
     run();

@@ -25,13 +25,14 @@ struct IntakeTest : RereadTest {
   void map_moves(const std::string& data = "", const std::string& bound = "") {
     cluster.declare("moves",
                     R"({"kind":"ledger","ledger":{"dimensions":["location"])" + bound + "}}");
-    definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"records":[
+    map_states(definition, "order",
+               R"({"mapping":"in","version":1,"records":[
         {"collection":"orders","key":"/id","value":{"lines":"/lines"}},
         {"collection":"moves","operation":"post","each":"/lines",
          "key":{"$key":["/id",{"$text":{"$index":1}}]},
          "value":{"quantity":".","from":{"$const":{"location":"A"}},"to":{"$const":{"location":"B"}},
                   "data":{"origin":{"id":{"$context":"id"},"version":{"$context":"version"}})" +
-                                                    data + "}}}]}");
+                   data + "}}}]}");
   }
   static std::string invoice(const std::string& id, int lines) {
     std::string body = R"({"id":")" + id + R"(","lines":[1)";
@@ -107,7 +108,7 @@ TEST_F(IntakeTest, ALongInvoiceWhoseLastLineBreaksABoundPostsNothing) {
   EXPECT_EQ(letter("A", "/class"), "conflict");
 }
 
-TEST_F(IntakeTest, OnlyTheSameMessageMayRepeatAnEntryWithOtherData) {
+TEST_F(IntakeTest, OnlyTheSameMessageMayRepeatAnEntryWithMoreData) {
   definition.kind = "tryton";
   map_moves(R"(,"day":1)");
   send("A", invoice("A", 1));
@@ -116,52 +117,50 @@ TEST_F(IntakeTest, OnlyTheSameMessageMayRepeatAnEntryWithOtherData) {
   command("backfill", R"({"type":"order","again":true})");
   send("A", invoice("A", 1), "2");
   run();
-  EXPECT_EQ(noticed(), "");
+  EXPECT_EQ(conflicts(), 0u);
   map_moves(R"(,"day":2)");
   send("A", invoice("A", 1), "3");
   run();
-  EXPECT_EQ(noticed(), "changed_entry A/1;");
-  EXPECT_EQ(conflicts(), 0u);
+  EXPECT_EQ(conflicts(), 1u);
   send("other", invoice("A", 1));
   send("A", R"({"id":"A","lines":[2]})", "4");
   run();
-  EXPECT_EQ(conflicts(), 2u);
+  EXPECT_EQ(conflicts(), 3u);
   EXPECT_EQ(cluster.text("moves", "A/1", "/data/day"), "1");
 }
 
-TEST_F(IntakeTest, OnlyDriftThatCanChangeTheRecordParks) {
-  definition.source->types["order"] =
-      lab_mapping(R"({"mapping":"in","version":1,"drop":["/meta","/to"],
-      "records":[{"collection":"orders","key":{"$context":"id"},"value":{"lot":"/lot","to":"/to/id"}}]})");
-  for (std::size_t i = 0; i < limits::fingerprint_documents; ++i)
-    send(std::to_string(i), R"({"meta":[],"lot":"L","to":{"id":1}})");
-  send("dropped", R"({"meta":{"1":"gift"},"lot":"L","to":{"id":1}})");
-  send("bare", R"({"lot":"L","to":{"id":1}})");
-  send("read", R"({"lot":"L","to":"1"})");
-  send("renamed", R"({"batch":"L","to":{"id":1}})");
-  send("column", R"({"to":{"id":1}})");
-  counterpart.messages.back().content_type = "text/csv";
-  send("both", R"({"lot":"L","batch":"L","to":{"id":1}})");
-  send("unrelated", R"({"lot":"L","gift":"yes","to":{"id":1}})");
+TEST_F(IntakeTest, OnlyTheMappingJudgesTheStructureOfAMessage) {
+  map_states(definition, "order", R"({"mapping":"in","version":1,"records":[{"collection":"orders",
+      "key":{"$context":"id"},"value":{"lot":{"$path":"/lot","required":true},"value":"/value"}}]})");
+  for (int i = 0; i < 60; ++i) send(std::to_string(i), R"({"lot":"L","value":1})");
+  send("text", R"({"lot":"L","value":"NG"})");
+  send("remark", R"({"lot":"L","remark":"rush"})");
+  send("renamed", R"({"batch":"L","value":1})");
   run();
-  send("renamed later", R"({"batch":"L","to":{"id":1}})");
-  send("optional", R"({"gift":"yes","to":{"id":1}})");
-  send("again", R"({"to":{"id":1}})");
-  run();
-  EXPECT_EQ(letter("read", "/class") + letter("renamed", "/class"), "driftdrift");
-  EXPECT_EQ(cluster.count(hub::letters), 4u);
-  EXPECT_EQ(noticed(), "missing_field optional;");
+  EXPECT_EQ(cluster.count("orders"), 62u);
+  EXPECT_EQ(letter("renamed", "/class"), "refused");
+  EXPECT_EQ(noticed(), "");
 }
 
-TEST_F(IntakeTest, ATimeInTheRepeatedHourIsReported) {
-  definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":1,"records":[
+TEST_F(IntakeTest, ATimeAtAClockChangeWaitsUntilItsOffsetIsDeclared) {
+  const auto map_time = [this](const std::string& option) {
+    map_states(definition, "order",
+               R"({"mapping":"in","version":1,"records":[
       {"collection":"orders","key":{"$context":"id"},
-       "value":{"at":{"$date":"/at","zone":"Europe/Berlin"}}}]})");
+       "value":{"at":{"$date":"/at","zone":"Europe/Berlin")" +
+                   option + "}}}]}");
+    definition.hash = "with" + option;
+  };
+  map_time("");
   send("clear", R"({"at":"2026-10-25T04:30:00"})");
   send("repeated", R"({"at":"2026-10-25T02:30:00"})");
   run();
-  EXPECT_EQ(cluster.count("orders"), 2u);
-  EXPECT_EQ(noticed(), "guessed_time repeated;");
+  EXPECT_EQ(cluster.count("orders"), 1u);
+  EXPECT_EQ(letter("repeated", "/missing"), "assume_old_offset");
+  map_time(R"(,"assume_old_offset":true)");
+  run();
+  EXPECT_EQ(cluster.text("orders", "repeated", "/at"), "2026-10-25T00:30:00Z");
+  EXPECT_EQ(letter("repeated", "/state"), "resolved");
 }
 
 TEST_F(IntakeTest, OldContentIsAppliedAgainAfterItHasExpired) {
@@ -176,22 +175,15 @@ TEST_F(IntakeTest, OldContentIsAppliedAgainAfterItHasExpired) {
   EXPECT_EQ(noticed(), "");
 }
 
-TEST_F(IntakeTest, AnIdThatIsReusedAfterItHasExpiredLosesNoResultSilently) {
-  cluster.declare("quality_results", "{}");
-  definition.source->types["order"] = lab_mapping(R"({"mapping":"q","version":1,"records":[
-      {"collection":"quality_results","key":{"$context":"id"},"sequence":"/n","value":"."}]})");
-  for (const char* id : {"moved", "other", "later", "versioned"})
-    send(id, R"({"lot":"A","run":1,"n":1})", "");
+TEST_F(IntakeTest, AnEventIdThatIsReusedAfterItHasExpiredIsHeld) {
+  definition.source->contracts["order"] = {};
+  send("A", R"({"id":"A","state":"first"})", "");
   run();
   expire();
-  send("moved", R"({"lot":"B","run":1,"n":2})", "");
-  send("other", R"({"lot":"A","run":2,"n":2})", "");
-  send("later", R"({"lot":"A","run":1,"n":2})", "");
-  send("versioned", R"({"lot":"B","run":1,"n":2})", "2");
+  send("A", R"({"id":"A","state":"second"})", "");
   run();
-  EXPECT_EQ(cluster.text("quality_results", "moved", "/lot"), "A");
+  EXPECT_EQ(state_of("A"), "first");
   EXPECT_EQ(conflicts(), 1u);
-  EXPECT_EQ(noticed(), "reused_id quality_results/other;");
 }
 
 }  // namespace

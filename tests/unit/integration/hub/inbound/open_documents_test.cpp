@@ -59,10 +59,12 @@ struct OpenDocumentsTest : HubLabTest {
     map_note("/id");
   }
   void map_note(const char* column) {
-    definition.source->types["order"] = lab_mapping(fmt::format(
-        R"({{"mapping": "order", "version": 1, "records": [{{"collection": "orders", "key": "/id",
+    map_states(
+        definition, "order",
+        fmt::format(
+            R"({{"mapping": "order", "version": 1, "records": [{{"collection": "orders", "key": "/id",
             "value": {{"status": "/status", "lines": "/lines", "note": "{}"}}}}]}})",
-        column));
+            column));
   }
   void run_for(int seconds) {
     for (; seconds > 0; --seconds) {

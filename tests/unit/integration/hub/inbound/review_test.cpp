@@ -219,7 +219,7 @@ TEST_F(ReviewTest, ChangesByClientsAndMappingsAreNoDifference) {
   for (int round = 0; round < 2; ++round, pass_inbox_kept()) {
     next_day();
     EXPECT_EQ(state_of("A") + state_of("B") + state_of("C") + noticed(), "correctedcorrected");
-    definition.source->types["order"] = lab_mapping(R"({"mapping":"in","version":2,
+    map_states(definition, "order", R"({"mapping":"in","version":2,
         "records":[{"collection":"orders","key":"/id","value":{"state":"/id"}}]})");
   }
   EXPECT_EQ(pages, 8);

@@ -11,9 +11,9 @@ namespace {
 struct SkippedUpdateTest : SourceTest {
   SkippedUpdateTest() {
     definition.source->order = SubjectOrder::strict;
-    definition.source->types["order"] = lab_mapping(R"({"mapping":"order","version":1,"records":[
+    map_states(definition, "order", R"({"mapping":"order","version":1,"records":[
         {"collection":"orders","key":"/id","sequence":"/seq","value":{"status":"/state"}},
-        {"collection":"orders","key":{"$const":"last"},"value":{"state":"/state"}}]})");
+        {"collection":"orders","key":{"$const":"last"},"operation":"merge","value":{"state":"/state"}}]})");
   }
   // Imports a message for order A and returns outcome(). The ID "A" stands for a polled snapshot of
   // the order. Any other ID stands for a file.
@@ -38,33 +38,28 @@ struct SkippedUpdateTest : SourceTest {
   }
 };
 
-TEST_F(SkippedUpdateTest, AReopeningIsReportedAndHoldsUpNothing) {
-  take("f1", "cancelled");
-  EXPECT_EQ(take("f2", "confirmed"), "cancelled!");
+TEST_F(SkippedUpdateTest, AReportedSkipHoldsUpNothing) {
+  take("A", "cancelled", "9");
+  EXPECT_EQ(take("A", "confirmed", "8"), "cancelled!");
   EXPECT_EQ(state_of("last"), "confirmed") << "the rest of the message is applied";
   const std::string trace = json::to_text(trace_of(
       cluster.state, [](std::string_view) { return true; }, "A"));
   EXPECT_NE(trace.find("may now differ"), trace.npos) << trace;
-  EXPECT_EQ(take("f3", "released"), "cancelled!");
-  EXPECT_EQ(take("f4", "cancelled"), "cancelled");
+  EXPECT_EQ(take("A", "released", "10"), "released");
 }
 
 TEST_F(SkippedUpdateTest, AReplayAppliesTheUpdate) {
-  take("f1", "cancelled");
-  take("f2", "confirmed");
+  take("f1", "cancelled", "2025-10-26T00:55:00Z");
+  EXPECT_EQ(take("f2", "confirmed", "2025-10-26T00:05:00Z"), "cancelled!");
   LetterRow row = letter_row(cluster.value(hub::letters, "erp/in/f2").value()).value();
   row.state = LetterState::replay;
   cluster.put(hub::letters, "erp/in/f2", json::to_text(to_value(row)));
   EXPECT_EQ(outcome(), "confirmed");
 }
 
-TEST_F(SkippedUpdateTest, APolledStateGoesBackUnlessSomebodyElseSetTheStatus) {
-  take("A", "confirmed");
-  EXPECT_EQ(take("A", "draft"), "draft");
-  json::Value order = cluster.value("orders", "A").value();
-  order.set("status", json::Value::string("cancelled"));
-  cluster.put("orders", "A", json::to_text(order));
-  EXPECT_EQ(take("A", "confirmed"), "cancelled!");
+TEST_F(SkippedUpdateTest, APolledStateMayGoBack) {
+  take("A", "confirmed", "1");
+  EXPECT_EQ(take("A", "draft", "1"), "draft");
 }
 
 TEST_F(SkippedUpdateTest, ALowerSequenceIsReportedOnlyIfItMayBeCurrent) {
@@ -97,26 +92,11 @@ TEST_F(SkippedUpdateTest, APollThatBringsOnlyDuplicatesWaitsForItsInterval) {
 
 TEST_F(SkippedUpdateTest, ANewQuantityRevivesADeletedLine) {
   cluster.put("orders", "A", R"({"lines":[{"line":"A","status":"cancelled","quantity":"0"}]})");
-  definition.source->types["order"] = lab_mapping(R"({"mapping":"change","version":1,"records":[
+  map_states(definition, "order", R"({"mapping":"change","version":1,"records":[
       {"collection":"orders","key":"/id","operation":"merge","lists":{"lines":"line"},
        "value":{"lines":[{"line":"/id","quantity":"/state"}]}}]})");
   take("f1", "5");
   EXPECT_EQ(json::find(cluster.value("orders", "A").value(), "/lines/0/status"), nullptr);
-}
-
-TEST_F(SkippedUpdateTest, ADecidedResultKeepsItsDecisionAndItsLot) {
-  cluster.declare("quality_results", "{}");
-  definition.source->types["quality"] = lab_mapping(R"({"mapping":"q","version":1,"records":[
-      {"collection":"quality_results","key":{"$context":"id"},"value":"."}]})");
-  for (const char* id : {"P", "Q"})
-    give({id, "scrap", "quality", id, "application/json", R"({"lot":"A","disposition":"scrap"})"});
-  EXPECT_EQ(outcome().find('!'), std::string::npos);
-  give({"P", "", "quality", "P", "application/json", R"({"lot":"A"})"});
-  give(
-      {"Q", "rework", "quality", "Q", "application/json", R"({"lot":"B","disposition":"rework"})"});
-  EXPECT_TRUE(outcome().ends_with("!!"));
-  for (const char* id : {"P", "Q"})
-    EXPECT_EQ(cluster.text("quality_results", id, "/disposition"), "scrap");
 }
 
 }  // namespace

@@ -121,7 +121,7 @@ TEST_F(SourceTest, OtherContentIsShownThoughPeopleHaveMendedWhatCameFirst) {
     definition.source->types.erase("later");
     give(first);
     run();
-    definition.source->types["later"] = definition.source->types["order"];
+    map_like_order(definition, "later");
     auto letter = letter_row(*cluster.value(hub::letters, key)).value();
     if (edited) letter.body = order_message(id, "1", "mended").body;
     letter.edited = edited;
@@ -202,7 +202,7 @@ TEST_F(SourceTest, AMessageOfAnotherTypeTakesNobodysPlace) {
   RawMessage order = order_message("17", "1");
   order.body = "?";
   give(order);
-  definition.source->types["customer"] = definition.source->types["order"];
+  map_like_order(definition, "customer");
   give(order_message("17", "2"));
   counterpart.messages.back().type = "customer";
   run();
@@ -256,7 +256,7 @@ TEST_F(SourceTest, ManyLettersAreReleasedWithOneCommand) {
   }
   EXPECT_EQ(run(), Step::idle);
   EXPECT_EQ(cluster.count("orders"), 0u);
-  definition.source->types["later"] = definition.source->types["order"];
+  map_like_order(definition, "later");
   CommandRow command;
   command.adapter = "erp";
   command.id = "1";
@@ -325,7 +325,7 @@ TEST_F(SourceTest, LettersAreReleasedByTheTimeWhenTheyParked) {
   park("early");
   const std::string since = time_text(cluster.wall()), until = park("meant");
   park("late");
-  definition.source->types["later"] = definition.source->types["order"];
+  map_like_order(definition, "later");
   CommandRow command;
   command.adapter = "erp", command.id = "1", command.command = "replay";
   command.arguments = json::Value::object(
@@ -378,7 +378,7 @@ TEST_F(SourceTest, ARepairBringsBackARecordWhoseMessageIsKnown) {
 
 struct RemovalTest : SourceTest {
   RemovalTest() {
-    definition.source->types["removal"] = lab_mapping(R"({
+    map_states(definition, "removal", R"({
       "mapping": "order-removed", "version": 1, "drop": ["/state"],
       "records": [{"collection": "orders", "operation": "remove", "key": "/id",
                    "sequence": "/seq"}]})");
@@ -506,7 +506,7 @@ TEST_F(SourceTest, OldMessagesAreForgottenInTime) {
 
 TEST_F(SourceTest, LedgerEntriesArePostedOnce) {
   cluster.declare("moves", R"({"kind":"ledger","ledger":{"dimensions":["item","location"]}})");
-  definition.source->types["move"] = lab_mapping(R"({
+  map_states(definition, "move", R"({
     "mapping": "move", "version": 1, "drop": ["/id"],
     "records": [{"collection": "moves", "operation": "post", "key": "/id",
                  "value": {"quantity": "/qty", "item": "/item",
@@ -528,53 +528,27 @@ TEST_F(SourceTest, LedgerEntriesArePostedOnce) {
   EXPECT_EQ(cluster.text(hub::letters, "erp/in/other", "/class"), "conflict");
 }
 
-TEST_F(SourceTest, ASourceThatBreaksItsShapeParksThatTypeAndItsReleaseAcceptsIt) {
-  for (std::size_t i = 0; i < limits::fingerprint_documents; ++i)
-    give(order_message("A-" + std::to_string(i), "1"));
+TEST_F(SourceTest, ADriftLetterOfAnEarlierReleaseCanBeReplayed) {
+  give(order_message("B", "1"));
+  const auto types = std::exchange(definition.source->types, {});
   run();
-  RawMessage drifted = order_message("B", "1");
-  drifted.body = R"({"id":"B","seq":1,"state":"confirmed"})";
-  give(drifted);
-  give(order_message("C", "1"));
-  EXPECT_EQ(run(), Step::idle);
-  EXPECT_EQ(state_of("B") + state_of("C"), "confirmed");
-  EXPECT_EQ(cluster.text(hub::letters, "erp/in/B@1", "/class"), "drift");
+  definition.source->types = types;
   auto letter = letter_row(*cluster.value(hub::letters, "erp/in/B@1")).value();
+  letter.kind = "drift";
   letter.state = LetterState::replay;
   cluster.put(hub::letters, "erp/in/B@1", json::to_text(to_value(letter)));
   run();
   EXPECT_EQ(state_of("B"), "confirmed");
-  drifted.id = "D";
-  drifted.body = R"({"id":"D","seq":1,"state":"confirmed"})";
-  give(drifted);
-  run();
-  EXPECT_EQ(state_of("D"), "confirmed") << "the new shape is known now";
+  EXPECT_EQ(cluster.text(hub::letters, "erp/in/B@1", "/state"), "resolved");
 }
 
-TEST_F(SourceTest, ANewFieldIsTakenAndReported) {
-  give(order_message("A", "1"));
-  run();
-  RawMessage grown = order_message("B", "1");
-  grown.body = R"({"id":"B","seq":"1","state":"confirmed","colour":"red"})";
-  give(grown);
+TEST_F(SourceTest, AnUnmappedFieldIsAcceptedAndCounted) {
+  RawMessage message = order_message("B", "1");
+  message.body = R"({"id":"B","seq":"1","state":"confirmed","colour":"red"})";
+  give(message);
   run();
   EXPECT_EQ(state_of("B"), "confirmed");
-  EXPECT_EQ(counts.grown, 1u);
   EXPECT_EQ(counts.unmapped, 1u);
-}
-
-TEST_F(SourceTest, WhatIsParkedTeachesNoShape) {
-  RawMessage bad = order_message("A", "1");
-  bad.body = R"({"id":"A","seq":"1","state":{"is":"odd"},"lines":7})";
-  definition.source->types["order"] = lab_mapping(R"({
-    "mapping": "order-in", "version": 1,
-    "records": [{"collection": "orders", "key": "/id",
-                 "value": {"id": "/id", "state": {"$text": "/state"}}}]})");
-  give(bad);
-  give(order_message("B", "1"));
-  EXPECT_EQ(run(), Step::idle);
-  EXPECT_EQ(cluster.count(hub::letters), 1u);
-  EXPECT_EQ(state_of("B"), "confirmed");
 }
 
 }  // namespace

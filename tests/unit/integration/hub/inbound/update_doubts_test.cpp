@@ -60,41 +60,6 @@ struct UpdateDoubtsTest : AuthoredLab {
   json::Value stored;
 };
 
-TEST_F(UpdateDoubtsTest, AnotherSenderIsNoticedAndMayChangeOnlyItsOwnRecords) {
-  definition.settings = parsed(R"({"envelope":{"partner_id":"ACME"}})");
-  put("orders", "erp/K", order_with(five, from("ACME/1")));
-  EXPECT_THAT(raised("orders", order_with(nine)), IsEmpty());
-  EXPECT_EQ(doubt_of_sender(update("orders", order_with(nine))), "");
-
-  message_id = "ACME2/7";
-  EXPECT_THAT(raised("orders", order_with(nine)), ElementsAre("other_sender ACME2"));
-  EXPECT_THAT(doubt_of_sender(update("orders", order_with(nine))),
-              AllOf(HasSubstr("'ACME2'"), HasSubstr("'erp/K'")));
-  put("orders", "erp/K", order_with(five, from("ACME2/1")));
-  EXPECT_EQ(doubt_of_sender(update("orders", order_with(nine))), "");
-}
-
-TEST_F(UpdateDoubtsTest, ATableRowDoesNotMoveGoodsToAnotherOrder) {
-  struct Case {
-    const char *collection, *number, *before, *after;
-  };
-  for (const Case& one : {Case{"shipments", "shipment", "picked", "shipped"},
-                          Case{"receipts", "receipt", "expected", "received"}}) {
-    const auto document = [&one](const char* order, const char* status) {
-      return fmt::format(R"({{"{}":"K","order":"{}","status":"{}","lines":[]}})", one.number, order,
-                         status);
-    };
-    definition.kind = "http";
-    put(one.collection, "erp/K", document("A", one.after));
-    EXPECT_EQ(doubt_of_identity(update(one.collection, document("B", one.after))), "");
-    definition.kind = "odbc";
-    EXPECT_THAT(doubt_of_identity(update(one.collection, document("B", one.after))),
-                AllOf(HasSubstr(one.number), HasSubstr("'A'"), HasSubstr("'B'")));
-    put(one.collection, "erp/K", document("A", one.before));
-    EXPECT_EQ(doubt_of_identity(update(one.collection, document("B", one.after))), "");
-  }
-}
-
 TEST_F(UpdateDoubtsTest, AnAnnouncedQuantityMustDifferFromTheStoredOne) {
   expect_order_changes();
   put("orders", "erp/K", order_with(five));

@@ -23,11 +23,13 @@ struct RemapLab {
   }
 
   void map_date(const char* column) {
-    definition.source->types["order"] = lab_mapping(fmt::format(
-        R"({{"mapping": "order", "version": {}, "records": [{{"collection": "orders", "key": "/id",
+    map_states(
+        definition, "order",
+        fmt::format(
+            R"({{"mapping": "order", "version": {}, "records": [{{"collection": "orders", "key": "/id",
             "value": {{"order": "/id", "status": "/status", "entered": "/entered",
                        "requested": {{"$path": "{}", "required": true}}}}}}]}})",
-        ++mappings, column));
+            ++mappings, column));
   }
   void export_field(const char* field) {
     definition.exports = {{"orders", lab_mapping(fmt::format(

@@ -76,10 +76,12 @@ TEST_F(RemapTest, EditsAreKeptAlsoAfterTheHistoryHasExpired) {
 TEST_F(RemapTest, AnEditOfAFieldThatTheHubCouldDeriveIsKept) {
   cluster.declare("production_orders");
   const auto map_job = [this](const char* column) {
-    definition.source->types["order"] = lab_mapping(fmt::format(
-        R"({{"mapping": "job", "version": 1, "records": [{{"collection": "production_orders",
+    map_states(
+        definition, "order",
+        fmt::format(
+            R"({{"mapping": "job", "version": 1, "records": [{{"collection": "production_orders",
             "key": "/id", "value": {{"order": "/id", "good": {{"$const": "0"}}, "due": "{}"}}}}]}})",
-        column));
+            column));
   };
   map_job("/entered");
   for (const char* id : {"A", "B"}) send(id, "May");
@@ -120,7 +122,7 @@ TEST_F(RemapTest, AFinishedOrderIsCorrectedButNotSent) {
 TEST_F(RemapTest, ChangedKeysAreListedButNoRecordIsCreatedOrDeleted) {
   send("A", "May");
   work();
-  definition.source->types["order"] = lab_mapping(R"({"mapping": "order", "version": 9,
+  map_states(definition, "order", R"({"mapping": "order", "version": 9,
     "records": [{"collection": "orders", "key": "/due", "value": {"order": "/id"}}]})");
   EXPECT_EQ(remap(), "missing May;leftover A;");
   EXPECT_EQ(cluster.count("orders"), 1U);
@@ -130,10 +132,12 @@ TEST_F(RemapTest, ChangedKeysAreListedButNoRecordIsCreatedOrDeleted) {
 
 TEST_F(RemapTest, AMergedMessageCountsIfItStatesTheWholeRecord) {
   const auto merge_date = [this](const char* column, const char* more) {
-    definition.source->types["order"] = lab_mapping(fmt::format(
-        R"({{"mapping": "order", "version": 1, "records": [{{"collection": "orders", "key": "/id",
+    map_states(
+        definition, "order",
+        fmt::format(
+            R"({{"mapping": "order", "version": 1, "records": [{{"collection": "orders", "key": "/id",
             "operation": "merge", "value": {{"order": "/id", "requested": "{}"{}}}}}]}})",
-        column, more));
+            column, more));
   };
   merge_date("/entered", R"(,"note":"/due")");
   send("C", "May");
@@ -153,7 +157,7 @@ TEST_F(RemapTest, SourcesThatCannotBeMappedAgainAreRefused) {
   work();
   const std::string only_orders = R"({"type":"order"})";
   EXPECT_THAT(remap(R"({"type":"bill"})"), HasSubstr("no message type 'bill'"));
-  definition.source->types["order"] = lab_mapping(R"({"mapping": "order", "version": 9, "records":
+  map_states(definition, "order", R"({"mapping": "order", "version": 9, "records":
     [{"collection": "orders", "key": "/id", "operation": "merge", "value": {"due": "/due"}}]})");
   EXPECT_THAT(remap(only_orders), HasSubstr("were merged"));
   for (const char* kind : {"mqtt", "http"}) {
@@ -166,7 +170,7 @@ TEST_F(RemapTest, SourcesThatCannotBeMappedAgainAreRefused) {
 
 TEST_F(RemapTest, ATypeThatTheAdapterDoesNotReadStopsNoOther) {
   cluster.declare("notes");
-  definition.source->types["note"] = lab_mapping(R"({"mapping": "note", "version": 1,
+  map_states(definition, "note", R"({"mapping": "note", "version": 1,
     "records": [{"collection": "notes", "key": "/id", "value": {"id": "/id"}}]})");
   counterpart.messages.push_back({"n", "1", "note", "N", "application/json", R"({"id":"N"})"});
   counterpart.without_past = {"note"};
@@ -191,11 +195,13 @@ TEST_F(RemapTest, ANodeWithAnotherDefinitionDoesNotContinue) {
 TEST_F(RemapTest, ALedgerGetsItsCorrectionsOnlyFromAnImport) {
   cluster.declare("moves", R"({"kind":"ledger","ledger":{"dimensions":["location"],"scale":0}})");
   const auto post = [this](const char* quantity) {
-    definition.source->types["order"] = lab_mapping(fmt::format(
-        R"({{"mapping": "move", "version": 1, "records": [{{"collection": "moves", "key": "/id",
+    map_states(
+        definition, "order",
+        fmt::format(
+            R"({{"mapping": "move", "version": 1, "records": [{{"collection": "moves", "key": "/id",
             "operation": "post", "value": {{"quantity": {{"$const": "{}"}},
             "from": {{"location": "/entered"}}, "to": {{"location": "/due"}}}}}}]}})",
-        quantity));
+            quantity));
   };
   post("1");
   send("A", "May");
