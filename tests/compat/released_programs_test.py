@@ -12,8 +12,9 @@ import subprocess
 import sys
 import unittest
 
+from tests.compat.declarations import upgrade_directory, upgrade_page
 from tests.compat.releases import RELEASED, RELEASES, chosen_releases, rows_of, share_ports, unpack_source
-from tests.system.docs_commands.docs_commands import commands, documents
+from tests.system.docs_commands.docs_commands import ADAPTERS, commands, documents
 from tests.system.flows import harness
 from tests.system.lab import scratch
 from tests.system.lab.process import SLOWNESS, free_ports
@@ -32,14 +33,17 @@ class ReleasedProgramsTest(unittest.TestCase):
         self.assertEqual(0, run.returncode, f"{' '.join(command)}\n{run.stdout[-4000:]}{run.stderr[-8000:]}")
 
     def prepare_documents(self, release: str, tree: pathlib.Path) -> None:
-        """Applies prose.txt, and gives a reserved port to the member that the API guide invents."""
+        """Applies prose.txt and the upgrade step, and gives a reserved port to the member that the API guide invents."""
         rows = rows_of(RELEASED / release / "prose.txt")
         replacements = {old.removeprefix("- "): new.removeprefix("+ ") for old, new in zip(rows[::2], rows[1::2], strict=True)}
         unused, port = set(replacements), free_ports(1)[0]
         for page in tree.rglob("*.md"):
             lines = re.sub(r"127\.0\.0\.1:9\b", f"127.0.0.1:{port}", page.read_text(encoding="utf-8")).split("\n")
             unused -= set(lines)
-            page.write_text("\n".join(replacements.get(line, line) for line in lines), encoding="utf-8")
+            page.write_text(upgrade_page("\n".join(replacements.get(line, line) for line in lines)), encoding="utf-8")
+        upgrade_directory(tree / ADAPTERS)
+        if (first_connection := tree / "config/examples/first-connection").exists():
+            upgrade_directory(first_connection)
         self.assertEqual(set(), unused, "prose.txt names lines that no document has")
 
     def test_commands_of_its_documents(self) -> None:

@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import time
 
+from tests.compat.declarations import upgrade_directory
 from tests.compat.releases import unpack_source
 from tests.compat.transcript import step_matches
 from tests.system.alerts.receivers import WebServer
@@ -125,6 +126,7 @@ class Flows(Scene):
 
     def set_up(self):
         shutil.copytree(self.place / "release/tests/system/docs_commands/adapters", self.place / "adapters")
+        upgrade_directory(self.place / "adapters")
         for folder in ("exchange/in", "exchange/held", "services", "backups"):
             (self.place / folder).mkdir(parents=True)
         self.use(Cluster(self.place / "cluster", nodes=1, build=self.nodes,

@@ -11,6 +11,7 @@ import pathlib
 import tarfile
 import typing
 
+from tests.compat.declarations import upgrade_directory
 from tests.compat.releases import RELEASED, extract
 from tests.compat.stored_actors import install_actors, leave_work
 from tests.system.flows.harness import Factory, HubView
@@ -167,6 +168,7 @@ class StoredCluster(Cluster):
 def unpack(release: str, place: pathlib.Path) -> Held:
     """Lays the plant of a release into an empty directory; what its nodes held."""
     extract(release, "plant.tar.xz", place)
+    upgrade_directory(place / "adapters")
     for path in place.glob("cluster/node*/mainstayd.toml"):
         path.write_text(path.read_text(encoding="utf-8").replace(HOME, str(place.resolve())), encoding="utf-8")
     return typing.cast(Held, json.loads((place / "held.json").read_text(encoding="utf-8")))

@@ -18,6 +18,7 @@ from tests.system.answers.cosmetics import MATERIALS, PALLETS, PLACES, Cosmetics
 from tests.system.lab import scratch
 from tests.system.lab.cases import run_tests
 from tests.system.lab.cluster import Cluster
+from tests.system.lab.contracts import declared_type
 from tests.system.lab.process import wait_until
 from tests.system.records.harness import OPTIONS
 
@@ -59,13 +60,15 @@ class Hub(contextlib.ExitStack):
 
     def definition(self, system, mappings):
         types = [mapping.partition("/")[2] for mapping in mappings]
-        text = f'kind = "file"\n[settings]\ndirectory = "{self.directory / system}"\narrival = "rename"\n'
+        text = f'kind = "file"\n[settings]\ndirectory = "{self.directory / system}"\narrival = "rename"\nidentity = "content_and_time"\n'
         text += "".join(f'[[settings.in]]\ntype = "{one}"\npattern = "{one}-*"\nformat = "ndjson"\nsplit = "row"\n' for one in types)
         if system == "wms":
             for one in "shipping_order", "order_change":
                 text += f'[[settings.out]]\ntype = "{one}"\nname = "{one}_{{key}}.json"\nformat = "json"\n'
             text += '[[export]]\ncollection = "orders"\nmapping = "wms_order.json"\ninput = "instruction"\n'
-        return text + '[source]\npoll = "100ms"\n[source.types]\n' + "".join(f'{one} = "{one}.json"\n' for one in types)
+        return text + '[source]\npoll = "100ms"\n[source.types]\n' + "".join(
+            f'{one} = {declared_type(f"{one}.json", (EXAMPLES / f"{mapping}.json").read_text())}\n'
+            for one, mapping in zip(types, mappings))
 
     def ask(self, path, method="GET", body=None, **query):
         response = self.http.request(method, f"/v1/{path}?{urllib.parse.urlencode(query)}", body and json.dumps(body))

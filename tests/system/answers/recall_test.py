@@ -9,6 +9,7 @@ import time
 
 from tests.system.answers.answers_test import Plant, cells, gaps, table
 from tests.system.lab.cases import run_tests
+from tests.system.lab.contracts import declared_type
 from tests.system.records.harness import OPTIONS, mainstay
 
 
@@ -349,7 +350,7 @@ class Recalls(Plant):
             f'kind = "file"\n[settings]\ndirectory = "{folder}"\narrival = "rename"\n'
             'in = [{type = "shipment", pattern = "*.ndjson", format = "ndjson", split = "row"}, '
             '{type = "shipment", pattern = "*.csv", format = "csv", split = "row"}]\n'
-            '[source]\npoll = "100ms"\ntypes = {shipment = "wms_shipment.json"}\n')
+            '[source]\npoll = "100ms"\ntypes = {shipment = {mapping = "wms_shipment.json", messages = "states", newer = "sequence"}}\n')
         until(lambda: list(gaps(self.client.recall("批12"))) == ["dead_letters"])
         (letter,) = gaps(self.client.recall("批12"))["dead_letters"]
         self.assertEqual(cells(self.client.search("S-9"), "key", "match"), [(letter, "rejected")])
@@ -380,7 +381,7 @@ class Recalls(Plant):
         for name, rest in (("sink", 'out = [{type = "o", name = "{key}.json", format = "json"}]\n'
                                     '[[export]]\ncollection = "orders"\nmapping = "sink.json"\n'),
                            ("wms", 'arrival = "rename"\nin = [{type = "a", pattern = "*", format = "ndjson"}]\n'
-                                   '[source]\ntypes = {a = "wms_shipment.json"}\n')):
+                                   '[source]\ntypes = {a = {mapping = "wms_shipment.json", messages = "events"}}\n')):
             (self.cluster.directory / name / "in").mkdir(parents=True)
             (self.cluster.directory / name / "out").mkdir()
             file = self.adapters / f"{name}.toml"
@@ -401,10 +402,10 @@ class ConnectedPlant(Plant):
         (self.adapters / "out.json").write_text(json.dumps({"mapping": "out", "version": 1, "effects": [
             {"type": "o", "key": "/_record/key", "revisions": True, "document": {"status": "/status", "customer": "/customer"}}]}))
         (self.adapters / "wms.toml").write_text(
-            f'kind = "file"\n[settings]\ndirectory = "{self.folder}"\narrival = "rename"\n'
+            f'kind = "file"\n[settings]\ndirectory = "{self.folder}"\narrival = "rename"\nidentity = "content_and_time"\n'
             'in = [{type = "i", pattern = "*", format = "json", rows = "/rows", split = "row"}]\n'
             'out = [{type = "o", name = "{key}.json", format = "json"}]\n[source]\npoll = "100ms"\n'
-            f'types = {{i = "in.json"{more_types}}}\n'
+            f'types = {{i = {declared_type("in.json", (self.adapters / "in.json").read_text())}{more_types}}}\n'
             + (f'[[export]]\ncollection = "{exported}"\nmapping = "out.json"\n' if exported else ""))
 
     def deliver(self, name, *rows, cut=None):
@@ -428,7 +429,7 @@ class Adapters(ConnectedPlant):
 
     def test_an_unread_file_concerns_only_the_answers_of_its_type(self):
         shutil.copy("config/examples/adapters/postgres/wms_move.json", self.adapters)
-        self.connect("file/shop_order", more_types=', m = "wms_move.json"')
+        self.connect("file/shop_order", more_types=', m = {mapping = "wms_move.json", messages = "events"}')
         for name in ("day", "day.1.json"):
             self.deliver(name, {}, cut=-2)
         self.assertEqual((gaps(self.client.stock()), list(gaps(self.client.orders()))), ({}, ["dead_letters"]))

@@ -31,7 +31,7 @@ path = "/orders"
 paging = "none"
 [source]
 poll = "100ms"
-types = {{order = "order.json"}}
+types = {{order = {{mapping = "order.json", messages = "states", newer = "arrival"}}}}
 """
 CARRIER = """kind = "http"
 [settings]

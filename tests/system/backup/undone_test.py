@@ -27,10 +27,11 @@ BANK = """kind = "file"
 [settings]
 directory = "{directory}"
 arrival = "rename"
+identity = "content_and_time"
 in = [{{type = "payment", pattern = "*.json", format = "json"}}]
 [source]
 poll = "100ms"
-types = {{payment = "in.json"}}
+types = {{payment = {{mapping = "in.json", messages = "states", newer = "arrival"}}}}
 """
 BOOKS = """kind = "http"
 [settings]

@@ -6,6 +6,7 @@ import threading
 SHOP = """kind = "file"
 [settings]
 directory = "../shop"
+identity = "content_and_time"
 arrival = "rename"
 [[settings.in]]
 type = "order"
@@ -20,8 +21,10 @@ pattern = "*.ndjson"
 format = "ndjson"
 [source]
 poll = "200ms"
-[source.types]
-order = "in/shop-order.json"
+[source.types.order]
+mapping = "in/shop-order.json"
+messages = "states"
+newer = "arrival"
 [[reconcile]]
 name = "orders"
 collection = "shop_orders"
@@ -117,6 +120,10 @@ def open_shop(lab):
 
 def shop_sends(lab, name, orders):
     write_whole(lab.directory / "shop" / "in" / f"{name}.ndjson", "".join(f"{order}\n" for order in orders))
+
+
+def shop_links(lab, name):
+    (lab.directory / "shop" / "in" / f"{name}.ndjson").symlink_to("missing")
 
 
 def shop_reports(lab, orders):

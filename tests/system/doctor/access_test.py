@@ -17,7 +17,7 @@ from tests.system.lab.process import SLOWNESS, free_ports, wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
 MAPPING = {"mapping": "in", "version": 1, "records": [{"collection": "things", "key": "/id", "value": {"id": "/id"}}]}
-SOURCE = '[source]\npoll = "1s"\ntypes = {{thing = "in.json"}}\n'
+SOURCE = '[source]\npoll = "1s"\ntypes = {{thing = {{mapping = "in.json", messages = "events"}}}}\n'
 DEFINITIONS = {
     "erp": 'kind = "http"\n[settings]\nurl = "http://127.0.0.1:{port}"\nuser = "hub"\npassword_file = "password"\n'
            '[[settings.poll]]\ntype = "thing"\npath = "/things"\n' + SOURCE,

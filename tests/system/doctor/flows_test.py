@@ -36,7 +36,7 @@ type = "thing"
 path = "/things"
 [source]
 poll = "100ms"
-types = {{thing = "in.json"}}
+types = {{thing = {{mapping = "in.json", messages = "events"}}}}
 [effects]
 call_timeout = "60s"
 """
@@ -73,7 +73,7 @@ pattern = "*.json"
 format = "json"
 [source]
 poll = "50ms"
-types = {{thing = "in.json"}}
+types = {{thing = {{mapping = "in.json", messages = "events"}}}}
 """
 
 

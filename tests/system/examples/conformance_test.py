@@ -112,7 +112,8 @@ class OrderTest(ExamplePlant):
         tryton = re.sub(r'(collection = "orders"\n.*\n(input.*\n)?)(where.*\n)?', r'\1where = {"/order" = "tryton"}\n',
                         self.definition("erp", system="tryton"))
         texts["tryton"] = (f'{tryton}{polls}[source]\npoll = "150ms"\n'
-                           'types = {order = "erp_order.json", production_order = "erp_production_order.json"}\n')
+                           'types.order = {mapping = "erp_order.json", messages = "states", newer = "sequence"}\n'
+                           'types.production_order = {mapping = "erp_production_order.json", messages = "states", newer = "sequence"}\n')
         texts = {name: text.replace('= "shipments"\n', f'= "shipments"\nwhere = {{"/order" = "{name}"}}\n') for name, text in texts.items()}
         self.files = {name: text.replace('"equals": "erp"', '"exists": true') for name, text in self.files.items()}
         return texts | {name: self.definition(name).replace('= "erp"', f"= {ORDERS}") for name in [*WAREHOUSES, "mes", "warehouse"]}

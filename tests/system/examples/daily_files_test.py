@@ -12,7 +12,9 @@ from tests.system.lab.process import wait_until
 SERIAL = itertools.count(1)
 DEPOT = """kind = "file"
 units = {u = "C62"}
-source = {poll = "100ms", types = {move = "wms_move.json", count = "mes_production.json"}}
+source.poll = "100ms"
+source.types.move = {mapping = "wms_move.json", messages = "events"}
+source.types.count = {mapping = "mes_production.json", messages = "states", newer = "sequence"}
 export = [{collection = "stock_moves", mapping = "erp_moved.json", input = "instruction"}]
 [[reconcile]]
 name = "stock"
@@ -100,7 +102,7 @@ class DailyFiles(ExamplePlant):
             self.assertEqual((total, str(total)), (int(report["good"]), report["origin"]["sequence"]))
             self.assertEqual(total in (300, 310, 340), "extension" in report)
 
-    def test_adding_a_contract_sends_nothing_and_a_second_part_is_then_held(self) -> None:
+    def test_changing_a_contract_sends_nothing_and_a_second_part_is_then_held(self) -> None:
         def define(identity: str, shipment: str) -> dict[str, str]:
             return {"depot": f'kind = "file"\nsource = {{poll = "100ms", types = {{shipment = {shipment}}}}}\n'
                              f'export = [{{collection = "shipments"}}]\n[settings]\ndirectory = "{self.directory / "depot"}"\n'
@@ -112,7 +114,7 @@ class DailyFiles(ExamplePlant):
                                                         "lines": [{"line": 1, "item": "A", "quantity": quantity, "unit": "C62"}]}))
 
         (self.directory / "depot/in").mkdir(parents=True)
-        self.start(OPTIONS.build, define("content", '"wms_shipment.json"'))
+        self.start(OPTIONS.build, define("content", '{mapping = "wms_shipment.json", messages = "states", newer = "sequence"}'))
         self.put("orders", "erp/O", {"order": "O", "status": "confirmed",
                                      "lines": [{"line": "1", "item": "A", "quantity": "100", "unit": "C62"}]})
         ship("60")

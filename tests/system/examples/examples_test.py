@@ -191,7 +191,7 @@ class AmbiguousIds(unittest.TestCase):
         self.addCleanup(node.cluster.stop)
         shutil.copy(EXAMPLES / "http/odata_order.json", node.adapters)
         (node.adapters / "erp.toml").write_text(f"""kind = "http"
-            source = {{messages_max = 1, types = {{order = "odata_order.json"}}}}
+            source = {{messages_max = 1, types = {{order = {{mapping = "odata_order.json", messages = "states", newer = "sequence"}}}}}}
             [settings]
             url = "http://127.0.0.1:{web.port}"
             poll = [{{type = "order", path = "/orders", items = "/value", id = "/key"}}]""")

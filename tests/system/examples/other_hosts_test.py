@@ -17,7 +17,7 @@ from tests.system.lab.process import wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
 MAPPING = json.dumps({"mapping": "part", "version": 1, "records": [{"collection": "parts", "key": "/id", "value": {"name": "/name"}}]})
-SOURCE = '[source]\npoll = "100ms"\ntypes = {part = "part.json"}\n'
+SOURCE = '[source]\npoll = "100ms"\ntypes = {part = {mapping = "part.json", messages = "events"}}\n'
 
 
 class OtherHosts(unittest.TestCase):

@@ -20,6 +20,10 @@ SERIAL = itertools.count(1)
 MAPPINGS = {"answer": "postgres/wms_answer.json", "shipment": "postgres/wms_shipment.json", "count": "mqtt/mes_production.json",
             "order": "file/shop_order.json", "850": "edi/partner_order.json", "860": "edi/partner_change.json",
             "receipt": "postgres/wms_receipt.json", "855": "edi/supplier_answer.json", "856": "edi/supplier_notice.json"}
+IDENTITY = 'identity = "content_and_time"\n'
+BY_ARRIVAL, BY_SEQUENCE = 'messages = "states", newer = "arrival"', 'messages = "states", newer = "sequence"'
+CONTRACTS = {"860": 'messages = "changes", newer = "sequence"', "count": BY_SEQUENCE,
+             **dict.fromkeys(("shipment", "receipt"), f'{BY_SEQUENCE}, fixed = ["/order"]')}
 
 
 def x12(kind: str, segments: str) -> str:
@@ -61,9 +65,10 @@ class Retailers(unittest.TestCase):
         for kind in ("edi", "file"):
             (cls.place / kind / "in").mkdir(parents=True)
             types = [name for name in MAPPINGS if name.isdigit() == (kind == "edi")]
-            text = f'kind = "{kind}"\nsource.poll = "100ms"\n' + "".join(f'source.types.{name} = "{name}.json"\n' for name in types)
+            text = f'kind = "{kind}"\nsource.poll = "100ms"\n' + "".join(
+                f'source.types.{name} = {{mapping = "{name}.json", {CONTRACTS.get(name, BY_ARRIVAL)}}}\n' for name in types)
             text += f'[settings]\ndirectory = "{cls.place / kind}"\narrival = "rename"\n'
-            text += 'envelope = {own_id = "WAREHOUSE", partner_id = "PARTNER"}\n' if kind == "edi" else "".join(
+            text += 'envelope = {own_id = "WAREHOUSE", partner_id = "PARTNER"}\n' if kind == "edi" else IDENTITY + "".join(
                 f'[[settings.in]]\ntype = "{name}"\npattern = "*.{name}"\nformat = "json"\n' for name in types)
             (adapters / f"{kind}.toml").write_text(text)
         for name, path in MAPPINGS.items():
@@ -105,11 +110,11 @@ class Retailers(unittest.TestCase):
 
     def test_doubtful_changes_become_dead_letters(self) -> None:
         for number, text, cause in (("B", change("B", "POC*1*QD*5*3*EA", 3), "new quantity"),
-                                    ("C", change("C", "POC*1*QD*7**EA"), "single lines"),
+                                    ("C", change("C", "POC*1*QD*7**EA"), "the change has the sequence"),
                                     ("D", change("D", "POC*1*DI*0", 3).replace("PARTNER", "ANOTHER"), "ANOTHER")):
             self.deliver(order(number), change(number, "POC*1*QD*5**EA", 2), text)
             self.assertEqual(self.line(number)["quantity"], "5")
-            self.assertIn(cause, str([one["reason"] for one in self.hub.letters().values() if one.get("trace") == number]))
+            self.assertIn(cause, str([one["reason"] for one in self.hub.letters().values() if one["subject"] == number]))
 
     def reasons(self, number: str) -> str:
         return str([one["reason"] for one in self.hub.letters().values() if one.get("trace") == number])
@@ -187,11 +192,11 @@ class Retailers(unittest.TestCase):
             self.deliver(x12("855", f"BAK*00*{whole}*P*20261128~PO1*1*9*EA***BP*A~ACK*{line}*9*EA"))
             self.assertEqual(self.notices("refused_purchase", "edi"), expected)
 
-    def test_a_backdated_correction_is_reported_but_a_late_status_is_not(self) -> None:
-        for day, state, letters in ((3, "put_away", 0), (2, "received", 0), (1, "put_away", 1)):
+    def test_an_older_state_of_a_receipt_is_skipped(self) -> None:
+        for day, state in ((3, "put_away"), (2, "received")):
             self.tell("receipt", receipt="K", order="K", state=state, time=f"2024-01-0{day}T09:00:00Z",
                       lines=[{"line": 1, "order": "L", "item": "A", "quantity": day, "unit": "EA"}])
-            self.assertEqual(sum(one.get("trace") == "K" for one in self.hub.letters().values()), letters)
+        self.assertEqual((self.hub.records("receipts")["file/K"]["status"], self.reasons("K")), ("put_away", "[]"))
         self.assertEqual(self.hub.records("receipts")["file/K"]["lines"][0]["extension"], {"order": "L"})
 
     def test_an_earlier_revision_proves_no_later_one(self) -> None:
@@ -200,11 +205,13 @@ class Retailers(unittest.TestCase):
         parked = wait_until(lambda: [one["id"] for one in self.hub.letters().values() if one["adapter"] == "web"], 30, "a dead letter")
         self.assertEqual(parked, ["purchase_orders/W/2"])
 
-    def test_a_reused_shipment_number_is_reported(self) -> None:
+    def test_a_reused_shipment_number_is_held(self) -> None:
         for number in "GH":
             self.tell("shipment", shipment="S", order=number, state="shipped", time="2024-01-01T09:00:00Z")
             self.tell("receipt", receipt="R", order=number, state="received", time="2024-01-01T09:00:00Z")
-        self.assertEqual(self.notices("replaced_document"), ["receipts/file/R", "shipments/file/S"])
+        self.assertEqual([self.hub.records(name)[key]["order"] for name, key in (("shipments", "file/S"), ("receipts", "file/R"))],
+                         ["G", "G"])
+        self.assertEqual(sum("fixed field '/order'" in one["reason"] for one in self.hub.letters().values()), 2)
 
     def test_output_that_counts_for_no_order_is_reported(self) -> None:
         for number, good in (("M", 500), ("M", 10), ("N", 5)):
@@ -289,7 +296,6 @@ class Mill(ExamplePlant):
         self.assertEqual([one["lines"][0]["shipped"] for one in self.hub.records("shipments").values()], ["6", "6", "6", "6"])
         held = [one["trace"] for one in self.hub.letters().values() if one["adapter"] == "warehouse" and one["class"] == "conflict"]
         self.assertEqual(sorted(held), ["A", "B", "C", "D"])
-        self.assertEqual(self.notices("warehouse", "replaced_document"), [])
 
     def test_marks_and_descriptions_of_a_shipping_advice_are_no_news(self) -> None:
         self.warehouse("945", "W06*F*A*20261203*A1**SA~LX*1~MAN*GM*00012345678901234567~W12*CC*6*6**MR**VN*T~G69*Twill")

@@ -25,7 +25,7 @@ out = [{type = "part", name = "{key}.json", format = "json"}]
 observe = [{kind = "stock", directory = "PLACE/reports", pattern = "*.csv", format = "csv"}]
 [source]
 poll = "100ms"
-types = {part = "in.json"}
+types = {part = {mapping = "in.json", messages = "events"}}
 [[export]]
 collection = "parts"
 mapping = "out.json"
@@ -37,7 +37,7 @@ name = "stock"
 collection = "parts"
 mapping = "in.json"
 """
-SOURCE = '\n[source]\npoll = "1h"\ntypes = {part = "in.json"}\n'
+SOURCE = '\n[source]\npoll = "1h"\ntypes = {part = {mapping = "in.json", messages = "events"}}\n'
 EXPORT = '\n[[export]]\ncollection = "unused"\nmapping = "out.json"\n'
 ODBC = 'kind = "odbc"\n[settings]\nwrite = [{type = "part", procedure = "add_part", parameters = ["$key"], marker_table = "marks"}]\n'
 POSTGRES = 'kind = "postgres"\n[settings]\ninbox = [{type = "part", table = "inbox"}]\n'
@@ -60,7 +60,7 @@ body = {args = ["db", 2, "SESAME"]}""" + SOURCE, "/parts?$orderby=id&code=***&**
     "broker": ('kind = "mqtt"\n[settings]\nhost = "127.0.0.1"\nport = PORT\nusername = "SESAME"\n'
                'reports = [{type = "part", topic = "mes/reports", acknowledge_topic = "mes/acks"}]' + SOURCE, "mes/reports"),
     "own": ('kind = "line-printer"\nlibrary = "LIBRARY"\n[settings]\nin = "PLACE/SESAME"\nout = "PLACE/out"\nmore = [{x = "SESAME"}]\n'
-            '[source]\ntypes = {line = "line.json"}', '"x": "***"'),
+            '[source]\ntypes = {line = {mapping = "line.json", messages = "events"}}', '"x": "***"'),
 }
 REMOVED = {"value": "/_record/removed", "equals": True}
 MAPPINGS = {

@@ -118,7 +118,8 @@ class ManualTest(unittest.TestCase):
             "crm.toml": f'kind = "file"\n{definitions.HEARTBEAT}[settings]\ndirectory = "{exchange}"\narrival = "rename"\n'
                         'done_directory = "done"\n[[settings.in]]\ntype = "person"\npattern = "*.json"\nformat = "json"\n'
                         '[[settings.out]]\ntype = "document"\nname = "{key}.json"\nformat = "json"\n'
-                        '[source]\ntypes = {person = "crm-in.json"}\n[[export]]\ncollection = "customers"\nmapping = "crm-row.json"\n'})
+                        '[source]\ntypes = {person = {mapping = "crm-in.json", messages = "events"}}\n'
+                        '[[export]]\ncollection = "customers"\nmapping = "crm-row.json"\n'})
         return exchange
 
     def test_a_purge_says_how_to_retire_a_removed_adapter(self):

@@ -14,10 +14,15 @@ from .hub_view import HubView
 
 OPTIONS = argparse.Namespace(build="build/check")
 DEFINITION = """kind = "file"
-source = {poll = "200ms", messages_max = 2, types = {order = "order.json", move = "move.json"}}
 export = [{collection = "orders", mapping = "out.json", input = "instruction"}]
+[source]
+poll = "200ms"
+messages_max = 2
+types.order = {mapping = "order.json", messages = "states", newer = "arrival"}
+types.move = {mapping = "move.json", messages = "events"}
 [settings]
 directory = "../exchange"
+identity = "content_and_time"
 in = [{type = "order", pattern = "orders_*.csv", format = "csv", split = "row"},
       {type = "move", pattern = "moves_*.csv", format = "csv", split = "row"}]
 out = [{type = "order", name = "{key}.json", format = "json"}]

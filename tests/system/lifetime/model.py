@@ -25,7 +25,6 @@ class Record:
     at_risk: list = dataclasses.field(default_factory=list)    # The older values that a disaster could bring back now.
     tolerated: list = dataclasses.field(default_factory=list)  # The older values that a disaster may have brought back.
     undone: list = dataclasses.field(default_factory=list)     # The older values that the noted moment could bring back.
-    unedited: list = dataclasses.field(default_factory=list)   # The order's statuses since that moment, if nobody had edited it.
     revision: int = 0                                          # The shop's number for its latest message.
     unread: bool = False                                       # That message waits for a paused adapter.
     disputed: bool = False                                     # A dead letter or a conflict about the record is justified.
@@ -39,7 +38,6 @@ class Record:
 
     def send(self, value):
         self.value, self.unread = value, True
-        self.unedited.append(value.status)
         self.revision += 1
         self.writes += 1
 
@@ -47,12 +45,6 @@ class Record:
         """Only now does the shop's message replace lost writes. It is safe, because the hub can read it again after a disaster."""
         if self.unread:
             self.unread, self.at_risk, self.tolerated, self.undone = False, [], [], []
-
-    def lose_reopening(self):
-        """Without a sequence, the hub skips and reports the messages that relied on a person's reopening of the order."""
-        if "cancelled" in self.unedited:
-            self.disputed |= set(self.unedited[self.unedited.index("cancelled"):]) != {"cancelled"}
-            self.contested |= self.unedited[-1] != "cancelled"
 
     def allows(self, value):
         return self.unread or value == self.value or value in self.tolerated
@@ -114,17 +106,13 @@ class Model:
         self._history_at_moment = set(self.history)
         for record in self.records():
             record.undone = list(record.tolerated)
-        for record in self.orders.values():
-            record.unedited = ["cancelled"] if any(one and one.status == "cancelled" for one in (record.value, *record.tolerated)) else []
 
-    def go_back(self, has_sequence):
+    def go_back(self):
         """Puts everything since the noted moment at risk."""
         self.journal.go_back()
         self.history = {version: replaced for version, replaced in self.history.items() if version in self._history_at_moment}
         for record in self.records():
             record.at_risk = list(record.undone)
-            if not has_sequence:
-                record.lose_reopening()
 
     def disaster(self, now, timer_wait_seconds=math.inf):
         self.journal.disaster()

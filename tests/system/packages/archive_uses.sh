@@ -41,7 +41,7 @@ printf 'id,name\n1,\302\335\313\250\n' >files/in/parts.csv
 echo '{"mapping": "part", "version": 1, "records": [{"collection": "parts", "key": "/id", "value": {"name": "/name"}}]}' >adapters/part.json
 cat >erp.toml <<TOML
 kind = "file"
-source.types = {part = "part.json"}
+source.types = {part = {mapping = "part.json", messages = "events"}}
 [settings]
 directory = "$PWD/files"
 arrival = "rename"

@@ -172,7 +172,7 @@ class Debian11(unittest.TestCase):
         (self.plant / "adapters/part.json").write_text(
             '{"mapping": "part", "version": 1, "records": [{"collection": "parts", "key": "/id", "value": {"name": "/name"}}]}')
         (self.plant / "adapters/erp.toml").write_text(
-            'kind = "odbc"\nsource.types = {part = "part.json"}\n[settings]\n'
+            'kind = "odbc"\nsource.types = {part = {mapping = "part.json", messages = "events"}}\n[settings]\n'
             f'connection = "Driver=PostgreSQL Unicode;Server={server.directory};Port={server.port};Database=postgres;UID=postgres"\n'
             'poll = [{type = "part", table = "parts", key = "id", status_column = "state", pending = "new", done = "已读"}]\n', "utf-8")
         self.must(DEPLOY)

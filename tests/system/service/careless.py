@@ -39,7 +39,8 @@ class CarelessCase(unittest.TestCase):
     def define_adapter(self, settings=""):
         (self.place / "adapters/order.json").write_text(json.dumps(MAPPING), encoding="utf-8")
         (self.place / "adapters/erp.toml").write_text(
-            f'kind = "careless"\nlibrary = "../libcareless.so"\n[settings]\n{settings}\n[source.types]\norder = "order.json"\n',
+            f'kind = "careless"\nlibrary = "../libcareless.so"\n[settings]\n{settings}\n'
+            '[source.types.order]\nmapping = "order.json"\nmessages = "events"\n',
             encoding="utf-8")
 
     def start(self):

@@ -128,7 +128,8 @@ class ContainmentTest(unittest.TestCase):
         self.wait_for_states(early="quarantined")
         (self.place / "adapters/order.json").write_text(json.dumps(MAPPING), encoding="utf-8")
         (self.place / "adapters/erp.toml").write_text(
-            f'kind = "crashing"\nlibrary = "{self.library}"\n[source.types]\norder = "order.json"\n', encoding="utf-8")
+            f'kind = "crashing"\nlibrary = "{self.library}"\n[source.types.order]\nmapping = "order.json"\nmessages = "events"\n',
+            encoding="utf-8")
         self.wait(lambda: "quarantined" in self.cluster.run_tool("flow", "status", "--deadline", "2s", check=False).stdout, "quarantine")
         self.assertIn("adapter-quarantined: adapter erp", self.doctor())
         self.assertIn('mainstay_adapter_quarantined{adapter="erp"} 1', self.client.request("GET", "/metrics").body.decode())

@@ -31,7 +31,7 @@ arrival = "rename"
 in = [{{type = "item", pattern = "*.json", format = "json"}}]
 [source]
 poll = "200ms"
-types = {{item = "item.json"}}
+types = {{item = {{mapping = "item.json", messages = "events"}}}}
 """
 MAPPING = {"mapping": "item", "version": 1,
            "records": [{"collection": "items", "key": "/item", "value": {"item": "/item", "unit": "/unit"}}]}

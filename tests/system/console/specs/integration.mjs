@@ -317,13 +317,11 @@ test('a discrepancy shows both exact values, and can be accepted, reopened and r
 
 test('a notice is listed in Chinese until an operator dismisses it', async () => {
   await openShop();
-  await lab.call('shop_sends', 'usual', Array.from({ length: 60 }, (_, index) => order(`Y-${index}`)));
-  await until(() => read('v1/collections/shop_orders/records/Y-59'));
-  await lab.call('shop_sends', 'unusual', [order('Y-short').replace(`"serial":${serial},`, '')]);
+  await lab.call('shop_links', 'Y-link');
   await until(async () => (await read('v1/adapters/shop')).notices);
   const page = await open('#/integration/adapters/shop', { role: 'operator', language: 'zh' });
-  const row = rowOf(region(page, '待核查事项'), 'Y-short');
-  await see(row, /\p{sc=Han}.*\/serial/u);
-  await act(row, '标记为已核查', { command: /^mainstay flow notices shop --dismiss --kind missing_field /, axe: true });
+  const row = rowOf(region(page, '待核查事项'), 'Y-link');
+  await see(row, /Y-link.*\p{sc=Han}{6}/su);
+  await act(row, '标记为已核查', { command: /^mainstay flow notices shop --dismiss --kind not_a_file /, axe: true });
   await row.waitFor({ state: 'detached' });
 });

@@ -23,7 +23,7 @@ from tests.system.sftp import sftp_server
 
 OPTIONS = argparse.Namespace(build="build/check")
 MAPPING = {"mapping": "in", "version": 1, "records": [{"collection": "things", "key": "/id", "value": {"id": "/id"}}]}
-SOURCE = '[source]\npoll = "1s"\ntypes = {thing = "in.json"}\n'
+SOURCE = '[source]\npoll = "1s"\ntypes = {thing = {mapping = "in.json", messages = "events"}}\n'
 TABLES = {
     "postgres": '[[settings.outbox]]\ntype = "thing"\ntable = "things"\n' + SOURCE,
     "odbc": '[[settings.poll]]\ntype = "thing"\ntable = "things"\nkey = "id"\nstatus_column = "s"\npending = "a"\ndone = "b"\n' + SOURCE,

@@ -115,7 +115,8 @@ class CloudErpTest(unittest.TestCase):
         draft.write_text(
             f'kind = "http"\n[settings]\nurl = "https://127.0.0.1:{self.erp.tls}{COMPANY}"\n{self.erp.connection(without)}'
             f'[settings.oauth]\ntoken_url = "{self.token_url}"\n{login}\n[[settings.poll]]\ntype = "item"\npath = "/items"\n'
-            'paging = "odata"\n[source]\npoll = "1h"\ntypes = {item = "seen.json"}\n', encoding="ascii")
+            'paging = "odata"\n[source]\npoll = "1h"\n'
+            'types = {item = {mapping = "seen.json", messages = "states", newer = "arrival"}}\n', encoding="ascii")
         draft.rename(draft.with_suffix(".toml"))
 
     def test_every_kind_of_client_authentication_gets_a_token(self):

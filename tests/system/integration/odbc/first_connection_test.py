@@ -65,7 +65,7 @@ class FirstConnectionTest(unittest.TestCase):
         example = pathlib.Path("config/examples/adapters/postgres").resolve()
         run(connection, (example / "wms_schema.sql").read_text(encoding="utf-8"))
         (self.home / "wms.toml").write_text(f"""kind = "postgres"
-            source = {{types = {{move = "{example}/wms_move.json"}}}}
+            source = {{types = {{move = {{mapping = "{example}/wms_move.json", messages = "events"}}}}}}
             [settings]
             connection = "{server.conninfo('postgres', 'postgres')}"
             outbox = [{{type = "move", table = "wms_out.moves"}}]

@@ -255,7 +255,9 @@ class OnPostgres(Cases, unittest.TestCase):
         (directory / "wms.toml").write_text(
             f'kind = "odbc"\n[settings]\nconnection = "{self.server.odbc(self.database)}"\n{polls}'
             '[[settings.write]]\ntype = "order"\nstatement = "insert into heads select no from heads"\nmarker_table = "markers"\n'
-            '[source]\npoll = "200ms"\ntypes = {a = "in.json", b = "in.json"}\n[[export]]\ncollection = "parts"\nmapping = "out.json"\n',
+            '[source]\npoll = "200ms"\ntypes.a = {mapping = "in.json", messages = "states", newer = "arrival"}\n'
+            'types.b = {mapping = "in.json", messages = "states", newer = "arrival"}\n'
+            '[[export]]\ncollection = "parts"\nmapping = "out.json"\n',
             encoding="utf-8")
         (directory / "wms.toml").rename(adapters / "wms.toml")
         hub = HubView(cluster.endpoints)

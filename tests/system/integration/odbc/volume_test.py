@@ -130,7 +130,8 @@ class Volume(unittest.TestCase):
         (directory / "adapters" / "part.json").write_text(json.dumps(MAPPING), encoding="utf-8")
         poll = "".join(f'{name} = "{value}"\n' for name, value in POLL.items())
         (directory / "plant.toml").write_text(f'kind = "odbc"\n[settings]\nconnection = "{server.odbc("plant")}"\n[[settings.poll]]\n{poll}'
-                                              '[source]\ntypes = {part = "part.json"}\n', encoding="utf-8")
+                                              '[source.types.part]\nmapping = "part.json"\nmessages = "states"\nnewer = "arrival"\n',
+                                              encoding="utf-8")
         (directory / "plant.toml").rename(directory / "adapters" / "plant.toml")
 
         def stored():

@@ -24,7 +24,7 @@ from .warehouse import Warehouse
 PATIENCE = 900 * SLOWNESS
 # It reports its moves in files of one name, and the stock of its location once a night.
 DEPOT = """kind = "file"
-source = {poll = "500ms", types = {move = "wms_move.json"}}
+source = {poll = "500ms", types = {move = {mapping = "wms_move.json", messages = "events"}}}
 reconcile = [{name = "stock", mapping = "wms_level.json", collection = "stock_moves", balances = true, where = {"/location" = "STO"}}]
 [settings]
 arrival = "rename"

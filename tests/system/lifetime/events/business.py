@@ -35,23 +35,15 @@ def cancel_order(world, dice):
     return revise(world, dice, ["confirmed", "draft"], lambda order: order._replace(status="cancelled"))
 
 
-@event("sequence")
+@event()
 def block_order(world, dice):
     return revise(world, dice, ["confirmed"], lambda order: order._replace(status="draft"))
 
 
-@event("sequence")
+@event()
 def reopen_order(world, dice):
     """Releases a blocked order, or reopens a cancelled one."""
     return revise(world, dice, ["draft", "cancelled"], lambda order: order._replace(status="confirmed"))
-
-
-@event("no-sequence", sets="needs-repair")
-def reopen_without_sequence(world, dice):
-    for record in world.model.orders.values():
-        if record.value and record.value.status == "cancelled":
-            record.disputed = record.contested = True
-    return reopen_order(world, dice)
 
 
 def send_bad_file(world, dice, prefix, spoil, age=0):

@@ -127,8 +127,7 @@ def repair(world, dice):
     world.wait(close_cases, "no dead letter and no conflict is open")
     model.bad_files.clear()
     for number in again:
-        # Without a sequence, only this status is certain not to be a step back.
-        world.send_order(number, some_order(dice)._replace(status="confirmed" if world.has("sequence") else "cancelled"))
+        world.send_order(number, some_order(dice))
     for key, record in model.recipes.items():
         if record.contested:
             write_recipe(world, key, site)

@@ -76,7 +76,7 @@ def go_back(world, _):
     for site in reversed(world.sites):
         site.cluster.kill_all()
     world.sites.sort(key=lambda site: site is not source)
-    world.model.go_back(world.has("sequence"))
+    world.model.go_back()
     restore(world, *moment)
     if world.pair:
         world.command("region", "add", world.standby.name, "--this", source.name, *world.pair.times)

@@ -1,0 +1,41 @@
+"""Applies the upgrade step to the unpacked files of an earlier release: adds the settings that every adapter definition must now state."""
+import pathlib
+import re
+import tomllib
+
+from tests.system.lab.contracts import declared_type
+
+
+def add_setting(text, line):
+    return re.sub(r"(?m)^\[settings]\n", lambda table: f"{table[0]}{line}\n", text, count=1)
+
+
+def with_contracts(text, read_mapping):
+    definition = tomllib.loads(text)
+    for name, file in definition.get("source", {}).get("types", {}).items():
+        if isinstance(file, str):
+            entry = declared_type(file, read_mapping(file))
+            text = re.sub(rf'(?<![\w/])("?{re.escape(name)}"? = )"{re.escape(file)}"', lambda old: old[1] + entry, text, count=1)
+    if definition["kind"] == "file" and 'newer = "arrival"' in text and "identity" not in definition["settings"]:
+        text = add_setting(text, 'identity = "content_and_time"')
+    return text
+
+
+def upgraded(text, read_mapping):
+    """Returns a definition with all required settings. `read_mapping` returns the text of a mapping file."""
+    return with_contracts(text, read_mapping)
+
+
+def upgrade_directory(directory):
+    for path in pathlib.Path(directory).rglob("*.toml"):
+        text = path.read_text(encoding="utf-8")
+        path.write_text(upgraded(text, lambda file: (path.parent / file).read_text(encoding="utf-8")), encoding="utf-8")
+
+
+def upgrade_page(text):
+    """Upgrades the definitions that a page of the manual writes to files."""
+    files = dict(re.findall(r"<!-- test: write (\S+) -->\n```\w+\n(.*?)^```", text, re.DOTALL | re.MULTILINE))
+    for name, content in files.items():
+        if name.endswith(".toml") and "source" in tomllib.loads(content):
+            text = text.replace(content, upgraded(content, files.__getitem__))
+    return text
