@@ -190,16 +190,16 @@ Result<int> discrepancies(Run& run, const FlowOptions& options) {
 Result<int> reconciliations(Run& run, const FlowOptions& options) {
   TRY_ASSIGN(const json::Array found,
              items_of(run, adapter_target(options, "/reconciliations"), "reconciliations"));
-  return print_rows(run, found,
-                    {{"NAME", "name"},
-                     {"PASSED", "passed"},
-                     {"COMPARED", "compared"},
-                     {"EQUAL", "equal"},
-                     {"PENDING", "pending"},
-                     {"OPEN", "open"},
-                     {"ACCURACY", "accuracy"},
-                     {"VERIFIED THROUGH", "verified_through"},
-                     {"LAST RUN", "last_run"}});
+  std::vector<Column> columns{{"NAME", "name"},         {"PASSED", "passed"},
+                              {"COMPARED", "compared"}, {"EQUAL", "equal"},
+                              {"PENDING", "pending"},   {"OPEN", "open"},
+                              {"ACCURACY", "accuracy"}, {"VERIFIED THROUGH", "verified_through"},
+                              {"LAST RUN", "last_run"}};
+  const auto has_undecided = [](const json::Value& row) {
+    return row.find("undecided") != nullptr;
+  };
+  if (std::ranges::any_of(found, has_undecided)) columns.push_back({"UNDECIDED", "undecided"});
+  return print_rows(run, found, columns);
 }
 
 // --- Commands that control an adapter ---

@@ -53,7 +53,11 @@ struct Difference {
   std::string key;  // The record's key, or a balance's joined dimensions.
   std::string id;   // The object's ID in the external system, or "".
   std::vector<FieldDifference> fields;
-  bool operator==(const Difference&) const = default;
+
+  // The ID does not count, because each new stock list gives the same row another one.
+  bool operator==(const Difference& other) const {
+    return kind == other.kind && key == other.key && fields == other.fields;
+  }
 };
 
 inline constexpr std::size_t explanation_bytes_max = 1'024;
@@ -92,6 +96,10 @@ struct ReconciliationRow {
   bool passed = false;  // Whether the last complete run found no open discrepancy.
   std::string every;    // The configured interval in milliseconds, for display and alerts.
   std::string detail;   // Why the last run failed, or "".
+  // The first keys, in sorted order, that differed throughout the run but counted as pending.
+  std::vector<std::string> pending_keys;
+  // The first keys for which that was so in the previous run too.
+  std::vector<std::string> undecided;
 };
 json::Value to_value(const ReconciliationRow& row);
 Result<ReconciliationRow> reconciliation_row(const json::Value& value);

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 
+#include "runtime/base/ids.hpp"
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
@@ -20,6 +21,7 @@
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -163,7 +165,8 @@ Result<PassResult> ReconcilePass::run() {
   } while (!after.empty());
   TRY_ASSIGN(const auto view, port_.view());
   const auto* past = dynamic_cast<const ObservesPast*>(&adapter_);
-  const std::optional<WallTime> observed = past != nullptr ? past->observed_at() : std::nullopt;
+  std::optional<WallTime> observed = stated_cutoff_;
+  if (!observed && past != nullptr) observed = past->observed_at();
   const WallTime known_until = std::min(result_.cut, observed.value_or(result_.cut));
   // If the external data is an earlier snapshot, balances can be rolled back to its time. Records
   // cannot, so those that have changed since count as pending.
@@ -198,9 +201,11 @@ Result<void> ReconcilePass::take(const Observed& observed) {
   const MapContext context{definition_.name, observed.id, "", time_text(port_.wall())};
   auto mapped = what_.mapping->apply(observed.document, context);
   // An object that the mapping rejects is a difference. The error takes the place of its value.
+  // The ID of a file's row changes with each file, so its content identifies the object.
   if (!mapped)
     return add({DifferenceKind::unexpected,
-                observed.id,
+                reads_files(definition_) ? hex_of(xxh3_128(json::canonical_text(observed.document)))
+                                         : observed.id,
                 observed.id,
                 {{"", Value{}, Value::string(mapped.error().message)}}});
   TRY_ASSIGN(const auto view, port_.view());
@@ -312,9 +317,6 @@ void ReconcilePass::check_origin(const record::StateReader& view) {
     return;
   }
   result_.lacks_origin = !has_origin;
-  result_.skips_own_records =
-      !has_origin && has_own &&
-      std::ranges::count(definition_.exports, what_.collection, &ExportDefinition::collection) == 0;
 }
 
 // Returns the key of a balance: the values of the reported dimensions, joined with '/'.
@@ -326,7 +328,20 @@ std::string ReconcilePass::group_of(const record::Dimensions& dimensions) const 
   return group;
 }
 
+Result<void> ReconcilePass::take_cutoff(const Value& balance, const std::string& id) {
+  const std::string stated = scalar_of(balance, "time");
+  if (stated.empty()) return {};
+  const auto time = time_of(stated);
+  if (!time || *time != stated_cutoff_.value_or(*time))
+    return fail(Errc::invalid_argument,
+                "the field 'time' must be the cutoff time of the whole list, but the balance '" +
+                    id + "' has an invalid or a different time: '" + stated + "'");
+  stated_cutoff_ = time;
+  return {};
+}
+
 Result<void> ReconcilePass::take_balance(const MappedRecord& mapped, const std::string& id) {
+  TRY(take_cutoff(mapped.value, id));
   if (locations_.size() < limits::reconcile_items_max)
     locations_.insert(scalar_of(mapped.value, "location"));
   if (!takes_part(mapped.value)) return {};
@@ -540,6 +555,7 @@ void ReconcilePass::settle(const record::StateReader& view) {
                       (!difference.id.empty() && waiting_ids_.contains(difference.id));
     if (!held && !changed_lately(view, difference.key)) return false;
     ++result_.pending;
+    result_.pending_keys.insert(difference.key);
     result_.held += held ? 1 : 0;
     return true;
   });

@@ -41,12 +41,11 @@ struct PassResult {
   // The pending objects that wait for an open operation or a dead letter, however old their change
   // is.
   std::uint64_t held = 0;
+  std::set<std::string> pending_keys;  // The keys of the differences that count as pending.
   std::map<std::string, Difference> differences;  // Keyed by Difference::key.
   // Set if nothing was compared although the external system has items, because no record comes
   // from the system that the filter `where` names.
   bool lacks_origin = false;
-  // Set if that filter also excludes the records that this adapter imports.
-  bool skips_own_records = false;
 };
 
 class ReconcilePass {
@@ -57,7 +56,7 @@ class ReconcilePass {
 
   // Runs the comparison. Passes on errors from reading the external system or the cluster. It also
   // fails with too_large (too many items or differences), not_found (the collection does not exist)
-  // and invalid_argument (a balance lacks its quantity or dimensions).
+  // and invalid_argument (a balance has no valid quantity, dimensions or time).
   Result<PassResult> run();
 
  private:
@@ -87,6 +86,8 @@ class ReconcilePass {
   Result<void> take_record(const record::StateReader& view, const MappedRecord& mapped,
                            const std::string& id);
   Result<void> take_balance(const MappedRecord& mapped, const std::string& id);
+  // Reads the time at which the external system had this balance, if the mapping supplies it.
+  Result<void> take_cutoff(const json::Value& balance, const std::string& id);
   // Returns the external value in the form in which the hub would store it.
   json::Value compared_value(const MappedRecord& mapped) const;
   // Returns whether the reconciliation's filter accepts the value.
@@ -94,7 +95,7 @@ class ReconcilePass {
   Result<void> add(Difference difference);
   // Reports the hub's records that the external system did not return.
   Result<void> find_unseen(const record::StateReader& view);
-  // Sets `lacks_origin` and `skips_own_records` in the result.
+  // Sets `lacks_origin` in the result.
   void check_origin(const record::StateReader& view);
   // Adds the hub's balances to `sums_`.
   Result<void> sum_balances(const record::StateReader& view);
@@ -145,6 +146,7 @@ class ReconcilePass {
   cluster::Port& port_;
   Where where_, except_;  // The filters, with all names as JSON pointers.
   PassResult result_;
+  std::optional<WallTime> stated_cutoff_;    // The time that the external balances state.
   WallTime summed_until_ = WallTime::max();  // The sums exclude entries after this time.
   std::optional<record::LedgerDeclaration> ledger_;
   // The hashes of the record keys that the external system has returned.

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/log.hpp"
@@ -18,7 +19,6 @@
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
@@ -35,6 +35,7 @@ constexpr Millis row_kept_fresh{3'600'000};  // How often an unchanged discrepan
 // Two runs count as consecutive if they are at most this far apart, or four of their configured
 // intervals if that is longer. `verified_through` advances only after consecutive runs have passed.
 constexpr Millis runs_contiguous_min{300'000};
+constexpr std::size_t listed_keys_max = 100;  // The limit on each list of keys in the summary.
 constexpr const char* unknown_origin =
     "the reconciliation compared nothing, because no record comes from the system that its 'where' "
     "names. An adapter's name is that of its definition file. Check the name in 'where'";
@@ -77,8 +78,27 @@ void confirm(const PassResult& first, const std::map<std::string, DiscrepancyRow
     if (MUTANT(difference_seen_once_counts)) return false;
     if (known.contains(item.first)) return false;
     ++second.pending;
+    second.pending_keys.insert(item.first);
     return true;
   });
+  // An object that was equal in the first pass has been verified by this run.
+  std::erase_if(second.pending_keys, [&first](const std::string& key) {
+    return !first.differences.contains(key) && !first.pending_keys.contains(key);
+  });
+}
+
+// Lists the pending keys in `row`, and those among them that its previous list has too. An object
+// that changes all the time is always pending, even if it never agrees.
+void list_pending(const std::set<std::string>& pending, ReconciliationRow& row) {
+  const std::vector<std::string> before = std::exchange(row.pending_keys, {});
+  row.undecided.clear();
+  for (const std::string& key : pending) {
+    if (row.pending_keys.size() < listed_keys_max) row.pending_keys.push_back(key);
+    const bool was_cut_off = before.size() == listed_keys_max && key > before.back();
+    if ((was_cut_off || std::ranges::binary_search(before, key)) &&
+        row.undecided.size() < listed_keys_max)
+      row.undecided.push_back(key);
+  }
 }
 
 }  // namespace
@@ -94,12 +114,14 @@ ReconciliationRow judged(const ReconcileDefinition& what, const PassResult& pass
   row.open = pass_result.differences.size() - explained;
   row.compared = pass_result.equal + pass_result.pending + pass_result.differences.size();
   row.accuracy = accuracy_text(row.equal, row.compared);
-  row.passed = row.open == 0 && !pass_result.skips_own_records;
-  row.detail = pass_result.skips_own_records ? unknown_origin : "";
+  row.passed = row.open == 0 && !pass_result.lacks_origin;
+  row.detail = pass_result.lacks_origin ? unknown_origin : "";
+  list_pending(pass_result.pending_keys, row);
   const Millis apart = std::max(4 * what.every, runs_contiguous_min);
   const bool contiguous = first || MUTANT(mark_over_failed_window) ||
                           (before.passed && !is_older(before.cut, pass_result.cut, apart));
-  if (row.passed && pass_result.held == 0 && contiguous) row.verified_through = row.cut;
+  if (row.passed && pass_result.held == 0 && row.undecided.empty() && contiguous)
+    row.verified_through = row.cut;
   return row;
 }
 
@@ -233,15 +255,7 @@ Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
     TRY_ASSIGN(const auto view, port_.view());
     before = known(*view, what);
   }
-  std::vector<Action> actions;
-  {
-    TRY_ASSIGN(const auto view, port_.view());
-    actions = notice_changes(
-        *view, epoch_.adapter,
-        {{"empty_reconciliation", what.name, pass_result.lacks_origin ? unknown_origin : ""}});
-  }
-  for (Action& action : row_changes(what, pass_result, std::move(before), row))
-    actions.push_back(std::move(action));
+  std::vector<Action> actions = row_changes(what, pass_result, std::move(before), row);
   for (std::size_t from = 0; from < actions.size(); from += rows_at_once) {
     const std::size_t to = std::min(from + rows_at_once, actions.size());
     TRY(write({std::make_move_iterator(actions.begin() + static_cast<std::ptrdiff_t>(from)),
@@ -318,7 +332,9 @@ std::vector<Action> Reconciler::row_changes(const ReconcileDefinition& what,
       discrepancy.explanation.clear();
     }
     explained += discrepancy.state == "explained" ? 1 : 0;
-    if (same && !is_older(discrepancy.last, now, row_kept_fresh)) continue;
+    if (same && discrepancy.difference.id == difference.id &&
+        !is_older(discrepancy.last, now, row_kept_fresh))
+      continue;
     discrepancy.adapter = epoch_.adapter;
     discrepancy.name = what.name;
     discrepancy.difference = difference;

@@ -21,6 +21,7 @@ interface Reconciliation {
   verified_through?: string;
   last_run?: string;
   detail?: string;
+  undecided?: string[];
 }
 
 interface Command {
@@ -30,6 +31,7 @@ interface Command {
   progress?: Record<string, Partial<Record<'compared' | 'open' | 'backfills' | 'effects' | 'left', number>>> | null;
 }
 
+const undecidedShown = 10;
 const commandTones: Record<string, Tone> = { asked: 'busy', running: 'busy', done: 'neutral', failed: 'critical' };
 
 async function loadReconciliations(read: Read, adapters: string[]): Promise<Reconciliation[]> {
@@ -65,6 +67,14 @@ function Result({ row }: { row: Reconciliation }) {
       <>
         <Status tone="unknown">{t.cannotRun}</Status>
         <span className="integration-detail">{row.detail}</span>
+      </>
+    );
+  }
+  if (row.passed && row.undecided) {
+    return (
+      <>
+        <Status tone="unknown">{t.undecided}</Status>
+        <span className="integration-detail">{t.undecidedHelp(row.undecided.slice(0, undecidedShown).join(', '))}</span>
       </>
     );
   }

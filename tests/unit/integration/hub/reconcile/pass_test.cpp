@@ -54,7 +54,7 @@ struct ReconcilePassTest : AuthoredLab {
 struct StockFileTest : ReconcilePassTest {
   StockFileTest() {
     compare("stock_moves", R"({"item":"/key","location":{"$const":"A"},"quantity":"/quantity",
-                               "unit":{"$const":"C62"}})");
+                               "unit":{"$const":"C62"},"time":"/time"})");
     what.balances = true;
     what.where = {{"location", "A"}};
     cluster.advance(hour);
@@ -103,6 +103,25 @@ TEST_F(StockFileTest, AMoveOfTheFilesDayIsLaterIfItArrivedAfterTheFile) {
   EXPECT_EQ(agreeing_levels(), (std::vector{6, 10}));
 }
 
+TEST_F(StockFileTest, AStatedCutoffReplacesTheFilesTime) {
+  post("4", "A", "CUSTOMER", R"("time":"2024-10-04T02:30:00Z")");
+  file.written = cluster.wall();
+  EXPECT_EQ(reconcile_with(R"({"key":"BOLT","quantity":"10"})").value().equal, 0U);
+  const PassResult stated =
+      reconcile_with(R"({"key":"BOLT","quantity":"10","time":"2024-10-04T10:00:00+08:00"})")
+          .value();
+  EXPECT_EQ(stated.equal, 1U);
+  EXPECT_EQ(stated.cut, time_of("2024-10-04T02:00:00Z"));
+}
+
+TEST_F(StockFileTest, AListHasOneValidCutoff) {
+  EXPECT_FALSE(reconcile_with(R"({"key":"BOLT","quantity":"10","time":"noon"})"));
+  file.page.items = {
+      {"1", parsed(R"({"key":"BOLT","quantity":"1","time":"2024-10-04T02:00:00Z"})")},
+      {"2", parsed(R"({"key":"NUT","quantity":"1","time":"2024-10-04T02:10:00Z"})")}};
+  EXPECT_FALSE((ReconcilePass{definition, what, file, cluster}.run()));
+}
+
 TEST_F(ReconcilePassTest, AProductionOrderWithAnUnknownKeyIsFoundByItsNumber) {
   compare("production_orders", R"({"order":"/order","quantity":"/quantity"})");
   put("production_orders", "erp/17",
@@ -122,10 +141,9 @@ TEST_F(ReconcilePassTest, AFilterByAnOriginThatNoRecordHasIsReported) {
   what.where = {{"/origin/system", "erp"}};
   EXPECT_FALSE(reconcile_with(order).value().lacks_origin);
   what.where = {{"/origin/system", "sap"}};
-  EXPECT_TRUE(reconcile_with(order).value().lacks_origin);
-  EXPECT_FALSE(reconcile_with(order).value().skips_own_records);
-  definition.exports.clear();
-  EXPECT_TRUE(reconcile_with(order).value().skips_own_records);
+  const ReconciliationRow row = judged(what, reconcile_with(order).value(), 0, {});
+  EXPECT_FALSE(row.passed);
+  EXPECT_TRUE(row.detail.starts_with("the reconciliation compared nothing"));
 }
 
 TEST_F(ReconcilePassTest, BeforeTheFirstImportNothingIsReportedOrVerified) {
