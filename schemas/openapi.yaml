@@ -5285,6 +5285,9 @@ components:
         edited: {type: boolean}
         barrier: {type: string, description: "For the class `sequence`, identifies the stored sequence that a replay may override. If it
             starts with `confirm:`, a replay would overwrite a later change, and replays by filter or group skip the dead letter."}
+        missing: {type: string, description: "The setting that the adapter's definition lacks, such as `effects.settle`. The hub retries the
+            dead letter when the definition changes."}
+        definition: {type: string, description: The hash of the definition that lacked the setting in `missing`.}
         revision: {type: integer, format: int64, description: The revision number of the body.}
     LetterPage:
       type: object
@@ -5312,6 +5315,9 @@ components:
         passed: {type: boolean}
         every_ms: {type: integer, format: int64}
         detail: {type: string, description: The reason why the last run failed.}
+        pending_keys: {type: array, items: {type: string}, description: The first 100 keys that were pending throughout the run.}
+        undecided: {type: array, items: {type: string},
+            description: "The first 100 keys that were pending in the previous run too. They block `verified_through`."}
     ReconciliationPage:
       type: object
       additionalProperties: false

@@ -29,7 +29,7 @@ mainstay_library(integration
     hub/trace/trace_files.cpp hub/outbound/lane_calls.cpp hub/name_clashes.cpp hub/outbound/expired_deletions.cpp mapping/clock_changes.cpp
     hub/status/secrets.cpp hub/outbound/postings.cpp canonical/warehouses.cpp
     hub/purge/marks.cpp hub/purge/shrink.cpp hub/purge/open_work.cpp hub/purge/purge.cpp hub/purge/erase.cpp
-    hub/inbound/rejections.cpp hub/inbound/open_documents.cpp
+    hub/inbound/rejections.cpp hub/inbound/vanished.cpp hub/inbound/open_documents.cpp
     hub/remap/edits.cpp hub/remap/export_scan.cpp hub/remap/newest_messages.cpp hub/remap/record_remap.cpp hub/remap/remap_run.cpp
     hub/remap/source_remap.cpp
     canonical/copies.cpp canonical/ledger_indexes.cpp canonical/item_factors.cpp canonical/lookup.cpp

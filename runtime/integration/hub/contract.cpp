@@ -136,6 +136,17 @@ std::vector<std::string> read_fixed(DefinitionTable& table, const ContractSubjec
   return pointers;
 }
 
+Contract::Vanished read_vanished(DefinitionTable& table, const ContractSubject& subject) {
+  if (table.find("vanished") == nullptr) return Contract::Vanished::undeclared;
+  if (poll_of(subject.definition, subject.type) == nullptr ||
+      marks_rows(subject.definition, subject.type))
+    table.problem("vanished", "applies only to a poll of the kinds http and odbc, without 'done'");
+  const std::string word = table.text("vanished", "");
+  if (word == "cancelled") return Contract::Vanished::cancelled;
+  if (word != "finished") table.problem("vanished", R"(expected "cancelled" or "finished")");
+  return Contract::Vanished::finished;
+}
+
 // Returns the fields in which a second shipment or receipt under the same number would differ.
 std::vector<std::string> fields_of_moved_goods(const ContractSubject& subject) {
   for (const Value& output : outputs_of(subject)) {
@@ -167,9 +178,10 @@ Contract read_contract(DefinitionTable& table, const ContractSubject& subject) {
   if (contract.messages != Contract::Messages::events) {
     contract.newer = read_newer(table, subject);
     contract.fixed = read_fixed(table, subject);
+    contract.vanished = read_vanished(table, subject);
     return contract;
   }
-  for (const char* name : {"newer", "fixed"})
+  for (const char* name : {"newer", "fixed", "vanished"})
     if (table.find(name) != nullptr) table.problem(name, "does not apply to events");
   return contract;
 }

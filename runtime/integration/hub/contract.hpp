@@ -34,10 +34,13 @@ struct Contract {
     sequence,  // The mapping's `sequence` orders the messages.
     arrival,   // The message that arrives later is newer.
   };
+  // What it means if a polled source does not list an open document any more.
+  enum class Vanished : std::uint8_t { undeclared, cancelled, finished };
 
   Messages messages = Messages::events;
   Newer newer = Newer::arrival;    // Events have no order, so it means nothing for them.
   std::vector<std::string> fixed;  // JSON pointers into the record. The step "*" means each item.
+  Vanished vanished = Vanished::undeclared;
 
   bool operator==(const Contract&) const = default;
 };

@@ -169,7 +169,7 @@ class DeliveryTest(unittest.TestCase):
 
         def passed():
             return {one["name"]: one["passed"] for one in self.hub.ask("/v1/adapters/carrier/reconciliations")["reconciliations"]}
-        wait_until(lambda: passed() == {"renamed": False, "idle": True} and self.noticed("empty_reconciliation") == {"renamed"}
+        wait_until(lambda: passed() == {"renamed": False, "idle": True}
                    and "compared nothing" in self.cluster.run_tool("doctor", check=False).stdout, 60, "the results and the finding")
 
 

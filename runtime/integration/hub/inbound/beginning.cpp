@@ -79,43 +79,33 @@ std::vector<record::Action> Beginning::moved() const {
   return actions;
 }
 
-std::vector<Notice> Beginning::leave_out(const record::StateReader& view, const CommandRow& sweep,
-                                         std::vector<RawMessage>& messages) const {
+void Beginning::leave_out(const record::StateReader& view, const CommandRow& sweep,
+                          std::vector<Incoming>& page) const {
   const AdapterDefinition& definition = parts_.definition;
-  std::vector<Notice> notices;
-  std::erase_if(messages, [&](const RawMessage& message) {
+  const auto keeps = [&](Incoming& incoming) {
+    const RawMessage& message = incoming.message;
     // A resync that an operator requests also imports the rows before a manually set position.
-    if (!is_recovery(sweep) && !marks_rows(definition, message.type)) return false;
-    if (precedes_beginning(view, definition.name, message))
-      return was_never_read(view, definition, message);
+    if (!is_recovery(sweep) && !marks_rows(definition, message.type)) return true;
+    if (!was_never_read(view, definition, message)) return true;
+    if (precedes_beginning(view, definition.name, message)) return false;
     bool may_be_old = lacks_old_rows(view, definition, message.type);
-    // The list of rows that predate the adapter's first start is incomplete, and nothing shows that
-    // the adapter ever ran ("unstarted"). A row that is marked as done is then assumed to predate
-    // the first start, and is skipped.
+    // Nothing shows that the adapter ever ran ("unstarted"), so the table's whole history would
+    // become dead letters. The resync ends with a lost period for such a table instead.
     if (may_be_old && json::flag_at(sweep.arguments, "unstarted") &&
-        marks_rows(definition, message.type) && was_never_read(view, definition, message)) {
-      notices.push_back(
-          {"skipped_row", message.id,
-           "this row was done before the adapter's first known start, so it was not imported. If "
-           "the adapter read it in the lost time, import it with `mainstay flow backfill`"});
-      return true;
-    }
+        marks_rows(definition, message.type))
+      return false;
     // The row may also predate the adapter's first start if the list of such rows has its ID with
     // other content.
     scan_rows(view, hub::states, old_id_prefix(definition.name, message),
               [&may_be_old](std::string_view, const Value&) { return may_be_old = true; });
-    if (may_be_old && was_never_read(view, definition, message))
-      notices.push_back({"recovered_row", message.id,
-                         "a full resync imported this row, which may be from before the adapter's "
-                         "first start. Check that it does not count twice"});
-    else if (reads_files(definition) && was_never_read(view, definition, message))
-      notices.push_back(
-          {"recovered_file", file_in(message.id),
-           "the resync after a restore or a take-over imported this document from the archive. If "
-           "it was wrong, or is from before the adapter's first start, correct its records"});
-    return false;
-  });
-  return notices;
+    if (may_be_old)
+      incoming.doubt =
+          "a full resync found this row, which may be from before the adapter's first start. To "
+          "import it, replay the dead letter. If it would count twice, discard it";
+    return true;
+  };
+  for (Incoming& incoming : std::exchange(page, {}))
+    if (keeps(incoming)) page.push_back(std::move(incoming));
 }
 
 std::deque<Range> Beginning::begin(const record::StateReader& view) {

@@ -11,7 +11,6 @@
 #pragma once
 
 #include "runtime/integration/hub/inbound/review.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::integration {
 
@@ -25,10 +24,10 @@ class Beginning final : public Review {
   // Returns the writes that schedule the listing, for use when the source starts at a position
   // other than its first row.
   std::vector<record::Action> moved() const;
-  // Removes the listed rows from a page of a full resync. Returns notices about unlisted rows that
-  // may also predate the adapter's first start.
-  std::vector<Notice> leave_out(const record::StateReader& view, const CommandRow& sweep,
-                                std::vector<RawMessage>& messages) const;
+  // Removes the listed rows from a page of a full resync, and marks the unlisted rows that may also
+  // predate the adapter's first start as doubtful.
+  void leave_out(const record::StateReader& view, const CommandRow& sweep,
+                 std::vector<Incoming>& page) const;
 
  private:
   // These functions implement Review. begin() selects the message types whose list is incomplete.

@@ -28,6 +28,7 @@
 #include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/inbound/rejections.hpp"
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
+#include "runtime/integration/hub/inbound/vanished.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
@@ -238,6 +239,7 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
   const auto type = definition_.source->types.find(message.type);
   const bool is_mapped = type != definition_.source->types.end();
   if (is_mapped) plan.inbox.mapping = type->second->label();
+  if (message.content_type == vanished_content) return plan_vanished(view, incoming, plan);
   if (const auto* holder = dynamic_cast<const HoldsMessages*>(&adapter_))
     if (auto fact = holder->missing_for(message)) return hold(incoming, *std::move(fact), plan);
   // The message is decoded even if it has no mapping, because a decoding error is the more useful
@@ -309,7 +311,7 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming) {
   if (known.is_other && version_covers_content(message)) known.is_same = true;
   plan.records_of_other_topic = std::move(known.records_of_other_topic);
   // A retried dead letter skips the duplicate check, because it is always in the inbox.
-  if (!incoming.letter && !MUTANT(inbox_not_asked)) {
+  if (!incoming.letter && !incoming.goes_back && !MUTANT(inbox_not_asked)) {
     if (known.is_same && incoming.asked_for) find_letter(plan.inbox, incoming);
     // A message that is read to repair a record is applied again although it is a duplicate, unless
     // an operator has replaced its body.
@@ -338,6 +340,10 @@ Intake::Plan Intake::plan(const record::StateReader& view, Incoming& incoming) {
   const auto refused = refused_.empty() ? refused_.end() : refused_.find(identity_hash(plan.inbox));
   if (refused != refused_.end())
     reject(incoming, refused->second, plan);
+  else if (incoming.goes_back)
+    park(incoming, LetterClass::sequence, incoming.doubt, plan, skipped_barrier);
+  else if (!incoming.doubt.empty())
+    park(incoming, LetterClass::refused, incoming.doubt, plan);
   else if (waits_behind(incoming))
     park(incoming, LetterClass::behind,
          "an earlier message with the same ordering key is a dead letter. Resolve it first", plan);

@@ -72,6 +72,11 @@ struct Incoming {
   // An earlier release may have read the message and later deleted every trace of it.
   bool may_be_forgotten = false;
   bool is_of_read_file = false;  // An earlier release has read its file.
+  // If it is not empty, the message becomes a dead letter with this reason, and a replay applies
+  // it.
+  std::string doubt = {};
+  // The doubt is that the message returns its record to an earlier state. It may be a duplicate.
+  bool goes_back = false;
 
   // Returns whether an operator has caused the reading, so that the message may be old.
   bool is_of_past() const { return asked_for || follows_reset; }
@@ -159,6 +164,8 @@ class Intake {
   // Reports a duplicate that may really be a return to an earlier decision about a test result.
   void plan_repeated_decision(const record::StateReader& view, const Incoming& incoming,
                               Plan& plan);
+  // Ends the record that a message of vanished_message() reports, or holds that message.
+  void plan_vanished(const record::StateReader& view, const Incoming& incoming, Plan& plan);
   // Turns the plan's notices into writes.
   void add_notices(const record::StateReader& view, Plan& plan) const;
   // Plans the write of one record. Returns false if the message has become a dead letter.

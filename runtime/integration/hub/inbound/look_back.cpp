@@ -14,9 +14,11 @@
 // that have certain statuses, so an item that it omits need not have been deleted.
 #include "runtime/integration/hub/inbound/look_back.hpp"
 
+#include <algorithm>
+#include <ranges>
+
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/json_members.hpp"
-#include "runtime/integration/canonical/final_status.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
@@ -29,8 +31,10 @@
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/hub/inbound/vanished.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/list_merge.hpp"
 
@@ -41,25 +45,18 @@ using json::Value;
 namespace {
 
 constexpr Millis look_back_default{24 * 3'600'000};
-constexpr std::size_t look_back_notices_max = 10'000;  // The limit for each kind and collection.
-constexpr std::size_t vanished_searched_max = 2'000;   // The maximum records scanned per step.
+constexpr std::size_t unseen_records_max = 100'000;   // Any others are left to the next look-back.
+constexpr std::size_t vanished_searched_max = 2'000;  // The maximum records scanned per step.
 
-constexpr const char* missed_text =
-    "the external system has data that polling has missed. To apply it, run `mainstay flow sweep` "
-    "or set look_back. Both also import items that you skipped by setting the read position in an "
-    "earlier release";
-constexpr const char* imported_text =
-    "the look-back imported this item, which may precede a read position that you have set. Check "
-    "that it does not count twice";
-constexpr const char* unversioned_text =
-    "the item has changed in the external system, but its version has not. Run `mainstay flow "
-    "sweep`, and replay the resulting dead letter";
+constexpr const char* skipped_text =
+    "the look-back found this item, which may precede a read position that was set in an earlier "
+    "release. To import it, replay the dead letter. If it would count twice, discard it";
 constexpr const char* older_text =
     "the external system has an older version than the record, as after a restore. Enter the lost "
-    "change there again, or correct the record";
-constexpr const char* vanished_text =
-    "the external system no longer lists this item. If it was deleted or has a new key, cancel or "
-    "correct the record";
+    "change there again. To return the record to this version instead, replay the dead letter";
+constexpr const char* returned_text =
+    "the external system lists this item again, after it had vanished and its record was ended. To "
+    "reopen the record, replay the dead letter";
 
 std::string look_back_key(const std::string& adapter) {
   return "%look-back/" + adapter;
@@ -76,12 +73,6 @@ bool began_in_earlier_release(const record::StateReader& view, const std::string
 
 std::uint64_t seen_hash(const std::string& collection, std::string_view key) {
   return xxh3_128(collection + "/" + std::string{key})[0];
-}
-
-// Returns the `origin` of a record. A ledger entry has it inside its field `data`.
-Value origin_or_that_of_data(const Value& value) {
-  const Value* data = value.find("data");
-  return origin_in(data != nullptr && value.find(origin_member) == nullptr ? *data : value);
 }
 
 // Returns whether applying `mapped` would change the record. `stored` is null if there is no
@@ -210,12 +201,6 @@ std::deque<Range> LookBack::begin(const record::StateReader& view) {
     if (poll == nullptr) continue;
     const Mapping& mapping = *parts_.definition.source->types.at(range.type);
     for (const std::string& collection : mapping.collections()) run_.collections.insert(collection);
-    if (poll->find("status_column") != nullptr) {
-      run_.selections.emplace(range.type, mapping.name());
-      continue;
-    }
-    run_.mappings.insert(mapping.name());
-    for (const std::string& collection : mapping.collections()) run_.listed.insert(collection);
   }
   return all;
 }
@@ -224,17 +209,16 @@ Result<std::vector<MappedRecord>> LookBack::map(const RawMessage& message) {
   TRY_ASSIGN(auto records, parts_.intake.records_in(message, time_text(parts_.port.wall())));
   for (const MappedRecord& one : records) {
     run_.seen.insert(seen_hash(one.collection, one.key));
-    if (std::string system = text_of(origin_or_that_of_data(one.value), "system"); !system.empty())
+    if (std::string system = text_of(origin_in(one.value), "system"); !system.empty())
       run_.systems.insert(std::move(system));
   }
   return records;
 }
 
 // Compares one item with its records. If the item's current version is the last one that the hub
-// has read, a differing record is not reported, because a client or a changed mapping caused that
-// difference.
-std::optional<LookBack::Difference> LookBack::compare(const record::StateReader& view,
-                                                      const RawMessage& message) {
+// has read, a differing record stays, because a client or a changed mapping caused that difference.
+std::optional<Incoming> LookBack::compare(const record::StateReader& view,
+                                          const RawMessage& message) {
   const auto records = map(message);
   if (!records || records->empty()) run_.seen.insert(seen_hash("", message.id));
   const InboxRow identity = identity_of(parts_.epoch.adapter, message);
@@ -244,157 +228,184 @@ std::optional<LookBack::Difference> LookBack::compare(const record::StateReader&
   if (known.state_revision > run_.began ||
       (!known.is_same && precedes_beginning(view, identity.adapter, message)))
     return std::nullopt;
-  // `known.is_other` means that the content has changed although the version has not. The hub
-  // cannot apply such a change by itself.
-  const auto missed = [&known](const std::string& name) -> std::optional<Difference> {
-    if (known.is_same) return std::nullopt;
-    return Difference{{"missed_change", name, known.is_other ? unversioned_text : missed_text},
-                      !known.is_other};
+  // The record's own ordering key lets any current update resolve the dead letter.
+  const auto step_back = [&](const MappedRecord& mapped,
+                             const char* reason) -> std::optional<Incoming> {
+    if (has_unresolved_letter(view, identity)) return std::nullopt;
+    Incoming item{.message = message, .doubt = reason, .goes_back = true};
+    item.message.subject = ordering_key_of(mapped);
+    return item;
   };
-  if (!records) return missed(message.id);
-  std::optional<Difference> found;
-  for (const MappedRecord& mapped : *records) {
+  bool is_missed = !records;
+  for (const MappedRecord& mapped : records.value_or(std::vector<MappedRecord>{})) {
     const Value stored = find_value(view, mapped.collection, mapped.key).value_or(Value{});
     // `is_older` means that the source has gone back to an earlier version of the item that wrote
     // the record. `is_late` means only that the record has a higher sequence, possibly from another
-    // item. An older item is always compared with its record. Any other item is skipped if it is
-    // late or has been received before.
+    // item. An item that is older or has returned is always compared with its record. Any other
+    // item is skipped if it is late or has been received before.
     const bool is_older = has_later_version(view, identity, mapped, stored, known.is_same);
     const bool is_late = compare_sequences(mapped.sequence, sequence_of(stored)) < 0;
-    if ((!is_older && (known.is_same || is_late)) || !would_change(view, mapped, stored)) continue;
+    const bool has_returned =
+        known.is_same && !is_late && text_of(origin_in(stored), "version") == vanished_version;
+    if (!is_older && !has_returned && (known.is_same || is_late)) continue;
+    if (!would_change(view, mapped, stored)) continue;
     if (has_news_since(view, mapped, run_.began)) return std::nullopt;
-    const std::string name = mapped.collection + "/" + mapped.key;
-    if (is_older) return Difference{{"older_version", name, older_text}};
-    if (!found) found = missed(name);
+    if (has_returned || is_older)
+      return step_back(mapped, has_returned ? returned_text : older_text);
+    is_missed = true;
   }
-  return found;
+  if (!is_missed || known.is_same) return std::nullopt;
+  Incoming item{.message = message, .asked_for = true};
+  if (began_in_earlier_release(view, identity.adapter) &&
+      was_never_read(view, parts_.definition, message))
+    item.doubt = skipped_text;
+  return item;
 }
 
 bool LookBack::holds(const record::StateReader& view, const RawMessage& message) {
   return compare(view, message).has_value();
 }
 
-// Adds a notice. The limit applies per collection, so that many archived stock moves cannot crowd
-// out a deleted order.
-void LookBack::note(Notice notice, const std::string& collection) {
-  const std::size_t before = run_.noted[notice.kind + collection]++;
-  if (before == look_back_notices_max)
-    notice = {notice.kind, collection + "*",
-              "the look-back found more such items than it can list"};
-  if (before <= look_back_notices_max) run_.notices[notice.kind].push_back(std::move(notice));
-}
-
 Result<Step> LookBack::settle(std::vector<RawMessage> held) {
-  std::vector<Incoming> newer;
-  std::vector<Notice> imported;
+  std::vector<Incoming> items;
   {
     TRY_ASSIGN(const auto view, parts_.port.view());
     const bool has_gaps = memory_of(*view, parts_.epoch.adapter).has_gaps;
-    for (RawMessage& message : held) {
-      auto difference = compare(*view, message);
-      if (!difference) continue;
-      const bool applies = difference->is_newer && parts_.definition.source->look_back;
-      if (applies && began_in_earlier_release(*view, parts_.epoch.adapter) &&
-          was_never_read(*view, parts_.definition, message))
-        imported.push_back({"recovered_row", difference->notice.document, imported_text});
-      if (applies)
-        newer.push_back(
-            {.message = std::move(message), .asked_for = true, .may_be_forgotten = has_gaps});
-      else
-        note(std::move(difference->notice));
-    }
+    for (const RawMessage& message : held)
+      if (auto item = compare(*view, message)) {
+        item->may_be_forgotten = has_gaps;
+        items.push_back(*std::move(item));
+      }
   }
-  TRY(report_notices(parts_.port, parts_.epoch, imported));
-  return parts_.intake.take(std::move(newer), {});
+  return parts_.intake.take(std::move(items), {});
 }
 
-// Returns the record's origin if it is unfinished, came from this source, and was not produced by
-// any item in this run. Otherwise returns null.
-Value LookBack::origin_of_unseen(const std::string& collection, std::string_view key,
-                                 const record::Record& stored) const {
+// The ID of a polled item begins with its type. A record that a client has imported names no
+// mapping, and belongs to any poll that lists all items of its collection.
+std::string LookBack::type_listing(const std::string& collection, const Value& origin) const {
+  const std::string id = text_of(origin, "id");
+  std::string found;
+  for (const Range& range : ranges()) {
+    const Value* poll = poll_of(parts_.definition, range.type);
+    const Mapping& mapping = *parts_.definition.source->types.at(range.type);
+    if (poll == nullptr || !std::ranges::contains(mapping.collections(), collection)) continue;
+    if (origin.find("mapping") != nullptr && !is_from_mapping(origin, mapping)) continue;
+    if (id.starts_with(range.type + "/")) return range.type;
+    if (found.empty() && poll->find("status_column") == nullptr) found = range.type;
+  }
+  return found;
+}
+
+void LookBack::check_record(const record::StateReader& view, const std::string& collection,
+                            const std::string& key, const record::Record& stored) {
   if (stored.tombstone || stored.created_revision > run_.began ||
       run_.seen.contains(seen_hash(collection, key)))
-    return {};
+    return;
+  // A ledger entry, which never vanishes, has no `origin` at this level.
   const Value value = json::parse(stored.value.view()).value_or(Value{});
-  Value origin = origin_or_that_of_data(value);
-  // A finished order is not reported as vanished, because external systems archive such orders.
-  if (!run_.systems.contains(text_of(origin, "system")) || has_final_status(value) ||
-      run_.seen.contains(seen_hash("", text_of(origin, "id"))))
-    return {};
-  return origin;
+  const Value origin = origin_in(value);
+  const std::string id = text_of(origin, "id");
+  if (!run_.systems.contains(text_of(origin, "system")) || run_.seen.contains(seen_hash("", id)))
+    return;
+  const std::string type = type_listing(collection, origin);
+  if (type.empty() || !minds_vanishing(*parts_.definition.source, type, collection, value) ||
+      (collection == "shipments" && is_shipped_request(view, stored)))
+    return;
+  RawMessage report = vanished_message(type, collection, key, value);
+  bool is_reported = false;
+  scan_by(view, hub::letters, "subject", report.subject, parts_.epoch.adapter + "/",
+          [&](std::string_view letter_key, const Value& letter, const record::Record&) {
+            if (text_of(letter, "body") != report.body ||
+                letter_state_of(letter) == LetterState::resolved)
+              return true;
+            run_.current_letters.emplace(letter_key);
+            is_reported = true;
+            return false;
+          });
+  if (!is_reported && ++run_.unseen_count <= unseen_records_max)
+    run_.unseen[type].emplace(id, std::move(report));
 }
 
-void LookBack::find_vanished(const record::StateReader& view) {
+void LookBack::find_unseen(const record::StateReader& view) {
   const std::string collection = *run_.collections.begin();
-  const auto check_record = [&](std::string_view key, const record::Record& stored) {
-    const Value origin = origin_of_unseen(collection, key, stored);
-    if (origin.is(json::Type::null) ||
-        (collection == "shipments" && is_shipped_request(view, stored)))
-      return;
-    const std::string name = collection + "/" + std::string{key}, id = text_of(origin, "id");
-    // The label has the form "<mapping>@<version>". It is empty for a ledger entry, whose origin
-    // names no mapping.
-    const std::string label = text_of(origin, "mapping"),
-                      mapping = label.substr(0, label.rfind('@'));
-    for (const auto& [type, own] : run_.selections)
-      if (id.starts_with(type + "/") && (mapping.empty() || mapping == own)) {
-        run_.unselected[type].emplace(id, name);
-        return;
-      }
-    if (run_.listed.contains(collection) && (mapping.empty() || run_.mappings.contains(mapping)))
-      note({"vanished", name, vanished_text}, collection);
-  };
   std::size_t searched = 0;
   view.scan_records(collection, "", std::exchange(run_.searched_to, {}),
                     [&](std::string_view key, const record::Record& stored) {
-                      check_record(key, stored);
+                      check_record(view, collection, std::string{key}, stored);
                       if (++searched == vanished_searched_max) run_.searched_to = key;
                       return run_.searched_to.empty();
                     });
   if (run_.searched_to.empty()) run_.collections.erase(collection);
 }
 
-// Asks the adapter which unlisted items were really deleted. A poll by status also omits items that
-// merely changed their status.
-void LookBack::find_deleted() {
+std::vector<RawMessage> LookBack::take_vanished() {
   auto* finder = dynamic_cast<FindsDeleted*>(&parts_.adapter);
-  for (const auto& [type, names] : std::exchange(run_.unselected, {})) {
-    if (finder == nullptr) continue;
-    std::set<std::string> ids;
-    for (const auto& [id, name] : names) ids.insert(id);
-    const auto deleted = finder->deleted_among(type, std::move(ids));
+  std::vector<RawMessage> vanished;
+  for (auto& [type, reports] : std::exchange(run_.unseen, {})) {
+    Result<std::set<std::string>> deleted = std::views::keys(reports) | std::ranges::to<std::set>();
+    if (poll_of(parts_.definition, type)->find("status_column") != nullptr) {
+      if (finder == nullptr) continue;
+      deleted = finder->deleted_among(type, *std::move(deleted));
+    }
     if (!deleted) run_.failures.insert_or_assign(type, deleted.error());
-    for (const auto& [id, name] : names)
-      if (deleted && deleted->contains(id))
-        note({"vanished", name, vanished_text}, name.substr(0, name.find('/')));
+    for (auto& [id, report] : reports)
+      if (deleted && deleted->contains(id)) vanished.push_back(std::move(report));
   }
+  return vanished;
+}
+
+ActionGroups LookBack::closing_writes(const record::StateReader& view) const {
+  const std::string& adapter = parts_.epoch.adapter;
+  std::vector<Notice> failed;
+  failed.reserve(run_.failures.size());
+  for (const auto& [type, error] : run_.failures)
+    failed.push_back(
+        {"look_back_failed", type, "the look-back could not read all items: " + error.message});
+  ActionGroups rows;
+  for (record::Action& action : notice_changes(view, adapter, failed, "look_back_failed"))
+    rows.push_back({std::move(action)});
+  if (!failed.empty()) return rows;
+  const Value resolved = letter_patch(LetterState::resolved, time_text(parts_.port.wall()));
+  scan_open(view, hub::letters, adapter,
+            [&](std::string_view key, const Value& letter, const record::Record&) {
+              if (text_of(letter, "content_type") == vanished_content &&
+                  !run_.current_letters.contains(std::string{key}))
+                rows.push_back({patch_action(hub::letters, std::string{key}, resolved)});
+              return true;
+            });
+  return rows;
 }
 
 Result<Step> LookBack::finish(const std::map<std::string, Error>& failures) {
   run_.failures.insert(failures.begin(), failures.end());
-  find_deleted();
+  if (run_.failures.empty() && !run_.collections.empty()) {
+    TRY_ASSIGN(const auto view, parts_.port.view());
+    find_unseen(*view);
+    return Step::worked;
+  }
+  const std::set<std::string> suspected = std::exchange(suspected_, {});
+  std::vector<Incoming> confirmed;
+  for (RawMessage& report : take_vanished()) {
+    if (suspected.empty()) suspected_.insert(report.body);
+    // The version keeps the report from being a duplicate if the item has vanished before.
+    report.version = std::to_string(run_.began);
+    if (suspected.contains(report.body)) confirmed.push_back({std::move(report)});
+  }
   ActionGroups rows;
   {
     TRY_ASSIGN(const auto view, parts_.port.view());
-    if (run_.failures.empty() && !run_.collections.empty()) {
-      find_vanished(*view);
-      return Step::worked;
-    }
-    for (const auto& [type, error] : run_.failures)
-      note({"look_back_failed", type, "the look-back could not read all items: " + error.message});
-    for (const std::string kind :
-         {"missed_change", "older_version", "vanished", "look_back_failed"}) {
-      // Earlier notices are withdrawn only after a complete look-back.
-      const bool is_whole = run_.failures.empty() || kind == "look_back_failed";
-      for (record::Action& action :
-           notice_changes(*view, parts_.epoch.adapter, run_.notices[kind], is_whole ? kind : ""))
-        rows.push_back({std::move(action)});
-    }
+    rows = closing_writes(*view);
   }
   run_ = {};
-  rows.push_back({put_time()});
-  TRY_ASSIGN(const Step saved, commit_groups(parts_.port, parts_.epoch, std::move(rows)));
-  return saved == Step::ended ? saved : Step::idle;
+  TRY_ASSIGN(Step step, commit_groups(parts_.port, parts_.epoch, std::move(rows)));
+  if (step != Step::ended && !confirmed.empty()) {
+    TRY_ASSIGN(step, parts_.intake.take(std::move(confirmed), {}));
+  }
+  // Without a new time, the second run is due at once.
+  if (step != Step::ended && suspected_.empty()) {
+    TRY_ASSIGN(step, commit_actions(parts_.port, parts_.epoch, {put_time()}));
+  }
+  return step == Step::ended ? step : Step::idle;
 }
 
 }  // namespace mainstay::integration

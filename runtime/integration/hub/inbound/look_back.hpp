@@ -1,15 +1,15 @@
 // The look-back periodically reads all items of a polled source and compares them with the records.
 // A poll requests only the changes since its position, so it misses deletions, late commits and a
-// restore of the source. The look-back reports differences as notices for an operator. It never
-// deletes a record, and applies newer data only if the definition sets `look_back`.
+// restore of the source. The look-back applies newer items, and reports the open records whose
+// items have vanished (vanished.hpp). An item that would undo a change becomes a dead letter.
 //
 // The row hub-states/%look-back/<adapter> holds the time at which the last look-back ended.
 #pragma once
 
 #include <unordered_set>
 
+#include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/review.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::integration {
 
@@ -23,11 +23,6 @@ class LookBack final : public Review {
   std::vector<record::Action> schedule(const record::StateReader& view) const;
 
  private:
-  struct Difference {
-    Notice notice;
-    // Whether the item is newer than the record, so that it could be applied.
-    bool is_newer = false;
-  };
   // The state of one look-back.
   struct Run {
     record::Revision began = 0;
@@ -35,25 +30,21 @@ class LookBack final : public Review {
     std::unordered_set<std::uint64_t> seen;
     // The names that the source has in the records' `origin.system`.
     std::set<std::string> systems;
-    std::set<std::string> mappings;  // The mappings of the types whose poll lists all items.
-    std::set<std::string> listed;    // The collections that these mappings write.
-    std::map<std::string, std::string>
-        selections;  // The mapping of each type whose poll selects items by status.
     std::set<std::string> collections;  // The collections still to be searched for vanished items.
     // The key at which the search of the first collection continues, or "".
     std::string searched_to;
-    // The records whose items a poll by status no longer returns. The outer key is the message
-    // type, the inner key is the message ID, and the value is "<collection>/<key>".
-    std::map<std::string, std::multimap<std::string, std::string>> unselected;
-    std::map<std::string, Error> failures;               // Keyed by message type.
-    std::map<std::string, std::vector<Notice>> notices;  // Keyed by notice kind.
-    // The number of notices for each kind and collection.
-    std::map<std::string, std::size_t> noted;
+    // The reports about records that no item has produced. The keys are the message type and the
+    // item's ID.
+    std::map<std::string, std::multimap<std::string, RawMessage>> unseen;
+    std::size_t unseen_count = 0;
+    // The keys of the open dead letters about records that are still unseen.
+    std::set<std::string> current_letters;
+    std::map<std::string, Error> failures;  // Keyed by message type.
   };
 
   // These functions implement Review. begin() starts a run if one is due. holds() selects an item
-  // that differs from its records, and settle() reports or applies such items. finish() searches
-  // for records whose items have vanished, and stores the notices.
+  // that differs from its records, and settle() imports such items. finish() searches for records
+  // whose items have vanished.
   std::deque<Range> begin(const record::StateReader& view) override;
   bool holds(const record::StateReader& view, const RawMessage& message) override;
   Result<Step> settle(std::vector<RawMessage> held) override;
@@ -68,19 +59,26 @@ class LookBack final : public Review {
   record::Action put_time() const;
   // Returns the records that an item produces, and marks them as seen in this run.
   Result<std::vector<MappedRecord>> map(const RawMessage& message);
-  // Returns how an item differs from its records, or nothing if there is nothing to report.
-  std::optional<Difference> compare(const record::StateReader& view, const RawMessage& message);
-  // Returns the `origin` of an unfinished record of this source that no item has produced in this
-  // run. Returns null for any other record.
-  json::Value origin_of_unseen(const std::string& collection, std::string_view key,
-                               const record::Record& stored) const;
-  // Scans the next batch of records for those that no item has produced in this run.
-  void find_vanished(const record::StateReader& view);
-  // Asks the adapter which of the items in `run_.unselected` were really deleted, and reports them.
-  void find_deleted();
-  // Adds a notice to the run, up to a limit for each kind and collection.
-  void note(Notice notice, const std::string& collection = {});
+  // Returns the item as it is to be imported, or nothing if it brings no news.
+  std::optional<Incoming> compare(const record::StateReader& view, const RawMessage& message);
+  // Returns the polled type that should list a record with this `origin`, or "".
+  std::string type_listing(const std::string& collection, const json::Value& origin) const;
+  // Adds the record to `run_.unseen` if it is open, came from this source, was not produced by any
+  // item in this run, and has not been reported.
+  void check_record(const record::StateReader& view, const std::string& collection,
+                    const std::string& key, const record::Record& stored);
+  // Scans the next batch of records with check_record().
+  void find_unseen(const record::StateReader& view);
+  // Returns the reports in `run_.unseen`, without those whose items only have another status.
+  std::vector<RawMessage> take_vanished();
+  // Returns the writes that report the run's failures, and that resolve the dead letters about
+  // records that are listed again or have ended.
+  ActionGroups closing_writes(const record::StateReader& view) const;
 
+  // A deletion can shift the pages, so that a run skips another item. An item has therefore only
+  // vanished if an immediate second run lacks it too. This holds the bodies of the first run's
+  // reports during the second.
+  std::set<std::string> suspected_;
   Run run_;
 };
 

@@ -9,6 +9,7 @@
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/listed_items.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
+#include "runtime/integration/hub/inbound/vanished.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/remap/edits.hpp"
 #include "runtime/integration/hub/verification.hpp"
@@ -25,16 +26,6 @@ constexpr Millis open_documents_every{60'000};
 constexpr std::size_t open_documents_per_page = 500;
 constexpr Millis open_documents_pause{1'000};
 constexpr std::size_t open_records_examined_max = 5'000;
-
-// Returns the statuses in which the lines of a standard document can still change.
-std::vector<std::string> open_statuses_of(const std::string& collection) {
-  if (collection == "orders" || collection == "purchase_orders")
-    return {"draft", "confirmed", "released", "partial", "exception"};
-  if (collection == "production_orders") return {"planned", "firm", "dispatched", "running"};
-  if (collection == "shipments") return {"requested", "assigned", "picked", "packed"};
-  if (collection == "receipts") return {"expected"};
-  return {};
-}
 
 // A poll by status reads all lines each time, or reads a row only once if it marks rows as done.
 bool can_miss_lines(const Value* poll) {

@@ -64,7 +64,7 @@ class Source {
   // Reads either old or fresh messages, in alternation.
   Result<Step> read_on();
   // Removes the rows that predate the adapter's first start from a page of a full resync (sweep).
-  Result<Step> leave_out_old_rows(CommandRow& sweep, std::vector<RawMessage>& messages);
+  Result<void> leave_out_old_rows(CommandRow& sweep, std::vector<Incoming>& page);
   // Tells the adapter which messages the external system must keep, because their dead letters hold
   // only a truncated body.
   Result<void> pass_on_truncated();

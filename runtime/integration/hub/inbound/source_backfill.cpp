@@ -48,9 +48,10 @@ void leave_type(CommandRow& sweep, const std::string& type, const std::string& w
 // Records that the table still has a row that the hub read before the restore or take-over.
 // External systems delete their oldest rows first, so all rows of the lost period then still exist
 // too.
-void note_kept_rows(const record::StateReader& view, const std::vector<RawMessage>& messages,
+void note_kept_rows(const record::StateReader& view, const std::vector<Incoming>& page,
                     CommandRow& sweep) {
-  for (const RawMessage& message : messages) {
+  for (const Incoming& incoming : page) {
+    const RawMessage& message = incoming.message;
     const auto read =
         view.find_record(hub::inbox, inbox_key_of(view, identity_of(sweep.adapter, message)));
     if (!read || !precedes_loss(view, *read)) continue;
@@ -60,22 +61,12 @@ void note_kept_rows(const record::StateReader& view, const std::vector<RawMessag
   }
 }
 
-// Returns a notice for each table in which the resync found no row that the hub had read before the
-// restore or take-over. The external system may have deleted the rows of the lost period from such
-// a table.
-std::vector<Notice> notices_of_cleared_rows(const AdapterDefinition& definition,
-                                            const CommandRow& sweep) {
+// Returns whether the resync found no row in the type's table that the hub had read before the
+// restore or take-over. The external system may then have deleted the rows of the lost period.
+bool may_be_cleared(const AdapterDefinition& definition, const CommandRow& sweep,
+                    const std::string& type) {
   const Value* kept = json::find(sweep.progress, "/kept");
-  const std::string since = text_of(sweep.arguments, "lost_since");
-  std::vector<Notice> notices;
-  for (const auto& [type, mapping] : definition.source->types)
-    if (marks_rows(definition, type) && (kept == nullptr || kept->find(type) == nullptr))
-      notices.push_back(
-          {"cleared_rows", type,
-           fmt::format("the resync found no row that the hub had read before {}. If done rows have "
-                       "been deleted since then, have the sender repeat them",
-                       since.empty() ? "its first start" : since)});
-  return notices;
+  return marks_rows(definition, type) && (kept == nullptr || kept->find(type) == nullptr);
 }
 
 // Returns the range that the command reads next. All message types in a folder are read in one
@@ -112,14 +103,14 @@ Result<Step> Source::finish_backfill(std::string state, std::string detail) {
            command.detail.empty() ? "" : ": " + command.detail);
   std::vector<record::Action> actions;
   if (is_recovery(command)) {
-    for (const auto& [type, mapping] : definition_.source->types)
+    for (const auto& [type, mapping] : definition_.source->types) {
       if (consumes_messages(definition_, type))
         leave_type(command, type, "the source keeps no messages");
+      if (may_be_cleared(definition_, command, type))
+        leave_type(command, type, "the table has no row that the hub had read before");
+    }
     TRY_ASSIGN(const auto view, port_.view());
     actions = name_lost_period(*view, command, port_.wall());
-    for (record::Action& action :
-         notice_changes(*view, epoch_.adapter, notices_of_cleared_rows(definition_, command)))
-      actions.push_back(std::move(action));
   }
   actions.push_back(put_action(hub::commands, command_key(command), to_value(command)));
   return commit_actions(port_, epoch_, std::move(actions));
@@ -173,17 +164,15 @@ Result<Page> Source::read_past(const CommandRow& command, const Range& range) {
   return page;
 }
 
-Result<Step> Source::leave_out_old_rows(CommandRow& sweep, std::vector<RawMessage>& messages) {
-  const std::size_t read = messages.size();
-  TRY_ASSIGN(auto view, port_.view());
-  if (is_recovery(sweep) && definition_.kind == "odbc") note_kept_rows(*view, messages, sweep);
-  const std::vector<Notice> notices =
-      Beginning{{definition_, epoch_, adapter_, port_, intake_}}.leave_out(*view, sweep, messages);
-  view.reset();
-  if (messages.size() != read)
-    sweep.progress.set("skipped", Value::number(json::number_at(sweep.progress, "skipped") + read -
-                                                messages.size()));
-  return report_notices(port_, epoch_, notices);
+Result<void> Source::leave_out_old_rows(CommandRow& sweep, std::vector<Incoming>& page) {
+  const std::size_t read = page.size();
+  TRY_ASSIGN(const auto view, port_.view());
+  if (is_recovery(sweep) && definition_.kind == "odbc") note_kept_rows(*view, page, sweep);
+  Beginning{{definition_, epoch_, adapter_, port_, intake_}}.leave_out(*view, sweep, page);
+  if (page.size() != read)
+    sweep.progress.set(
+        "skipped", Value::number(json::number_at(sweep.progress, "skipped") + read - page.size()));
+  return {};
 }
 
 // Imports one page for the command in `backfill_`. The steps are:
@@ -241,13 +230,12 @@ Result<Step> Source::backfill() {
   if (sweeps) {
     command.progress.set("type", Value::string(range.type));
     command.progress.set("read", Value::boolean(true));
-    TRY_ASSIGN(const Step noted, leave_out_old_rows(command, page->messages));
-    if (noted == Step::ended) return noted;
   }
   command.progress.set("position", Value::string(page->position));
   command.progress.set("messages", Value::number(messages));
   const bool more = page->more;
   TRY_ASSIGN(auto incoming, incoming_of(std::move(page->messages), &command));
+  if (sweeps) TRY(leave_out_old_rows(command, incoming));
   // A resync of a whole folder ignores the files of types that the definition does not list.
   if (sweeps && range.type.empty())
     std::erase_if(incoming, [this](const Incoming& one) {

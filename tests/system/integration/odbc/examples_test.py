@@ -154,18 +154,15 @@ class StatusPollTest(unittest.TestCase):
     def names(self):
         return {key: row["name"] for key, row in self.node.hub.records("locations").items()}
 
-    def noticed(self, kind):
-        return [one["document"] for one in self.node.hub.ask("/v1/adapters/wms/notices")["notices"] if one["kind"] == kind]
-
     def backfill(self, **body):
         command = self.node.hub.client.request("POST", "/v1/adapters/wms/backfill", json.dumps(body)).json()["command"]
         self.wait(lambda: self.node.hub.records("hub-commands")[f"wms/{command}"]["state"] == "done")
         return self.node.hub.records("hub-commands")[f"wms/{command}"]["detail"]
 
-    def test_a_deleted_row_is_reported_but_not_one_with_another_status(self):
+    def test_a_deleted_row_is_held_but_not_one_with_another_status(self):
         run(self.connection, "update bins set state = 'full' where id = 'A'")
         run(self.connection, "delete from bins where id = 'B'")
-        self.assertEqual(["locations/B"], self.wait(lambda: self.noticed("vanished")))
+        self.assertEqual(["vanished/locations/B"], self.wait(lambda: [one["id"] for one in self.node.hub.letters("wms").values()]))
 
     def test_a_bad_byte_stops_only_its_row(self):
         run(self.connection, r"insert into bins values ('D', convert_from('\x4be4', 'SQL_ASCII'), 'open'), ('E', 'bin', 'open')")

@@ -1,7 +1,7 @@
 """What the partners of an untidy plant do: they reuse file names, have a past, and restore their databases."""
 import contextlib
 
-from tests.system.flows.reports import names_in
+from tests.system.flows.reports import named_by_letter
 
 from .. import definitions
 from ..partners import Depot
@@ -47,13 +47,12 @@ def restore_portal(world, dice):
 @check(AGREE, "portal")
 def the_hub_has_each_call_off(world):
     rows, records = world.portal.rows(), world.site.records("call_offs")
-    noticed = names_in(*(notice["document"] for notice in (world.site.ask("/v1/adapters/portal/notices") or {}).get("notices", ())))
+    letters = [one for one in world.site.records("hub-letters").values() if one["adapter"] == "portal" and one["state"] != "resolved"]
+    reported = set().union(*map(named_by_letter, letters))
     for key in rows.keys() | records.keys():
         there, here = (one.get(key, {}).get("quantity") for one in (rows, records))
-        if there != here and key not in noticed and not is_reported(world, key):
+        if there != here and key not in reported and not is_reported(world, key):
             yield key, f"the portal has {there}, Mainstay has {here}, and nothing reports it"
-        if key in noticed and key not in world.portal.undone:
-            yield f"notice about {key}", "no restore explains it"
 
 
 @check(AGREE, "portal")

@@ -52,14 +52,10 @@ def work_in_yard(world, dice):
     world.receive(world.yard.move(dice.randint(1, 99)))
 
 
-def is_noticed(world, move, kind):
-    return move.removeprefix("MOVE-") in noticed(world, "yard", kind)
-
-
 def is_skipped(world, move, posted):
-    """If the go-live itself was lost, the hub cannot tell the rows of the lost time from older ones. It must then name them."""
+    """If the go-live itself was lost, the hub cannot tell the rows of the lost time from older ones. It must then say so."""
     return (not posted and {move, "go-live of the yard"} <= world.model.journal.doubtful
-            and was_reported(world, move, posted, is_noticed(world, move, "skipped_row")))
+            and was_reported(world, move, posted, "move" in noticed(world, "yard", "lost_period", "unsent_period")))
 
 
 @check(AGREE, "yard")

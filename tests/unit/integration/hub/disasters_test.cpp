@@ -241,7 +241,8 @@ TEST_F(DoneRowsTest, AKeptRowVouchesForLaterOnes) {
 }
 
 TEST_F(DoneRowsTest, AClearedTableIsNamed) {
-  EXPECT_EQ(notices_with("B").at(0).kind, "cleared_rows");
+  EXPECT_EQ(notices_with("B").at(0).kind, "lost_period");
+  EXPECT_TRUE(incomplete_recovery(cluster.state, "erp"));
 }
 
 TEST_F(LostPeriodTest, AFailedResyncKeepsTheVerificationOpen) {

@@ -57,8 +57,24 @@ struct ReviewTest : RereadTest, Adapter {
     write({put_action(hub::commands, "erp/" + row.id, to_value(row))});
     work();
   }
+  // Returns the keys of the open dead letters by message ID.
+  std::map<std::string, std::string> letters() {
+    std::map<std::string, std::string> keys;
+    scan_open(cluster.state, hub::letters, "erp",
+              [&keys](std::string_view key, const json::Value& row, const record::Record&) {
+                keys.emplace(text_of(row, "id"), key);
+                return true;
+              });
+    return keys;
+  }
+  void decide(const std::string& id, LetterState state) {
+    write({patch_action(hub::letters, letters().at(id), letter_patch(state, ""))});
+    work();
+  }
+  // Lists the dead letters and the notices.
   std::string noticed() {
     std::string all;
+    for (const auto& [id, key] : letters()) all += "held " + id + ";";
     for (const Notice& one : notices_of(cluster.state, "erp"))
       all += one.kind + " " + one.document + ";";
     return all;
@@ -84,15 +100,17 @@ TEST_F(ReviewTest, OnlyABackfillImportsRowsFromBeforeTheFirstStart) {
   restore();
   work();
   ask("sweep");
-  EXPECT_EQ(state_of("A") + state_of("B") + state_of("Y") + state_of("Z"), "lostreopened");
-  EXPECT_EQ(noticed(), "recovered_row Y;");
+  EXPECT_EQ(state_of("A") + state_of("B") + state_of("Y") + state_of("Z"), "lost");
+  EXPECT_EQ(noticed(), "held Y;");
+  decide("Y", LetterState::replay);
+  EXPECT_EQ(state_of("Y") + noticed(), "reopened");
   EXPECT_THAT(cluster.text(hub::commands, "erp/sweep", "/detail"),
               testing::HasSubstr("skipped (2)"));
   ask("backfill");
   EXPECT_EQ(state_of("A") + state_of("Z"), "oldold");
 }
 
-TEST_F(ReviewTest, ARecoveryWithoutACompleteListReportsWhatItImports) {
+TEST_F(ReviewTest, ARecoveryWithoutACompleteListHoldsTheUnknownRows) {
   poll(R"(,"done":"Y")");
   announce("A", "read");
   set(broken = "B", "old");
@@ -101,12 +119,14 @@ TEST_F(ReviewTest, ARecoveryWithoutACompleteListReportsWhatItImports) {
   announce("C", "lost");
   restore();
   work();
-  EXPECT_EQ(state_of("C"), "lost");
-  EXPECT_EQ(noticed(), "recovered_row B;recovered_row C;");
+  EXPECT_EQ(state_of("B") + state_of("C") + noticed(), "held B;held C;");
+  decide("B", LetterState::discarded);
+  decide("C", LetterState::replay);
+  ask("sweep");
+  EXPECT_EQ(state_of("B") + state_of("C") + noticed(), "lost");
 }
 
 TEST_F(ReviewTest, RowsBeforeASetPositionStayOut) {
-  definition.source->look_back = day;
   announce("A", "old");
   announce("B", "new");
   write({put_position("erp", {"1", time_text(cluster.wall()), "kim"})});
@@ -121,13 +141,12 @@ TEST_F(ReviewTest, RowsBeforeASetPositionStayOut) {
   EXPECT_EQ(state_of("A") + state_of("B") + noticed(), "new");
 }
 
-TEST_F(ReviewTest, AnImportIsReportedIfAnEarlierReleaseMayHaveSkippedTheRow) {
-  definition.source->look_back = day;
+TEST_F(ReviewTest, AnItemIsHeldIfAnEarlierReleaseMayHaveSkippedIt) {
   announce("A", "old");
   write({put_position("erp", {"1", time_text(cluster.wall()), {}})});
   work();
   next_day();
-  EXPECT_EQ(noticed(), "recovered_row orders/A;");
+  EXPECT_EQ(state_of("A") + noticed(), "held A;");
 }
 
 TEST_F(ReviewTest, OutboxRowsThatWereSkippedBeforeVersionFiveStayOut) {
@@ -165,7 +184,7 @@ TEST_F(ReviewTest, TheWayDownRemovesOnlyTheRowsOfVersionFive) {
   EXPECT_THAT(settings_of_version_five(definition), testing::ElementsAre("look_back", "where"));
 }
 
-TEST_F(ReviewTest, AMissedChangeIsReportedDailyAndAppliedOnlyWithTheSetting) {
+TEST_F(ReviewTest, AMissedChangeIsAppliedWithinADay) {
   announce("A", "two lines");
   announce("C", "two lines", "7");
   work();
@@ -176,17 +195,13 @@ TEST_F(ReviewTest, AMissedChangeIsReportedDailyAndAppliedOnlyWithTheSetting) {
   next_day(2);
   EXPECT_EQ(pages, 2) << "one page in a second";
   work();
-  EXPECT_EQ(noticed(), "missed_change orders/A;missed_change orders/B;missed_change orders/C;");
-  EXPECT_EQ(state_of("A") + state_of("B"), "two lines");
-  definition.source->look_back = day;
-  next_day();
   EXPECT_EQ(state_of("A") + state_of("B"), "one linelate");
-  EXPECT_EQ(noticed(), "missed_change orders/C;");
-  EXPECT_EQ(cluster.count(hub::letters), 0u);
+  EXPECT_EQ(noticed(), "held C;") << "its version is unchanged, which a poll would hold too";
+  next_day();
+  EXPECT_EQ(cluster.count(hub::letters), 1u);
 }
 
-TEST_F(ReviewTest, ARestoredSourceIsReportedAndUndoesNothing) {
-  definition.source->look_back = day;
+TEST_F(ReviewTest, ARestoredSourceIsHeldAndUndoesNothing) {
   announce("A", "5");
   announce("B", "5", "9");
   announce("C", "5", "zz");
@@ -198,17 +213,22 @@ TEST_F(ReviewTest, ARestoredSourceIsReportedAndUndoesNothing) {
   work();
   table = backup;
   next_day();
-  const std::string all =
-      "older_version orders/A;older_version orders/B;older_version orders/C;vanished orders/D;";
+  const std::string all = "held A;held B;held C;held vanished/orders/D;";
   EXPECT_EQ(noticed(), all);
   EXPECT_EQ(state_of("A") + state_of("B") + state_of("C") + state_of("D"), "9999");
   broken = "B";
   next_day(90);
-  EXPECT_EQ(noticed(), "look_back_failed order;" + all);
+  EXPECT_EQ(noticed(), all + "look_back_failed order;");
+  broken.clear();
+  decide("A", LetterState::replay);
+  decide("B", LetterState::discarded);
+  announce("C", "12", "bb");
+  next_day();
+  EXPECT_EQ(state_of("A") + state_of("B") + state_of("C") + noticed(),
+            "5912held vanished/orders/D;");
 }
 
 TEST_F(ReviewTest, ChangesByClientsAndMappingsAreNoDifference) {
-  definition.source->look_back = day;
   announce("A", "read");
   announce("B", "read", "1");
   announce("C", "read", "1");
@@ -226,7 +246,6 @@ TEST_F(ReviewTest, ChangesByClientsAndMappingsAreNoDifference) {
 }
 
 TEST_F(ReviewTest, AChangeDuringTheLookBackIsLeftToThePoll) {
-  definition.source->look_back = day;
   announce("B", "first");
   work();
   set("B", "missed");
@@ -235,6 +254,108 @@ TEST_F(ReviewTest, AChangeDuringTheLookBackIsLeftToThePoll) {
   };
   next_day();
   EXPECT_EQ(state_of("B") + noticed(), "newest");
+}
+
+// The table starts with two confirmed orders and a closed one, which have all been imported.
+struct VanishedTest : ReviewTest {
+  VanishedTest() {
+    map_to("orders");
+    for (const char* id : {"A", "B"}) announce(id, "confirmed", "1");
+    announce("C", "closed", "1");
+  }
+  void map_to(const std::string& name) {
+    collection = name;
+    map_states(definition, "order",
+               R"({"mapping":"in","version":1,"records":[{"key":"/id",
+        "sequence":"/seq","value":{"order":"/id","status":"/state"},"collection":")" +
+                   name + "\"}]}");
+  }
+  void declare(Contract::Vanished meaning) {
+    definition.source->contracts.at("order").vanished = meaning;
+    definition.hash += "changed";
+  }
+  void lose(const char* id) {
+    work();
+    table.erase(id);
+    next_day();
+  }
+  std::string status_of(const char* id) { return cluster.text(collection, id, "/status"); }
+
+  std::string collection;
+};
+
+TEST_F(VanishedTest, ADeletedOrderIsHeldUntilItsMeaningIsDeclared) {
+  table.erase("C");
+  lose("A");
+  next_day();
+  EXPECT_EQ(status_of("A") + noticed(), "confirmedheld vanished/orders/A;");
+  EXPECT_EQ(cluster.text(hub::letters, letters().begin()->second, "/missing"),
+            "source.types.order.vanished");
+  definition.hash = "another setting has changed";
+  decide("vanished/orders/A", LetterState::replay);
+  EXPECT_EQ(status_of("A") + noticed(), "confirmedheld vanished/orders/A;");
+  declare(Contract::Vanished::cancelled);
+  work();
+  EXPECT_EQ(status_of("A") + status_of("B") + status_of("C") + noticed(),
+            "cancelledconfirmedclosed");
+  EXPECT_EQ(cluster.count(hub::letters), 1u);
+}
+
+TEST_F(VanishedTest, AFinishedOrderIsClosedWithoutADeadLetter) {
+  declare(Contract::Vanished::finished);
+  lose("A");
+  EXPECT_EQ(status_of("A") + status_of("B"), "closedconfirmed");
+  EXPECT_EQ(cluster.count(hub::letters), 0u);
+}
+
+TEST_F(VanishedTest, MasterDataIsArchived) {
+  cluster.declare("items");
+  map_to("items");
+  declare(Contract::Vanished::cancelled);
+  lose("A");
+  EXPECT_EQ(status_of("A") + noticed(), "archived");
+}
+
+TEST_F(VanishedTest, EventsMayDisappear) {
+  definition.source->contracts.at("order") = {};
+  lose("A");
+  EXPECT_EQ(status_of("A") + noticed(), "confirmed");
+}
+
+TEST_F(VanishedTest, AnItemThatOneRunSkipsHasNotVanished) {
+  declare(Contract::Vanished::cancelled);
+  work();
+  const RawMessage skipped = table.extract("A").mapped();
+  after_page = [this, skipped] { table["A"] = skipped; };
+  next_day();
+  EXPECT_EQ(status_of("A") + noticed(), "confirmed");
+}
+
+TEST_F(VanishedTest, TheDeadLetterEndsIfTheItemReturns) {
+  const RawMessage hidden = table.extract("B").mapped();
+  lose("A");
+  announce("A", "released", "2");
+  work();
+  EXPECT_EQ(noticed(), "held vanished/orders/B;");
+  table["B"] = hidden;
+  next_day();
+  EXPECT_EQ(noticed(), "");
+  lose("B");
+  EXPECT_EQ(noticed(), "held vanished/orders/B;");
+  decide("vanished/orders/B", LetterState::discarded);
+  next_day();
+  EXPECT_EQ(status_of("B") + noticed(), "confirmed");
+}
+
+TEST_F(VanishedTest, AnOperatorReopensACancelledOrderThatReturns) {
+  declare(Contract::Vanished::cancelled);
+  const RawMessage hidden = table.at("A");
+  lose("A");
+  table["A"] = hidden;
+  next_day();
+  EXPECT_EQ(status_of("A") + noticed(), "cancelledheld A;");
+  decide("A", LetterState::replay);
+  EXPECT_EQ(status_of("A") + noticed(), "confirmed");
 }
 
 // A variant of the fixture that presents the table's rows as archived files.
@@ -251,7 +372,7 @@ struct ArchiveReviewTest : ReviewTest, ExchangesFiles, ExchangeFiles {
   std::vector<std::string> no_names;
 };
 
-TEST_F(ArchiveReviewTest, ARecoverySkipsFilesFromBeforeTheFirstStartAndNamesTheOthers) {
+TEST_F(ArchiveReviewTest, ARecoverySkipsFilesFromBeforeTheFirstStartAndImportsTheOthers) {
   definition.kind = "file";
   set("old", "confirmed", "1");
   work();
@@ -259,10 +380,10 @@ TEST_F(ArchiveReviewTest, ARecoverySkipsFilesFromBeforeTheFirstStartAndNamesTheO
   restore();
   work();
   EXPECT_EQ(state_of("old") + "|" + state_of("lost"), "|confirmed");
-  EXPECT_EQ(noticed(), "recovered_file lost;");
+  EXPECT_EQ(noticed(), "");
 }
 
-TEST_F(ReviewTest, ASourceThatIsNewerThanTheBackupNamesDoneRowsAndImportsOnlyPendingOnes) {
+TEST_F(ReviewTest, ASourceThatIsNewerThanTheBackupReportsALostPeriodAndImportsOnlyPendingOnes) {
   poll(R"(,"done":"Y")");
   set("done", "confirmed", "1");
   announce("a pending", "confirmed", "1");
@@ -270,9 +391,8 @@ TEST_F(ReviewTest, ASourceThatIsNewerThanTheBackupNamesDoneRowsAndImportsOnlyPen
   write(prepare_adapter(cluster.state, definition, cluster.wall()));
   work();
   EXPECT_EQ(state_of("done") + "|" + state_of("a pending"), "|confirmed");
-  // The backup records no imported row, so the hub cannot verify that no rows were deleted from the
-  // table. It reports this as "cleared_rows".
-  EXPECT_EQ(noticed(), "cleared_rows order;skipped_row done;");
+  EXPECT_EQ(noticed(), "lost_period order;");
+  EXPECT_TRUE(incomplete_recovery(cluster.state, "erp"));
 }
 
 }  // namespace
