@@ -4505,6 +4505,15 @@ components:
         kind: {type: string}
         state: {$ref: "#/components/schemas/AdapterState"}
         detail: {type: string, description: The reason for the state.}
+        missing:
+          type: array
+          description: The settings that dead letters are waiting for.
+          items:
+            type: object
+            required: [setting, waiting]
+            properties:
+              setting: {type: string}
+              waiting: {type: integer, format: int64, description: "The number of these dead letters, which `parked` includes."}
         cause: {type: string, description: "A code for the reason: none, calls_fail, workers_fail, node_silent, stale, renamed or the state."}
         report_age_ms: {type: integer, format: int64,
             description: "The age of the oldest heartbeat, or of the last report of the adapter's node."}

@@ -31,6 +31,7 @@ constexpr Relation causes_and_effects[] = {
     {"adapter-without-node heartbeat-overdue counterpart-left-alone",
      "heartbeat-overdue counterpart-left-alone lane-stuck reconciliation-old"},
     {"work-stopped", "lane-stuck reconciliation-old service-lagging"},
+    {"declaration-missing", "lane-stuck"},
     {"program-cannot-start", "service-stuck service-lagging"},
     {"region-taken-over", "region-link-down region-lag region-unacknowledged"},
     {"backup-stands-still backup-diverged", "backup-overdue"},
@@ -61,8 +62,9 @@ bool lists(std::string_view codes, const std::string& code) {
 }
 
 // Returns the finding's subject without a shard number, so that all shards of an actor kind count
-// as one subject.
+// as one subject. Likewise, a missing setting counts as its adapter.
 std::string whole_subject(const Problem& problem) {
+  if (problem.code == "declaration-missing") return "adapter " + text_of(problem.params, "adapter");
   return problem.subject.starts_with("service ") ? placement::definition_name(problem.subject)
                                                  : problem.subject;
 }

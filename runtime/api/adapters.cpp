@@ -139,6 +139,10 @@ Value adapter_value(const record::StateReader& view, const std::string& adapter,
   const bool complete = !counted || count_finished(view, adapter, traffic);
   value.set("in", traffic_value(traffic.in, counted));
   value.set("out", traffic_value(traffic.out, counted));
+  json::Array missing;
+  for (const auto& [setting, waiting] : traffic.missing)
+    missing.push_back(Value::object({{"setting", text(setting)}, {"waiting", number(waiting)}}));
+  if (!missing.empty()) value.set("missing", Value::array(std::move(missing)));
   add_backlog(*value.find("in"), inbound_backlog(health));
   add_backlog(*value.find("out"),
               outbound_backlog(view, adapter, health,

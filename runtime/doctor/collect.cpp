@@ -253,6 +253,8 @@ AdapterSeen adapter_of(const json::Value& adapter) {
   seen.quarantine = text_of(adapter, "quarantine");
   for (const char* side : {"in", "out"})
     if (const json::Value* counts = adapter.find(side)) seen.parked += number_at(*counts, "parked");
+  for (const json::Value& one : items_at(adapter, "missing"))
+    seen.missing[text_of(one, "setting")] = number_at(one, "waiting");
   seen.is_renamed = text_of(adapter, "paused_by") == "rename";
   seen.detail = text_of(adapter, "detail");
   if (const json::Value* notices = adapter.find("notices")) {

@@ -118,13 +118,28 @@ void definition_mistaken(const Evidence& evidence, Found& found) {
 }
 
 void dead_letters(const Evidence& evidence, Found& found) {
-  for (const AdapterSeen& adapter : evidence.adapters)
-    if (adapter.parked > 0)
+  for (const AdapterSeen& adapter : evidence.adapters) {
+    std::uint64_t count = adapter.parked;
+    for (const auto& [setting, waiting] : adapter.missing) count -= std::min(count, waiting);
+    if (count > 0)
       found.add(subject_of(adapter),
-                fmt::format("{} dead {} waiting", adapter.parked,
-                            adapter.parked == 1 ? "letter is" : "letters are"),
+                fmt::format("{} dead {} waiting", count, count == 1 ? "letter is" : "letters are"),
                 "mainstay flow dead-letters " + adapter.name,
-                {{"adapter", adapter.name}, {"count", adapter.parked}});
+                {{"adapter", adapter.name}, {"count", count}});
+  }
+}
+
+// The parameter is not named "count", because a growing count would repeat the alert.
+void declaration_missing(const Evidence& evidence, Found& found) {
+  for (const AdapterSeen& adapter : evidence.adapters)
+    for (const auto& [setting, waiting] : adapter.missing)
+      found.add(subject_of(adapter) + ", " + setting,
+                fmt::format("{} dead {} waiting for the setting '{}'", waiting,
+                            waiting == 1 ? "letter is" : "letters are", setting),
+                "add the setting to the adapter's definition on every node. To see the line to "
+                "add, run: mainstay flow dead-letters " +
+                    adapter.name,
+                {{"adapter", adapter.name}, {"setting", setting}, {"waiting", waiting}});
 }
 
 void lane_stuck(const Evidence& evidence, Found& found) {
@@ -343,6 +358,12 @@ constexpr std::array flows_table{
               "a change is missing until you retry the dead letter. Later operations with the same "
               "ordering key wait, and so do later messages of a source with `order = \"strict\"`",
               dead_letters},
+    Condition{
+        "declaration-missing", Severity::warning,
+        "an adapter holds messages or outbound operations, because its definition lacks a "
+        "fact that they need",
+        "they wait until you add the setting, and so does later work with the same ordering key",
+        declaration_missing},
     Condition{"lane-stuck", Severity::warning,
               "an outbound operation has been pending for more than ten minutes",
               "the external system has outdated data", lane_stuck},

@@ -115,6 +115,8 @@ struct AdapterSeen {
   // The first few notices, each as the name of the document and the text of the notice.
   std::vector<std::pair<std::string, std::string>> first_notices = {};
   bool verification_needs_operator = false;
+  // How many of the dead letters in `parked` wait for each missing setting.
+  std::map<std::string, std::uint64_t> missing = {};
 };
 
 // The state of a service. `quarantine`, `stuck` and `last_rejection` each give a reason, and are

@@ -35,6 +35,7 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"counterpart-differs", "integration/dead-letters.md#resolve-a-discrepancy"},
     {"counterpart-left-alone", "runbooks.md#mainstaycounterpartdown"},
     {"dead-letters", "runbooks.md#mainstaydeadletters"},
+    {"declaration-missing", "integration/dead-letters.md#add-a-missing-declaration"},
     {"definition-mistaken", "integration/definition.md"},
     {"definition-removed", "operations.md#remove-an-adapter-or-a-service"},
     {"definitions-differ", "integration/definition.md"},

@@ -268,7 +268,7 @@ def doctor_is_content(world):
     for site in world.sites:
         for finding in complaints(site):
             # The look-back finds the consequences of the portal's restore at any later time.
-            if finding["code"] == "dead-letters" and mentions(finding, "portal") and world.portal.undone:
+            if finding["code"] in ("dead-letters", "declaration-missing") and mentions(finding, "portal") and world.portal.undone:
                 continue
             if finding["code"] != "region-homes-away":  # The operator chooses when to hand back.
                 yield finding["code"], f"{site.name}: {finding['subject']}: {finding['evidence']}"

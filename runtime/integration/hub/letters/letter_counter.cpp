@@ -20,6 +20,7 @@ void LetterCounter::Adapter::take(std::string_view key, const json::Value& row) 
   letter.is_tried = letter.is_in && (*state == LetterState::replay ||
                                      text_of(row, "class") == to_string(LetterClass::behind));
   letter.parked = text_of(row, "first");
+  letter.missing = text_of(row, "missing");
   letters.insert_or_assign(std::string{key}, std::move(letter));
 }
 
@@ -34,6 +35,7 @@ LetterCounter::Open LetterCounter::count(const record::StateReader& view,
   for (const auto& [key, letter] : known.letters) {
     if (!letter.is_tried) {
       ++(letter.is_in ? open.in : open.out);
+      if (!letter.missing.empty()) ++open.missing[letter.missing];
       continue;
     }
     ++open.to_be_tried;

@@ -56,6 +56,7 @@ AdapterTraffic open_traffic(const record::StateReader& view, const std::string& 
   traffic.in.pending = open.to_be_tried;
   traffic.in.oldest_pending = open.oldest_to_be_tried;
   traffic.out.parked = open.out;
+  traffic.missing = open.missing;
   return traffic;
 }
 

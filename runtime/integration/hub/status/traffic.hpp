@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "runtime/integration/hub/letters/letter_counter.hpp"
@@ -19,6 +20,8 @@ struct Traffic {
 
 struct AdapterTraffic {
   Traffic in, out;
+  // The number of dead letters that wait for each missing setting.
+  std::map<std::string, std::size_t> missing;
 };
 
 // Counts the unfinished work. It reads only open rows, so its cost does not grow with the history.

@@ -79,7 +79,11 @@ def unheard(world):
         codes = {alert["code"] for alert in alerts if mentions(alert, owner)}
         if codes.isdisjoint(STOPPED) and not ("dead-letters" in codes and is_reported(world, document)):
             yield f"work of {owner}", f"{document} has waited for an hour, and no alert tells of it"
-    for adapter, count in collections.Counter(letter["adapter"] for letter in world.site.letters().values()).items():
+    letters = world.site.letters().values()
+    for adapter, setting in {(letter["adapter"], letter["missing"]) for letter in letters if "missing" in letter}:
+        if not any(one["params"].get("setting") == setting and mentions(one, adapter) for one in alerts):
+            yield f"{setting} of {adapter}", "it has been missing for an hour, and no alert tells of it"
+    for adapter, count in collections.Counter(letter["adapter"] for letter in letters if "missing" not in letter).items():
         told = max((int(one["params"]["count"]) for one in alerts if one["code"] == "dead-letters" and mentions(one, adapter)), default=0)
         if told < count:
             yield f"dead letters of {adapter}", f"{count} have waited for an hour, but people have heard of {told}"

@@ -60,6 +60,10 @@ std::vector<Case> cases() {
        [](Evidence& e) { e.adapters[0].parked = 3; },
        {"dead-letters"},
        "3 dead letters are waiting"},
+      {"letters that all wait for one setting",
+       [](Evidence& e) { e.adapters[0].parked = e.adapters[0].missing["effects.settle"] = 3; },
+       {"declaration-missing"},
+       "3 dead letters are waiting for the setting 'effects.settle'"},
       {"effects that nobody carries out",
        [](Evidence& e) {
          e.adapters[0].pending = 2;

@@ -161,6 +161,7 @@ export interface Letter {
   body_bytes?: number;
   body_hash?: string;
   barrier?: string;
+  missing?: string;
   mapping?: string;
   attempts?: number;
   first?: string;

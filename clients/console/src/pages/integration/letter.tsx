@@ -60,7 +60,7 @@ function Diagnosis({ letter }: { letter: Letter }) {
         </Disclosure>
       )}
       <h3>{t.howToFix}</h3>
-      <p>{needsConfirmation(letter) ? t.overwrites : truncation ?? fix}</p>
+      <p>{letter.missing ? t.fixMissing(letter.missing) : needsConfirmation(letter) ? t.overwrites : truncation ?? fix}</p>
     </div>
   );
 }

@@ -34,7 +34,7 @@ function PlaceButton({ finding, primary }: { finding: Finding; primary: boolean 
   const [page, part] = place;
   const route = useRoute();
   if (href([route.page, ...route.parts]) === href(place)) return null;
-  const label = page === 'nodes' && part ? places.node(part) : places[finding.code === 'dead-letters' ? 'letters' : page];
+  const label = page === 'nodes' && part ? places.node(part) : places[['dead-letters', 'declaration-missing'].includes(finding.code) ? 'letters' : page];
   return <LinkButton small kind={primary ? 'primary' : undefined} href={href(place)}>{label}</LinkButton>;
 }
 

@@ -4,7 +4,7 @@ import type { Finding } from '../../api/cluster';
 export type Place = [page: 'integration' | 'records' | 'nodes' | 'sites' | 'backups' | 'upgrades' | 'services', ...parts: string[]];
 
 export function placeOf({ code, params }: Finding): Place {
-  if (code === 'dead-letters') return ['integration', 'letters'];
+  if (code === 'dead-letters' || code === 'declaration-missing') return ['integration', 'letters'];
   if (code === 'doubtful-documents' || code === 'adapter-renamed') return ['integration', 'adapters', String(params.adapter)];
   if (/^(region|zone)-|^single-zone$/.test(code)) return ['sites'];
   if (params.adapter !== undefined) return ['integration'];
