@@ -17,7 +17,7 @@ namespace Mainstay
             _key = key;
         }
 
-        /// <summary>Runs one turn, and returns its reply. If the handler refuses or fails, the error's kind is "conflict".</summary>
+        /// <summary>Runs one turn, and returns its reply. A refusal has the kind "conflict", and a failure is a TurnFailedException.</summary>
         public Task<Json> CallAsync(
             string method, object body = null, string idempotencyKey = null, CancellationToken cancellationToken = default) =>
             _client.RunAsync(RequestFor(method).Write(body, idempotencyKey), response => response.Json, cancellationToken);

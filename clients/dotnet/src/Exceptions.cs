@@ -14,10 +14,19 @@ namespace Mainstay
     /// <summary>The request was rejected, and has changed nothing.</summary>
     public class RefusedException : MainstayException
     {
-        internal RefusedException(Response response) : base(response.Kind, response.Detail, null) { Problem = response.Problem; }
+        internal RefusedException(Response response, string kind = null) : base(kind ?? response.Kind, response.Detail, null)
+        {
+            Problem = response.Problem;
+        }
 
         /// <summary>The node's problem document. Its "pointer" names the rejected part of a transaction.</summary>
         public Json Problem { get; }
+    }
+
+    /// <summary>An actor's handler has failed, for example with an exception. It has not refused the call.</summary>
+    public sealed class TurnFailedException : RefusedException
+    {
+        internal TurnFailedException(Response response) : base(response, "turn_failed") { }
     }
 
     /// <summary>The feed cannot continue. Discard your copy, list the collections again, and poll from ResumePosition.</summary>

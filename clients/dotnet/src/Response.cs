@@ -40,7 +40,10 @@ namespace Mainstay
 
         public FeedPosition Position(Json revision) => new FeedPosition((long)revision, Header("Mainstay-History"));
 
-        public RefusedException Refusal() =>
-            Problem.Find("snapshot") == null ? new RefusedException(this) : new PositionExpiredException(this);
+        public RefusedException Refusal()
+        {
+            if (Problem.Find("failed") != null) return new TurnFailedException(this);
+            return Problem.Find("snapshot") == null ? new RefusedException(this) : new PositionExpiredException(this);
+        }
     }
 }

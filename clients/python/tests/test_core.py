@@ -5,6 +5,7 @@ import subprocess
 import sys
 import unittest
 from dataclasses import replace
+from datetime import datetime
 from decimal import Decimal
 from random import Random
 
@@ -180,6 +181,9 @@ class WordsTest(unittest.TestCase):
         table = (TREE / "runtime/base/errc.def").read_text(encoding="utf-8")
         rows = dict(re.findall(r"^X\((\w+),\s*(\d+)", table, re.MULTILINE))
         self.assertEqual(set(rows), set(errors.BY_KIND))
+        failed = errors.from_problem(409, {"type": "/errors/conflict", "failed": True})
+        self.assertIsInstance(failed, mainstay.TurnFailed)
+        self.assertNotIsInstance(failed, mainstay.Conflict)
         self.assertLess(set(errors.BY_KIND[kind].__name__ for kind in rows), set(mainstay.__all__))
         for kind, status in rows.items():
             error = errors.from_problem(int(status), {"type": f"/errors/{kind}", "title": "t", "detail": "d"})
@@ -197,8 +201,8 @@ class WordsTest(unittest.TestCase):
             self.assertEqual(_json.dumps({"a": [value, "ü\n"]}), ('{"a":[%s,"ü\\n"]}' % text).encode())
         self.assertRaises(ValueError, _json.dumps, [Decimal("NaN")])
         self.assertRaises(ValueError, _json.dumps, float("inf"))
-        self.assertRaises(TypeError, _json.dumps, {"a": {1, 2}})
-        self.assertRaises(TypeError, _json.dumps, {1: Decimal("1.5")})
+        for wrong in (b"bytes", datetime(2030, 1, 1)):
+            self.assertRaises(TypeError, _json.dumps, {"a": wrong})
 
     def test_floats_are_not_quantities(self):
         for quantity in (0.1, True, None):

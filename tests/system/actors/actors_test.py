@@ -159,7 +159,7 @@ class ActorsTest(unittest.TestCase):
                    "garbage": "invalid message", "spin": "turn_within", "leak": "settings.memory"}
         for count, (how, reason) in enumerate(reasons.items(), 1):
             worker = self.call("A", "pid")
-            with self.assertRaisesRegex(mainstay.Conflict, f"'misbehave' .ID {how}. to probe/A failed: .*{reason}"):
+            with self.assertRaisesRegex(mainstay.TurnFailed, f"'misbehave' .ID {how}. to probe/A failed: .*{reason}"):
                 self.call("A", "misbehave", {"how": how}, operation=how)
             self.assertEqual(is_running(worker), how == "throw")
             self.assertEqual(self.call("A", "add", {"amount": 1}), count)

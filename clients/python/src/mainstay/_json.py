@@ -2,9 +2,14 @@
 the same digits. No number passes through a double on its way in or out."""
 from __future__ import annotations
 
+import dataclasses
 import json
+from collections.abc import Mapping, Set
+from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
+from enum import Enum
 from typing import Any
+from uuid import UUID
 
 from .errors import ProtocolError
 
@@ -22,51 +27,52 @@ def loads_answer(text: bytes) -> Any:
         raise ProtocolError(f"the response is not JSON: {error}") from error
 
 
-class _NeedsDecimals(Exception):
-    pass
-
-
-def _refuse(value: object) -> Any:
-    if isinstance(value, Decimal):
-        raise _NeedsDecimals
-    raise TypeError(f"{type(value).__name__} cannot be encoded as JSON: {value!r}")
+_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
 
 
 def dumps(value: Any) -> bytes:
-    """Compact, UTF-8. Raises TypeError for what cannot be encoded as JSON, ValueError for NaN."""
+    """Returns compact UTF-8, in the forms that mainstay_actor.py writes. Raises TypeError for what
+    cannot be encoded as JSON, and ValueError for NaN."""
+    return _text(value).encode()
+
+
+def _text(value: Any) -> str:
     try:
-        return json.dumps(value, default=_refuse, ensure_ascii=False, allow_nan=False,
-                          separators=(",", ":")).encode()
-    except _NeedsDecimals:
-        parts: list[str] = []
-        _write(value, parts)
-        return "".join(parts).encode()
-
-
-def number(value: Decimal) -> str:
-    """A finite decimal as a JSON number, digit by digit."""
-    if not value.is_finite():
-        raise ValueError(f"{value} cannot be encoded as JSON")
-    return str(value)
-
-
-def _write(value: Any, parts: list[str]) -> None:
+        return _encode(value)
+    except TypeError:
+        pass
     if isinstance(value, Decimal):
-        parts.append(number(value))
-    elif isinstance(value, dict):
-        parts.append("{")
-        for index, (name, member) in enumerate(value.items()):
-            if not isinstance(name, str):
-                raise TypeError(f"a JSON field name must be a str: {name!r}")
-            parts.append(("," if index else "") + json.dumps(name, ensure_ascii=False) + ":")
-            _write(member, parts)
-        parts.append("}")
-    elif isinstance(value, (list, tuple)):
-        parts.append("[")
-        for index, member in enumerate(value):
-            if index:
-                parts.append(",")
-            _write(member, parts)
-        parts.append("]")
-    else:
-        parts.append(json.dumps(value, default=_refuse, ensure_ascii=False, allow_nan=False))
+        if not value.is_finite():
+            raise ValueError(f"{value} cannot be encoded as JSON")
+        return str(value)
+    if isinstance(value, Mapping):
+        return "{" + ",".join(f"{_encode(_name(key))}:{_text(item)}" for key, item in value.items()) + "}"
+    if isinstance(value, (list, tuple)):
+        return "[" + ",".join(map(_text, value)) + "]"
+    return _text(_simplified(value))
+
+
+def _name(key: Any) -> str:
+    if isinstance(key, str):
+        return key
+    return _encode(key) if key is None or isinstance(key, (int, float)) else str(key)
+
+
+def _simplified(value: Any) -> Any:
+    if isinstance(value, datetime):
+        if value.utcoffset() is None:
+            raise TypeError(f"the time {value} cannot be encoded as JSON, because it has no zone")
+        return value.astimezone(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+    if isinstance(value, (date, time)):
+        return value.isoformat()
+    if isinstance(value, timedelta):
+        return value.total_seconds()
+    if isinstance(value, UUID):
+        return str(value)
+    if isinstance(value, Enum):
+        return value.value
+    if isinstance(value, Set):  # A retry from another process must send the same text.
+        return sorted(value, key=lambda item: (0, item) if isinstance(item, (int, float, Decimal)) else (1, _text(item)))
+    if dataclasses.is_dataclass(value):
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    raise TypeError(f"{type(value).__name__} cannot be encoded as JSON: {value!r}")

@@ -17,8 +17,9 @@ class ActorCalls:
         self, kind: str, key: str, method: str, body: JSON = None, *,
         operation: str | None = None, timeout: float | None = None
     ) -> JSON:
-        """Runs one turn of an actor and returns its reply. Raises Conflict if the handler refuses
-        or fails. After OutcomeUnknown, repeat the call with the same `operation`, or fence it."""
+        """Runs one turn of an actor and returns its reply. Raises Conflict if the handler refuses,
+        and TurnFailed if it fails. After OutcomeUnknown, repeat the call with the same `operation`,
+        or fence it."""
         return self._run(_calls.actor_call(kind, key, method, body, operation, {}), timeout)
 
     def send(

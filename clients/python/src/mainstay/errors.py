@@ -81,6 +81,13 @@ class Conflict(Refused):
     kind = "conflict"
 
 
+class TurnFailed(Refused):
+    """An actor's handler has failed, for example with an exception. Unlike a Conflict, this is no
+    decision of the handler. The call has changed nothing."""
+
+    kind = "turn_failed"
+
+
 class WrongRegion(Refused):
     """The other region holds the collection's home, or this region's lease has expired. The same
     operation id may be sent to the other region. A later attempt in this region needs a new one."""
@@ -212,7 +219,7 @@ def from_problem(status: int, problem: Mapping[str, Any], *, operation: str | No
     """The exception that stands for a problem document. A type that this release does not know is
     raised by its status: Refused below 500, ServerFault from there on."""
     kind = str(problem.get("type", "")).rpartition("/")[2]
-    known = BY_KIND.get(kind)
+    known = TurnFailed if problem.get("failed") is True else BY_KIND.get(kind)
     if known is None:
         known = TryAgain if status in (429, 502, 503, 504) else \
             ServerFault if status >= 500 else Refused
@@ -226,5 +233,5 @@ def from_problem(status: int, problem: Mapping[str, Any], *, operation: str | No
         error.kind = kind
     return error
 
-__all__ = ["MainstayError", "Refused", "TryAgain", "ServerFault", "ProtocolError",
+__all__ = ["MainstayError", "Refused", "TryAgain", "ServerFault", "ProtocolError", "TurnFailed",
            *sorted(error.__name__ for error in _ALL)]

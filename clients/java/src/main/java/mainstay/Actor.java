@@ -17,7 +17,7 @@ public final class Actor {
 
     public JsonElement call(String method, Object body) { return call(method, body, null); }
 
-    /** Runs one turn, and returns its reply. If the handler refuses or fails, the error's kind is {@code conflict}. */
+    /** Runs one turn, and returns its reply. A refusal has the kind {@code conflict}, and a failure is a {@link TurnFailedException}. */
     public JsonElement call(String method, Object body, String idempotencyKey) {
         return client.run(request(method).write(body, idempotencyKey), Response::json);
     }

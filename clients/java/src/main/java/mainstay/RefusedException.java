@@ -8,8 +8,10 @@ public class RefusedException extends MainstayException {
 
     private final String problem;
 
-    RefusedException(Response response) {
-        super(response.kind(), response.detail(), null);
+    RefusedException(Response response) { this(response.kind(), response); }
+
+    RefusedException(String kind, Response response) {
+        super(kind, response.detail(), null);
         problem = response.problem.toString();
     }
 

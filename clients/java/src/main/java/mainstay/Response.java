@@ -38,6 +38,9 @@ final class Response {
     String detail() { return Json.string(problem, "detail", "HTTP status " + status); }
 
     RefusedException refusal() {
+        if (problem.has("failed")) {
+            return new TurnFailedException(this);
+        }
         return problem.has("snapshot") ? new PositionExpiredException(this, headers.get("Mainstay-History")) : new RefusedException(this);
     }
 }
