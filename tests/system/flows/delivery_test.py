@@ -16,7 +16,7 @@ from .hub_view import HubView
 OPTIONS = argparse.Namespace(build="build/check")
 ACCEPTED = (200, '{"status":"accepted","id":40017}')
 READER = """kind = "http"
-source = {{poll = "200ms", types = {{order = "own.json"}}}}
+source = {{poll = "200ms", types = {{order = {{mapping = "own.json", messages = "states", newer = "arrival"}}}}}}
 [settings]
 url = "http://127.0.0.1:{port}"
 poll = [{{type = "order", path = "/orders"}}]

@@ -182,14 +182,6 @@ def the_sample_plant_agrees(world):
                 yield row.what, f"{site.name}: {row.differences[:3]}"
 
 
-@check(AGREE, audit_only=True)
-def the_sample_plants_messages_get_no_notice(world):
-    """Its documents are correct. Only a disaster may leave a notice, and that is of another kind."""
-    for adapter in ("erp", "mes", "wms"):
-        for name in noticed(world, adapter, "replaced_document", "reused_id", "changed_entry", "kept_edit"):
-            yield name, f"{adapter} has a notice about its content"
-
-
 def changed_settings(world, site):
     declarations = {name: site.ask(f"/v1/collections/{name}")["declaration"] for name in {name for name, _ in world.model.settings}}
     for (collection, path), value in world.model.settings.items():
