@@ -49,7 +49,7 @@ export const useLetterTexts = defineTexts(
       refused:
         'If the message is wrong, edit it. If the message is right, correct the mapping or the data that it refers to. Then replay it.',
       conflict: 'A message with this ID but different content was already processed. Send any correction as a new message.',
-      drift: 'Check that the mapping handles the new structure. A replay makes Mainstay accept that structure from now on.',
+      drift: 'Check that the mapping handles the new structure, and replay the message.',
       sequence: 'The message looks older than the stored record. If the message is current, replay it. If it is old, discard it.',
       transient: 'Replay the operation when the external system is available again.',
       behind: 'Resolve the earlier dead letter of the same document. This message is then processed automatically.',
@@ -157,7 +157,7 @@ export const useLetterTexts = defineTexts(
       unparsable: '编辑消息或修正适配器的设置，然后重放。',
       refused: '如果消息有误，请编辑消息。如果消息无误，请修正映射或它引用的数据。然后重放。',
       conflict: '已处理过一条 ID 相同但内容不同的消息。如需更正，请作为新消息发送。',
-      drift: '请确认映射能够处理新的结构。重放后，Mainstay 今后都会接受该结构。',
+      drift: '请确认映射能够处理新的结构，然后重放消息。',
       sequence: '该消息看起来比已存储的记录更旧。如果它是最新的，请重放；如果确已过时，请丢弃。',
       transient: '等外部系统恢复可用后再重放。',
       behind: '请先解决同一单据更早的那条死信，本消息随后会自动处理。',
