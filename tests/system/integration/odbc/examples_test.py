@@ -138,7 +138,7 @@ class StatusPollTest(unittest.TestCase):
         self.addCleanup(self.node.cluster.stop)
         self.map(1, "/id")
         (self.node.adapters / "wms.toml").write_text(f"""kind = "odbc"
-            source = {{poll = "200ms", look_back = "1s", types = {{bin = {{mapping = "bin.json", messages = "states", newer = "arrival"}}}}}}
+            source = {{poll = "200ms", look_back = "1s", types.bin = {{mapping = "bin.json", messages = "states", newer = "arrival"}}}}
             [settings]
             connection = "{server.odbc("plant")}"
             poll = [{{type = "bin", table = "bins", key = "id", status_column = "state", pending = "open"}}]""")
