@@ -7,7 +7,6 @@
 #include "actors/adapters/mqtt/counter_series.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
-#include "runtime/base/log.hpp"
 #include "runtime/integration/position_extension.hpp"
 
 namespace mainstay::adapters::mqtt {
@@ -50,10 +49,6 @@ void forget_idle_series(SeriesStates& series, std::vector<std::string>* unsaved)
     bytes += size;
   }
   for (auto oldest = by_time.begin(); bytes > series_bytes_max; ++oldest) {
-    log_warn("mqtt",
-             "the read position has no room for the counters '{}'. After a failover, the adapter "
-             "may miss a reset of these counters. Split the machines among several adapters",
-             oldest->second.first);
     if (unsaved != nullptr) unsaved->push_back(oldest->second.first);
     series.erase(oldest->second.first);
     bytes -= oldest->second.second;

@@ -1,16 +1,17 @@
-// A machine's counter does not say why it fell or jumped, so this file infers the cause. advance()
+// The pieces between two readings are their difference, and count for the current order. advance()
 // calls enter() if the context has changed, and then step() for each counter. A Count goes through
 // these states, with total = value + offset:
 //
 //   Event                    value  offset  total  Other fields
 //   order A is running       100    0       100
-//   the counter reads 0      0      100     100    before_zero = 100 (taken for a reset)
-//   it reads 102             102    0       102    (the 0 was a dropout, so the reset is undone)
+//   the counter reads 0      100    0       100    (the 0 is bridged)
+//   it reads 102             102    0       102
 //   order B, still 102       102    -102    0      inherited = 102, carried
 //   it reads 105             105    -102    3      inherited = 102 (the machine never cleared it)
 //
-// If the last reading were 0 instead, the 102 would only have been stale, and B would start with
-// the offset 0. `earlier_` keeps the counts of order A, so that its total continues if A returns.
+// If the last reading were 0 instead, the machine would have cleared the counter for B, and the
+// offset would be 0. `earlier_` keeps the counts of order A, so that its total continues if A
+// returns.
 #include "actors/adapters/mqtt/counter_series.hpp"
 
 #include <algorithm>
@@ -23,26 +24,11 @@ namespace mainstay::adapters::mqtt {
 namespace {
 
 constexpr std::size_t earlier_contexts_max = 4;
-// If a counter returns from 0 to at most 5% above its earlier value, the 0 was a dropout and not a
-// reset. The rule does not apply below 20, because a small counter can reach its old value again in
-// one step. Decimal{105, 2} means 105 with two decimal places, or 1.05.
-constexpr Decimal dropout_value_min{20, 0};
-constexpr Decimal dropout_rise_max{105, 2};
 
 // The sum cannot overflow, because readings have far fewer digits than a Decimal (see
 // counters.cpp).
 Decimal decimal_sum(const Decimal& a, const Decimal& b) {
   return a.plus(b).value_or(a);
-}
-
-bool is_half_or_less(const Decimal& value, const Decimal& of) {
-  return decimal_sum(value, value) <= of;
-}
-
-// Returns true if `before` is at least 20, and `value` is between 100% and 105% of it.
-bool is_just_above(const Decimal& value, const Decimal& before) {
-  return before >= dropout_value_min && value >= before &&
-         value <= before.times(dropout_rise_max).value_or(before);
 }
 
 unsigned bits_of(DataType type) {
@@ -103,39 +89,17 @@ CounterSeries CounterSeries::next_session(Session session, std::string context,
   return next;
 }
 
-// A counter may read 0 only because its gateway is starting. To recognize its return, this saves in
-// `before_zero` its last nonzero value from `before`, the previous session's series. If the gateway
-// does not report the same context yet, the values wait in `earlier_` until it does.
-void CounterSeries::expect_return_to(const CounterSeries& before) {
-  Counts waiting;
-  for (const auto& [counter, count] : counts_) {
-    const auto then = before.counts_.find(counter);
-    if (then == before.counts_.end() || !count.value.is_zero()) continue;
-    const Decimal& last =
-        then->second.value.is_zero() ? then->second.before_zero : then->second.value;
-    if (!last.is_zero()) waiting[counter].before_zero = last;
-  }
-  if (before.context_ == context_) {
-    for (const auto& [counter, count] : waiting) counts_[counter] = count;
-  } else if (!waiting.empty()) {
-    earlier_.emplace_back(before.context_, std::move(waiting));
-  }
-}
-
 Session CounterSeries::session_during(const Session& then) const {
   if (then.birth >= session_.birth || then == connection) return session_;
   return previous_session_ && then.birth >= previous_session_->birth ? *previous_session_ : then;
 }
 
-std::vector<CounterJump> CounterSeries::resets_to(const CounterReadings& readings) const {
-  std::vector<CounterJump> jumps;
-  for (const auto& [counter, reading] : readings) {
-    const auto count = counts_.find(counter);
-    if (count != counts_.end() && reading.value < count->second.value &&
-        !wrapped_range(count->second.value, reading))
-      jumps.push_back({CounterJump::Kind::reset, counter, count->second.value, reading.value});
-  }
-  return jumps;
+bool CounterSeries::falls(const CounterReadings& readings) const {
+  return std::ranges::any_of(readings, [this](const auto& one) {
+    const auto count = counts_.find(one.first);
+    return count != counts_.end() && one.second.value < count->second.value &&
+           !wrapped_range(count->second.value, one.second);
+  });
 }
 
 bool CounterSeries::rises(const CounterReadings& readings) const {
@@ -151,17 +115,15 @@ CounterSeries::Counts::const_iterator CounterSeries::highest_count() const {
   });
 }
 
-bool CounterSeries::keeps_highest(const CounterReadings& readings) const {
+bool CounterSeries::highest_falls(const CounterReadings& readings) const {
   const auto highest = highest_count();
-  if (highest == counts_.end() || highest->second.value < dropout_value_min) return false;
-  const auto reading = readings.find(highest->first);
-  return reading != readings.end() && !falls({*reading});
+  const auto reading = highest == counts_.end() ? readings.end() : readings.find(highest->first);
+  return reading != readings.end() && falls({*reading});
 }
 
 bool CounterSeries::has_counted() const {
   return !earlier_.empty() || std::any_of(counts_.begin(), counts_.end(), [](const auto& one) {
-    return !one.second.value.is_zero() || !one.second.offset.is_zero() ||
-           one.second.before_zero >= dropout_value_min;
+    return !one.second.value.is_zero() || !one.second.offset.is_zero();
   });
 }
 
@@ -186,7 +148,7 @@ bool CounterSeries::is_uncleared(const std::string& counter) const {
 
 bool CounterSeries::was_never_cleared() const {
   return std::any_of(counts_.begin(), counts_.end(), [](const auto& one) {
-    return one.second.inherited >= dropout_value_min && !one.second.carried;
+    return !one.second.inherited.is_zero() && !one.second.carried;
   });
 }
 
@@ -220,13 +182,9 @@ const CounterSeries::Count* CounterSeries::earlier_count(const std::string& coun
 // the offset grows by 80.
 Decimal CounterSeries::resumed_offset(const std::string& counter,
                                       const CounterReading& reading) const {
-  const Decimal& value = reading.value;
   const Count* then = earlier_count(counter);
   if (then == nullptr) return {};
-  const bool restarts =
-      value < then->value &&
-      (reading.follows_zero || is_half_or_less(value, then->value) || value < then->inherited);
-  return restarts ? decimal_sum(then->offset, then->value) : then->offset;
+  return reading.value < then->value ? decimal_sum(then->offset, then->value) : then->offset;
 }
 
 // At a change of order, the counter may still include the previous order's pieces. This sets a
@@ -237,33 +195,27 @@ bool CounterSeries::inherit(const std::string& counter, const CounterReading& re
                             bool had_order) {
   Count& count = counts_[counter];
   const Decimal inherited = had_order ? count.value : count.inherited;
-  if (reading.is_own || has_final_counts_ || inherited <= Decimal{} || reading.value < count.value)
+  if (reading.is_own || inherited <= Decimal{} || falls({{counter, reading}}) ||
+      restores(counter, reading))
     return false;
   const Count* then = earlier_count(counter);
   const Decimal total = then == nullptr ? Decimal{} : decimal_sum(then->value, then->offset);
-  // The machine may have restored the value that the counter had when this order last ran.
-  const bool is_restored = then != nullptr && then->value == reading.value;
-  if (is_restored && reading.value != inherited) return false;
-  count = {reading.value, decimal_sum(total, inherited.negated()), {}, true, inherited};
+  count = {count.value, decimal_sum(total, inherited.negated()), true, inherited};
   return true;
 }
 
-// Call this at a counter's first change after it kept ("inherited") the previous order's value.
-// Returns true if that value was merely a stale reading. That is the case if the counter is
-// cleared, returns to this order's earlier count, more than doubles, or falls by more than a small
-// correction.
-bool CounterSeries::ends_inheritance(const std::string& counter,
-                                     const CounterReading& reading) const {
+// A restored counter jumps from the value of another order to at least its own earlier value.
+bool CounterSeries::restores(const std::string& counter, const CounterReading& reading) const {
   const Decimal& before = counts_.at(counter).value;
   const Count* then = earlier_count(counter);
-  if (reading.value.is_zero() || (then != nullptr && then->value == reading.value)) return true;
-  if (reading.value > before) return reading.value > decimal_sum(before, before);
-  return !wrapped_range(before, reading) && !is_just_above(before, reading.value);
+  return then != nullptr && then->value > Decimal{} && reading.value >= then->value &&
+         (before < then->value || falls({{counter, reading}}));
 }
 
 // Drops one earlier context, preferably one whose order has another context. Otherwise, state
 // changes within one order could evict all other orders.
 void CounterSeries::forget_oldest_context() {
+  if (earlier_.size() <= earlier_contexts_max) return;
   auto oldest =
       std::adjacent_find(earlier_.begin(), earlier_.end(), [this](const auto& a, const auto& b) {
         return orders_.contains(a.first) && order_in(a.first) == order_in(b.first);
@@ -277,8 +229,16 @@ void CounterSeries::forget_oldest_context() {
   earlier_.erase(oldest);
 }
 
-// Saves the current counts in `earlier_` and switches to another context. Each counter then falls
-// under the first case that applies:
+void CounterSeries::switch_to(const std::string& context, const std::string& order) {
+  std::erase_if(earlier_, [this](const auto& one) { return one.first == context_; });
+  earlier_.emplace_back(context_, counts_);
+  context_ = context;
+  set_order(order);
+  if (std::ranges::any_of(earlier_, [this](const auto& one) { return one.first == context_; }))
+    ++returns_;
+}
+
+// Each counter falls under the first case that applies:
 //   1. The order is the same, so the count continues.
 //   2. The counter was not cleared for the next order, so inherit() subtracts its old value.
 //   3. The counter starts the order afresh, or resumes the order's earlier total.
@@ -287,181 +247,100 @@ void CounterSeries::enter(const std::string& context, const CounterReadings& rea
   const std::string previous = order_in(context_);
   const bool knows_orders = !previous.empty() && !order.empty();
   const bool counts_on = was_never_cleared();
-  std::erase_if(earlier_, [this](const auto& one) { return one.first == context_; });
-  earlier_.emplace_back(context_, counts_);
-  context_ = context;
-  set_order(order);
-  if (std::any_of(earlier_.begin(), earlier_.end(),
-                  [this](const auto& one) { return one.first == context_; }))
-    ++returns_;
+  switch_to(context, order);
   for (const auto& [counter, reading] : readings) {
-    // Within the same order, the count simply continues.
     if (knows_orders && order == previous && (order != no_order || is_uncleared(counter))) continue;
     Count& count = counts_[counter];
-    const bool continues =
-        counts_on || reading.value == count.value || is_just_above(reading.value, count.value);
-    if (knows_orders && continues && inherit(counter, reading, previous != no_order)) {
-      count.carried = !counts_on && reading.value == count.inherited;
+    if (knows_orders && inherit(counter, reading, previous != no_order)) {
+      count.carried = !counts_on && count.value == count.inherited;
       continue;
     }
     const bool carried = !reading.value.is_zero() && reading.value == count.value;
-    count = {reading.value, resumed_offset(counter, reading), {}, carried};
-    if (carried) continue;
-    // If the counter had just dropped to 0 when the machine last left this order, its saved state
-    // is restored. The next reading can then still show that the 0 was a missing value and not a
-    // reset.
-    if (const Count* then = earlier_count(counter); then != nullptr && !then->before_zero.is_zero())
-      count = *then;
+    count = {reading.value, resumed_offset(counter, reading), carried};
   }
-  if (earlier_.size() > earlier_contexts_max) forget_oldest_context();
+  forget_oldest_context();
 }
 
-// Returns true if any counter has returned from 0 to about its earlier value. The 0 was then a
-// missing value (a dropout) and not a reset, also for the other counters that return with it.
-bool CounterSeries::ends_dropout(const CounterReadings& readings) const {
-  return std::any_of(readings.begin(), readings.end(), [this](const auto& one) {
-    const auto count = counts_.find(one.first);
-    return count != counts_.end() && is_just_above(one.second.value, count->second.before_zero);
-  });
-}
-
-// Applies one reading to its counter, and returns the irregular change, if any. `is_dropout` is the
-// result of ends_dropout(). The cases are, in order:
-//   1. An inherited value proves stale, so the offset is computed again without it.
-//   2. The value rises. This is normal, unless it follows an inherited value or a reset to 0.
-//   3. The value wraps, so the type's range is added to the offset.
-//   4. The value falls for the first time since the context changed, which is a late reset.
-//   5. The value falls as a correction (same offset) or a reset (the old value is added).
-std::optional<CounterJump> CounterSeries::step(const std::string& counter,
-                                               const CounterReading& reading, bool is_dropout) {
-  using Kind = CounterJump::Kind;
+// The cases are, in order:
+//   1. The first change since the order began shows that the old value was only stale.
+//   2. The value rises, or it wraps, in which case the type's range is added to the offset.
+//   3. The counter is cleared for the current order, or between two orders.
+//   4. The value falls as a reset (the old value is added) or as a correction (same offset).
+bool CounterSeries::step(const std::string& counter, const CounterReading& reading,
+                         bool falls_are_resets) {
   const Decimal& value = reading.value;
-  Count& count = counts_.try_emplace(counter, Count{value, {}, {}, false}).first->second;
-  if (value == count.value) return std::nullopt;
-  has_final_counts_ = false;
-  const bool is_inherited = !count.inherited.is_zero();
-  if (is_inherited && count.carried && ends_inheritance(counter, reading)) {
-    count = {value, resumed_offset(counter, reading), {}, false};
-    return std::nullopt;
-  }
-  const Count before = std::exchange(count, Count{value, count.offset, {}, false, count.inherited});
-  if (value > before.value) {
-    if (is_inherited && before.carried)
-      return CounterJump{Kind::uncleared, counter, before.value, value};
-    if (before.before_zero <= Decimal{} || value < before.before_zero) return std::nullopt;
-    if (!is_dropout) return CounterJump{Kind::doubtful, counter, before.before_zero, value};
-    // Undoes the supposed reset.
-    count.offset = decimal_sum(count.offset, before.before_zero.negated());
-    return CounterJump{Kind::dropout, counter, before.before_zero, value};
-  }
-  if (const auto range = wrapped_range(before.value, reading)) {
-    count.offset = decimal_sum(count.offset, *range);
-    return CounterJump{Kind::wrap, counter, before.value, value};
-  }
-  if (before.carried &&
-      !is_inherited) {  // The machine changed the order first, and this reading is the late reset.
-    count.offset = resumed_offset(counter, reading);
+  Count& count = counts_.try_emplace(counter, Count{value, {}}).first->second;
+  if (value == count.value) return false;
+  const bool has_fallen = falls({{counter, reading}});
+  // If the orders are unknown, the stale value was not subtracted, so the totals repeat.
+  const bool is_late_reset = has_fallen && order().empty();
+  if (count.carried && (is_late_reset || restores(counter, reading))) {
+    count = {value, resumed_offset(counter, reading)};
     ++returns_;
-    return std::nullopt;
+    return false;
   }
-  const bool is_cleared =
-      reading.follows_zero || (value < before.inherited && !is_just_above(before.value, value));
-  // A fall to half or less is a reset. A smaller fall, or a negative value, is a correction.
-  if (value.is_negative() || (!is_half_or_less(value, before.value) && !is_cleared))
-    return correct(counter, before.value, value);
-  count.offset = decimal_sum(count.offset, before.value);
-  count.inherited = {};
-  if (value.is_zero()) count.before_zero = before.value;
-  return CounterJump{Kind::reset, counter, before.value, value};
+  const Count before = std::exchange(count, Count{value, count.offset, false, count.inherited});
+  if (!has_fallen) {
+    count.offset =
+        decimal_sum(count.offset, wrapped_range(before.value, reading).value_or(Decimal{}));
+    return false;
+  }
+  const bool is_cleared = (value.is_zero() || reading.follows_zero) &&
+                          (before.carried || value < before.inherited || order() == no_order);
+  if (is_cleared || falls_are_resets)
+    count = {value, decimal_sum(before.offset, before.value)};
+  else
+    correct(before.value, value);
+  return !is_cleared;
 }
 
-std::vector<CounterJump> CounterSeries::advance(const std::string& context,
-                                                const CounterReadings& readings,
-                                                const std::string& order) {
-  const bool is_new_order =
-      context != context_ && !order.empty() && order != no_order && order != order_in(context_);
-  const Counts before = is_new_order ? counts_ : Counts{};
+bool CounterSeries::advance(const std::string& context, const CounterReadings& readings,
+                            const std::string& order, bool falls_are_resets) {
   if (context != context_) enter(context, readings, order);
-  const bool is_dropout = ends_dropout(readings);
-  std::vector<CounterJump> jumps;
-  // `before` holds the previous order's counts, and is empty if the order has not changed. If a new
-  // order's first reading is already 20 or more and is not left over from the previous order, the
-  // machine probably reports only the final count of each order.
-  for (const auto& [counter, count] : before) {
-    const auto reading = readings.find(counter);
-    if (reading == readings.end() || reading->second.value == count.value) continue;
-    const Decimal& value = reading->second.value;
-    if (is_uncleared(counter))
-      jumps.push_back({CounterJump::Kind::uncleared, counter, count.value, value});
-    else if (!reading->second.is_own && value >= dropout_value_min &&
-             earlier_count(counter) == nullptr)
-      has_final_counts_ = true;
-  }
+  bool has_fallen = false;
   for (const auto& [counter, reading] : readings)
-    if (auto jump = step(counter, reading, is_dropout)) jumps.push_back(*std::move(jump));
-  return jumps;
+    has_fallen = step(counter, reading, falls_are_resets) || has_fallen;
+  return has_fallen;
 }
 
-// Records a downward correction. `corrected_` grows by twice the fall, so that the total plus
-// `corrected_` rises and the hub sees the lower total as the newer update.
-CounterJump CounterSeries::correct(const std::string& counter, const Decimal& from,
-                                   const Decimal& to) {
+// `corrected_` grows by twice the fall, so that the total plus `corrected_` rises and the hub sees
+// the lower total as the newer update.
+void CounterSeries::correct(const Decimal& from, const Decimal& to) {
   ++returns_;
   const Decimal fall = decimal_sum(from, to.negated());
-  if (!to.is_negative()) corrected_ = decimal_sum(corrected_, decimal_sum(fall, fall));
-  return {CounterJump::Kind::correction, counter, from, to};
+  corrected_ = decimal_sum(corrected_, decimal_sum(fall, fall));
 }
 
-std::vector<CounterJump> CounterSeries::replace(const std::string& context,
-                                                const CounterReadings& readings) {
-  std::vector<CounterJump> jumps;
+// A 0, or a value that is left over from another order, does not replace the order's count. The
+// offset then preserves that count.
+void CounterSeries::replace(const std::string& context, const CounterReadings& readings,
+                            const std::string& order) {
+  const bool stays = stays_in(context, order);
+  if (context != context_) switch_to(context, order);
   for (const auto& [counter, reading] : readings) {
-    const Count before = std::exchange(counts_[counter], Count{reading.value, {}, {}});
-    if (context == context_ && reading.value < before.value)
-      jumps.push_back(correct(counter, before.value, reading.value));
+    const Count before = std::exchange(counts_[counter], Count{reading.value, {}});
+    const Count* last = stays ? &before : earlier_count(counter);
+    if (last == nullptr || order == no_order) continue;
+    const Decimal total = decimal_sum(last->value, last->offset);
+    if (reading.value <= Decimal{} || reading.value == before.value)
+      counts_[counter].offset = decimal_sum(total, reading.value.negated());
+    else if (reading.value < total)
+      correct(total, reading.value);
   }
-  context_ = context;
-  // Forgets the orders of all contexts that are not in `earlier_`.
-  std::erase_if(orders_, [this](const auto& known) {
-    return std::ranges::none_of(earlier_,
-                                [&known](const auto& one) { return one.first == known.first; });
-  });
-  return jumps;
-}
-
-bool CounterSeries::resumes(const std::string& order) {
-  const std::string previous_order = order_in(context_);
-  if (order == previous_order) return false;
-  // If each reading is an order's final count, `earlier_` holds no counts. It only lists the orders
-  // that had a nonzero count when the machine switched away from them.
-  const auto highest = highest_count();
-  if (!previous_order.empty() && previous_order != no_order && highest != counts_.end() &&
-      !highest->second.value.is_zero()) {
-    std::erase_if(earlier_, [&](const auto& one) { return order_in(one.first) == previous_order; });
-    earlier_.emplace_back(context_, Counts{});
-  }
-  const auto is_order = [&](const auto& one) { return order_in(one.first) == order; };
-  const bool has_run = std::ranges::any_of(earlier_, is_order) && !is_order(earlier_.back());
-  if (earlier_.size() > earlier_contexts_max) earlier_.erase(earlier_.begin());
-  return has_run;
+  forget_oldest_context();
 }
 
 void CounterSeries::share_reset(const std::string& context, const std::string& order,
                                 const CounterReadings& readings) {
+  if (!stays_in(context, order) || !highest_falls(readings)) return;
   const auto highest = highest_count();
-  if (highest == counts_.end() || !stays_in(context, order) || highest->second.carried) return;
-  // `proof` is the new reading of the counter with the highest value. It proves a reset only if it
-  // is positive and lower than before. It must also have fallen to half or less, or follow a 0 that
-  // bridge_zeros() replaced.
   const auto proof = readings.find(highest->first);
-  if (proof == readings.end() || proof->second.value <= Decimal{} || !falls({*proof}) ||
-      !(is_bridged(proof->first) || is_half_or_less(proof->second.value, highest->second.value)))
-    return;
+  if (highest->second.carried || proof->second.value <= Decimal{}) return;
   for (auto& [counter, count] : counts_) {
     const auto reading = readings.find(counter);
     if (reading != readings.end() && reading != proof && !count.carried &&
-        (is_bridged(counter) || reading->second.value.is_zero()))
-      count = {{}, decimal_sum(count.offset, count.value), {}, false};
+        (bridged_.contains(counter) || reading->second.value.is_zero()))
+      count = {{}, decimal_sum(count.offset, count.value)};
   }
 }
 
@@ -481,23 +360,23 @@ void CounterSeries::bridge_zeros(const std::string& context, const std::string& 
     if (awaits_proof && reading.follows_zero && count != counts_.end() &&
         reading.value == count->second.value)
       bridged_.insert(counter);
-    if (count == counts_.end() || !reading.value.is_zero() ||
-        wrapped_range(count->second.value, reading))
-      continue;
+    if (reading.value > Decimal{} || !falls({{counter, reading}})) continue;
     // Replaces the 0 with the counter's last value if the machine has no order, or if the order is
     // the same and the value is not left over from the previous context. In other cases, the 0 may
-    // be a real reset for a new order.
-    if (order == no_order || (is_same_order && !count->second.carried))
+    // be a real reset for a new order. A fall below 0 is never a count.
+    if (reading.value.is_negative() || order == no_order ||
+        (is_same_order && !count->second.carried)) {
       reading.value = count->second.value;
-    if (!reading.value.is_zero()) bridged_.insert(counter);
+      bridged_.insert(counter);
+    }
   }
 }
 
-// Each count is [value, offset, before_zero, carried, inherited]. Trailing zeros are omitted.
+// Each count is [value, offset, 0, carried, inherited]. Trailing zeros are omitted.
 json::Value CounterSeries::counts_to_json(const Counts& counts) {
   json::Value all = json::Value::object();
   for (const auto& [counter, count] : counts) {
-    std::vector<Decimal> numbers{count.value, count.offset, count.before_zero,
+    std::vector<Decimal> numbers{count.value, count.offset, Decimal{},
                                  Decimal{count.carried ? 1 : 0, 0}, count.inherited};
     while (!numbers.empty() && numbers.back().is_zero()) numbers.pop_back();
     json::Array items;
@@ -520,7 +399,10 @@ std::optional<CounterSeries::Counts> CounterSeries::parse_counts(const json::Val
       numbers.push_back(*number);
     }
     numbers.resize(5);
-    counts[counter] = {numbers[0], numbers[1], numbers[2], !numbers[3].is_zero(), numbers[4]};
+    // Until release 0.9, the third number was the value before a 0 that had not been bridged.
+    counts[counter] = {decimal_sum(numbers[0], numbers[2]),
+                       decimal_sum(numbers[1], numbers[2].negated()), !numbers[3].is_zero(),
+                       numbers[4]};
   }
   return counts;
 }
@@ -541,7 +423,6 @@ json::Value CounterSeries::to_json() const {
   json::Value earlier = json::Value::object();
   for (const auto& [context, counts] : earlier_) earlier.set(context, counts_to_json(counts));
   if (!earlier_.empty()) value.set("earlier", std::move(earlier));
-  if (has_final_counts_) value.set("final", json::Value::boolean(true));
   // To keep the adapter's read position small, the orders form one comma-separated string. The
   // orders of the earlier contexts come first, and the current order is last.
   std::string orders;
@@ -577,7 +458,6 @@ std::optional<CounterSeries> CounterSeries::parse(const json::Value& value) {
     orders.erase(0, order.size() + 1);
     if (!order.empty()) series.orders_.emplace(context, order);
   }
-  series.has_final_counts_ = value.find("final") != nullptr;
   return series;
 }
 

@@ -7,8 +7,8 @@
 //                number. Several contexts may belong to the same order.
 //   session      One connection of the machine's gateway (edge node) to the broker. Totals
 //                are kept per session, and a series keeps its session until the machine restarts.
-//   dropout      A 0 that the gateway sent because it had no value. It is not a reset.
-//   bridged      A 0 was replaced by the last value, until the next reading explains it.
+//   bridged      A 0 was replaced by the last value. A gateway without a value may send a 0,
+//                so only the next reading shows whether the counter has fallen.
 //   inherited    The counter was not cleared at a change of order. Its old value is
 //                subtracted through a negative offset.
 //   final count  A reading that is the complete count of an order, not a running count.
@@ -37,30 +37,12 @@ struct CounterReading {
 };
 using CounterReadings = std::map<std::string, CounterReading>;  // The readings by field name.
 
-// A change of a counter other than a normal increase, with its interpretation.
-struct CounterJump {
-  enum class Kind : std::uint8_t {
-    wrap,        // The counter overflowed its data type.
-    reset,       // The counter fell to half or less, so it is assumed to have restarted from 0.
-    correction,  // The counter fell slightly.
-    dropout,     // The counter was briefly 0, so the supposed reset before this reading is undone.
-    // The counter returned from 0 to at least its earlier value, which may or may not be a reset.
-    doubtful,
-    uncleared,  // The counter continues from the value of the previous order.
-  };
-  Kind kind = Kind::reset;
-  std::string counter;
-  Decimal from;
-  Decimal to;
-};
-
 // An order is a short text that identifies the record to which the hub credits the counts. It is ""
 // if that record is unknown, and `no_order` while the counts are credited to no record.
 inline constexpr std::string_view no_order = "-";
 
 // For each reading of a running counter, the caller calls advance() and then set_order(), and adds
-// offset() to the reading to get the total. If the kind of counter is configured, share_reset() and
-// bridge_zeros() come first.
+// offset() to the reading to get the total. share_reset() and bridge_zeros() come first.
 class CounterSeries {
  public:
   // `context` is a short text that changes whenever the job that is being counted changes.
@@ -70,18 +52,16 @@ class CounterSeries {
   static std::optional<CounterSeries> parse(const json::Value& value);
   json::Value to_json() const;
 
-  // Updates the series with the next readings, and returns the irregular changes.
-  std::vector<CounterJump> advance(const std::string& context, const CounterReadings& readings,
-                                   const std::string& order = {});
-  // Works like advance() for final counts, where each reading is the complete count of its context.
-  std::vector<CounterJump> replace(const std::string& context, const CounterReadings& readings);
-  // Call this for a machine that reports only the final count of each order. It remembers the order
-  // that the machine is leaving, and returns true if the machine is returning to `order` after
-  // working on another order.
-  bool resumes(const std::string& order);
-  // If the highest counter shows that the machine was reset, this also treats the other counters as
-  // reset if they read 0, or if bridge_zeros() replaced their last 0. Call it before
-  // bridge_zeros().
+  // Updates the series with the next readings. Returns true if a counter has fallen although it has
+  // neither overflowed nor been cleared for a new order. `falls_are_resets` tells whether such a
+  // fall is a reset or a correction.
+  bool advance(const std::string& context, const CounterReadings& readings,
+               const std::string& order, bool falls_are_resets);
+  // Works like advance() for final counts, where each reading is the complete count of its order.
+  void replace(const std::string& context, const CounterReadings& readings,
+               const std::string& order);
+  // Call this before bridge_zeros() if falls are resets. If the highest counter has fallen, the
+  // other counters are reset too if they read 0, or if bridge_zeros() replaced their last 0.
   void share_reset(const std::string& context, const std::string& order,
                    const CounterReadings& readings);
   // Replaces each 0 with the counter's last value, unless a change of order explains the 0. The
@@ -92,27 +72,22 @@ class CounterSeries {
   // Returns the series that follows this one after the machine has restarted.
   CounterSeries next_session(Session session, std::string context,
                              const CounterReadings& readings) const;
-  // Copies the last values from the previous session's series. The new session can then recognize a
-  // counter that was 0 only while the gateway was starting.
-  void expect_return_to(const CounterSeries& before);
 
-  // Returns a reset for each counter that has decreased without wrapping.
-  std::vector<CounterJump> resets_to(const CounterReadings& readings) const;
-  bool falls(const CounterReadings& readings) const { return !resets_to(readings).empty(); }
+  // Returns true if any counter has decreased without wrapping.
+  bool falls(const CounterReadings& readings) const;
+  // Returns true if the counter with the highest value has decreased without wrapping.
+  bool highest_falls(const CounterReadings& readings) const;
   // Returns true if any counter has increased.
   bool rises(const CounterReadings& readings) const;
-  // Returns true if the highest counter has not decreased, and is too high to have reached that
-  // value again by chance.
-  bool keeps_highest(const CounterReadings& readings) const;
   std::string order() const { return order_in(context_); }
   // Returns true if the series has counted any produced pieces.
   bool has_counted() const;
+  const std::string& context() const { return context_; }
   bool is_in(const std::string& context) const { return context == context_; }
   // Returns true if the context, or at least its order, is the current one.
   bool stays_in(const std::string& context, const std::string& order) const {
     return is_in(context) || (!order.empty() && order == order_in(context_));
   }
-  bool is_bridged(const std::string& counter) const { return bridged_.contains(counter); }
   // Returns true if any total is higher than its counter, because of a reset or an overflow.
   bool exceeds_readings() const;
 
@@ -120,7 +95,7 @@ class CounterSeries {
   Decimal offset(const std::string& counter) const;
   // Returns true if the counter still includes pieces of an earlier order.
   bool is_uncleared(const std::string& counter) const;
-  // Returns true if a counter has kept counting from a large inherited value. The machine then
+  // Returns true if a counter has kept counting from an inherited value. The machine then
   // evidently does not clear its counters between orders.
   bool was_never_cleared() const;
   const Session& session() const { return session_; }
@@ -142,22 +117,23 @@ class CounterSeries {
   struct Count {
     Decimal value;
     Decimal offset;
-    Decimal before_zero;     // The value before a reset to 0. It is kept until the next change.
     bool carried = false;    // The value has not changed since the previous context.
     Decimal inherited = {};  // The part of the value that belongs to earlier orders.
   };
   using Counts = std::map<std::string, Count>;
 
   CounterSeries() = default;
+  // Saves the current counts in `earlier_`, and makes `context` the current one.
+  void switch_to(const std::string& context, const std::string& order);
   // Switches to another context. For each counter, it decides whether the count continues, restarts
   // or resumes an earlier count.
   void enter(const std::string& context, const CounterReadings& readings, const std::string& order);
-  // Drops the saved counts of one earlier job (context) from `earlier_`. It prefers a job that
-  // shares its order with the next saved job, so that the order is not forgotten.
+  // Drops the saved counts of one earlier job (context) if `earlier_` is full. It prefers a job
+  // that shares its order with the next saved job, so that the order is not forgotten.
   void forget_oldest_context();
   Counts::const_iterator highest_count() const;
-  // Records a downward correction in `corrected_` and `returns_`, and returns its jump.
-  CounterJump correct(const std::string& counter, const Decimal& from, const Decimal& to);
+  // Records a downward correction in `corrected_` and `returns_`.
+  void correct(const Decimal& from, const Decimal& to);
   // Returns the order of a context, or "" if it is unknown.
   std::string order_in(const std::string& context) const;
   // Returns the count that the machine had when it last left the current order, or nullptr.
@@ -165,18 +141,14 @@ class CounterSeries {
   // At a change of order, subtracts the previous order's pieces that the counter still includes.
   // Returns false if there is nothing to subtract.
   bool inherit(const std::string& counter, const CounterReading& reading, bool had_order);
-  // Returns true if the counter's first change after a change of order shows that its old value was
-  // only stale, so that it must no longer be subtracted.
-  bool ends_inheritance(const std::string& counter, const CounterReading& reading) const;
+  // Returns true if the reading shows that the machine has restored the counter of the current
+  // order, which it had left earlier.
+  bool restores(const std::string& counter, const CounterReading& reading) const;
   // Returns the offset with which a counter continues an earlier order's total, or 0 if the machine
   // has not worked on this order before.
   Decimal resumed_offset(const std::string& counter, const CounterReading& reading) const;
-  // Applies one reading to its counter, and returns the irregular change, if any.
-  std::optional<CounterJump> step(const std::string& counter, const CounterReading& reading,
-                                  bool is_dropout);
-  // Returns true if a counter has returned from 0 to about its earlier value, which shows that the
-  // 0 was a dropout.
-  bool ends_dropout(const CounterReadings& readings) const;
+  // Applies one reading to its counter. The flag and the result are those of advance().
+  bool step(const std::string& counter, const CounterReading& reading, bool falls_are_resets);
   static json::Value counts_to_json(const Counts& counts);
   static std::optional<Counts> parse_counts(const json::Value* value);
 
@@ -192,9 +164,6 @@ class CounterSeries {
   std::uint64_t returns_ = 0;
   Decimal corrected_;
   std::set<std::string> bridged_;  // The counters whose last reading was a replaced 0.
-  // The machine seems to send final counts. An order arrived together with its count, and no
-  // counter has changed within an order since.
-  bool has_final_counts_ = false;
 };
 
 }  // namespace mainstay::adapters::mqtt

@@ -1,9 +1,6 @@
 // For each rule, count() reduces an event to the rule's metrics, add_up() replaces the readings
-// with totals, and messages_of() (production.hpp) builds the message. Three types help add_up():
-//
-//   CounterSeries  Remembers one machine's counters, and yields the offset for each total.
-//   CounterStep    Carries one event's readings, order and irregular changes (jumps).
-//   CounterDoubts  Turns ambiguous steps into notices for the operator, and into dead letters.
+// with totals, and messages_of() (production.hpp) builds the message. A CounterSeries remembers one
+// machine's counters, and yields the offset for each total.
 //
 // The terms are:
 //
@@ -98,14 +95,8 @@ SparkplugEvent narrowed(const SparkplugEvent& event, const CounterRule& rule) {
   return part;
 }
 
-// Returns the reason why the event cannot be counted, or "".
+// Returns the reason why a counter of the event has no usable value, or "".
 std::string obstacle_of(const SparkplugEvent& event, const CounterRule& rule) {
-  const bool has_session = event.session_known || event.metrics.contains(rule.session);
-  if (!event.unknown.empty() || !has_session)
-    return fmt::format(
-        "the adapter skipped historical values of {}, because it does not know {} at that time",
-        event.path,
-        event.unknown.empty() ? "the session" : "the metric '" + *event.unknown.begin() + "'");
   for (const auto& [member, metric] : rule.counters) {
     const json::Value& value = event.metrics.at(metric);
     if (!value.is(json::Type::number))
@@ -138,7 +129,9 @@ std::string valueless_context(const SparkplugEvent& event, const CounterRule& ru
 CounterReadings readings_of(const SparkplugEvent& event, const CounterRule& rule) {
   CounterReadings readings;
   for (const auto& [member, metric] : rule.counters) {
-    const auto value = Decimal::parse(event.metrics.at(metric).text());
+    const auto found = event.metrics.find(metric);
+    if (found == event.metrics.end() || !found->second.is(json::Type::number)) continue;
+    const auto value = Decimal::parse(found->second.text());
     if (!value || *value > reading_max || *value < reading_max.negated()) continue;
     const auto type = event.types.find(metric);
     readings[member] = {*value, type == event.types.end() ? DataType::unknown : type->second};
@@ -186,41 +179,23 @@ std::string order_by(const integration::Mapping& mapping, SparkplugEvent event,
   return {};
 }
 
-std::string_view consequence_of(CounterJump::Kind kind) {
-  switch (kind) {
-    case CounterJump::Kind::wrap:
-      return "The counter has overflowed, so the adapter continues the total";
-    case CounterJump::Kind::reset:
-      return "The adapter takes this for a reset and adds further counts to the total";
-    case CounterJump::Kind::correction:
-      return "The adapter takes this for a correction. If it was a reset, the total is too low";
-    case CounterJump::Kind::dropout:
-      return "It was 0 in between, which the adapter now takes for a dropout and not for a reset";
-    case CounterJump::Kind::uncleared:
-      return "It was not cleared for the new order, which gets only the pieces since the change";
-    case CounterJump::Kind::doubtful:
-      return "It was 0 in between, which the adapter takes for a reset. If the gateway only had no "
-             "value yet, the earlier count is now in the total twice. Correct the total, and make "
-             "the gateway send null or a bad quality instead of 0";
-  }
-  return "";
-}
-
 // Replaces each reading in the event with its total, which is the reading plus the series' offset.
-void add_offsets(const CounterSeries& series, const CounterRule& rule,
+// Returns false if a total would be negative, in which case it is 0.
+bool add_offsets(const CounterSeries& series, const CounterRule& rule,
                  const CounterReadings& readings, SparkplugEvent& event) {
+  bool is_possible = true;
   for (const auto& [member, metric] : rule.counters) {
     const auto reading = readings.find(member);
-    if (reading == readings.end() ||
-        (series.offset(member).is_zero() && rule.kind == CounterKind::detect))
-      continue;
-    if (const auto total = reading->second.value.plus(series.offset(member)))
-      event.metrics.at(metric) = json::Value::number(
-          (series.is_uncleared(member) ? std::max(*total, Decimal{}) : *total).to_string());
+    if (reading == readings.end()) continue;
+    const auto total = reading->second.value.plus(series.offset(member));
+    if (!total) continue;
+    is_possible = is_possible && !total->is_negative();
+    event.metrics.at(metric) = json::Value::number(std::max(*total, Decimal{}).to_string());
   }
+  return is_possible;
 }
 
-// Returns the machine and its order for use in notices. Other context fields are omitted, because
+// Returns the machine and its order for a dead letter. Other context fields are omitted, because
 // they may identify a person.
 std::string label_of(const SparkplugEvent& event, const CounterRule& rule) {
   for (const auto& [member, metric] : rule.context)
@@ -230,6 +205,15 @@ std::string label_of(const SparkplugEvent& event, const CounterRule& rule) {
              (order->second.is(json::Type::string) ? order->second.text()
                                                    : json::to_text(order->second));
   return event.path;
+}
+
+// Returns the message of an event that has all values of the rule. Rules of the same type give it
+// different versions.
+integration::RawMessage message_of(const SparkplugEvent& event, const CounterRule& rule,
+                                   const std::string& rule_name) {
+  integration::RawMessage message = std::move(messages_of(event, {rule}, "").at(0));
+  message.version += rule_name.substr(rule.type.size());
+  return message;
 }
 
 void add_corrected(integration::RawMessage& message, const Decimal& corrected) {
@@ -260,11 +244,33 @@ std::string mismatch_of(const SparkplugEvent& event, const std::vector<CounterRu
 
 }  // namespace
 
+struct Counters::Step {
+  const SparkplugEvent& event;
+  const CounterRule& rule;
+  std::string rule_name, context, order;
+
+  // Returns true if the machine announces its resets with a session metric.
+  bool has_session() const { return event.metrics.contains(rule.session); }
+};
+
+struct Counters::Totals {
+  integration::RawMessage message;
+  bool begins = false;      // The totals start anew, because the machine is new or has restarted.
+  bool has_fallen = false;  // The totals depend on the meaning of a fall in this step.
+  bool is_negative = false;
+};
+
 Counters::Counters(std::vector<CounterRule> rules, const SeriesStates& known,
                    integration::MappingsByType mappings)
     : rules_{std::move(rules)}, mappings_{std::move(mappings)} {
-  for (const auto& [name, state] : known)
-    if (auto series = CounterSeries::parse(state)) series_.emplace(name, *std::move(series));
+  for (const auto& [name, state] : known) {
+    auto series = CounterSeries::parse(state);
+    if (!series) continue;
+    machines_.emplace(name, Machine{*std::move(series)});
+    if (const json::Value* other = state.find(if_reset_field))
+      if (auto twin = CounterSeries::parse(*other))
+        if_reset_.emplace(name, Machine{*std::move(twin)});
+  }
   // A sample document shows which mappings read the field "corrected".
   const json::Value sample = json::Value::object({{corrected_field, json::Value::number(1)}});
   for (const auto& [type, mapping] : mappings_)
@@ -293,14 +299,6 @@ Counted Counters::on_event(const SparkplugEvent& event) {
   return counted;
 }
 
-// Returns a suffix that distinguishes rules with the same message type. The first rule has none.
-std::string Counters::rule_suffix(std::size_t rule_number) const {
-  std::size_t before = 0;
-  for (std::size_t number = 0; number < rule_number; ++number)
-    if (rules_[number].type == rules_[rule_number].type) ++before;
-  return before == 0 ? "" : fmt::format("#{}", before + 1);
-}
-
 std::string Counters::order_of(const std::string& name, const SparkplugEvent& event,
                                const CounterRule& rule) {
   const auto mapping = mappings_.find(rule.type);
@@ -311,166 +309,163 @@ std::string Counters::order_of(const std::string& name, const SparkplugEvent& ev
   return order;
 }
 
-// Updates the separate series for historical values, and adjusts the event's readings. Resets
-// during the disconnection are unknown, so no positive offset is added. Only the pieces of an
-// earlier order are subtracted, so the total is never too high.
-void Counters::follow_history(const std::string& name, SparkplugEvent& event,
-                              const CounterRule& rule) {
-  CounterReadings readings = readings_of(event, rule);
-  const std::string context = context_of(event, rule), order = order_of(name, event, rule);
-  const CounterSeries fresh{event.session, context, readings};
-  CounterSeries& series = history_.try_emplace(name, fresh).first->second;
-  if (series.time > event.time) series = fresh;
-  if (rule.kind == CounterKind::final)
-    series.replace(context, readings);
-  else
-    series.advance(context, readings, order);
-  series.set_order(order);
-  series.time = event.time;
-  std::erase_if(readings, [&series](const auto& one) {
-    return !series.is_uncleared(one.first) || !series.offset(one.first).is_negative();
-  });
-  add_offsets(series, rule, readings, event);
+void Counters::follow(CounterSeries& series, const Step& step, bool falls_are_resets,
+                      CounterReadings& readings, Totals& totals) {
+  const SparkplugEvent& event = step.event;
+  const bool has_reconnected = series.connection != event.session;
+  const bool resets_on_connect = has_reconnected && step.rule.resets == CounterResets::on_connect;
+  // If the settings show that the counters were reset, a 0 is a real value.
+  if (!resets_on_connect && (!step.has_session() || series.is_in(step.context))) {
+    if (falls_are_resets) series.share_reset(step.context, step.order, readings);
+    series.bridge_zeros(step.context, step.order, readings);
+  }
+  if (has_reconnected && !step.has_session()) {
+    const bool may_fall = falls_are_resets || !series.stays_in(step.context, step.order);
+    const bool has_restarted = resets_on_connect || (may_fall && series.highest_falls(readings));
+    // A series that has counted nothing has no total to preserve, so it is always replaced.
+    if (!series.has_counted() || (has_restarted && !event.resumes)) {
+      series = series.next_session(event.session, step.context, readings);
+      totals.begins = true;
+      return;
+    }
+  }
+  // After a gap in the readings or a change of the session metric, a counter may have passed its
+  // last value again. `is_own` then prevents that value from being subtracted as left over from the
+  // previous order.
+  const bool has_gap =
+      event.kind == SparkplugEvent::Kind::birth &&
+      (series.falls(readings) || (series.rises(readings) && !series.was_never_cleared()));
+  for (const auto& [member, metric] : step.rule.counters)
+    if (const auto reading = readings.find(member); reading != readings.end())
+      reading->second.is_own = has_gap || (step.has_session() && event.changed.contains(metric));
+  totals.has_fallen = series.advance(step.context, readings, step.order, falls_are_resets);
 }
 
-// Updates a machine's counter series with one event. Returns true if its totals start anew:
-//   1. If the machine has no series, create it and return.
-//   2. If the rule declares the kind of counter, replace each 0 with the last value.
-//   3. If the counts are final, store them as they are and return.
-//   4. If the edge node has reconnected and the machine has restarted, start another series.
-//   5. Otherwise, advance the series and log each irregular change.
-bool Counters::follow(const std::string& name, const SparkplugEvent& event, const CounterRule& rule,
-                      CounterStep& step, Counted& counted) {
-  CounterReadings& readings = step.readings;
-  const std::string context = context_of(event, rule);
-  const auto known = series_.find(name);
-  if (known == series_.end()) {
+Counters::Totals Counters::totals_of(Machine& machine, const Step& step,
+                                     bool falls_are_resets) const {
+  Totals totals;
+  SparkplugEvent event = step.event;
+  CounterReadings readings = readings_of(event, step.rule);
+  if (event.kind == SparkplugEvent::Kind::birth && !event.historical)
+    machine.history = machine.series;
+  if (event.historical && (!machine.history || machine.history->time > event.time))
+    machine.history.emplace(event.session, step.context, readings);
+  CounterSeries& series = event.historical ? *machine.history : machine.series;
+  if (step.rule.kind == CounterKind::final)
+    series.replace(step.context, readings, step.order);
+  else if (event.historical)
+    series.advance(step.context, readings, step.order, falls_are_resets);
+  else
+    follow(series, step, falls_are_resets, readings, totals);
+  series.set_order(step.order);
+  series.time = event.time;
+  if (event.historical) {
+    // Resets during the disconnection are unknown, so no positive offset is added. Only the pieces
+    // of an earlier order are subtracted, so the total is never too high.
+    std::erase_if(readings, [&series](const auto& one) {
+      return !series.is_uncleared(one.first) || !series.offset(one.first).is_negative();
+    });
+    event.session = machine.series.session_during(event.session);
+  } else {
+    // The message gets the series' session, which stays the same across reconnections, so that the
+    // total continues.
+    series.connection = std::exchange(event.session, series.session());
+  }
+  totals.is_negative = !add_offsets(series, step.rule, readings, event) && !event.historical;
+  totals.message = message_of(event, step.rule, step.rule_name);
+  // A total that repeats an earlier value gets another version, so that it is not dropped as a
+  // duplicate.
+  if (!event.historical && series.returns() != 0)
+    totals.message.version += fmt::format("~{}", series.returns());
+  const Decimal corrected = std::min(series.corrected(), machine.series.corrected());
+  if (!corrected.is_zero() && correcting_.contains(step.rule.type))
+    add_corrected(totals.message, corrected);
+  return totals;
+}
+
+CountedMessage Counters::add_up(const std::string& name, const Step& step, Counted& counted) {
+  const SparkplugEvent& event = step.event;
+  const CounterFalls falls = step.rule.falls;
+  const bool is_new = !machines_.contains(name);
+  if (is_new) {
     // Release 0.5 saved no series, so a machine can have totals in the hub but no series here. If
     // the node reconnected only to answer a rebirth request, these totals belong to its previous
     // session (`resumes`). The series therefore continues that session.
-    series_.emplace(name, CounterSeries{event.resumes.value_or(event.session), context, readings});
-    return true;
+    CounterSeries series{event.resumes.value_or(event.session), step.context,
+                         readings_of(event, step.rule)};
+    series.connection = event.session;
+    series.set_order(step.order);
+    machines_.emplace(name, Machine{std::move(series)});
   }
-  CounterSeries& series = known->second;
-  const bool is_birth = event.kind == SparkplugEvent::Kind::birth;
-  if (is_birth) history_.insert_or_assign(name, series);
-  // The counters were certainly reset if the node has reconnected under resets = "on_connect", or
-  // if the rule has a session metric and the context has changed. A 0 is then not replaced.
-  step.is_reset =
-      (rule.resets == CounterResets::on_connect && series.connection != event.session) ||
-      (event.metrics.contains(rule.session) && !series.is_in(context));
-  step.may_hide_reset =
-      is_birth && rule.resets == CounterResets::detect && !event.metrics.contains(rule.session);
-  if (rule.kind == CounterKind::running && !step.is_reset)
-    series.share_reset(context, step.order, readings);
-  if (step.is_declared && !step.is_reset) series.bridge_zeros(context, step.order, readings);
-  if (step.is_final) {
-    if (series.resumes(step.order))
-      counted.notices.push_back(
-          {"counter_resumed", step.label,
-           "the machine has returned to this order, and only one of its final counts is kept. If "
-           "each run has its own count, report the other pieces separately"});
-    step.jumps = series.replace(context, readings);
-    return false;
+  Machine& machine = machines_.at(name);
+  if (falls != CounterFalls::undeclared)
+    if (auto twin = if_reset_.extract(name); twin && falls == CounterFalls::reset)
+      machine = std::move(twin.mapped());
+  const Machine before = machine;
+  Totals totals = totals_of(machine, step, falls == CounterFalls::reset);
+  if (is_new) machine.history.reset();
+  if (totals.has_fallen && falls == CounterFalls::undeclared && !step.has_session())
+    if_reset_.try_emplace(name, before);
+  SeriesChange change{name, machine.series.to_json(), is_new || totals.begins};
+  if (const auto twin = if_reset_.find(name); twin != if_reset_.end()) {
+    const Totals other = totals_of(twin->second, step, true);
+    add_second_meaning(totals.message, other.message, step.rule_name);
+    change.state.set(if_reset_field, twin->second.series.to_json());
+    change.begins = change.begins || other.begins;
+  } else if (totals.is_negative && step.order != no_order) {
+    counted.doubts.push_back(doubt_message(
+        fmt::format("{}/negative/{}", totals.message.id, step.context),
+        fmt::format("a correction has made the total of {} negative. If the counter was reset "
+                    "instead, report the missing pieces, and set 'session' or falls = \"reset\" in "
+                    "[[settings.counters]]",
+                    label_of(event, step.rule))));
   }
-  // The edge node has reconnected. A lower counter then indicates that the machine has restarted,
-  // unless the counter with the highest value has not fallen.
-  if (series.connection != event.session && !event.metrics.contains(rule.session)) {
-    const bool continues = series.is_in(context) && series.keeps_highest(readings);
-    const bool restarted =
-        rule.resets == CounterResets::on_connect || (series.falls(readings) && !continues);
-    // A series that has counted nothing has no total to preserve, so it is always replaced.
-    if (!series.has_counted() || (restarted && !event.resumes)) {
-      if (series.stays_in(context, step.order)) step.jumps = series.resets_to(readings);
-      CounterSeries next = series.next_session(event.session, context, readings);
-      if (rule.resets != CounterResets::on_connect) next.expect_return_to(series);
-      series = std::move(next);
-      return true;
-    }
-    if (!event.resumes && series.rises(readings))
-      counted.warnings.push_back(fmt::format(
-          "{} reconnected as session {} with higher counts than before. The adapter assumes that "
-          "the counters were not reset. If this machine resets them whenever it connects, set "
-          "resets = \"on_connect\" in [[settings.counters]]",
-          event.path, to_string(event.session)));
-  }
-  // After a gap in the readings or a change of the session metric, a counter may be near its last
-  // value by chance. `is_own` then prevents the value from being subtracted as left over from the
-  // previous order.
-  const bool has_gap = is_birth && (series.falls(readings) ||
-                                    (series.rises(readings) && !series.was_never_cleared()));
-  for (const auto& [member, metric] : rule.counters)
-    if (const auto reading = readings.find(member); reading != readings.end())
-      reading->second.is_own =
-          has_gap || (event.metrics.contains(rule.session) && event.changed.contains(metric));
-  step.jumps = series.advance(context, readings, step.order);
-  for (const CounterJump& jump : step.jumps)
-    counted.warnings.push_back(fmt::format(
-        "the counter '{}' of {} went from {} to {} (time_ms {}). {}", jump.counter, event.path,
-        jump.from.to_string(), jump.to.to_string(), event.time, consequence_of(jump.kind)));
-  return false;
+  return {std::move(totals.message), event.historical ? SeriesChange{} : std::move(change)};
 }
 
-SeriesChange Counters::add_up(const std::string& name, SparkplugEvent& event,
-                              const CounterRule& rule, Counted& counted) {
-  CounterStep step{event.path, label_of(event, rule), order_of(name, event, rule),
-                   readings_of(event, rule)};
-  step.is_declared = rule.kind != CounterKind::detect;
-  step.is_final = rule.kind == CounterKind::final;
-  step.loses_corrections = !step.order.empty() && !correcting_.contains(rule.type);
-  const bool begins = follow(name, event, rule, step, counted);
-  CounterSeries& series = series_.at(name);
-  series.set_order(step.order);
-  // The message gets the series' session, which stays the same across reconnections, so that the
-  // total continues.
-  series.connection = std::exchange(event.session, series.session());
-  series.time = event.time;
-  add_offsets(series, rule, step.readings, event);
-  if (auto doubt = doubts_[name].judge(step, series, counted.notices))
-    counted.doubts.push_back(*std::move(doubt));
-  return {name, series.to_json(), begins};
+// The live totals include those pieces unless the order has changed during the disconnection, or a
+// counter has fallen below its historical value.
+bool Counters::may_lack(const std::string& name, const CounterReadings& past) const {
+  const auto machine = machines_.find(name);
+  if (machine == machines_.end() || !machine->second.history) return false;
+  const CounterSeries& now = machine->second.series;
+  return !machine->second.history->stays_in(now.context(), now.order()) || now.rises(past);
 }
 
 void Counters::count(const SparkplugEvent& whole, std::size_t rule_number, Counted& counted) {
   const CounterRule& rule = rules_[rule_number];
-  SparkplugEvent event = narrowed(whole, rule);
+  const SparkplugEvent event = narrowed(whole, rule);
   const bool is_birth = event.kind == SparkplugEvent::Kind::birth;
   // A change of only the session metric is ignored, because the counters may not have been reset
   // yet.
   if (!is_birth && !has_changed(event, rule.counters) && !has_changed(event, rule.context)) return;
-  std::string suffix = rule_suffix(rule_number);
-  const std::string name = rule.type + suffix + " " + event.path;
+  const std::string rule_name = name_of_rule(rules_, rule_number);
+  const std::string name = rule_name + " " + event.path;
+  if (!event.unknown.empty() || !(event.session_known || event.metrics.contains(rule.session))) {
+    if (may_lack(name, readings_of(event, rule)))
+      counted.doubts.push_back(doubt_message(
+          fmt::format("{}/history/{}", name, to_string(machines_.at(name).series.connection)),
+          fmt::format("the adapter skipped buffered counts of {}, because it does not know their "
+                      "order or session. Check the total of the order that ran before the "
+                      "machine reconnected",
+                      event.path)));
+    return;
+  }
+  // The notice about a counter without a value is withdrawn by the next usable reading, which also
+  // includes the pieces that were made meanwhile.
   const std::string obstacle = obstacle_of(event, rule);
-  // Reports why the machine is not counted. For a live reading, the notice is withdrawn when the
-  // next usable reading arrives. Skipped historical values are lost, so their notice stays.
-  if (!event.historical || !obstacle.empty())
-    report_uncounted(event.historical ? name + " (history)" : name, obstacle, counted);
+  if (!event.historical) report_uncounted(name, obstacle, counted);
   if (!obstacle.empty()) return;
   if (const std::string metric = valueless_context(event, rule); !metric.empty())
     counted.warnings.push_back(fmt::format(
         "{} has no value for the metric '{}', so the mapping of type '{}' may skip its counts",
         event.path, metric, rule.type));
-  Decimal corrected;
-  SeriesChange change;
-  if (rule.resets != CounterResets::ignore && !event.historical) {
-    change = add_up(name, event, rule, counted);
-    const CounterSeries& series = series_.at(name);
-    // A total that repeats an earlier value gets another version, so that it is not dropped as a
-    // duplicate.
-    if (series.returns() != 0) suffix += fmt::format("~{}", series.returns());
-    corrected = series.corrected();
-  } else if (const auto known = series_.find(name); known != series_.end() && event.historical) {
-    if (rule.resets != CounterResets::ignore) {
-      follow_history(name, event, rule);
-      corrected = std::min(history_.at(name).corrected(), known->second.corrected());
-    }
-    event.session = known->second.session_during(event.session);
+  if (rule.resets == CounterResets::ignore || (event.historical && !machines_.contains(name))) {
+    counted.messages.push_back({message_of(event, rule, rule_name), {}});
+    return;
   }
-  for (integration::RawMessage& message : messages_of(event, {rule}, "")) {
-    message.version += suffix;
-    if (!corrected.is_zero() && correcting_.contains(rule.type)) add_corrected(message, corrected);
-    counted.messages.push_back({std::move(message), change});
-  }
+  const Step step{event, rule, rule_name, context_of(event, rule), order_of(name, event, rule)};
+  counted.messages.push_back(add_up(name, step, counted));
 }
 
 }  // namespace mainstay::adapters::mqtt

@@ -1,7 +1,6 @@
 // Turns the production counters of machines into messages with running totals, according to the
 // [[settings.counters]] rules. Its input is the events that SparkplugHost derives from the messages
-// of edge nodes (the gateways of machines). It infers restarts of a machine from the counter
-// values, and reports each machine that it cannot count.
+// of edge nodes (the gateways of machines). It reports each machine that it cannot count.
 //
 // A series (CounterSeries) holds the state of one rule for one machine, and is saved in the
 // adapter's read position. A context is a hash of the metrics that describe the machine's current
@@ -10,6 +9,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -21,6 +21,7 @@
 #include "actors/adapters/mqtt/sparkplug_host.hpp"
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::adapters::mqtt {
 
@@ -35,7 +36,7 @@ struct Counted {
   std::vector<CountedMessage> messages;
   std::vector<std::string> warnings;  // Log messages for the operator.
   std::vector<integration::Notice> notices;
-  // Messages about ambiguous counters, which become dead letters.
+  // Messages about totals that may be wrong, which become dead letters.
   std::vector<integration::RawMessage> doubts;
 };
 
@@ -49,39 +50,46 @@ class Counters {
   Counted on_event(const SparkplugEvent& event);
 
  private:
+  // The state of one rule for one machine.
+  struct Machine {
+    CounterSeries series;
+    // A separate series for historical values, which an edge node measured while it was
+    // disconnected and sends later. It starts from the state before the last birth, and is not
+    // saved.
+    std::optional<CounterSeries> history = std::nullopt;
+  };
+  // One event for one rule.
+  struct Step;
+  // The result of a step for one Machine.
+  struct Totals;
+
   // Applies one rule to the event, and appends the resulting messages to `counted`.
   void count(const SparkplugEvent& event, std::size_t rule_number, Counted& counted);
-  // Updates the series `name` with the event, and sets `step.jumps` to the irregular changes.
-  // Returns true if a series was created or the machine has restarted, so that its totals start
-  // anew.
-  bool follow(const std::string& name, const SparkplugEvent& event, const CounterRule& rule,
-              CounterStep& step, Counted& counted);
-  // Replaces the event's readings with totals, and returns the series' state for the read position.
-  SeriesChange add_up(const std::string& name, SparkplugEvent& event, const CounterRule& rule,
-                      Counted& counted);
+  // Applies the step to the machine `name`, and to its counterpart in `if_reset_`.
+  CountedMessage add_up(const std::string& name, const Step& step, Counted& counted);
+  // Applies the step to one machine, under one meaning of falls.
+  Totals totals_of(Machine& machine, const Step& step, bool falls_are_resets) const;
+  // Updates a series of running counters with a live event. It may replace a 0 in `readings`.
+  static void follow(CounterSeries& series, const Step& step, bool falls_are_resets,
+                     CounterReadings& readings, Totals& totals);
   // Reports why a machine is not counted. An empty `why` withdraws the notice.
   void report_uncounted(const std::string& machine, std::string why, Counted& counted);
-  // Adjusts the readings of a historical event, which a node measured while it was disconnected. It
-  // is called instead of add_up(), and leaves the saved series unchanged.
-  void follow_history(const std::string& name, SparkplugEvent& event, const CounterRule& rule);
+  // Returns true if the live totals of the machine `name` may lack the pieces of a historical
+  // event.
+  bool may_lack(const std::string& name, const CounterReadings& past) const;
   // Returns the identifier of the event's order, `no_order` if the counts go to no record, or "" if
   // the order is unknown.
   std::string order_of(const std::string& name, const SparkplugEvent& event,
                        const CounterRule& rule);
-  // Returns a suffix such as "#2" that distinguishes rules with the same message type.
-  std::string rule_suffix(std::size_t rule_number) const;
 
   std::vector<CounterRule> rules_;
-  std::map<std::string, CounterSeries> series_;  // The series by message type and device.
-  // Separate series for historical values, which an edge node measured while it was disconnected
-  // and sends later. They are not saved.
-  std::map<std::string, CounterSeries> history_;
+  std::map<std::string, Machine> machines_;  // The machines by rule and device.
+  // For each machine with a fall of undeclared meaning, its state if falls are resets. Its state in
+  // `machines_` takes them for corrections.
+  std::map<std::string, Machine> if_reset_;
   integration::MappingsByType mappings_;
   // The message types whose mappings read the field "corrected", and can therefore lower a total.
   std::set<std::string> correcting_;
-  // For each series, the object that warns the operator if a total depends on a guess, such as
-  // whether a counter was reset.
-  std::map<std::string, CounterDoubts> doubts_;
   // For each machine, the last reported reason why its production is not counted, or "" if it is
   // counted. It prevents repeated notices.
   std::map<std::string, std::string> uncounted_;

@@ -86,6 +86,7 @@ std::string rebirth_payload() {
 class MqttAdapter final : public Adapter,
                           public KeepsTruncated,
                           public KeepsTotals,
+                          public HoldsMessages,
                           public ReportsNotices,
                           public integration::TestsAccess {
  public:
@@ -106,6 +107,9 @@ class MqttAdapter final : public Adapter,
   Result<Page> fetch(const std::string& position, std::size_t messages_max) override;
   Result<bool> wait_for_news(Millis longest) override;
   Result<std::vector<json::Value>> decode(const RawMessage& message) override;
+  std::optional<MissingFact> missing_for(const RawMessage& message) const override {
+    return missing_meaning(settings_.counters, message);
+  }
   Result<void> acknowledge(const std::string& position) override;
   void keep_truncated(const TruncatedMessages& messages) override { truncated_ = messages; }
   void take_mappings(const MappingsByType& mappings) override { mappings_ = mappings; }
@@ -338,10 +342,12 @@ Result<Page> MqttAdapter::fetch(const std::string& position, std::size_t message
   if (!arrivals_.any_after(fetched_)) return Page{{}, position, false};
   std::vector<std::string> unsaved;
   Page page = arrivals_.page_after(fetched_, host_->sessions(), messages_max, &unsaved);
-  for (std::string& name : unsaved)
-    notices_.push_back({"counter_unsaved", std::move(name),
-                        "the read position has no room for this machine, so its total can be wrong "
-                        "after a failover. Split the machines among several adapters"});
+  for (const std::string& name : unsaved)
+    arrivals_.add(doubt_message(
+        name + "/unsaved",
+        fmt::format("the read position has no room for the counters '{}', so their totals can be "
+                    "wrong after a failover. Split the machines among several adapters",
+                    name)));
   collect_until_ = sys::monotonic_now() + collect_time_after(page);
   return page;
 }
@@ -360,7 +366,7 @@ Result<bool> MqttAdapter::wait_for_news(Millis longest) {
 }
 
 Result<std::vector<json::Value>> MqttAdapter::decode(const RawMessage& message) {
-  // A message of this type reports an ambiguous counter. Failing here makes it a dead letter.
+  // A message of this type reports a total that may be wrong. Failing here makes it a dead letter.
   if (message.type == doubt_type) return fail(Errc::invalid_argument, message.body);
   if (message.type == "unreadable")
     return fail(Errc::invalid_argument, "the payload is not a valid Sparkplug B message");
@@ -368,7 +374,7 @@ Result<std::vector<json::Value>> MqttAdapter::decode(const RawMessage& message) 
   if (message.id.starts_with("unnamed/"))
     return fail(Errc::invalid_argument, "the production report has no ID");
   std::vector<json::Value> documents;
-  documents.push_back(std::move(document));
+  documents.push_back(with_declared_meaning(settings_.counters, std::move(document)));
   return documents;
 }
 

@@ -6,7 +6,7 @@
 
 #include "actors/adapters/common/settings.hpp"
 #include "runtime/base/json.hpp"
-#include "runtime/base/log.hpp"
+#include "runtime/integration/hub/missing_declarations.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::adapters::mqtt {
@@ -31,7 +31,7 @@ std::string pointer(Settings& from, std::string_view name, std::string_view othe
   return text;
 }
 
-CounterRule read_counters(Settings& from) {
+CounterRule read_counters(Settings& from, integration::MissingDeclarations& missing) {
   CounterRule rule;
   rule.type = from.required_text("type");
   rule.counters = take_texts(from, "counters");
@@ -41,14 +41,26 @@ CounterRule read_counters(Settings& from) {
                "such as good = \"Counters/Good\"");
   rule.context = take_texts(from, "context");
   rule.session = from.text("session", "");
-  const std::string resets = from.choice("resets", "detect", {"detect", "on_connect", "ignore"});
+  const auto word = [&from](std::string_view name, const std::vector<std::string_view>& words) {
+    return from.value(name) == nullptr ? "" : from.choice(name, "", words);
+  };
+  const std::string resets = word("resets", {"on_connect", "ignore"});
   if (resets == "on_connect") rule.resets = CounterResets::on_connect;
   if (resets == "ignore") rule.resets = CounterResets::ignore;
-  const std::string kind = from.choice("kind", "detect", {"detect", "running", "final"});
-  if (kind == "running") rule.kind = CounterKind::running;
+  const std::string kind = word("kind", {"running", "final"});
   if (kind == "final") rule.kind = CounterKind::final;
-  if (kind != "detect" && (resets == "ignore" || (kind == "final" && resets != "detect")))
+  const std::string falls = word("falls", {"reset", "correction"});
+  if (falls == "reset") rule.falls = CounterFalls::reset;
+  if (falls == "correction") rule.falls = CounterFalls::correction;
+  if (!kind.empty() && (resets == "ignore" || (kind == "final" && !resets.empty())))
     from.wrong("kind", "cannot be used with resets = \"" + resets + "\"");
+  if (!falls.empty() && (kind == "final" || resets == "ignore"))
+    from.wrong("falls", "applies only to kind = \"running\"");
+  if (kind.empty() && resets != "ignore")
+    missing.add("[[settings.counters]] of type '" + rule.type + "'",
+                R"(Say whether the counters rise piece by piece ("running"), or give each order's )"
+                R"(whole count ("final").)",
+                R"(kind = "running")");
   return rule;
 }
 
@@ -99,6 +111,7 @@ Result<void> read_password(LinkOptions& link, const std::string& path) {
 Result<MqttSettings> read_settings(const integration::AdapterContext& context) {
   Settings from{context.settings};
   MqttSettings settings;
+  integration::MissingDeclarations missing;
   LinkOptions& link = settings.link;
   link.host = from.required_text("host");
   link.port = static_cast<int>(from.integer("port", 1883, 1, 65535));
@@ -126,7 +139,8 @@ Result<MqttSettings> read_settings(const integration::AdapterContext& context) {
       from.duration("answer_timeout", std::to_string(context.call_timeout.count()) + "ms");
   settings.unacknowledged_max =
       static_cast<std::size_t>(from.integer("unacknowledged_max", 10'000, 1, 1'000'000));
-  for (Settings& table : from.tables("counters")) settings.counters.push_back(read_counters(table));
+  for (Settings& table : from.tables("counters"))
+    settings.counters.push_back(read_counters(table, missing));
   for (Settings& table : from.tables("reports")) settings.reports.push_back(read_report(table));
   for (Settings& table : from.tables("dispatch"))
     settings.dispatches.push_back(read_dispatch(table));
@@ -135,6 +149,7 @@ Result<MqttSettings> read_settings(const integration::AdapterContext& context) {
     from.wrong("groups", "is required. List the Sparkplug groups whose counters the adapter reads");
   TRY(from.done());
   TRY(read_password(link, password_file));
+  TRY(missing.check());
   return settings;
 }
 

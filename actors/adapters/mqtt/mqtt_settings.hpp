@@ -17,18 +17,24 @@ namespace mainstay::adapters::mqtt {
 // Pairs of a document's field name and the Sparkplug metric that supplies its value.
 using Names = std::vector<std::pair<std::string, std::string>>;
 
-// How the adapter determines that a machine's counters have restarted from 0.
+// What a new connection of the edge node means for a machine's counters.
 enum class CounterResets : std::uint8_t {
-  detect,      // Resets are inferred from the values.
-  on_connect,  // Each new connection of the edge node is also a reset.
-  ignore,      // The values are passed on unchanged.
+  none,        // The counters continue.
+  on_connect,  // The counters restart from 0.
+  ignore,      // A new session begins, and all values are passed on unchanged.
 };
 
 // The meaning of a counter's values.
 enum class CounterKind : std::uint8_t {
-  detect,   // The adapter infers the kind, and reports ambiguous cases.
   running,  // The counter increases piece by piece, so a single 0 is not a reset.
   final,    // Each value is the complete count of its order.
+};
+
+// What it means if a running counter falls within an order.
+enum class CounterFalls : std::uint8_t {
+  undeclared,  // The hub holds the machine's messages, unless it has a session metric.
+  reset,       // The counter has restarted from 0, so its earlier count stays in the total.
+  correction,  // The total falls too.
 };
 
 // One [[settings.counters]] table. Each device that has all these counters produces messages of
@@ -38,8 +44,9 @@ struct CounterRule {
   Names counters;       // The cumulative counters.
   Names context;        // The metrics that identify the job being counted, such as its order.
   std::string session;  // A metric that changes when the counters restart, or "" if there is none.
-  CounterResets resets = CounterResets::detect;
-  CounterKind kind = CounterKind::detect;
+  CounterResets resets = CounterResets::none;
+  CounterKind kind = CounterKind::running;
+  CounterFalls falls = CounterFalls::undeclared;
 };
 
 // One [[settings.reports]] table. It describes JSON messages that their sender repeats until they
@@ -99,7 +106,7 @@ struct MqttSettings {
 };
 
 // Parses and validates the adapter's settings. Errors: invalid_argument, with a message that names
-// the setting and the expected value.
+// the setting and the expected value, or the error of MissingDeclarations.
 Result<MqttSettings> read_settings(const integration::AdapterContext& context);
 
 }  // namespace mainstay::adapters::mqtt

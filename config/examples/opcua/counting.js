@@ -22,16 +22,15 @@ function previousValues({ values = {}, cleared }, counters, most) {
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, value || cleared[name]]));
 }
 
-// Changes the steps of cleared counters so that they count from 0. Any other fall is a correction.
-function applyResets(steps, good, { isNewOrder, isAfterGap, sawZeros }) {
+// Changes the steps of cleared counters so that they count from 0. A fall to 0 or at a change of order is always a reset.
+function applyResets(steps, good, { isNewOrder, isAfterGap, sawZeros, fallsAreResets }) {
+  const isCleared = (step) => step.pieces < 0 && (fallsAreResets || isNewOrder || step.value === 0);
   const falls = good.value < good.before;
-  const isReset = sawZeros
-    ? falls || isNewOrder
-    : (good.pieces < 0 && (isNewOrder || good.value <= good.before / 2)) || (falls && isNewOrder && good.value === 0);
+  const isReset = sawZeros ? falls || isNewOrder : isCleared(good) || (falls && isNewOrder && good.value === 0);
   for (const step of steps) {
     // While the gateway is not counting, a small scrap count can be cleared and reach its old value again.
     const followsGood = isReset && (step.value < step.before || isAfterGap || sawZeros);
-    if (followsGood || (step.pieces < 0 && (isNewOrder || step.value === 0))) step.pieces = step.value;
+    if (followsGood || isCleared(step)) step.pieces = step.value;
   }
 }
 
@@ -52,7 +51,7 @@ function book(run, steps, isUncertain, now) {
 }
 
 // Adds a reading to `state`, which begins as {runs: []}. Returns whether the state must be saved.
-exports.count = function (state, { order, counters }, now, piecesPerSecondMax) {
+exports.count = function (state, { order, counters }, now, { pieces_per_second_max: piecesPerSecondMax, falls }) {
   const { time = now, sawZeros = false } = state;
   const previous = state.runs.at(-1);
   const isNewOrder = previous?.order !== order;
@@ -74,10 +73,11 @@ exports.count = function (state, { order, counters }, now, piecesPerSecondMax) {
   const mustSave = sawZeros || values !== state.values;
   state.values = Object.fromEntries(steps.map((step) => [step.name, step.value]));
   const hasReturned = sawZeros && good.value >= good.before && (!isNewOrder || (isAfterGap && !hasMoved));
-  const isDoubtfulReturn =
-    hasReturned && (good.pieces > good.before / 20 || (!isAfterGap && good.value <= most) || steps.some((step) => step.pieces < 0));
+  // The zeros may have been a reset if the machine could have made the whole count since then.
+  const mayBeRemade = good.value <= most && (!isAfterGap || good.pieces > 0);
+  const isDoubtfulReturn = hasReturned && (mayBeRemade || steps.some((step) => step.pieces < 0));
   if (!isNewOrder && !hasMoved && !isDoubtfulReturn) return mustSave;
-  if (!hasReturned) applyResets(steps, good, { isNewOrder, isAfterGap, sawZeros });
+  if (!hasReturned) applyResets(steps, good, { isNewOrder, isAfterGap, sawZeros, fallsAreResets: falls === "reset" });
   const isUncertain =
     isDoubtfulReturn ||
     steps.some((step) => step.pieces > most || (isAfterGap && hasMoved && (step.value < step.before || most >= step.range)));

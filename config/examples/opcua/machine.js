@@ -10,11 +10,14 @@ const KEEP_MS = 7 * 24 * 3600_000;
 
 exports.Machine = class {
   constructor(name, plant, folder, warn) {
-    const { pieces_per_second_max: speed, tags } = plant.machines[name];
+    const settings = plant.machines[name];
+    const { pieces_per_second_max: speed, tags, falls } = settings;
     if (/[/+#]/.test(name)) throw new Error(`plant.json: the name '${name}' must not contain /, + or #`);
     if (!(plant.report_seconds > 0 && speed > 0 && tags?.good && tags.order))
       throw new Error(`plant.json: ${name} needs report_seconds, pieces_per_second_max, and the tags good and order`);
-    Object.assign(this, { name, speed, warn, broker: plant.broker, file: path.join(folder, `${name}.json`), readAt: -Infinity });
+    if (falls !== "reset" && falls !== "correction")
+      throw new Error(`plant.json: say what it means if a counter of ${name} falls. Add "falls": "reset" or "falls": "correction"`);
+    Object.assign(this, { name, settings, warn, broker: plant.broker, file: path.join(folder, `${name}.json`), readAt: -Infinity });
     fs.mkdirSync(folder, { recursive: true });
     this.saved = fs.existsSync(this.file) ? JSON.parse(fs.readFileSync(this.file)) : { runs: [], connection: 0 };
     this.acknowledged = new Map(); // It is not saved, so that a restart sends every kept run again.
@@ -23,7 +26,7 @@ exports.Machine = class {
 
   take(reading) {
     this.readAt = performance.now();
-    if (count(this.saved, reading, Date.now(), this.speed)) this.save();
+    if (count(this.saved, reading, Date.now(), this.settings)) this.save();
   }
 
   save() {

@@ -113,15 +113,16 @@ def yard(connection):
                          f'[source]\n{POLL}\ntypes = {{move = "yard-move.json"}}\n' + EFFECTS + _export("yard_tasks")}
 
 
-def press(build, port):
+def press(build, port, suits_old_release):
     """The counts use the example's mapping, because it decides how corrections are stored."""
     example = json.loads((source_of(build) / "config/examples/adapters/mqtt/mes_production.json").read_text(encoding="utf-8"))
     record = {"collection": "output", "key": "/id", "value": {"order": "/order", "good": "/good"}}
+    falls = 'session = "Count/Run"' if suits_old_release else 'falls = "correction"'
     return {**_mapping("press-count", records=[{**example["records"][0], "collection": "output"}], trace="/order"),
             **_mapping("press-report", records=[record], trace="/order"),
             "press.toml": f'kind = "mqtt"\n{HEARTBEAT}[settings]\nhost = "127.0.0.1"\nport = {port}\ngroups = ["plant"]\n'
                           '[[settings.counters]]\ntype = "count"\ncounters = {good = "Count/Good", scrap = "Count/Scrap"}\n'
-                          'context = {order = "Order/Id"}\n'
+                          f'context = {{order = "Order/Id"}}\nkind = "running"\n{falls}\n'
                           '[[settings.reports]]\ntype = "report"\ntopic = "mes/+/reports"\nsubject = "/order"\n'
                           'acknowledge_topic = "mes/report_acks"\n'
                           f'[source]\n{POLL}\ntypes = {{count = "press-count.json", report = "press-report.json"}}\n'}

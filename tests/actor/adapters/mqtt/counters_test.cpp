@@ -42,6 +42,20 @@ Metric instance_of(std::string name, std::vector<Metric> members) {
 }
 
 struct CountersTest : testing::Test {
+  void declare(CounterFalls falls) {
+    rules[0].falls = falls;
+    restart();
+  }
+  // Returns the documents that the mapping gets under the current rules, without the held ones.
+  std::vector<json::Value> documents() const {
+    std::vector<json::Value> all;
+    for (const auto& message : messages)
+      if (!missing_meaning(rules, message))
+        all.push_back(with_declared_meaning(rules, json::parse(message.body).value()));
+    return all;
+  }
+  std::size_t held() const { return messages.size() - documents().size(); }
+
   // Restarts the adapter from its stored position, as after a failover. The adapter then requests a
   // Sparkplug rebirth from the edge node.
   void restart() {
@@ -59,7 +73,7 @@ struct CountersTest : testing::Test {
       Counted counted = counters.on_event(event);
       for (auto& [message, change] : counted.messages) arrivals.add(message, {}, change);
       board.take(counted.notices);
-      for (const auto& doubt : counted.doubts) letters.insert(doubt.id + doubt.version);
+      for (const auto& doubt : counted.doubts) letters.emplace(doubt.id, doubt.body);
       warnings.insert(warnings.end(), counted.warnings.begin(), counted.warnings.end());
     }
     for (std::string& warning : host.take_warnings()) warnings.push_back(std::move(warning));
@@ -95,8 +109,7 @@ struct CountersTest : testing::Test {
   // Returns the sum of the highest count of each session.
   int total() const {
     std::map<std::string, int> sessions;
-    for (const auto& message : messages) {
-      const json::Value body = json::parse(message.body).value();
+    for (const json::Value& body : documents()) {
       int& most = sessions[text_of(body, "session")];
       most = std::max(most, std::stoi(body.find("good")->text()));
     }
@@ -114,7 +127,7 @@ struct CountersTest : testing::Test {
   std::vector<integration::RawMessage> messages;
   std::vector<std::string> warnings;
   NoticeBoard board;
-  std::set<std::string> letters;
+  std::map<std::string, std::string> letters;
   std::uint32_t bd_seq = 0;
   std::uint64_t seq = 0;
   std::uint64_t time = 1000;
@@ -144,24 +157,23 @@ TEST_F(CountersTest, APositionOfAnEarlierReleaseContinuesItsSession) {
 }
 
 TEST_F(CountersTest, AResetAtAReconnectionBeginsTheSessionThatAnEarlierReleaseWouldUse) {
+  declare(CounterFalls::reset);
   birth(100);
   die();
   ++bd_seq;
-  birth(0);
-  produce(1);
+  birth(1);
   produce(100);
   EXPECT_EQ(total(), 200);
   EXPECT_EQ(messages.back().id, "p/e/d#" + to_string(host.sessions().at("p/e")));
   EXPECT_THAT(warnings, IsEmpty());
 }
 
-TEST_F(CountersTest, HigherCountsAfterAReconnectionContinueWithAWarning) {
+TEST_F(CountersTest, HigherCountsAfterAReconnectionContinueUnlessResetsAreDeclared) {
   birth(100);
   die();
   ++bd_seq;
   birth(120);
   EXPECT_EQ(total(), 120);
-  EXPECT_THAT(warnings, Contains(HasSubstr("resets = \"on_connect\"")));
   rules[0].resets = CounterResets::on_connect;
   restart();
   ++bd_seq;
@@ -174,7 +186,6 @@ TEST_F(CountersTest, AnOverflowDuringAFailoverIsCounted) {
   restart();
   birth({count_metric("Count/Good", 20, DataType::uint16)});
   EXPECT_EQ(total(), 65'556);
-  EXPECT_THAT(warnings, Contains(AllOf(HasSubstr("p/e/d"), HasSubstr("overflowed"))));
 }
 
 TEST_F(CountersTest, ValuesPassUnchangedIfResetsAreIgnored) {
@@ -284,7 +295,6 @@ TEST_F(CountersTest, AGatewayThatStartsWithZeroIsCountedOnce) {
   produce(101);
   produce(102);
   EXPECT_EQ(total(), 102);
-  EXPECT_THAT(warnings, Contains(HasSubstr("takes for a dropout")));
 }
 
 TEST_F(CountersTest, ASmallCounterAndTheOrderReturnWithALargeCounter) {
@@ -299,18 +309,33 @@ TEST_F(CountersTest, ASmallCounterAndTheOrderReturnWithALargeCounter) {
   reconnect(state(0, 0, ""));
   publish("DDATA", state(101, 3, "M-1"));
   EXPECT_EQ(total(), 101);
-  EXPECT_THAT(messages.back().body, HasSubstr(R"("scrap":0)"));
+  EXPECT_THAT(messages.back().body, HasSubstr(R"("scrap":3)"));
 }
 
-TEST_F(CountersTest, AReturnFromZeroThatMayBeAResetIsCountedWithAWarning) {
+TEST_F(CountersTest, AFallAtAReconnectionIsHeldAndThenBeginsASession) {
   birth(100);
-  reconnect({count_metric("Count/Good", 0)});
-  produce(150);
-  EXPECT_EQ(total(), 250);
-  EXPECT_THAT(warnings, Contains(AllOf(HasSubstr("p/e/d"), HasSubstr("in the total twice"))));
+  reconnect({count_metric("Count/Good", 70)});
+  produce(80);
+  EXPECT_EQ(total(), 100);
+  EXPECT_EQ(held(), 2U);
+  declare(CounterFalls::reset);
+  birth(90);
+  EXPECT_EQ(total(), 190);
+}
+
+TEST_F(CountersTest, ASessionMetricTellsResetsFromCorrections) {
+  rules[0].session = "Shift";
+  restart();
+  birth({count_metric("Count/Good", 40), text_metric("Shift", "1")});
+  produce(10);
+  EXPECT_THAT(messages.back().body, HasSubstr(R"("good":10)"));
+  publish("DDATA", {count_metric("Count/Good", 9), text_metric("Shift", "2")});
+  EXPECT_THAT(messages.back().body, AllOf(HasSubstr(R"("good":9)"), HasSubstr(R"(\"2\")")));
+  EXPECT_EQ(held(), 0U);
 }
 
 TEST_F(CountersTest, AResetIsRememberedAcrossARollback) {
+  declare(CounterFalls::reset);
   birth(110);
   produce(0);
   produce(20);
@@ -321,6 +346,7 @@ TEST_F(CountersTest, AResetIsRememberedAcrossARollback) {
 }
 
 TEST_F(CountersTest, AResetIsForgottenIfTheEarlierReleaseBeganAnotherSession) {
+  declare(CounterFalls::reset);
   birth(110);
   produce(0);
   produce(20);
@@ -342,7 +368,8 @@ struct OrderChangeTest : CountersTest {
     const std::string text = R"({"mapping":"m","version":1,
       "when":{"not":{"value":"/order","equals":""}},"records":[{"collection":"c",
       "key":{"$key":["/session","/order"]},
-      "value":{"time":{"$date":{"$text":"/time_ms"},"pattern":"%Q"}},"sequence":)" +
+      "value":{"time":{"$date":{"$text":"/time_ms"},"pattern":"%Q"},
+        "more":{"$if":{"value":"/corrected","exists":true},"then":"/corrected"}},"sequence":)" +
                              sequence + "}]}";
     mappings["production"] = integration::Mapping::parse(json::parse(text).value()).value();
   }
@@ -375,18 +402,19 @@ struct OrderChangeTest : CountersTest {
       publish("DDATA", changed);
     }
   }
-  // Returns, for each order, the highest reported sum of good and scrap pieces.
+  // Returns, for each order, the sum of good and scrap pieces in the message that the hub keeps.
   std::string credited() const {
-    std::map<std::string, int> orders;
-    for (const auto& message : messages) {
-      const json::Value body = json::parse(message.body).value();
-      int& most = orders[text_of(body, "order")];
-      most = std::max(most,
-                      std::stoi(body.find("good")->text()) + std::stoi(body.find("scrap")->text()));
+    std::map<std::string, std::pair<int, int>> orders;
+    for (const json::Value& body : documents()) {
+      const int sum = std::stoi(body.find("good")->text()) + std::stoi(body.find("scrap")->text());
+      const json::Value* corrected = body.find("corrected");
+      const int sequence = sum + (corrected == nullptr ? 0 : std::stoi(corrected->text()));
+      auto& newest = orders[text_of(body, "order")];
+      newest = std::max(newest, std::pair{sequence, sum});
     }
     std::string text;
-    for (const auto& [order, most] : orders)
-      if (!order.empty()) text += order + std::to_string(most);
+    for (const auto& [order, newest] : orders)
+      if (!order.empty()) text += order + std::to_string(newest.second);
     return text;
   }
 };
@@ -397,13 +425,9 @@ TEST_F(OrderChangeTest, EveryPieceCountsOnceInAnyOrderOfEvents) {
       {"g500 oB,g500 g0 g3", "A500B3"},
       {"g500 oB,g0 g3", "A500B3"},
       {"g500 g0 oB g3", "A500B3"},
-      {"g500 oB g2 g3", "A500B3"},
-      {"g5 oB g3", "A5B3"},
       {"g20 oB g0 g20", "A20B20"},
       {"g500 oB g501 g0 g3", "A500B4"},
       {"g500 oB,g501 g0 g3", "A500B4"},
-      {"g500 oB g499 g0 g3", "A500B2"},
-      {"g500 g0 g1 oB g2 g3", "A501B2"},
       {"g500,s7 oB g0 s0 g3", "A507B3"},
       {"g500,s7 s0 oB g0 g3", "A507B3"},
       {"g500,s7 oB,g0 g1 s0 g3", "A507B3"},
@@ -416,13 +440,22 @@ TEST_F(OrderChangeTest, EveryPieceCountsOnceInAnyOrderOfEvents) {
       {"g500 mstop g501 mrun g503", "A503"},
       {"g500 oB g0 g9 mslow oA g0 g5", "A505B9"},
       {"g500 oB g0 g9 oA g500 g505", "A505B9"},
-      {"oB,g500,s2 oC,g510,s2 oD,g510 oE,g600", "A0B502C512D512E602"},
+      {"g100 g0 g110", "A110"},
+      {"g100,s2 g0,s0 s2 g101", "A103"},
+      {"g100 g0,o g60,oA", "A160"},
+      {"g100,s2 g0,s0,o g110,s2,oA", "A112"},
+      {"g20 g0 oB g20", "A20B20"},
+      {"g20 o,g0 oB g20", "A20B20"},
+      {"o g40 g0 g3 oB g4", "A0B4"},
       {"oB,g30 g500 oC g0 g3", "A0B500C3"},
       {"g500 oB g503 oC,g600 oA g601", "A501B3C97"}};
   for (const auto& [script, expected] : scripts)
     for (const bool fails_over : {false, true}) {
       play(script, fails_over);
       EXPECT_EQ(credited(), expected) << script << (fails_over ? " with failovers" : "");
+      EXPECT_EQ(held(), 0U) << script;
+      EXPECT_THAT(letters, IsEmpty()) << script;
+      EXPECT_THAT(board.all, IsEmpty()) << script;
     }
 }
 
@@ -457,81 +490,92 @@ TEST_F(OrderChangeTest, AMappingThatKeepsTheLatestReadingGetsItUnchanged) {
   EXPECT_THAT(messages.back().body, HasSubstr(R"("good":503)"));
 }
 
-TEST_F(OrderChangeTest, ADeclaredKindDecidesAmbiguousValues) {
-  const std::tuple<CounterKind, const char*, const char*> scripts[] = {
-      {CounterKind::running, "g100 g0 g60", "A160"},
-      {CounterKind::running, "g100 g0,o g60,oA", "A160"},
-      {CounterKind::running, "g100,s2 g0,s0,o g110,s2,oA", "A112"},
-      {CounterKind::running, "g100 g0 g1 g110", "A210"},
-      {CounterKind::running, "g100,s2 g0,s0 g1 g100,s2", "A204"},
-      {CounterKind::running, "g100,s2 g0,s0 s2 g1", "A105"},
-      {CounterKind::final, "g100 o oA", "A100"},
-      {CounterKind::running, "g20 oB g0 g20", "A20B20"},
-      {CounterKind::running, "g20 g0 oB g20", "A20B20"},
-      {CounterKind::running, "g20 o,g0 oB g20", "A20B20"},
-      {CounterKind::final, "g500 oB,g500 oC,g510", "A500B500C510"},
-      {CounterKind::final, "g100 g0 g110", "A110"}};
-  for (const auto& [kind, script, expected] : scripts)
-    for (const bool fails_over : {false, true}) {
-      rules[0].kind = kind;
-      play(script, fails_over);
-      EXPECT_EQ(credited(), expected) << script;
-      EXPECT_THAT(board.all, IsEmpty()) << script;
-      EXPECT_THAT(letters, IsEmpty()) << script;
-    }
+TEST_F(OrderChangeTest, AFallIsHeldUntilItsMeaningIsDeclared) {
+  const std::tuple<const char*, const char*, const char*> scripts[] = {
+      {"g20 g40 g25 g60", "A100", "A60"},
+      {"g20 g40 g15 g60", "A100", "A60"},
+      {"g100 g97 g98 g96", "A294", "A96"},
+      {"g100 g0 g60", "A160", "A60"},
+      {"g100,s2 g0,s0 g1 g100,s2", "A204", "A102"},
+      {"g100,s2 g0,s0 s2 g1", "A105", "A3"},
+      {"g90,s5 g93,s2", "A100", "A95"},
+      {"g500 g0 g1 oB g2 g3", "A501B2", "A1B2"},
+      {"g500 oB g499 g0 g3", "A500B502", "A500B2"}};
+  for (const auto& [script, if_reset, if_corrected] : scripts)
+    for (const bool fails_over : {false, true})
+      for (const CounterFalls falls : {CounterFalls::reset, CounterFalls::correction}) {
+        const char* expected = falls == CounterFalls::reset ? if_reset : if_corrected;
+        rules[0].falls = falls;
+        play(script, fails_over);
+        EXPECT_EQ(credited(), expected) << script;
+        rules[0].falls = CounterFalls::undeclared;
+        play(script, fails_over);
+        EXPECT_GT(held(), 0U) << script;
+        rules[0].falls = falls;
+        EXPECT_EQ(credited(), expected) << script << ", declared afterwards";
+        EXPECT_THAT(board.all, IsEmpty()) << script;
+      }
 }
 
-TEST_F(OrderChangeTest, ARunningCounterThatReturnsFromZeroHadNoValue) {
+TEST_F(OrderChangeTest, CountingContinuesWithTheDeclaredMeaning) {
+  for (const auto& [falls, expected] :
+       {std::pair{CounterFalls::reset, "A100"}, {CounterFalls::correction, "A60"}}) {
+    rules[0].falls = CounterFalls::undeclared;
+    play("g40 g25");
+    EXPECT_EQ(credited(), "A40");
+    EXPECT_EQ(missing_meaning(rules, messages.back()).value().setting, "settings.counters.falls");
+    declare(falls);
+    birth({metric_from("g60"), metric_from("s0"), metric_from("oA"), metric_from("mrun")});
+    EXPECT_EQ(credited(), expected);
+    EXPECT_THAT(position + messages.back().body, testing::Not(HasSubstr(if_reset_field)));
+  }
+}
+
+TEST_F(OrderChangeTest, ACorrectionBelowZeroIsADeadLetter) {
+  rules[0].falls = CounterFalls::correction;
+  play("g500 oB g2 g3");
+  EXPECT_THAT(letters, testing::ElementsAre(testing::Pair(testing::_, HasSubstr("p/e/d B neg"))));
+  rules[0].falls = CounterFalls::reset;
+  play("g500 oB g2 g3");
+  EXPECT_EQ(credited(), "A500B3");
+  EXPECT_THAT(letters, IsEmpty());
+}
+
+TEST_F(OrderChangeTest, TheLastFinalCountOfAnOrderIsItsTotal) {
   const std::pair<const char*, const char*> scripts[] = {
-      {"g100 g0 g110", "A110"}, {"g100 g0 g100 g101", "A101"}, {"g100,s2 g0,s0 s2 g101", "A103"}};
-  rules[0].kind = CounterKind::running;
+      {"g100 o oA", "A100"},
+      {"g500 oB,g500 oC,g510", "A500B500C510"},
+      {"oB,g500,s2 oC,g510,s2 oD,g510 oE,g600", "A0B502C512D512E602"},
+      {"g100 g0", "A100"},
+      {"g100 g0 g110", "A110"},
+      {"g100 g90", "A90"},
+      {"g40 oB,g9 oA mstop", "A40B9"},
+      {"g40 oB,g9 o oA,g60", "A60B9"},
+      {"g40 oB,g9 oA,g30", "A30B9"}};
+  rules[0].kind = CounterKind::final;
   for (const auto& [script, expected] : scripts)
     for (const bool fails_over : {false, true}) {
       play(script, fails_over);
       EXPECT_EQ(credited(), expected) << script;
-      EXPECT_THAT(letters, IsEmpty()) << script;
       EXPECT_THAT(board.all, IsEmpty()) << script;
+      EXPECT_THAT(letters, IsEmpty()) << script;
     }
 }
 
-TEST_F(OrderChangeTest, AmbiguousValuesAskOnceForTheKindOfCounter) {
-  play("g100 g0 g110 oB,g0 g50 g0 g70");
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A", "counter_fell p/e/d B"));
-  EXPECT_EQ(letters.size(), 1U);
-  play("g500 oB,g500 oC,g510");
-  EXPECT_THAT(board.all, IsEmpty());
-  EXPECT_EQ(letters.size(), 1U);
-  for (const char* script : {"g100 g0 g1 g110", "g500 oB g0 g3", "g1 g500 oB,g501 oC,g502"}) {
-    play(script);
-    EXPECT_THAT(board.all, IsEmpty()) << script;
-    EXPECT_THAT(letters, IsEmpty()) << script;
+TEST_F(OrderChangeTest, SkippedHistoryIsADeadLetterOnlyIfTheLiveTotalLacksIt) {
+  for (const std::string order : {"oA", "oB"}) {
+    play("g500");
+    birth({metric_from("g600"), metric_from("s0"), metric_from(order), metric_from("mrun")});
+    SparkplugEvent past;
+    past.path = "p/e/d";
+    past.historical = true;
+    past.metrics = {{"g", json::Value::number(550)}};
+    past.changed = {"g"};
+    past.unknown = {"s", "o", "m"};
+    const Counted counted = counters.on_event(past);
+    EXPECT_THAT(counted.messages, IsEmpty());
+    EXPECT_EQ(counted.doubts.size(), order == "oA" ? 0U : 1U);
   }
-}
-
-TEST_F(OrderChangeTest, ACorrectionIsAppliedOrReported) {
-  time = 1'767'225'600'000;  // The mapping needs a real date.
-  play("g100 g97");
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_corrected p/e/d A"));
-  play("g100 g97 g100");
-  EXPECT_THAT(board.all, IsEmpty());
-  map_with(R"({"$sum":["/good","/scrap","/corrected"]})");
-  play("g100 g60");
-  EXPECT_THAT(board.all, IsEmpty());
-  restart();
-  birth({metric_from("g50"), metric_from("s0"), metric_from("oA"), metric_from("mrun")});
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A")) << "it may be a reset";
-  play("g100 g97 g98 g96", true);
-  EXPECT_THAT(board.all, IsEmpty());
-  std::vector<int> sequences;
-  sequences.reserve(messages.size());
-  for (const auto& message : messages)
-    sequences.push_back(std::stoi(mappings["production"]
-                                      ->apply(json::parse(message.body).value(), {})
-                                      .value()
-                                      .records.at(0)
-                                      .sequence));
-  EXPECT_TRUE(std::is_sorted(sequences.begin(), sequences.end()));
-  EXPECT_THAT(messages.back().body, HasSubstr(R"("good":96)"));
 }
 
 TEST_F(CountersTest, ANullCounterIsReportedUntilItHasAValue) {
@@ -543,49 +587,22 @@ TEST_F(CountersTest, ANullCounterIsReportedUntilItHasAValue) {
 }
 
 TEST_F(OrderChangeTest, OneClearedCounterDoesNotDoubleTheOther) {
+  declare(CounterFalls::reset);
   play("g900,s40");
   reconnect({metric_from("g1000"), metric_from("s3"), metric_from("oA"), metric_from("mrun")});
   EXPECT_EQ(total(), 1000);
   EXPECT_EQ(credited(), "A1043");
 }
 
-TEST_F(OrderChangeTest, PiecesThatMayBeMissingAreReported) {
-  rules[0].kind = CounterKind::running;
-  play("g500 g300");
-  EXPECT_THAT(board.all, Contains("counter_corrected p/e/d A"));
-  play("o g40 oA,g0 o g5 oB");
-  EXPECT_THAT(board.all, testing::ElementsAre(HasSubstr("uncounted p/e/d")));
-  play("g500");
-  restart();
-  birth({metric_from("g7"), metric_from("s0"), metric_from("oB"), metric_from("mrun")});
-  EXPECT_THAT(board.all, IsEmpty());
-}
-
-TEST_F(CountersTest, AFallThatIsNoExactOverflowIsReported) {
+TEST_F(CountersTest, AFallThatIsNoOverflowIsHeld) {
   birth({count_metric("Count/Good", 64'000, DataType::uint16)});
   publish("DDATA", {count_metric("Count/Good", 90, DataType::uint16)});
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d"));
+  EXPECT_EQ(held(), 1U);
 }
 
 TEST_F(OrderChangeTest, AReturnToAForgottenOrderIsNoDuplicate) {
   play("g1 g50 oB,g0 oC oD oE oF oA g1");
   EXPECT_NE(messages.back().id + messages.back().version, messages.at(1).id + messages[1].version);
-}
-
-TEST_F(OrderChangeTest, AFallWithTwoMeaningsIsReported) {
-  rules[0].kind = CounterKind::running;
-  play("g100,s2 g1,s0 s2");
-  EXPECT_EQ(credited(), "A105");
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
-  play("g90,s5 g93,s2");
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
-  play("g500");
-  restart();
-  birth({metric_from("g7"), metric_from("s0"), metric_from("oA"), metric_from("mrun")});
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_fell p/e/d A"));
-  rules[0].kind = CounterKind::final;
-  play("g40 oB,g9 o oA,g60", true);
-  EXPECT_THAT(board.all, testing::ElementsAre("counter_resumed p/e/d A"));
 }
 
 }  // namespace

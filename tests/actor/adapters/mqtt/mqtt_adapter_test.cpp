@@ -5,20 +5,21 @@
 #include <algorithm>
 #include <future>
 
+#include <gmock/gmock.h>
 #include <sys/resource.h>
 
 #include "actors/adapters/mqtt/arrivals.hpp"
 #include "actors/adapters/mqtt/sparkplug_payload.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "tests/actor/adapters/mqtt/fake_broker.hpp"
-#include "tests/actor/adapters/notice_board.hpp"
 
 namespace mainstay::adapters::mqtt {
 namespace {
 
 constexpr const char* state_topic = "spBv1.0/STATE/hub";
 constexpr const char* sparkplug =
-    R"("groups":["p"],"host_id":"hub","counters":[{"type":"a","counters":{"n":"N"}}])";
+    R"("groups":["p"],"host_id":"hub",
+       "counters":[{"type":"a","kind":"running","counters":{"n":"N"}}])";
 
 std::unique_ptr<integration::Adapter> adapter_at(const FakeBroker& broker,
                                                  const std::string& settings) {
@@ -148,11 +149,9 @@ TEST(MqttAdapter, ARetryAsksBeforeItSendsTheJobAgain) {
   }
 }
 
-TEST(MqttAdapter, AMachineThatDoesNotFitIntoThePositionIsReported) {
+TEST(MqttAdapter, AMachineThatDoesNotFitIntoThePositionIsADeadLetter) {
   FakeBroker broker;
-  NoticeBoard board;
   const auto adapter = adapter_at(broker, sparkplug);
-  board.connect(dynamic_cast<integration::ReportsNotices&>(*adapter));
   const std::string full = to_string(ArrivalPosition{
       "old",
       0,
@@ -166,8 +165,9 @@ TEST(MqttAdapter, AMachineThatDoesNotFitIntoThePositionIsReported) {
   count.raw = std::uint32_t{5};
   broker.publish("spBv1.0/p/NBIRTH/e", encode_payload({1, 0, {count}}));
   ASSERT_TRUE(adapter->wait_for_news(Millis{30'000}).value());
-  ASSERT_TRUE(adapter->fetch(adapter->fetch(full, 10).value().position, 10));
-  EXPECT_EQ(board.all, std::set<std::string>{"counter_unsaved a p/idle"});
+  const auto page = adapter->fetch(adapter->fetch(full, 10).value().position, 10).value();
+  EXPECT_THAT(adapter->decode(page.messages.at(0)).error().message,
+              testing::HasSubstr("no room for the counters 'a p/idle'"));
 }
 
 }  // namespace

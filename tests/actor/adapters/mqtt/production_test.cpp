@@ -122,7 +122,10 @@ TEST(MqttSettings, SayWhatIsWrong) {
     const auto adapter = make_mqtt_adapter(context);
     return adapter ? std::string{} : adapter.error().message;
   };
-  const std::string counters = R"("counters":[{"type":"a","counters":{"n":"N"}}])";
+  const std::string counters = R"("counters":[{"type":"a","kind":"final","counters":{"n":"N"}}])";
+  EXPECT_TRUE(
+      message(R"({"host":"h","groups":["p"],"counters":[{"type":"a","counters":{"n":"N"}}]})")
+          .ends_with(R"(kind = "running")"));
   EXPECT_EQ(message(R"({"host":"h","groups":["p"],)" + counters + "}"), "");
   EXPECT_EQ(message("{}"), "settings.host: is required and must be a non-empty string");
   EXPECT_EQ(

@@ -86,12 +86,12 @@ class MosquittoCase(unittest.TestCase):
         self.addCleanup(self.broker.stop)
         self.broker.start()
 
-    def adapter(self, call_timeout_ms=5000, **more):
+    def adapter(self, call_timeout_ms=5000, counting=(), **more):
         settings = {
             "host": "127.0.0.1", "port": self.broker.port, "client_id": "hub", "groups": ["plant"], "host_id": "mainstay",
             "equipment": "equipment", "rebirth_every": "300ms", "connect_timeout": "2s",
             "counters": [{"type": "production", "counters": {"good": "Count/Good", "scrap": "Count/Scrap"},
-                          "context": {"order": "Order/Id"}}],
+                          "context": {"order": "Order/Id"}, "kind": "running", **dict(counting)}],
             "reports": [{"type": "report", "topic": "mes/+/reports", "acknowledge_topic": "mes/report_acks"}],
             "dispatch": [{"type": "job", "topic": "mes/jobs/{/line}", "answer_topic": "mes/answers", "query_topic": "mes/query"}],
             "lists": [{"kind": "jobs", "request_topic": "mes/list", "answer_topic": "mes/list_answers"}], **more}
@@ -127,7 +127,7 @@ def job(number, **more):
 
 class CountersTest(MosquittoCase):
     def test_births_data_and_death(self):
-        hub, edge = self.hub(), self.edge()
+        hub, edge = self.hub(counting={"resets": "on_connect"}), self.edge()
         hub.until(hub.sessions, 10, "the birth is heard")
         for _ in range(20):
             edge.produce(good=3, scrap=1)
@@ -153,7 +153,7 @@ class CountersTest(MosquittoCase):
         self.assertEqual(1, len(hub.sessions()), "a rebirth is no new session")
 
     def test_counters_are_right_after_many_losses_and_deaths(self):
-        chance, hub, edge, losses = random.Random(SEED), self.hub(), self.edge(), 0
+        chance, hub, edge, losses = random.Random(SEED), self.hub(counting={"falls": "reset"}), self.edge(), 0
         hub.until(hub.sessions, 10, "the birth is heard")
         for turn in range(1500):
             if chance.random() < 0.03:
@@ -175,7 +175,7 @@ class CountersTest(MosquittoCase):
         tell(f"{losses} losses, {edge.rebirths} rebirths, {len(hub.sessions())} sessions: good and scrap {edge.total()} exactly")
 
     def test_a_node_that_does_not_count_its_sessions(self):
-        hub, edge = self.hub(), self.edge(counts_sessions=False)
+        hub, edge = self.hub(counting={"resets": "on_connect"}), self.edge(counts_sessions=False)
         hub.until(hub.sessions, 10, "the birth is heard")
         for good in (7, 4):
             edge.produce(good=good)

@@ -95,7 +95,7 @@ class Edge:
         self.seq = 0
         self._publish("NBIRTH", None, [metric("bdSeq", UINT64, self.bd_seq), metric("Node Control/Rebirth", BOOLEAN, False)])
         self._publish("DBIRTH", "press", [metric("Count/Good", INT64, self.good, 1), metric("Count/Scrap", INT64, self.scrap, 2),
-                                          metric("Order/Id", STRING, self.order, 3)])
+                                          metric("Order/Id", STRING, self.order, 3), metric("Count/Run", INT64, len(self.finished), 4)])
 
     def produce(self, good=1, scrap=0):
         with self.lock:

@@ -25,7 +25,8 @@ class NodeRedTest(unittest.TestCase):
         cls.broker.start()
         cls.node_red = NodeRed(pathlib.Path(directory) / "node-red", OPTIONS.build)
         cls.addClassCleanup(cls.node_red.stop)
-        cls.node = Node(directory, {"mes": cls.broker.in_example()}, OPTIONS.build, "mqtt")
+        cls.node = Node(directory, {"mes": [*cls.broker.in_example(), ('kind = "running"', 'kind = "running"\nfalls = "reset"')]},
+                        OPTIONS.build, "mqtt")
         cls.addClassCleanup(cls.node.cluster.stop)
         cls.node_red.wait_ready()
         wait_until(lambda: cls.node.hub.records("hub-paths").get("mes/source", {}).get("sent"), 60, "the adapter listens")

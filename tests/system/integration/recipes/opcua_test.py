@@ -87,10 +87,10 @@ class OpcUaTest(RecipeTest):
 
     def change_orders_without_the_broker(self):
         self.broker.kill()
-        for values in (("M-1", 120, 3), ("工单 2", 0, 0), ("工单 2", 40, 1), ("M-1", 0, 0), ("M-1", 5, 0)):
+        for values in (("M-1", 120, 3), ("工单 2", 0, 0), ("工单 2", 40, 1), ("M-1", 0, 0), ("M-1", 5, 0), ("M-1", 4, 0)):
             self.make(*values)
         self.broker.start()
-        self.expect("online", {"M-1": (125, 3), "工单 2": (40, 1)})
+        self.expect("online", {"M-1": (129, 3), "工单 2": (40, 1)})
 
     def overflow_without_the_node_and_lose_the_gateway(self):
         self.cluster.kill(1)

@@ -20,7 +20,7 @@ def connect_press(world, dice):
     world.callback(world.terminal.stop)
     world.press.produce(5000)
     world.declare(output={})
-    world.define(definitions.press(world.build, server.port))
+    world.define(definitions.press(world.build, server.port, world.has("old-release")))
     produce(world, dice)
 
 
@@ -59,7 +59,7 @@ def produce(world, dice):
 
 @event("press")
 def correct_count(world, dice):
-    """The press counts too much, takes that back, and counts on. A fall to half of the count would be a reset."""
+    """The press counts too much, takes that back, and counts on. Release 0.9 takes a fall to half of the count for a reset."""
     press = world.press
     excess = dice.randint(press.good // 2, press.good * 9 // 10)
     count_on(world, excess)
