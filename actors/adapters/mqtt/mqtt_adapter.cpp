@@ -1,6 +1,7 @@
-// The adapter has two connections (MqttLink) to the broker. `source_` receives Sparkplug messages
-// and JSON production reports. `calls_` sends requests and waits for their responses, for outbound
-// operations (Effects) and reconciliation. Inbound data passes through these classes:
+// The adapter has up to three connections (MqttLink) to the broker. `sparkplug_` receives Sparkplug
+// messages, and `reports_` receives JSON production reports. `calls_` sends requests and waits for
+// their responses, for outbound operations (Effects) and reconciliation. Inbound data passes
+// through these classes:
 //
 //   SparkplugHost  Tracks each machine's state, and turns Sparkplug messages into events.
 //   Counters       Turns the events into messages with production totals.
@@ -127,16 +128,22 @@ class MqttAdapter final : public Adapter,
   Result<ObservedPage> observe(const std::string& kind, const std::string& after) override;
 
  private:
-  // Connects `source_` if it is not connected, or if our online status must be replaced by a newer
-  // one.
+  // Makes the inbound connections that the settings need and that are not open.
   Result<void> listen(const ArrivalPosition& known);
-  void make_source();
+  // This also reconnects if our online status must be replaced by a newer one.
+  Result<void> listen_to_sparkplug();
+  Result<void> listen_to_reports();
+  bool is_listening() const;
+  // Receives on the inbound connections until `stop` returns true, the deadline passes or a
+  // connection breaks.
+  void receive(MonotonicTime deadline, const std::function<bool()>& stop);
   void announce_online();
   void announce_offline();
-  // Passes the messages that `source_` has received to take(), until `arrivals_` is full.
+  // Handles the messages that have been received, until `arrivals_` is full.
   void take_received();
-  // Handles one message by its topic, as a host state, a Sparkplug message or a production report.
+  // Handles a message from `sparkplug_` by its topic, as a host state or a Sparkplug message.
   void take(const MqttMessage& message);
+  void take_report(const MqttMessage& message);
   void take_sparkplug(const SparkplugTopic& topic, const std::string& payload);
   void ask_for_rebirths();
   void warn(const std::string& text);
@@ -163,8 +170,8 @@ class MqttAdapter final : public Adapter,
   MonotonicTime collect_until_{};
   // The acknowledgements of committed reports that the broker has not confirmed yet.
   std::vector<Acknowledgement> to_publish_;
-  // The connection for inbound messages, which uses the configured client ID.
-  std::unique_ptr<MqttLink> source_;
+  // The connections for inbound messages. Each is null if the settings do not need it.
+  std::unique_ptr<MqttLink> sparkplug_, reports_;
   HostState state_;
   std::unique_ptr<SparkplugHost> host_;
   std::unique_ptr<Counters> counters_;
@@ -179,35 +186,19 @@ class MqttAdapter final : public Adapter,
 
 // --- Inbound messages ---
 
-void MqttAdapter::make_source() {
-  LinkOptions options = settings_.link;
-  options.client_id = settings_.client_id;
-  // A Sparkplug host starts with a clean session. It requests the full state of every node anyway,
-  // so any messages that the broker had kept for it would be outdated.
-  options.clean_session = !settings_.groups.empty() || !settings_.host_id.empty();
-  for (const std::string& group : settings_.groups)
-    options.subscriptions.push_back("spBv1.0/" + group + "/#");
-  for (const ReportRule& report : settings_.reports) options.subscriptions.push_back(report.topic);
-  if (!settings_.host_id.empty()) {
-    options.will = state_.will(wall_ms());
-    options.subscriptions.push_back(state_.topic());
-  }
-  source_ = std::make_unique<MqttLink>(std::move(options));
-}
-
 // Connects without an MQTT login. Even with another client ID, a login could end the running
 // adapter's session, because some brokers derive the ID from the user or the certificate.
 Result<void> MqttAdapter::test_access() {
   const LinkOptions& link = settings_.link;
   const HttpTransport transport{{link.ca_file, "ca_file", link.certificate_file, link.key_file}};
   const config::Endpoint broker{link.host, static_cast<std::uint16_t>(link.port)};
-  return transport.test_connection(!link.ca_file.empty(), broker, link.connect_timeout);
+  return transport.test_connection(link.tls, broker, link.connect_timeout);
 }
 
 void MqttAdapter::announce_online() {
   if (settings_.host_id.empty()) return;
   const MqttMessage online = state_.online();
-  if (const auto sent = source_->publish(online.topic, online.payload, true); !sent)
+  if (const auto sent = sparkplug_->publish(online.topic, online.payload, true); !sent)
     log_warn("mqtt", "adapter {}: cannot publish its online status: {}", name_,
              sent.error().message);
 }
@@ -215,11 +206,11 @@ void MqttAdapter::announce_online() {
 // Publishes that the adapter is going offline. The broker does this by itself (with the MQTT will)
 // only after an unclean disconnect.
 void MqttAdapter::announce_offline() {
-  if (settings_.host_id.empty() || !source_ || !source_->connected()) return;
+  if (settings_.host_id.empty() || !sparkplug_ || !sparkplug_->connected()) return;
   const MqttMessage offline = state_.offline(wall_ms());
-  if (const auto sent = source_->publish(offline.topic, offline.payload, true))
-    source_->run(sys::monotonic_now() + offline_wait_max,
-                 [this, &sent] { return source_->delivered(*sent); });
+  if (const auto sent = sparkplug_->publish(offline.topic, offline.payload, true))
+    sparkplug_->run(sys::monotonic_now() + offline_wait_max,
+                    [this, &sent] { return sparkplug_->delivered(*sent); });
 }
 
 Result<void> MqttAdapter::listen(const ArrivalPosition& known) {
@@ -227,24 +218,76 @@ Result<void> MqttAdapter::listen(const ArrivalPosition& known) {
     host_ = std::make_unique<SparkplugHost>(known.sessions, settings_.rebirth_every);
     counters_ = std::make_unique<Counters>(settings_.counters, known.series, mappings_);
   }
-  if (source_ && source_->connected() && !state_.is_outdated()) return {};
-  if (source_) take_received();
-  make_source();
-  TRY_ASSIGN(const bool is_new, source_->connect());
+  TRY(listen_to_reports());
+  return listen_to_sparkplug();
+}
+
+// The session is persistent, so the broker keeps the reports that arrive while no node runs the
+// adapter. It always has the configured client ID, so adding Sparkplug settings does not orphan it.
+Result<void> MqttAdapter::listen_to_reports() {
+  if (settings_.reports.empty()) return {};
+  if (!reports_) {
+    LinkOptions options = settings_.link;
+    options.client_id = settings_.client_id;
+    options.clean_session = false;
+    for (const ReportRule& rule : settings_.reports) options.subscriptions.push_back(rule.topic);
+    reports_ = std::make_unique<MqttLink>(std::move(options));
+  }
+  TRY(reports_->connect());
+  return {};
+}
+
+// A Sparkplug host starts with a clean session. It requests the full state of every node anyway, so
+// any messages that the broker had kept for it would be outdated.
+Result<void> MqttAdapter::listen_to_sparkplug() {
+  if (settings_.groups.empty() && settings_.host_id.empty()) return {};
+  if (sparkplug_ && sparkplug_->connected() && !state_.is_outdated()) return {};
+  take_received();
+  LinkOptions options = settings_.link;
+  options.client_id = settings_.client_id + (reports_ ? "-sparkplug" : "");
+  for (const std::string& group : settings_.groups)
+    options.subscriptions.push_back("spBv1.0/" + group + "/#");
+  if (!settings_.host_id.empty()) {
+    options.will = state_.will(wall_ms());
+    options.subscriptions.push_back(state_.topic());
+  }
+  sparkplug_ = std::make_unique<MqttLink>(std::move(options));
+  TRY_ASSIGN(const bool is_new, sparkplug_->connect());
   if (is_new) host_->connected();
   // Reads the state message that the broker has retained, before ours replaces it.
-  source_->receive_more();
+  sparkplug_->receive_more();
   take_received();
   if (!state_.is_outdated()) announce_online();
   return {};
 }
 
+bool MqttAdapter::is_listening() const {
+  return (sparkplug_ || reports_) && (!sparkplug_ || sparkplug_->connected()) &&
+         (!reports_ || reports_->connected());
+}
+
+// Only one connection can wait for its socket. The other is read after each short wait.
+void MqttAdapter::receive(MonotonicTime deadline, const std::function<bool()>& stop) {
+  if (!sparkplug_ && !reports_) return;
+  (sparkplug_ ? sparkplug_ : reports_)->run(deadline, [this, &stop] {
+    if (sparkplug_ && reports_) reports_->receive_more();
+    take_received();
+    ask_for_rebirths();
+    return stop() || !is_listening();
+  });
+}
+
 void MqttAdapter::take_received() {
-  while (arrivals_.size() < settings_.unacknowledged_max && !source_->received().empty()) {
-    const MqttMessage message = std::move(source_->received().front());
-    source_->received().pop_front();
-    take(message);
-  }
+  const auto next_of = [this](MqttLink* link) -> std::optional<MqttMessage> {
+    if (link == nullptr || arrivals_.size() >= settings_.unacknowledged_max) return std::nullopt;
+    std::deque<MqttMessage>& received = link->received();
+    if (received.empty()) return std::nullopt;
+    MqttMessage message = std::move(received.front());
+    received.pop_front();
+    return message;
+  };
+  while (const auto message = next_of(reports_.get())) take_report(*message);
+  while (const auto message = next_of(sparkplug_.get())) take(*message);
 }
 
 void MqttAdapter::take(const MqttMessage& message) {
@@ -255,6 +298,14 @@ void MqttAdapter::take(const MqttMessage& message) {
     return;
   }
   if (const auto topic = parse_topic(message.topic)) return take_sparkplug(*topic, message.payload);
+  warn(
+      fmt::format("ignoring messages on the topic '{}'. It is not a Sparkplug B topic of the form "
+                  "spBv1.0/GROUP/TYPE/NODE[/DEVICE]",
+                  message.topic));
+}
+
+void MqttAdapter::take_report(const MqttMessage& message) {
+  if (parse_topic(message.topic)) return;  // A wide filter also matches Sparkplug messages.
   for (const ReportRule& rule : settings_.reports) {
     if (!topic_matches(rule.topic, message.topic)) continue;
     std::string answer = acknowledgement_of(rule, message.payload, message.topic);
@@ -265,10 +316,8 @@ void MqttAdapter::take(const MqttMessage& message) {
     arrivals_.add(std::move(report), std::move(acknowledgement));
     return;
   }
-  warn(
-      fmt::format("ignoring messages on the topic '{}'. It is not a Sparkplug B topic of the form "
-                  "spBv1.0/GROUP/TYPE/NODE[/DEVICE], and no [[settings.reports]] table matches it",
-                  message.topic));
+  warn(fmt::format("ignoring messages on the topic '{}'. No [[settings.reports]] table matches it",
+                   message.topic));
 }
 
 void MqttAdapter::warn(const std::string& text) {
@@ -316,7 +365,7 @@ void MqttAdapter::take_sparkplug(const SparkplugTopic& topic, const std::string&
 
 void MqttAdapter::ask_for_rebirths() {
   for (const std::string& node : host_->rebirths_due(sys::monotonic_now())) {
-    if (const auto sent = source_->publish(rebirth_topic(node), rebirth_payload()); !sent)
+    if (const auto sent = sparkplug_->publish(rebirth_topic(node), rebirth_payload()); !sent)
       log_warn("mqtt", "adapter {}: cannot request a rebirth from Sparkplug node {}: {}", name_,
                node, sent.error().message);
   }
@@ -328,16 +377,14 @@ Result<Page> MqttAdapter::fetch(const std::string& position, std::size_t message
   TRY(listen(fetched_));
   // The number of unacknowledged messages is limited. At the limit, the adapter stops reading.
   const std::size_t most = std::min(messages_max, settings_.unacknowledged_max);
-  source_->run(std::max(sys::monotonic_now(), collect_until_), [this, most] {
-    take_received();
-    ask_for_rebirths();
-    return arrivals_.size() >= most;
-  });
-  while (arrivals_.size() < most && source_->receive_more()) take_received();
+  receive(std::max(sys::monotonic_now(), collect_until_),
+          [this, most] { return arrivals_.size() >= most; });
+  for (MqttLink* link : {reports_.get(), sparkplug_.get()})
+    while (link != nullptr && arrivals_.size() < most && link->receive_more()) take_received();
   take_received();
   if (!notices_.empty()) TRY(report(notices_));
   notices_.clear();
-  if (!arrivals_.any_after(fetched_) && !source_->connected())
+  if (!arrivals_.any_after(fetched_) && !is_listening())
     return fail(Errc::unavailable, "the connection to the broker was lost");
   if (!arrivals_.any_after(fetched_)) return Page{{}, position, false};
   std::vector<std::string> unsaved;
@@ -353,15 +400,10 @@ Result<Page> MqttAdapter::fetch(const std::string& position, std::size_t message
 }
 
 Result<bool> MqttAdapter::wait_for_news(Millis longest) {
-  if (!source_) return fail(Errc::unavailable, "there is no connection to the broker");
-  source_->run(sys::monotonic_now() + longest, [this] {
-    take_received();
-    ask_for_rebirths();
-    return arrivals_.any_after(fetched_) || state_.is_outdated();
-  });
-  if (arrivals_.any_after(fetched_) || state_.is_outdated()) return true;
-  if (!source_->connected())
-    return fail(Errc::unavailable, "the connection to the broker was lost");
+  const auto has_news = [this] { return arrivals_.any_after(fetched_) || state_.is_outdated(); };
+  receive(sys::monotonic_now() + longest, has_news);
+  if (has_news()) return true;
+  if (!is_listening()) return fail(Errc::unavailable, "the connection to the broker was lost");
   return false;
 }
 
@@ -392,18 +434,18 @@ Result<void> MqttAdapter::acknowledge(const std::string& position) {
 // is harmless, because the sender repeats its report.
 Result<void> MqttAdapter::publish_acknowledgements() {
   if (to_publish_.empty()) return {};
-  if (!source_ || !source_->connected())
+  if (!reports_ || !reports_->connected())
     return fail(Errc::unavailable,
                 "the adapter is not connected to the broker. It will acknowledge the production "
                 "reports after it reconnects");
   std::vector<int> sent;
   for (const Acknowledgement& one : to_publish_) {
-    TRY_ASSIGN(const int message, source_->publish(one.topic, one.payload));
+    TRY_ASSIGN(const int message, reports_->publish(one.topic, one.payload));
     sent.push_back(message);
   }
-  const bool all = source_->run(sys::monotonic_now() + settings_.answer_timeout, [this, &sent] {
+  const bool all = reports_->run(sys::monotonic_now() + settings_.answer_timeout, [this, &sent] {
     return std::all_of(sent.begin(), sent.end(),
-                       [this](int message) { return source_->delivered(message); });
+                       [this](int message) { return reports_->delivered(message); });
   });
   if (!all)
     return fail(Errc::unavailable,

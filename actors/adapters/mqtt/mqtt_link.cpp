@@ -26,6 +26,9 @@ constexpr Millis keepalive_interval{200};
 // The background thread stops reading when this many messages are waiting.
 constexpr std::size_t untaken_max = 10'000;
 
+// The library takes a client certificate only together with a place for CAs.
+constexpr const char* system_cas = "/etc/ssl/certs";
+
 struct Destroy {
   void operator()(mosquitto* client) const { mosquitto_destroy(client); }
 };
@@ -122,10 +125,12 @@ Result<Client> MqttLink::Impl::make() {
                 "'" + options.client_id + "' is not a valid MQTT client ID");
   if (!options.username.empty())
     mosquitto_username_pw_set(made.get(), options.username.c_str(), or_null(options.password));
-  if (!options.ca_file.empty()) {
-    const int code =
-        mosquitto_tls_set(made.get(), options.ca_file.c_str(), nullptr,
-                          or_null(options.certificate_file), or_null(options.key_file), nullptr);
+  if (options.tls) {
+    const bool trusts_system = options.ca_file.empty();
+    if (trusts_system) mosquitto_int_option(made.get(), MOSQ_OPT_TLS_USE_OS_CERTS, 1);
+    const int code = mosquitto_tls_set(
+        made.get(), or_null(options.ca_file), trusts_system ? system_cas : nullptr,
+        or_null(options.certificate_file), or_null(options.key_file), nullptr);
     if (code != MOSQ_ERR_SUCCESS)
       return fail(Errc::invalid_argument, std::string{"cannot load the TLS files that 'ca_file', "
                                                       "'certificate_file' and 'key_file' name: "} +
@@ -243,10 +248,18 @@ Result<bool> MqttLink::connect() {
   }
   const MonotonicTime deadline = sys::monotonic_now() + options.connect_timeout;
   const std::string where = options.host + ":" + std::to_string(options.port);
+  const auto unreachable = [&](const std::string& why) {
+    if (!options.tls || !options.ca_file.empty())
+      return fail(Errc::unavailable, where + ": " + why);
+    return fail(Errc::unavailable,
+                where + ": " + why +
+                    ". The login requires TLS with a certificate that the system trusts. For "
+                    "another CA, set 'ca_file'. For a broker without TLS, set ca_file = \"\"");
+  };
   if (impl_->dialing.wait_for(options.connect_timeout) != std::future_status::ready)
-    return fail(Errc::unavailable, where + ": no connection to the broker");
+    return unreachable("no connection to the broker");
   const std::unique_ptr<Dialed> dialed = impl_->dialing.get();
-  if (!dialed->failure.empty()) return fail(Errc::unavailable, where + ": " + dialed->failure);
+  if (!dialed->failure.empty()) return unreachable(dialed->failure);
   impl_->take(std::move(dialed->client));
   impl_->run(deadline, [this] { return impl_->connack >= 0; });
   if (!impl_->up) {
@@ -255,7 +268,7 @@ Result<bool> MqttLink::connect() {
     // The CONNACK codes 4 and 5 mean "bad user name or password" and "not authorized".
     if (refusal == 4 || refusal == 5)
       return fail(Errc::unauthorized, where + ": " + mosquitto_connack_string(refusal));
-    return fail(Errc::unavailable, where + ": no connection to the broker");
+    return unreachable("no connection to the broker");
   }
   if (const auto done = impl_->subscribe(deadline); !done) {
     impl_->client.reset();

@@ -30,7 +30,8 @@ struct LinkOptions {
   bool clean_session = true;
   std::string username;
   std::string password;
-  std::string ca_file;  // If this is "", TLS is not used.
+  bool tls = false;
+  std::string ca_file;  // If this is "", TLS trusts the system's CAs.
   std::string certificate_file;
   std::string key_file;
   int keepalive_seconds = 10;

@@ -122,11 +122,10 @@ Result<MqttSettings> read_settings(const integration::AdapterContext& context) {
   link.key_file = file_path(from, "key_file", context.directory);
   if (link.certificate_file.empty() != link.key_file.empty())
     from.wrong("key_file", "'key_file' and 'certificate_file' must be set together");
-  if (!link.certificate_file.empty() && link.ca_file.empty())
-    log_warn("mqtt",
-             "{}: the connection is not encrypted, and 'certificate_file' is ignored, because "
-             "'ca_file' is not set. To use TLS, set 'ca_file' to the broker's CA certificate",
-             context.name);
+  const bool has_login = !(link.username + password_file + link.certificate_file).empty();
+  link.tls = from.has("ca_file") ? !link.ca_file.empty() : has_login;
+  if (!link.tls && !link.certificate_file.empty())
+    from.wrong("certificate_file", "needs TLS, which ca_file = \"\" turns off");
   link.keepalive_seconds = static_cast<int>(from.integer("keepalive", 10, 5, 3600));
   link.connect_timeout = from.duration("connect_timeout", "5s");
   settings.client_id = from.text("client_id", "mainstay-" + context.name);

@@ -1,13 +1,16 @@
-// A fake MQTT 3.1.1 broker on a loopback port, which serves one client at a time. It records the
+// A fake MQTT 3.1.1 broker on a loopback port, which serves each client on a thread. It records the
 // packets that it receives, and publishes the messages that the test gives it. It neither stores
 // nor forwards a client's messages.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <condition_variable>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -29,6 +32,7 @@ struct Published {
 // Everything that the broker has received from its clients.
 struct Heard {
   std::vector<bool> clean_sessions;  // The clean-session flag of each connection.
+  std::string first_bytes;           // The first byte of each connection.
   std::vector<Published> published;
   int acknowledged = 0;  // The number of the broker's messages that clients have acknowledged.
 };
@@ -46,12 +50,13 @@ class FakeBroker {
     EXPECT_EQ(::listen(listener_, 8), 0);
     EXPECT_EQ(::getsockname(listener_, any, &size), 0);
     port_ = ntohs(address.sin_port);
-    thread_ = std::thread{[this] { serve(); }};
+    thread_ = std::thread{[this] { accept_clients(); }};
   }
   // All clients must have disconnected.
   ~FakeBroker() {
     ::shutdown(listener_, SHUT_RDWR);
     thread_.join();
+    for (std::thread& thread : client_threads_) thread.join();
     ::close(listener_);
   }
   FakeBroker(const FakeBroker&) = delete;
@@ -59,10 +64,12 @@ class FakeBroker {
 
   int port() const { return port_; }
 
-  // Publishes a message to the connected client.
+  // Publishes a message to each client whose subscription begins with the same level.
   void publish(const std::string& topic, const std::string& payload) {
     const std::lock_guard lock{mutex_};
-    send(publication({topic, payload}));
+    for (const auto& [client, filters] : filters_)
+      if (filters.contains(topic.substr(0, topic.find('/'))))
+        send(client, publication({topic, payload}));
   }
 
   // Waits up to ten seconds until the received packets satisfy the predicate. Returns false on
@@ -104,50 +111,56 @@ class FakeBroker {
     return taken;
   }
 
-  void send(const std::string& bytes) const {
-    ::send(client_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+  static void send(int client, const std::string& bytes) {
+    ::send(client, bytes.data(), bytes.size(), MSG_NOSIGNAL);
   }
-  bool receive(char* to, std::size_t size) const {
-    return size == 0 || ::recv(client_, to, size, MSG_WAITALL) == static_cast<ssize_t>(size);
+  static bool receive(int client, char* to, std::size_t size) {
+    return size == 0 || ::recv(client, to, size, MSG_WAITALL) == static_cast<ssize_t>(size);
   }
 
-  void serve() {
-    for (int fd = ::accept(listener_, nullptr, nullptr); fd >= 0;
-         fd = ::accept(listener_, nullptr, nullptr)) {
-      {
-        const std::lock_guard lock{mutex_};
-        client_ = fd;
-      }
-      char first = 0;
-      while (receive(&first, 1)) {
-        std::size_t size = 0;
-        char digit = 0;
-        for (unsigned shift = 0; receive(&digit, 1); shift += 7) {
-          size |= static_cast<std::size_t>(digit & 0x7F) << shift;
-          if ((digit & 0x80) == 0) break;
-        }
-        std::string body(size, '\0');
-        if (!receive(body.data(), size)) break;
-        const std::lock_guard lock{mutex_};
-        take(static_cast<unsigned char>(first), std::move(body));
-        news_.notify_all();
-      }
+  void accept_clients() {
+    for (int client = ::accept(listener_, nullptr, nullptr); client >= 0;
+         client = ::accept(listener_, nullptr, nullptr))
+      client_threads_.emplace_back([this, client] { serve(client); });
+  }
+
+  // Closes the connection at once unless it begins with a CONNECT packet.
+  void serve(int client) {
+    char first = 0;
+    if (::recv(client, &first, 1, MSG_PEEK) == 1) {
       const std::lock_guard lock{mutex_};
-      client_ = -1;
-      ::close(fd);
+      heard_.first_bytes += first;
+      news_.notify_all();
     }
+    const bool is_mqtt = first == 0x10;
+    while (is_mqtt && receive(client, &first, 1)) {
+      std::size_t size = 0;
+      char digit = 0;
+      for (unsigned shift = 0; receive(client, &digit, 1); shift += 7) {
+        size |= static_cast<std::size_t>(digit & 0x7F) << shift;
+        if ((digit & 0x80) == 0) break;
+      }
+      std::string body(size, '\0');
+      if (!receive(client, body.data(), size)) break;
+      const std::lock_guard lock{mutex_};
+      take(client, static_cast<unsigned char>(first), std::move(body));
+      news_.notify_all();
+    }
+    const std::lock_guard lock{mutex_};
+    filters_.erase(client);
+    ::close(client);
   }
 
-  void take(unsigned first, std::string body) {
+  void take(int client, unsigned first, std::string body) {
     switch (first >> 4U) {
       case 1:  // CONNECT
         heard_.clean_sessions.push_back((body.at(7) & 2) != 0);
-        return send(packet(0x20, std::string(2, '\0')));
+        return send(client, packet(0x20, std::string(2, '\0')));
       case 3: {  // PUBLISH
         Published message{take_text(body), "", static_cast<int>(first >> 1U & 3U),
                           (first & 1U) != 0};
         if (message.qos > 0) {
-          send(packet(0x40, body.substr(0, 2)));
+          send(client, packet(0x40, body.substr(0, 2)));
           body.erase(0, 2);
         }
         message.payload = std::move(body);
@@ -158,11 +171,13 @@ class FakeBroker {
         ++heard_.acknowledged;
         return;
       case 8:  // SUBSCRIBE, which must have only one topic filter
-        send(packet(0x90, body.substr(0, 2) + '\1'));
-        if (kept_ && body.find(kept_->topic) != std::string::npos) send(publication(*kept_));
+        filters_[client].insert(body.substr(4, std::min(body.find('/', 4), body.size() - 1) - 4));
+        send(client, packet(0x90, body.substr(0, 2) + '\1'));
+        if (kept_ && body.find(kept_->topic) != std::string::npos)
+          send(client, publication(*kept_));
         return;
       case 12:  // PINGREQ
-        return send(packet(0xD0, ""));
+        return send(client, packet(0xD0, ""));
       default:
         return;
     }
@@ -174,7 +189,8 @@ class FakeBroker {
   std::mutex mutex_;
   std::condition_variable news_;
   Heard heard_;
-  int client_ = -1;
+  std::map<int, std::set<std::string>> filters_;  // The first levels of each client's filters.
+  std::vector<std::thread> client_threads_;
   std::thread thread_;
 };
 

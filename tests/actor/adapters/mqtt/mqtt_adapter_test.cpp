@@ -75,6 +75,29 @@ TEST(MqttAdapter, ReportsAloneMayBeKeptByTheBroker) {
   EXPECT_FALSE(broker.heard().clean_sessions.at(0));
 }
 
+TEST(MqttAdapter, ReportsKeepAPersistentSessionBesideSparkplug) {
+  FakeBroker broker;
+  const auto adapter =
+      adapter_at(broker, std::string{sparkplug} +
+                             R"(,"reports":[{"type":"r","topic":"r","acknowledge_topic":"a"}])");
+  ASSERT_TRUE(adapter->fetch("", 10));
+  EXPECT_THAT(broker.heard().clean_sessions, testing::ElementsAre(false, true));
+  broker.publish("r", R"({"id":"R-1"})");
+  ASSERT_TRUE(adapter->wait_for_news(Millis{30'000}).value());
+  const auto page = adapter->fetch("", 10).value();
+  EXPECT_EQ(page.messages.at(0).id, "R-1");
+  EXPECT_TRUE(adapter->acknowledge(page.position));
+}
+
+TEST(MqttAdapter, ALoginImpliesTlsUnlessPlainTextIsDeclared) {
+  FakeBroker broker;
+  const std::string login = std::string{sparkplug} + R"(,"username":"hub")";
+  EXPECT_THAT(adapter_at(broker, login)->fetch("", 10).error().message,
+              testing::HasSubstr(R"(set ca_file = "")"));
+  EXPECT_TRUE(adapter_at(broker, login + R"(,"ca_file":"")")->fetch("", 10));
+  EXPECT_EQ(broker.heard().first_bytes, "\x16\x10") << "a TLS handshake, and an MQTT CONNECT";
+}
+
 // Sparkplug edge nodes ignore a host's state message if its timestamp is older than that of the
 // last one they received.
 TEST(MqttAdapter, ItsStateIsLaterThanThatOfAHostWithAFasterClock) {

@@ -49,7 +49,7 @@ class Broker:
 
     def in_example(self):
         """What changes in config/examples/adapters/mqtt/mes.toml, so that it speaks with this one."""
-        return [("broker.plant.example.com", "127.0.0.1"), ("8883", str(self.port)), ('ca_file = "plant-ca.pem"\n', ""),
+        return [("broker.plant.example.com", "127.0.0.1"), ("8883", str(self.port)), ('"plant-ca.pem"', '""'),
                 ('groups = ["plant1"]', 'groups = ["plant"]')]
 
     def stop(self):

@@ -402,7 +402,9 @@ class LoginTest(MosquittoCase):
                 file.write(text)
         login = {"ca_file": self.broker.ca_file, "username": "hub"}
         self.assertEqual([], self.adapter(**login, password_file=right).fetch()["messages"])
-        for settings, code in (({**login, "password_file": wrong}, "unauthorized"), ({"connect_timeout": "500ms"}, "unavailable")):
+        untrusted = {"username": "hub", "password_file": right, "connect_timeout": "500ms"}
+        for settings, code in (({**login, "password_file": wrong}, "unauthorized"), (untrusted, "unavailable"),
+                               ({"connect_timeout": "500ms"}, "unavailable")):
             with self.assertRaises(AdapterError) as raised:
                 self.adapter(**settings).fetch()
             self.assertEqual(code, raised.exception.code)

@@ -20,7 +20,8 @@ def connect_press(world, dice):
     world.callback(world.terminal.stop)
     world.press.produce(5000)
     world.declare(output={})
-    world.define(definitions.press(world.build, server.port, world.has("old-release")))
+    meets_old_release = any(world.has(flag) for flag in ("old-release", "old-version", "finalized"))
+    world.define(definitions.press(world.build, server.port, meets_old_release))
     produce(world, dice)
 
 
