@@ -52,8 +52,6 @@ bool feed_list_page(const std::string& input) {
   if (!json::check(reply.body)) return false;
   const auto array = json::part(reply.body, "/value").value_or(std::nullopt);
   if (!array || !array->starts_with('[')) return false;
-  adapters::further_items(reply, static_cast<std::size_t>(array->data() - reply.body.data()),
-                          array->size(), 2);
   adapters::HttpPoll poll;
   poll.id = "/no";
   poll.since_field = poll.version = "/at";

@@ -138,6 +138,7 @@ Result<EdiAdapterOptions> take_edi_options(Settings& settings, const std::string
           "out", "the type '" + options.out.back().type + "' is defined in more than one table");
   }
   TRY(settings.done());
+  if (options.has_source) TRY(require_arrival(settings));
   return options;
 }
 

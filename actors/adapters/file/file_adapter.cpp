@@ -34,6 +34,14 @@ using json::Type;
 using json::Value;
 
 constexpr std::size_t observed_max = 1'000;  // The most objects in one page of observe().
+// The content type of the messages from a CSV file whose upload may have broken off.
+constexpr std::string_view unterminated_csv = "text/csv; final-line-break=missing";
+
+// Spaces, zero bytes and the end-of-file mark of old programs may follow the last line.
+bool ends_within_line(std::string_view text) {
+  const std::size_t last = text.find_last_not_of(std::string_view{"\0\x1a ", 3});
+  return last != std::string_view::npos && text[last] != '\n' && text[last] != '\r';
+}
 
 std::string_view content_type_of(FileFormat format) {
   switch (format) {
@@ -95,6 +103,7 @@ struct CutFile {
   // was misread can be read again with other settings. It is empty for a text file in the
   // configured encoding.
   std::string reading;
+  bool is_unterminated = false;  // It is a CSV file without a final line break.
 };
 
 Result<CutFile> cut_file(std::string content, const FileForm& form) {
@@ -106,6 +115,7 @@ Result<CutFile> cut_file(std::string content, const FileForm& form) {
   TRY_ASSIGN(FileParts parts, cut(file.text, form));
   CutFile result{std::move(parts), {}, file.as_set ? "" : "encoding"};
   if (form.format != FileFormat::csv) return result;
+  result.is_unterminated = ends_within_line(*file.text);
   if (!form.csv.columns.empty()) result.missing_columns = missing_columns(file.text, form.csv);
   return result;
 }
@@ -118,6 +128,8 @@ FileIn take_in(Settings settings) {
   take_split(settings, in.form, "file");
   take_totals(settings, in.form, "reject");
   take_pointer(settings, "subject", in.subject);
+  if (in.form.format == FileFormat::csv)
+    in.final_line_break = settings.boolean("final_line_break", true);
   return in;
 }
 
@@ -181,6 +193,13 @@ RawMessage message_of(const FileIn& in, const std::string& name, const std::stri
   return message;
 }
 
+// The message gets another ordering key, so that the complete file does not wait behind its dead
+// letter, but supersedes it.
+void mark_unterminated(RawMessage& message) {
+  message.content_type = unterminated_csv;
+  message.subject = (message.subject.empty() ? message.id : message.subject) + "/unterminated";
+}
+
 std::vector<FolderSink> sinks_of(const FileAdapterOptions& options) {
   std::vector<FolderSink> sinks;
   sinks.reserve(options.out.size());
@@ -212,12 +231,7 @@ FileAdapter::FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock
               }},
       files_{*folder_, clock, source_, sinks_of(options_)},
       export_order_{*folder_} {
-  // Only CSV files are checked for a final line break. In the other formats, an incomplete file
-  // causes a syntax error.
-  source_.report_to(*this, [this](std::string_view name) {
-    const FileIn* in = in_of_name(name);
-    return in != nullptr && in->form.format == FileFormat::csv;
-  });
+  source_.report_to(*this);
 }
 
 integration::AdapterTraits FileAdapter::traits() const {
@@ -253,29 +267,47 @@ Result<FileMessages> FileAdapter::split(const std::string& name, std::string con
       file.reading.empty() ? version : content_hash(version + file.reading);
   // The iterator stores an error here if the rest of the file cannot be read.
   const auto failure = std::make_shared<std::optional<Error>>();
-  auto next_message = [&in, name, effective_version, failure,
+  // In the other formats, an incomplete file causes a syntax error.
+  const bool may_be_cut = file.is_unterminated && in.final_line_break && !options_.source.by_rename;
+  auto next_message = [&in, name, effective_version, failure, may_be_cut,
                        next = std::move(file.parts)]() -> std::optional<RawMessage> {
     auto part = next();
     if (part) *failure = part->failure;
     if (!part || part->failure) return std::nullopt;
-    return message_of(in, name, effective_version, *std::move(part));
+    RawMessage message = message_of(in, name, effective_version, *std::move(part));
+    if (may_be_cut) mark_unterminated(message);
+    return message;
   };
   return FileMessages{std::move(next_message), failure};
+}
+
+// The table is found by the message's type and by the file name in its ID.
+const FileIn* FileAdapter::in_of_message(const RawMessage& message) const {
+  for (const bool with_case : {true, false})
+    for (const FileIn& in : options_.in) {
+      const std::size_t name = in.form.whole ? std::string::npos : message.id.rfind('#');
+      if (in.type == message.type && matches(in.pattern, message.id.substr(0, name), with_case))
+        return &in;
+    }
+  return nullptr;
+}
+
+std::optional<integration::MissingFact> FileAdapter::missing_for(const RawMessage& message) const {
+  if (!message.content_type.starts_with(unterminated_csv)) return std::nullopt;
+  const FileIn* in = in_of_message(message);
+  if (in == nullptr || !in->final_line_break) return std::nullopt;
+  return integration::MissingFact{
+      "settings.in.final_line_break",
+      "the file ends without a line break, so its upload may have broken off. If so, have it sent "
+      "again. If this sender's complete files end that way, set final_line_break = false in the "
+      "[[settings.in]] table of type '" +
+          message.type + "'"};
 }
 
 Result<std::vector<Value>> FileAdapter::decode(const RawMessage& message) {
   if (message.content_type == unreadable_content)
     return fail(Errc::invalid_argument, message.body.substr(0, message.body.find('\n')));
-  // Finds the [[settings.in]] table that produced the message, by the message's type and by the
-  // file name in its ID.
-  const auto reads = [&message](const FileIn& in, bool with_case) {
-    const std::size_t name = in.form.whole ? std::string::npos : message.id.rfind('#');
-    return in.type == message.type && matches(in.pattern, message.id.substr(0, name), with_case);
-  };
-  const FileIn* in = nullptr;
-  for (const bool with_case : {true, false})
-    for (const FileIn& each : options_.in)
-      if (in == nullptr && reads(each, with_case)) in = &each;
+  const FileIn* in = in_of_message(message);
   if (in == nullptr)
     return fail(Errc::invalid_argument,
                 "the adapter definition has no [[settings.in]] table with the type '" +
@@ -443,6 +475,7 @@ Result<std::unique_ptr<Adapter>> make_file_adapter(const integration::AdapterCon
         "in",
         "expected at least one [[settings.in]], [[settings.out]] or [[settings.observe]] table");
   TRY(settings.done());
+  if (!options.in.empty()) TRY(require_arrival(settings));
   return std::unique_ptr<Adapter>{
       std::make_unique<FileAdapter>(std::move(folder), sys::system_clock(), std::move(options))};
 }

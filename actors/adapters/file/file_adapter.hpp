@@ -15,6 +15,7 @@
 #include "runtime/integration/adapter.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/outbound/numbers.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/status/tests_access.hpp"
@@ -29,6 +30,9 @@ struct FileIn {
   // A JSON pointer to the ordering key in the document. If it is "", the message's ID is used.
   std::string subject;
   FileForm form;
+  // Whether the sender ends the last line of a CSV file, so that a file without that line break is
+  // a broken upload.
+  bool final_line_break = true;
 };
 // One [[settings.out]] table, which describes how outbound operations of one type are written.
 struct FileOut {
@@ -62,6 +66,7 @@ class FileAdapter final : public integration::Adapter,
                           public integration::Numbered,
                           public integration::ReadsMappings,
                           public integration::ReportsNotices,
+                          public integration::HoldsMessages,
                           public integration::ObservesPast,
                           public integration::ExchangesFiles,
                           public integration::TestsAccess {
@@ -78,6 +83,8 @@ class FileAdapter final : public integration::Adapter,
   }
   Result<bool> wait_for_news(Millis longest) override { return source_.wait_for_news(longest); }
   Result<std::vector<json::Value>> decode(const integration::RawMessage& message) override;
+  std::optional<integration::MissingFact> missing_for(
+      const integration::RawMessage& message) const override;
   Result<void> acknowledge(const std::string& position) override {
     return source_.acknowledge(position);
   }
@@ -97,6 +104,8 @@ class FileAdapter final : public integration::Adapter,
   // Returns the [[settings.in]] table whose pattern matches the file name, or nullptr. A match with
   // the exact case is preferred.
   const FileIn* in_of_name(std::string_view name) const;
+  // Returns the [[settings.in]] table that produced the message, or nullptr.
+  const FileIn* in_of_message(const integration::RawMessage& message) const;
   // Splits the content of an inbound file into messages. `source_` calls it for each file.
   Result<FileMessages> split(const std::string& name, std::string content,
                              const std::string& version);

@@ -2,6 +2,7 @@
 
 #include "actors/adapters/folder/local_folder.hpp"
 #include "actors/adapters/folder/sftp_folder.hpp"
+#include "runtime/integration/hub/missing_declarations.hpp"
 
 namespace mainstay::adapters {
 
@@ -52,6 +53,17 @@ FolderSourceOptions take_source(Settings& settings) {
   options.stamp_in_version =
       settings.choice("identity", "content", {"content", "content_and_time"}) != "content";
   return options;
+}
+
+Result<void> require_arrival(const Settings& settings) {
+  integration::MissingDeclarations missing;
+  if (!settings.has("arrival"))
+    missing.add("[settings]",
+                R"(Say how the sender completes a file. Use "rename" if it renames or moves each )"
+                R"(file into place. If it writes in place, use "settled", which takes an upload )"
+                "that breaks off between two lines for a complete file.",
+                R"(arrival = "rename")");
+  return missing.check();
 }
 
 FolderSink take_collection(Settings& settings, FolderSink otherwise) {

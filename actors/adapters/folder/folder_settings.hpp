@@ -19,6 +19,9 @@ std::unique_ptr<Folder> take_folder(Settings& settings, const integration::Adapt
 // Reads the settings in_directory, archive_directory, quarantine_directory, arrival, settle,
 // file_bytes_max, identity and order.
 FolderSourceOptions take_source(Settings& settings);
+// Call this if the adapter reads files. It fails like MissingDeclarations::check() unless the
+// settings have `arrival`.
+Result<void> require_arrival(const Settings& settings);
 
 // Reads how the external system collects outbound files, from the settings `done_directory` and
 // `collect_within`. A missing setting has its value in `otherwise`.

@@ -85,9 +85,8 @@ FolderSource::FolderSource(Folder& folder, const sys::Clock& clock, FolderSource
       order_{folder_},
       archive_order_{folder_} {}
 
-void FolderSource::report_to(const integration::ReportsNotices& notices, HasLines has_lines) {
-  doubts_ = std::make_shared<FolderDoubts>(folder_, clock_, *this, notices, type_of_,
-                                           std::move(has_lines));
+void FolderSource::report_to(const integration::ReportsNotices& notices) {
+  doubts_ = std::make_shared<FolderDoubts>(folder_, clock_, *this, notices);
 }
 
 Result<std::vector<FolderSource::Done>> FolderSource::files_in(const json::Value* list) {
@@ -391,20 +390,8 @@ Result<void> FolderSource::prepare() {
   return {};
 }
 
-// Opens the file at `cursor_`, or skips it if it no longer exists. If the file looks like a stalled
-// upload, the round ends here, so the later files wait too. Otherwise this older file would be read
-// after them, and could overwrite their newer data.
-Result<void> FolderSource::open_next(const Position& at) {
+Result<void> FolderSource::open_next() {
   const FolderEntry& entry = round_[cursor_];
-  const auto seen = seen_.find(entry.name);
-  if (doubts_ && seen != seen_.end() && at.part_name != entry.name) {
-    TRY_ASSIGN(const MonotonicTime readable, doubts_->readable_at(entry, seen->second.since));
-    if (readable > seen->second.since) {
-      next_settled_ = std::min(next_settled_, readable);
-      round_.resize(cursor_);
-      return {};
-    }
-  }
   TRY_ASSIGN(opened_, open(options_.directory + "/" + entry.name, entry.name, entry.stamp,
                            [this, &entry](std::string_view content) {
                              return archive_.version_of(entry, content);
@@ -439,7 +426,7 @@ Result<Page> FolderSource::fetch(const std::string& position, std::size_t messag
   files_of_page_.clear();
   std::size_t bytes = 0;
   while (cursor_ < round_.size() && page.messages.size() < messages_max && bytes < page_bytes_max) {
-    if (!opened_) TRY(open_next(at));
+    if (!opened_) TRY(open_next());
     if (!opened_) continue;
     const FolderEntry& entry = round_[cursor_];
     FileMessages& messages = opened_->messages;
@@ -479,7 +466,8 @@ Result<void> FolderSource::archive_file(const Done& file) {
   TRY_ASSIGN(const bool is_waiting, archive_.is_waiting(file.name, file.stamp, file.hash, content));
   if (is_waiting) {
     if (file.reason.empty() && before_archive_) TRY(before_archive_(file.name, std::move(content)));
-    if (!file.reason.empty() && doubts_)
+    // An empty file has no documents to recover, so its dead letter is enough.
+    if (!file.reason.empty() && doubts_ && !archive_.is_version(file.hash, file.stamp, ""))
       TRY(doubts_->quarantine(archive_name(file.name, file.hash)));
     auto moved = archive_.put(file.name, file.stamp, file.hash, file.reason);
     if (!moved && moved.error().code != Errc::not_found) return moved;

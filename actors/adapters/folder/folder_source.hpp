@@ -73,11 +73,8 @@ class FolderSource {
   FolderSource(Folder& folder, const sys::Clock& clock, FolderSourceOptions options, TypeOf type_of,
                Split split, BeforeArchive before_archive = nullptr);
 
-  // Returns true if a complete file of this name usually ends with a line break.
-  using HasLines = std::function<bool(std::string_view name)>;
-  // Enables notices about files that may be missing or incomplete. `notices` must outlive this
-  // object.
-  void report_to(const integration::ReportsNotices& notices, HasLines has_lines = nullptr);
+  // Enables notices about files that the adapter cannot read. `notices` must outlive this object.
+  void report_to(const integration::ReportsNotices& notices);
 
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max);
   // Waits at most `longest` until a matching file arrives, or until a known file has been unchanged
@@ -141,9 +138,8 @@ class FolderSource {
   Result<bool> list_anew(Position& at);
   // Returns true if the file has been unchanged for long enough to count as complete.
   bool is_settled(const FolderEntry& entry);
-  // Opens the file at `cursor_` into `opened_`. If `opened_` stays empty, the function has skipped
-  // the file or ended the round.
-  Result<void> open_next(const Position& at);
+  // Opens the file at `cursor_` into `opened_`, or skips the file if it no longer exists.
+  Result<void> open_next();
   // Returns the placeholder for an unreadable file, which becomes a dead letter. `quoted` is the
   // start of the file's content.
   integration::RawMessage unreadable_message(const std::string& name, const std::string& version,
@@ -171,8 +167,7 @@ class FolderSource {
   // These sort the input files and the archived files by their write times.
   ArrivalOrder order_;
   ArrivalOrder archive_order_;
-  // Raises notices about quarantined files and links, and delays files that look like stalled
-  // uploads. It is null until report_to() is called.
+  // Raises notices about quarantined files and links. It is null until report_to() is called.
   std::shared_ptr<FolderDoubts> doubts_;
 
   bool prepared_ = false;  // The directories have been created.

@@ -4,9 +4,10 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "actors/adapters/folder/names.hpp"
 #include "actors/adapters/http/details.hpp"
-#include "actors/adapters/http/further.hpp"
 #include "actors/adapters/http/gateways.hpp"
 #include "actors/adapters/http/links.hpp"
 #include "actors/adapters/http/rows.hpp"
@@ -15,6 +16,7 @@
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json_items.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/config/values.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/random.hpp"
 
@@ -95,6 +97,14 @@ bool is_yes(const Value& value) {
   return is_one_of(value, true, {"true", "1", "yes", "y"});
 }
 
+// Returns the declared total, such as "523", or takes it from a Content-Range such as
+// "items 0-24/523".
+std::optional<std::uint64_t> total_of(const HttpPoll& poll, const http::Reply& reply) {
+  const std::string text = reply_text(reply, poll.total);
+  const auto total = config::parse_integer(std::string_view{text}.substr(text.rfind('/') + 1));
+  return total ? std::optional{*total} : std::nullopt;
+}
+
 std::size_t count_of(std::string_view array) {
   std::size_t count = 0;
   for (json::Items items{array}; items.next();) ++count;
@@ -145,7 +155,7 @@ struct HttpPages::Mark {
   }
   // Returns the mark's text without the fields about the previous page, which step_back() uses.
   std::string plain() const {
-    if (!link.empty() || is_first()) return link;
+    if ((!link.empty() && state.find("count") == nullptr) || is_first()) return link;
     Value rest = state;
     for (const char* name : {"before", "last", "shifts"}) rest.erase(name);
     return json::to_text(rest);
@@ -328,11 +338,13 @@ Result<void> HttpPages::open(const HttpPoll& poll, const Query& question, const 
   opened.request = asked;
   opened.now = time_of(opened.answer.reply);
   opened.since.emplace(opened.now, poll.since_offset, question.since);
-  TRY_ASSIGN(opened.next, next_page(poll, question, mark, asked, opened.answer));
-  const std::string content = content_hash(opened.answer.reply.body) + opened.next;
-  if (content == looped_) return fail(Errc::invalid_argument, trouble_);
+  TRY_ASSIGN(opened.next, next_page(poll, mark, asked, opened.answer));
   const bool overlaps = poll.paging == HttpPoll::Paging::offset && mark.page_size(poll) == 0;
   if (overlaps || !poll.group_by.empty()) TRY(cut_rows(poll, question, mark, opened));
+  opened.next = with_count(poll, question, mark, asked, opened);
+  const std::string content = content_hash(opened.answer.reply.body) + opened.next;
+  if (content == looped_) return fail(Errc::invalid_argument, trouble_);
+  if (poll.is_source) opened.ambiguous = ambiguous_ids(poll, opened.answer.array());
   if (question.checks_shifts)
     opened.next = with_anchor(poll, mark, opened, shifted ? shifts + 1 : 0);
   // The ETag does not cover detail requests, so it is kept only if the poll makes none.
@@ -349,13 +361,11 @@ Result<void> HttpPages::open(const HttpPoll& poll, const Query& question, const 
   return {};
 }
 
-Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Query& question,
-                                         const Mark& mark, const Request& asked,
-                                         const Answer& answer) {
+Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Mark& mark,
+                                         const Request& asked, const Answer& answer) {
   const http::Reply& reply = answer.reply;
   if (reply.status == 304 || reply.body.empty() || poll.only_first) return std::string{};
-  const Value more = reply_value(reply, poll.more);
-  if (is_no(more)) return std::string{};
+  if (is_no(reply_value(reply, poll.more))) return std::string{};
   std::string next;
   if (mark.page_size(poll) > 0) return next_number(poll, mark, asked, answer);
   if (poll.paging == HttpPoll::Paging::offset) return next;  // cut_rows() computes the next offset.
@@ -369,20 +379,35 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Query& ques
   } else if (link = next_link(reply.headers); !link.empty()) {
     TRY_ASSIGN(next, calls_.path_of_link(link, asked.call.target));
   }
-  // A missing next page may mean that paging is misconfigured. On the first page, or if the
-  // response's `more` flag is true, the response is therefore searched for signs of more items.
-  if (!next.empty() || !(mark.is_first() || is_yes(more))) return next;
-  const Further further = further_items(reply, answer.from, answer.size, count_of(answer.array()));
-  const bool rest = further.has_more == Further::HasMore::yes || is_yes(more);
-  if (!rest || goes_on_by_time(poll, question.since, answer.array(), time_of(reply))) return next;
-  // The items of this page are still delivered. The returned mark makes the next read fail with
-  // this message.
+  return next;
+}
+
+std::string HttpPages::with_count(const HttpPoll& poll, const Query& question, const Mark& mark,
+                                  const Request& asked, const Open& open) {
+  const http::Reply& reply = open.answer.reply;
+  if ((poll.total.empty() && poll.more.empty()) || reply.status == 304) return open.next;
+  const std::uint64_t read = count_of(open.answer.array()) +
+                             mark.number("read", mark.number("offset", mark.number("count", 0)));
+  if (!open.next.empty()) {
+    using Paging = HttpPoll::Paging;
+    if (poll.total.empty() || poll.paging == Paging::page || poll.paging == Paging::offset)
+      return open.next;
+    Mark next{open.next};
+    if (!next.link.empty()) next.state.set("link", Value::string(next.link));
+    next.state.set("count", Value::number(read));
+    return json::to_text(next.state);
+  }
+  const auto total = total_of(poll, reply);
+  const bool is_short = total && read < *total;
+  if ((!is_short && !is_yes(reply_value(reply, poll.more))) ||
+      goes_on_by_time(poll, question.since, open.answer.array(), open.now))
+    return {};
+  // The items of this page are still delivered. The returned mark makes the next read fail.
   return json::to_text(Value::object(
-      {{"unread",
-        Value::string(asked.name + ": the response indicates that there are more pages (see " +
-                      (further.where.empty() ? poll.more : further.where) +
-                      "), but the adapter does not know how to fetch them. Set 'paging' to the "
-                      "server's paging method, or to \"none\" to read only the first page")}}));
+      {{"unread", Value::string(fmt::format(
+                      "{}: the response announces more items (see {}) than the {} that the adapter "
+                      "could read. Check that 'paging' and 'next' fit the server's paging method",
+                      asked.name, is_short ? poll.total : poll.more, read))}}));
 }
 
 Result<std::string> HttpPages::next_cursor(const HttpPoll& poll, const Mark& mark,
@@ -417,7 +442,7 @@ Result<std::string> HttpPages::next_number(const HttpPoll& poll, const Mark& mar
   const std::uint64_t page = mark.number("page", poll.first_page);
   const std::uint64_t empty = items > 0 ? 0 : mark.number("empty", 0) + 1;
   const bool more = is_yes(reply_value(answer.reply, poll.more));
-  const auto total = total_in(reply_text(answer.reply, poll.total));
+  const auto total = total_of(poll, answer.reply);
   if (empty > empty_pages_max || (empty > 0 && total && read < *total))
     return looped(asked.name +
                   ": the server returned an empty page although more items were expected. Items "
@@ -430,15 +455,12 @@ Result<std::string> HttpPages::next_number(const HttpPoll& poll, const Mark& mar
   if (!more && (empty > 0 || (total && read >= *total))) return std::string{};
   const std::string hash = content_hash(answer.array());
   if (empty == 0 && hash == mark.text("hash")) {
-    // Some servers return the last page again for every higher page number.
-    const Further further = further_items(answer.reply, answer.from, answer.size, read);
-    const bool was_last =
-        further.has_more == Further::HasMore::no ||
-        (further.has_more == Further::HasMore::nothing && page > poll.first_page + 1);
-    if (was_last && !more && !total) return std::string{};
+    // Some servers return the last page again for every higher page number. If the first page
+    // repeats, the server may also have ignored the number.
+    if (page > poll.first_page + 1 && !more && !total) return std::string{};
     return looped(asked.name +
-                  ": the server returned the same page twice. Check that the external system "
-                  "supports the page number parameter");
+                  ": the server returned the same page twice. If it repeats its last page, set "
+                  "'total' or 'more'. Otherwise, check the page number parameter");
   }
   Value next = Value::object({{"page", Value::number(page + 1)},
                               {"read", Value::number(read)},
@@ -490,7 +512,7 @@ Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Query& question, co
   }
   const std::uint64_t offset = mark.number("offset", 0);
   const std::uint64_t most = mark.number("most", 0);
-  const auto total = total_in(reply_text(open.answer.reply, poll.total));
+  const auto total = total_of(poll, open.answer.reply);
   if (cut.rows == 0 || is_no(reply_value(open.answer.reply, poll.more))) return {};
   // A page shorter than earlier ones may be the last, or the server may just have omitted rows.
   bool follows = total ? offset + cut.rows < *total : most > 0 && cut.rows >= most;
@@ -536,7 +558,13 @@ Result<void> HttpPages::complete(const HttpPoll& poll, Value& item) {
 Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
                                    std::size_t messages_max, Piece& piece) {
   const std::string_view array = open_->answer.array();
-  const CompleteItem completion = [&](Value& item) { return complete(poll, item); };
+  const CompleteItem completion = [&](Value& item) -> Result<void> {
+    if (!open_->ambiguous.contains(text_at(item, poll.id))) return complete(poll, item);
+    item.set(std::string{incomplete_field},
+             Value::string("one response has several different items with its ID. Correct 'id', or "
+                           "set 'group_by' or 'version'"));
+    return {};
+  };
   const MonotonicTime until = calls_.clock().monotonic() + piece_time_max;
   std::size_t bytes = 0;
   while (!is_page_finished(items) && piece.messages.size() < messages_max &&
@@ -554,12 +582,9 @@ Result<void> HttpPages::take_items(const HttpPoll& poll, json::Items& items,
       open_->since->add(read->since);
     else if (is_later(read->since, open_->counter))
       open_->counter = read->since;
-    // Reports an ID that occurs twice on this page with different content. Only items that use
-    // their content hash as their version are checked.
-    if (const integration::RawMessage& message = read->message;
-        integration::is_state_version(message.version) &&
-        open_->states.try_emplace(message.id, message.version).first->second != message.version)
-      piece.ambiguous.push_back(message.id);
+    // As states, such items would follow each other in every poll, and would never be duplicates.
+    if (open_->ambiguous.contains(read->message.id))
+      read->message.version = content_hash(read->message.version);
     bytes += read->message.body.size();
     piece.messages.push_back(std::move(read->message));
     if (!poll.details.empty() && calls_.clock().monotonic() >= until) break;

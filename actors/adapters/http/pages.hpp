@@ -13,8 +13,8 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +31,7 @@ namespace mainstay::adapters {
 // holds the kind. A "pointer" below is a JSON pointer.
 struct HttpPoll {
   std::string type;
+  bool is_source = false;  // The list is a [[settings.poll]], whose items become messages.
   // The path may contain {since}, {until}, {page}, {offset}, {cursor} and {columns}.
   std::string path;
   // The body of a POST, with the same placeholders. If it is null, the request is a GET.
@@ -115,7 +116,7 @@ class HttpPages {
     std::string future;      // A `since_field` value far in the future, which `since` ignores.
     WallTime now = {};       // The server's time.
     bool unchanged = false;  // The server reported no change since Query::etag.
-    std::vector<std::string> ambiguous;  // IDs that occur with different contents in one response.
+    std::vector<std::string> ambiguous;
   };
   // Reads the next piece. `at` is "" at first, and then `next` from the previous piece. If `at`
   // points into a page that another HttpPages object fetched, that page is read from its start.
@@ -131,6 +132,7 @@ class HttpPages {
   // object. The object has "page", "offset", "cursor" or "link", and some of these fields:
   //
   //   read       The number of items on the earlier pages.
+  //   count      The same number for links and cursors, if the poll declares a total.
   //   empty      The number of consecutive empty pages before this one.
   //   hash       The hash of the previous page's items.
   //   announced  1 if the previous page indicated that more items follow.
@@ -141,7 +143,7 @@ class HttpPages {
   //   before     The mark of the previous page.
   //   last       The ID of the previous page's last item.
   //   shifts     How often in a row step_back() has returned to the previous page.
-  //   unread     An error message, if more pages exist but cannot be requested.
+  //   unread     An error message, if the list has ended before all its items were read.
   struct Mark;
   struct Request {
     http::Call call;
@@ -177,9 +179,7 @@ class HttpPages {
     // then unused.
     std::string counter = {};
     std::string etag = {};
-    // The content hash for each ID on this page whose item has no version field. It reveals two
-    // different items with the same ID.
-    std::map<std::string, std::string> states = {};
+    std::set<std::string> ambiguous = {};  // The result of ambiguous_ids() for this page.
   };
 
   // Builds the request for the page that `mark` identifies.
@@ -196,6 +196,10 @@ class HttpPages {
   // function then returns true, and changes its arguments to describe the previous page.
   Result<bool> step_back(const HttpPoll& poll, const Query& question, Mark& mark, Request& asked,
                          Open& open);
+  // Returns the mark of the next page, extended with the number of items read. If the list ends
+  // although `total` or `more` announces further items, it returns a mark that fails the next read.
+  static std::string with_count(const HttpPoll& poll, const Query& question, const Mark& mark,
+                                const Request& asked, const Open& open);
   // Returns the mark of the next page, extended with the ID of the current page's last item.
   // step_back() uses that ID to detect shifted items.
   static std::string with_anchor(const HttpPoll& poll, const Mark& mark, const Open& open,
@@ -217,12 +221,13 @@ class HttpPages {
   //   1. It fails if the request repeats an earlier one of this pass (see `milestone_`).
   //   2. ask_page() fetches the page. step_back() may replace it with the previous page.
   //   3. next_page() computes the next mark. For overlapping pages, cut_rows() does that.
-  //   4. with_anchor() adds the last item's ID to that mark, for the next step_back().
+  //   4. with_count() checks that the list does not end too early.
+  //   5. with_anchor() adds the last item's ID to that mark, for the next step_back().
   Result<void> open(const HttpPoll& poll, const Query& question, const std::string& page);
   // Returns the mark of the page after `answer`, or "" if the list ends. next_cursor() does this
   // for cursor paging, and next_number() for page numbers and for offsets with a fixed page size.
-  Result<std::string> next_page(const HttpPoll& poll, const Query& question, const Mark& mark,
-                                const Request& asked, const Answer& answer);
+  Result<std::string> next_page(const HttpPoll& poll, const Mark& mark, const Request& asked,
+                                const Answer& answer);
   Result<std::string> next_cursor(const HttpPoll& poll, const Mark& mark, const Request& asked,
                                   const Answer& answer);
   Result<std::string> next_number(const HttpPoll& poll, const Mark& mark, const Request& asked,

@@ -1,6 +1,7 @@
 #include "actors/adapters/http/rows.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "actors/adapters/folder/names.hpp"
@@ -86,6 +87,20 @@ std::string id_in(const HttpPoll& poll, std::string_view item) {
 }
 
 }  // namespace
+
+std::set<std::string> ambiguous_ids(const HttpPoll& poll, std::string_view array) {
+  std::set<std::string> ambiguous;
+  if (!poll.group_by.empty()) return ambiguous;
+  std::map<std::string, std::string_view> first_items;
+  for (json::Items items{array}; const auto item = items.next();) {
+    const auto row = document_of(poll, *item);
+    if (!row || !row->is(Type::object) || !text_at(*row, poll.version).empty()) continue;
+    const std::string id = text_at(*row, poll.id);
+    if (!id.empty() && first_items.try_emplace(id, *item).first->second != *item)
+      ambiguous.insert(id);
+  }
+  return ambiguous;
+}
 
 std::string last_id_in(const HttpPoll& poll, std::string_view array) {
   std::string_view last;

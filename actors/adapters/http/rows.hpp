@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -27,6 +28,10 @@ using CompleteItem = std::function<Result<void>(json::Value& item)>;
 // least one item remains.
 Result<Read> next_message(const HttpPoll& poll, json::Items& items, std::string_view array,
                           std::size_t end, const CompleteItem& complete);
+
+// Returns the IDs that occur in the array with different contents and without a version. Such items
+// would overwrite each other in every poll.
+std::set<std::string> ambiguous_ids(const HttpPoll& poll, std::string_view array);
 
 // Returns the ID of the array's last item, or "" if there is none.
 std::string last_id_in(const HttpPoll& poll, std::string_view array);

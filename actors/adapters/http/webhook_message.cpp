@@ -137,6 +137,11 @@ Result<RawMessage> message_of(const http::Request& request, const WebhookOptions
     message.version = delivery + "/" + content_hash(message.body).substr(0, 16);
   if (const std::string id = field(request, options.id_header); !id.empty()) message.id = id;
   if (body && !text_at(*body, options.id).empty()) message.id = text_at(*body, options.id);
+  // Without its declared identity, the request would be dropped as a duplicate of an equal one.
+  if (message.id.empty() && delivery.empty() &&
+      !(options.id + options.id_header + options.delivery_header).empty() && body)
+    return fail(Errc::invalid_argument,
+                "the request lacks the ID that 'id', 'id_header' or 'delivery_header' names");
   if (message.id.empty()) message.id = delivery.empty() ? content_hash(message.body) : delivery;
   if (body && !options.subject.empty()) message.subject = text_at(*body, options.subject);
   if (message.type.empty()) message.type = "webhook";

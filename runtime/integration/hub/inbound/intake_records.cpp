@@ -291,8 +291,6 @@ bool Intake::admits_order(const record::StateReader& view, Update& update, Plan&
     update.is_late = update.decision.outcome == ContractDecision::Outcome::outdated &&
                      !MUTANT(stale_message_applied);
   if (!update.is_late) return true;
-  if (stored && update.is_news)
-    if (auto notice = notice_of_skipped_count(mapped, *stored)) plan.notice(*std::move(notice));
   const LateUpdate late{epoch_.adapter,   incoming,     mapped,    stored,
                         update.stored_at, port_.wall(), is_current};
   if (!admits_late(view, late, plan)) return false;

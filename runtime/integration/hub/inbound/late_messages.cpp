@@ -18,7 +18,9 @@
 #include <fmt/format.h>
 
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/decimal.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
@@ -167,6 +169,20 @@ bool changes_content(const MappedRecord& mapped, const Value& stored) {
   return without_origin(std::move(result)) != without_origin(stored);
 }
 
+// Returns whether a machine reports a later but lower total. A 0 says nothing about its pieces.
+bool is_fallen_count(const MappedRecord& mapped, const Value& stored) {
+  if (mapped.collection != "production_reports" || !json::flag_at(mapped.value, "cumulative"))
+    return false;
+  const auto good = [](const Value& report) {
+    return Decimal::parse(text_of(report, "good")).value_or(Decimal{});
+  };
+  const auto time = [](const Value& report) {
+    return time_of(text_of(report, "time")).value_or(WallTime{});
+  };
+  return time(mapped.value) > time(stored) && good(mapped.value) > Decimal{} &&
+         good(mapped.value) < good(stored);
+}
+
 }  // namespace
 
 bool is_lower_version(const std::string& version, const std::string& other) {
@@ -227,6 +243,14 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
   // change the record and may be current: its time is in the hour that repeats when daylight saving
   // time ends, or a poll has read it as the current state.
   if (!update.stored) return decision;
+  if (decision.outcome == LateOutcome::skip && is_fallen_count(update.mapped, *update.stored)) {
+    decision.is_disputed = true;
+    decision.reason = fmt::format(
+        "the count of good pieces in {} fell from {} to {}, and the hub has kept the higher count",
+        record_name(update.mapped), text_of(*update.stored, "good"),
+        text_of(update.mapped.value, "good"));
+    return decision;
+  }
   decision.is_disputed =
       (may_repeat || (update.is_current && !is_older_version(update, *update.stored))) &&
       changes_content(update.mapped, *update.stored);

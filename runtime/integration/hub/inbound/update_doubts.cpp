@@ -198,20 +198,6 @@ std::vector<Notice> notices_of_update(const RecordUpdate& update) {
   return notices;
 }
 
-std::optional<Notice> notice_of_skipped_count(const MappedRecord& mapped, const Value& stored) {
-  const Value& report = mapped.value;
-  if (mapped.collection != "production_reports" || !flag_at(report, "cumulative"))
-    return std::nullopt;
-  const Decimal good = amount_or_zero(report, "good");
-  const bool is_later = time_of(text_of(report, "time")).value_or(WallTime{}) >
-                        time_of(text_of(stored, "time")).value_or(WallTime{});
-  if (!is_later || good <= Decimal{} || good >= amount_or_zero(stored, "good")) return std::nullopt;
-  return Notice{"counter_fell", mapped.key,
-                fmt::format("the count of good pieces fell from {} to {}, and the hub has kept the "
-                            "higher count. If these are further pieces, report them separately",
-                            text_of(stored, "good"), text_of(report, "good"))};
-}
-
 std::optional<Value> edited_since_same_content(const RecordUpdate& update) {
   const MappedRecord& mapped = update.mapped;
   Value origin = origin_in(update.stored);

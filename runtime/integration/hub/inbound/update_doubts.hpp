@@ -40,9 +40,6 @@ std::vector<Notice> notices_of_unmapped(const RawMessage& message, const Mapped&
 // Returns the notices for the operator about an update that is applied. A notice with an empty
 // detail withdraws an earlier one.
 std::vector<Notice> notices_of_update(const RecordUpdate& update);
-// Returns a notice if a skipped count has a later time than the stored count, but is lower.
-std::optional<Notice> notice_of_skipped_count(const MappedRecord& mapped,
-                                              const json::Value& stored);
 // Detects a sender that repeats its earlier content after a client has edited the record. In that
 // case, it returns the stored record, and otherwise nothing. The result has the hash of the
 // sender's content in `origin.hash`, so that the content is still recognized after the history has

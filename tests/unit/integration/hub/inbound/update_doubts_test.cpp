@@ -141,24 +141,6 @@ TEST_F(UpdateDoubtsTest, OutputForAnUnknownProductionOrderIsNoticed) {
               ElementsAre("unknown_order J2"));
 }
 
-std::string counter_reading(const char* good, const char* hour) {
-  return fmt::format(
-      R"({{"report":"K","order":"J","unit":"C62","cumulative":true,
-           "good":"{}","time":"2024-01-01T{}:00:00Z"}})",
-      good, hour);
-}
-
-TEST_F(UpdateDoubtsTest, ASkippedCountIsNoticedIfItIsLaterAndLower) {
-  put("production_reports", "erp/K", counter_reading("100", "08"));
-  const auto notice = [this](const char* good, const char* hour) {
-    const RecordUpdate count = update("production_reports", counter_reading(good, hour));
-    return notice_of_skipped_count(count.mapped, count.stored).value_or(Notice{});
-  };
-  EXPECT_EQ(notice("3", "09").kind, "counter_fell");
-  EXPECT_THAT(notice("98", "09").detail, HasSubstr("from 100 to 98"));
-  EXPECT_EQ(notice("3", "07").kind, "") << "a late message";
-}
-
 TEST_F(UpdateDoubtsTest, AnUnchangedDocumentKeepsAClientsEditEvenWithoutTheHistory) {
   put("orders", "erp/K", order_with(five, from("file")));
   put("orders", "erp/K", order_with(nine, from("file")), record::AuthorKind::person);
