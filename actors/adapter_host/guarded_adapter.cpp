@@ -36,6 +36,7 @@ class GuardedAdapter final : public integration::Adapter,
                              public integration::ObservesPast,
                              public integration::TestsLookups,
                              public integration::FindsKeys,
+                             public integration::LocksKeys,
                              public integration::ReportsNotices,
                              public integration::ExchangesFiles {
  public:
@@ -122,6 +123,7 @@ class GuardedAdapter final : public integration::Adapter,
                       return fail(Errc::invalid_argument, thrown_text("lookup", what));
                     });
   }
+  bool locks_keys() const override { return has_key_locks(*inner_); }
   Result<void> probe() override {
     TRY(contain("probe", Errc::internal, &Adapter::probe));
     if (setup_) setup_->watch_destinations(sys::monotonic_now());

@@ -34,16 +34,6 @@ FolderFiles::FolderFiles(Folder& folder, const sys::Clock& clock, const FolderSo
   }
 }
 
-// Returns true if the outbound operation with this receipt may have been delivered twice. The
-// external system may have collected and deleted the file of an earlier attempt. The adapter cannot
-// detect that without a directory of collected files, and writes the file again. Only the receipt
-// of a newly written file has the field "hash".
-bool FolderFiles::may_repeat(const json::Value& receipt) const {
-  const std::string file = text_of(receipt, "file");
-  const auto directory = outbound_.find(file.substr(0, file.rfind('/')));
-  return receipt.find("hash") != nullptr && directory != outbound_.end() && !directory->second;
-}
-
 // Converts a file time from the folder to WallTime. A local folder counts nanoseconds, and an SFTP
 // server counts seconds.
 WallTime FolderFiles::wall_time(const std::string& directory, std::int64_t time) const {

@@ -33,7 +33,6 @@ class FolderFiles final : public integration::ExchangeFiles {
   }
   const std::vector<std::string>& files_of_page() const override { return source_.files_of_page(); }
   std::uint64_t waiting() const override { return source_.waiting(); }
-  bool may_repeat(const json::Value& receipt) const override;
   Result<void> before_replay(const integration::RawMessage& message) override {
     return before_replay_ ? before_replay_(message) : Result<void>{};
   }

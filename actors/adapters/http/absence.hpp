@@ -5,10 +5,8 @@
 // thread.
 #pragma once
 
-#include <deque>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 
 #include "actors/adapters/http/http_calls.hpp"
@@ -20,8 +18,7 @@ struct HttpOut;
 
 // The evidence that one worker has collected about lookups for one type of operation. It is kept
 // only in memory. learn_absence() updates it before an operation is sent, and learn_outcome()
-// afterwards. ask_lookup() uses it to judge a "not found" response. The fields `unconfirmed` and
-// `successes` serve operations.hpp, which checks that a 2xx status really meant success.
+// afterwards. ask_lookup() uses it to judge a "not found" response.
 struct LookupEvidence {
   // Finds an applied operation in the hub's records. It is empty if there is no hub.
   integration::FindApplied find_applied;
@@ -45,17 +42,6 @@ struct LookupEvidence {
   // True if the external system removes finished objects. It is set when a lookup no longer finds
   // an operation that was applied.
   mutable bool removes = false;
-
-  // An operation that got a 2xx status, and that the lookup has not found yet.
-  struct Unconfirmed {
-    integration::Effect effect;
-    std::string wording;  // The text of the response, without IDs and times.
-    // The time of the call, and the time of the next lookup.
-    MonotonicTime sent, due;
-  };
-  std::deque<Unconfirmed> unconfirmed = {};  // The oldest operation comes first.
-  // The normalized texts of responses whose success a lookup has confirmed.
-  std::set<std::string> successes = {};
 };
 
 // Call this before sending an operation. The first call records how the external system responds to

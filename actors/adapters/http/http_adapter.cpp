@@ -387,16 +387,7 @@ Result<std::optional<Value>> HttpAdapter::lookup(const Effect& effect) {
 
 // Checks that the external system is reachable. A rejected request counts as success, because the
 // system has responded.
-//
-// The function first looks up the operations again whose call succeeded but that no lookup has
-// found yet. For each operation that it finds, it withdraws the notice to the operator.
 Result<void> HttpAdapter::probe() {
-  for (const HttpOut& out : options_.out)
-    for (std::string& key : confirm_late(*calls_, out, evidence_[out.type]))
-      confirmed_.push_back({integration::unconfirmed_operation, std::move(key)});
-  // If storing the notices fails, the next probe tries again. The failure does not concern the
-  // external system.
-  if (!confirmed_.empty() && report(confirmed_)) confirmed_.clear();
   if (!options_.endpoint || options_.endpoint->probe.empty()) return Adapter::probe();
   const auto reply = calls_->call({.target = options_.endpoint->probe});
   // An HTML page is acceptable, for example at "/".

@@ -53,6 +53,9 @@ struct HttpOut {
   enum class Form : std::uint8_t { structured, binary, plain, empty } form = Form::structured;
   std::string event_type;
   std::string event_source;
+  // The fields of the response to keep, as pairs of a name and a JSON pointer. Without this
+  // setting, the whole response is kept if it fits.
+  std::optional<std::vector<std::pair<std::string, std::string>>> receipt;
 };
 
 struct HttpAdapterOptions {
@@ -117,10 +120,6 @@ class HttpAdapter final : public integration::Adapter,
   // For each operation type, the facts that help to decide whether a lookup's "not found" is
   // reliable.
   std::map<std::string, LookupEvidence> evidence_;
-  // An operation gets a notice (a report for an operator) if its call succeeded but the lookup did
-  // not find it. If a later lookup finds the operation, the notice must be withdrawn. This list
-  // holds the withdrawals that are not stored yet.
-  std::vector<integration::Notice> confirmed_;
   std::unique_ptr<Webhook> webhook_;
   // A random ID of this object. Received webhook messages are numbered in memory, and the read
   // position stores the last number together with this ID. A number from another object is ignored.

@@ -360,9 +360,10 @@ Result<void> add_headers(http::Call& call, const HttpHeaders& headers,
                          const Substitutions& fillings) {
   for (const auto& [name, pattern] : headers) {
     TRY_ASSIGN(std::string value, fill_text(pattern, fillings));
-    if (value.find_first_of(std::string_view{"\r\n\0", 3}) != std::string::npos)
+    if (has_control_character(value))
       return fail(Errc::invalid_argument,
-                  "the value of the header " + name + " must not contain a line break");
+                  "the value of the header " + name +
+                      " must not contain a line break or another control character");
     add_header(call, name, std::move(value));
   }
   return {};

@@ -355,6 +355,12 @@ class Reader {
                                     : HttpOut::Form::plain;
     out.event_type = settings.text("event_type", out.type);
     out.event_source = settings.text("event_source", "mainstay/" + context_.name);
+    if (settings.has("receipt")) {
+      out.receipt = take_texts(settings, "receipt");
+      for (const auto& [name, field] : *out.receipt)
+        if (const auto checked = json::check_pointer(field); !checked)
+          settings.wrong("receipt", name + ": " + checked.error().message);
+    }
     return out;
   }
 

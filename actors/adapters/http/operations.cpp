@@ -1,8 +1,6 @@
-// A 2xx status does not always mean that an operation was applied, so a success is confirmed with a
-// lookup. To save requests, the adapter remembers the "wording" of confirmed responses, which is
-// their text without IDs and times. A later response with the same wording needs no lookup. If the
-// lookup does not find the operation, it is "unconfirmed". The hub then shows a notice, and
-// confirm_late() repeats the lookup.
+// A 2xx status does not always mean that an operation was applied, so a lookup confirms it. If the
+// lookup does not find the operation, it is "unconfirmed", and the hub takes over
+// (applied_operations.hpp).
 //
 // A receipt is the JSON summary of a response, which the hub stores with the operation. The file
 // uses these helpers:
@@ -15,16 +13,13 @@
 #include "actors/adapters/http/operations.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "actors/adapters/http/gateways.hpp"
 #include "actors/adapters/http/proof.hpp"
 #include "actors/adapters/http/templates.hpp"
-#include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/http/target.hpp"
-#include "runtime/integration/hub/adapter_warnings.hpp"
 
 namespace mainstay::adapters {
 
@@ -36,22 +31,24 @@ using integration::Verdict;
 using json::Type;
 using json::Value;
 
-// The maximum number of unconfirmed operations that are kept for further lookups. An operation is
-// unconfirmed if its call succeeded but no lookup has found it yet. Beyond this number, the oldest
-// one is dropped, and the operator's notice about it remains.
-constexpr std::size_t unconfirmed_max = 1'000;
-constexpr std::size_t successes_max = 100;
-constexpr std::size_t wording_bytes_max = 1'024;
-// The time that one call of confirm_late() may spend on lookups.
-constexpr Millis confirming_time{500};
-// If a lookup finds an operation within this time after it was sent, the text of the send's
-// response is remembered as meaning success. After a longer time, a person may have entered the
-// data manually.
-constexpr Millis lookup_lag_max{60'000};
+// Returns the fields of a response that the setting `receipt` names. If the response is that of a
+// lookup with a single result, they are taken from that result.
+Value declared_fields(const HttpOut& out, std::string_view response) {
+  const Value body = json::parse(response).value_or(Value{});
+  const Value* items = out.lookup_items.empty() ? nullptr : json::find(body, out.lookup_items);
+  const bool has_one = items != nullptr && items->is(Type::array) && items->items().size() == 1;
+  Value kept = Value::object();
+  for (const auto& [name, pointer] : *out.receipt) {
+    const Value* field = json::find(body, pointer);
+    if (field == nullptr && has_one) field = json::find(items->items().front(), pointer);
+    if (field != nullptr) kept.set(name, *field);
+  }
+  return kept;
+}
 
 // Builds a receipt with the status, the ETag, the Location and the body. The body is stored as
 // "body" (JSON) or "text". If it is too large or not UTF-8, only its size is stored.
-Value receipt_of(const http::Reply& reply) {
+Value receipt_of(const HttpOut& out, const http::Reply& reply) {
   Value receipt = Value::object();
   receipt.set("status", Value::number(reply.status));
   for (const char* name : {"ETag", "Location"})
@@ -59,15 +56,17 @@ Value receipt_of(const http::Reply& reply) {
       receipt.set(name[0] == 'E' ? "etag" : "location", Value::string(std::string{*value}));
   constexpr std::size_t kept_bytes_max = 56 * limits::kib;
   if (reply.body.empty()) return receipt;
-  if (reply.body.size() <= kept_bytes_max) {
-    const auto body = json::parse(reply.body);
-    Value kept = body.value_or(Value::string(reply.body));
-    if (well_formed(reply.body) == reply.body && json::to_text(kept).size() <= kept_bytes_max) {
+  const std::string text =
+      out.receipt ? json::to_text(declared_fields(out, reply.body)) : reply.body;
+  if (text.size() <= kept_bytes_max) {
+    const auto body = json::parse(text);
+    Value kept = body.value_or(Value::string(text));
+    if (well_formed(text) == text && json::to_text(kept).size() <= kept_bytes_max) {
       receipt.set(body ? "body" : "text", std::move(kept));
       return receipt;
     }
   }
-  receipt.set("body_bytes", Value::number(reply.body.size()));
+  receipt.set(integration::dropped_response_member, Value::number(text.size()));
   return receipt;
 }
 
@@ -167,37 +166,10 @@ Result<http::Call> operation_call(HttpCalls& calls, const HttpOut& out, const Ef
   return call;
 }
 
-// Returns true if a response has a field with which many APIs report a failure. This is only a
-// hint, because the field may be ordinary data. A field that just echoes the sent document is
-// ignored.
-bool hints_at_failure(const Value& body, const Value& sent) {
-  if (body.is(Type::array))
-    return std::ranges::any_of(body.items(),
-                               [&sent](const Value& item) { return hints_at_failure(item, sent); });
-  return body.is(Type::object) &&
-         std::ranges::any_of(body.members(), [&sent](const json::Member& field) {
-           const std::string name = lower(field.first);
-           const Value& value = field.second;
-           const Value* own = sent.find(field.first);
-           if (own != nullptr && json::to_text(*own) == json::to_text(value)) return false;
-           if (value.is(Type::boolean)) return name == "success" && !value.as_boolean();
-           if (!value.is(Type::string) && !value.is(Type::number))
-             return (name == "result" || name == "results") && hints_at_failure(value, sent);
-           const std::string text = lower(value.text());
-           if (name == "error") return !text.empty() && text != "0";
-           // An error code is negative, or resembles an HTTP status of 4xx or 5xx.
-           const bool is_error_code =
-               json::is_number(text) &&
-               (text[0] == '-' || (text.size() >= 3 && (text[0] == '4' || text[0] == '5')));
-           return (name == "status" || name == "code" || name == "result") &&
-                  (is_error_code || text == "error" || text.starts_with("fail"));
-         });
-}
-
 // Builds and sends the operation's request. Call it within HttpCalls::together(), which sets the
-// deadline. If the operation fails with a response, `*failure` receives that response.
+// deadline. If there is a response, `*response` receives it.
 EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& effect,
-                          std::optional<http::Reply>* failure = nullptr) {
+                          std::optional<http::Reply>* response = nullptr) {
   auto call = operation_call(calls, out, effect);
   if (!call) {
     const Errc code = call.error().code;
@@ -214,8 +186,8 @@ EffectResult send_in_time(HttpCalls& calls, const HttpOut& out, const Effect& ef
   // "already exists" then means that an earlier attempt succeeded.
   const bool exists = result.verdict == Verdict::conflict && out.lookup.empty() &&
                       classify_body(reply->body, out.answers) == BodyMeaning::exists;
-  if (result.verdict == Verdict::done || exists) return EffectResult::done(receipt_of(*reply));
-  if (failure != nullptr && reply) *failure = *reply;
+  if (response != nullptr && reply) *response = *reply;
+  if (result.verdict == Verdict::done || exists) return EffectResult::done(receipt_of(out, *reply));
   return result;
 }
 
@@ -234,89 +206,14 @@ bool is_visible(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
          was_applied(out, effect, reply->body).value_or(false);
 }
 
-bool names_result(std::string_view word) {
-  const std::string name = lower(word);
-  return std::ranges::any_of(std::array{"code", "status", "result", "err", "ret"},
-                             [&name](const char* part) { return name.find(part) != name.npos; });
-}
-
-// Normalizes a response by removing its IDs and times. Numbers that may be result codes are kept.
-std::string wording_of(const Value& receipt) {
-  const Value* body = receipt.find("body");
-  const std::string text = body != nullptr ? json::to_text(*body) : text_at(receipt, "/text");
-  if (text.empty() || text.size() > wording_bytes_max) return {};
-  std::string wording = text_at(receipt, "/status");
-  bool follows_result = false;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find_first_of(" \r\n\",<>=", at), text.size());
-    const std::string_view word = std::string_view{text}.substr(at, end - at);
-    // A word with more than three digits counts as an ID. After a name such as "code", up to six
-    // digits are kept.
-    const bool is_id = std::ranges::count_if(word, is_digit) > (follows_result ? 6 : 3);
-    wording += is_id ? std::string_view{"#"} : word;
-    if (!word.empty() && word != ":") follows_result = names_result(word);
-    at = end + 1;
-  }
-  return wording;
-}
-
-// Records that a response with this wording (its text without IDs and times) means success, after a
-// lookup has found the operation. Nothing is recorded if the lookup does not use the operation's
-// key, because it may have found another operation. Nothing is recorded after a retry either,
-// because the lookup may have found the result of an earlier attempt.
-void learn_success(const HttpOut& out, const Effect& effect, const std::string& wording,
-                   LookupEvidence& evidence) {
-  if (wording.empty() || !looks_up_key(out) || effect.attempt > 1) return;
-  if (evidence.successes.size() == successes_max) evidence.successes.clear();
-  evidence.successes.insert(wording);
-}
-
-// Confirms a successful status with a lookup, because many APIs report failures in the body of a
-// 200 response. This is skipped if a configured rule covers the body. The lookup may lag, so an
-// operation that it does not find still counts as done, but is marked as unconfirmed.
-void confirm(HttpCalls& calls, const HttpOut& out, const Effect& effect, Value& receipt,
-             LookupEvidence& evidence) {
-  const std::string status = text_at(receipt, "/status");
-  const bool is_json = receipt.find("body") != nullptr;
-  const bool is_empty =
-      !is_json && receipt.find("text") == nullptr && receipt.find("body_bytes") == nullptr;
-  if (is_empty || status == "201" || status == "202" || !out.answers.success.empty() ||
-      (is_json && !out.answers.refused.empty()))
-    return;
-  std::string wording = wording_of(receipt);
-  if (evidence.successes.contains(wording)) return;
-  const bool is_found = is_visible(calls, out, effect);
-  receipt.set(integration::unconfirmed_operation, Value::boolean(!is_found));
-  if (is_found) return learn_success(out, effect, wording, evidence);
-  if (evidence.unconfirmed.size() == unconfirmed_max) evidence.unconfirmed.pop_front();
-  const MonotonicTime now = calls.clock().monotonic();
-  evidence.unconfirmed.push_back({effect, std::move(wording), now, now});
+// Returns whether a response with a 2xx status proves that the operation was applied. Many APIs
+// report a failure in the body of a 200 response, and 202 only promises to try.
+bool proves_success(const HttpOut& out, const http::Reply& reply) {
+  return !out.answers.success.empty() || reply.status == 201 ||
+         (reply.body.empty() && reply.status != 202);
 }
 
 }  // namespace
-
-std::vector<std::string> confirm_late(HttpCalls& calls, const HttpOut& out,
-                                      LookupEvidence& evidence) {
-  std::vector<std::string> keys;
-  const MonotonicTime now = calls.clock().monotonic();
-  for (auto at = evidence.unconfirmed.begin();
-       at != evidence.unconfirmed.end() && calls.clock().monotonic() < now + confirming_time;) {
-    const bool is_due = at->due <= now;
-    // The interval between lookups doubles each time.
-    if (is_due) at->due = now + (now - at->sent);
-    if (!is_due || !is_visible(calls, out, at->effect)) {
-      ++at;
-      continue;
-    }
-    // If the lookup finds the operation only long after the call, the call may have failed and a
-    // person may have entered the data manually. The response's wording is then not recorded as a
-    // success.
-    if (now - at->sent < lookup_lag_max) learn_success(out, at->effect, at->wording, evidence);
-    keys.push_back(at->effect.key);
-    at = evidence.unconfirmed.erase(at);
-  }
-  return keys;
-}
 
 Result<http::Call> lookup_call(const HttpOut& out, const Effect& effect) {
   if (out.lookup.empty())
@@ -339,38 +236,28 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
 EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                             LookupEvidence& evidence) {
   const bool had_form = !evidence.absent_form.empty();
-  std::optional<http::Reply> failure;
+  std::optional<http::Reply> response;
   EffectResult result = calls.together([&] {
     learn_absence(calls, out, effect, evidence);
-    EffectResult sent = send_in_time(calls, out, effect, &failure);
-    learn_outcome(calls, out, effect, sent, failure ? &*failure : nullptr, evidence);
+    EffectResult sent = send_in_time(calls, out, effect, &response);
+    learn_outcome(calls, out, effect, sent, response ? &*response : nullptr, evidence);
     return sent;
   });
   // 303 See Other may lead to the new object or to a login page, so the lookup decides.
-  if (result.verdict == Verdict::unparsable && failure && failure->status == 303 &&
+  if (result.verdict == Verdict::unparsable && response && response->status == 303 &&
       looks_up_key(out) && is_visible(calls, out, effect)) {
     evidence.applied = effect;
-    return EffectResult::done(receipt_of(*failure));
+    return EffectResult::done(receipt_of(out, *response));
   }
-  if (result.verdict == Verdict::done) {
-    // The status reports success, but the body may look like a failure. If the lookup does not find
-    // the operation either, the receipt gets a warning, which creates a dead letter for an
-    // operator. The operation is not retried, because the external system may still be processing
-    // it.
-    const Value* body = result.receipt.find("body");
-    const bool looks_failed =
-        body != nullptr && out.answers.success.empty() && hints_at_failure(*body, effect.document);
-    if (!looks_failed) confirm(calls, out, effect, result.receipt, evidence);
-    if (looks_failed && !look_up_operation(calls, out, effect, evidence).value_or(std::nullopt))
-      result.receipt.set(
-          std::string{integration::receipt_warning},
-          Value::string(
-              "the response looks like a failure, and the lookup did not find the operation. Check "
-              "the external system, enter any missing data there, and discard this dead letter. "
-              "Add a 'success' rule to decide such cases. The response was: " +
-              json::to_text(*body)));
-    else
+  if (result.verdict == Verdict::done && response) {
+    const bool is_proven = proves_success(out, *response);
+    const bool is_applied = is_proven || is_visible(calls, out, effect);
+    if (!is_proven)
+      result.receipt.set(integration::unconfirmed_operation, Value::boolean(!is_applied));
+    if (is_applied)
       evidence.applied = effect;
+    else
+      result.detail = status_text(*response) + ": " + quoted(response->body, out.answers);
   }
   // The lookup before this operation may have just set `absent_form`, the external system's normal
   // "not found" response. If the operation was then rejected, both responses may have come from a
@@ -400,7 +287,7 @@ Result<std::optional<Value>> look_up_operation(HttpCalls& calls, const HttpOut& 
     return fail(Errc::unavailable, name + ": " + quoted(reply.body, answers));
   const auto applied = was_applied(out, effect, reply.body);
   if (!applied) return fail(applied.error().code, name + ": " + applied.error().message);
-  return *applied ? std::optional{receipt_of(reply)} : std::nullopt;
+  return *applied ? std::optional{receipt_of(out, reply)} : std::nullopt;
 }
 
 }  // namespace mainstay::adapters

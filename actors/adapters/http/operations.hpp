@@ -3,8 +3,6 @@
 #pragma once
 
 #include <optional>
-#include <string>
-#include <vector>
 
 #include "actors/adapters/http/http_adapter.hpp"
 
@@ -20,11 +18,6 @@ integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
 integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
                                          const integration::Effect& effect,
                                          LookupEvidence& evidence);
-
-// An operation is unconfirmed if its call succeeded but the lookup did not find it. Repeats the
-// lookup for some of these operations, and returns the keys of those that it finds.
-std::vector<std::string> confirm_late(HttpCalls& calls, const HttpOut& out,
-                                      LookupEvidence& evidence);
 
 // Builds the lookup request. Errors: unsupported if the type has no lookup, and invalid_argument.
 Result<http::Call> lookup_call(const HttpOut& out, const integration::Effect& effect);

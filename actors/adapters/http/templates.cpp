@@ -110,9 +110,16 @@ Result<std::string> fill_text(std::string_view text, const Substitutions& fillin
 }
 
 Result<std::string> fill_path(std::string_view text, const Substitutions& fillings) {
-  return fill(text, fillings, [](const std::string& each, const Quotes& quotes) {
+  const auto encoded = [](const std::string& each, const Quotes& quotes) {
     return http::percent_encode(quotes.escaped(each));
-  });
+  };
+  TRY_ASSIGN(std::string target, fill(text, fillings, encoded));
+  // A server resolves these segments, even if they are percent-encoded, so the request would reach
+  // another resource.
+  const std::string path = target.substr(0, target.find('?')) + "/";
+  if (path.contains("/./") || path.contains("/../"))
+    return fail(Errc::invalid_argument, "a segment of the request's path must not be '.' or '..'");
+  return target;
 }
 
 Result<Value> fill_body(const Value& value, const Substitutions& fillings) {

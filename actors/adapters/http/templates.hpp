@@ -41,7 +41,8 @@ std::string_view placeholder_at(std::string_view text, std::size_t at);
 
 // Inserts the values without escaping them.
 Result<std::string> fill_text(std::string_view text, const Substitutions& fillings);
-// Inserts the values percent-encoded, for a path or query.
+// Inserts the values percent-encoded, for a path or query. Errors: invalid_argument if a segment of
+// the path becomes "." or "..".
 Result<std::string> fill_path(std::string_view text, const Substitutions& fillings);
 // Fills all strings in a JSON value.
 Result<json::Value> fill_body(const json::Value& value, const Substitutions& fillings);

@@ -95,6 +95,11 @@ Result<http::Reply> unpacked(http::Reply reply, const std::string& server) {
 
 }  // namespace
 
+bool has_control_character(std::string_view value) {
+  return std::ranges::any_of(value,
+                             [](unsigned char c) { return (c < 0x20 && c != '\t') || c == 0x7F; });
+}
+
 std::string valid_target(std::string_view target) {
   constexpr std::string_view hex = "0123456789abcdefABCDEF";
   std::string valid;
@@ -144,9 +149,10 @@ Result<void> HttpTransport::set_proxy() const {
 Result<void> HttpTransport::set_request(const http::Call& call) {
   bool has_type = false;
   for (const auto& [name, value] : call.headers) {
-    if (value.find_first_of(std::string_view{"\r\n\0", 3}) != std::string::npos)
+    if (has_control_character(value))
       return fail(Errc::unavailable, "the request was not sent, because the value of the header " +
-                                         name + " contains a line break");
+                                         name +
+                                         " contains a line break or another control character");
     has_type = has_type || lower(name) == "content-type";
     // libcurl's syntax for a header with an empty value is "Name;".
     curl_->add(std::string{name}.append(value.empty() ? ";" : ": ").append(value));

@@ -15,6 +15,9 @@ class CurlHandle;
 
 namespace mainstay::adapters {
 
+// Returns whether a header's value has a character that RFC 9110, 5.5, forbids there.
+bool has_control_character(std::string_view value);
+
 // The files are read when they are needed, so they may be replaced while the adapter runs.
 struct TransportOptions {
   // The only CAs to trust. If empty, the system's CAs are trusted.

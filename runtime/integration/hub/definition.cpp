@@ -200,7 +200,8 @@ class Parser {
         static_cast<std::uint32_t>(in.number("breaker_failures", out.breaker_failures, 1, 1'000));
     out.breaker_pause = in.duration("breaker_pause", out.breaker_pause, Millis{10}, hour);
     out.call_timeout = in.duration("call_timeout", out.call_timeout, Millis{50}, hour);
-    out.settle = in.duration("settle", out.settle, Millis{0}, hour);
+    if (in.find("settle") != nullptr)
+      out.settle = in.duration("settle", Millis{0}, Millis{0}, hour);
     if (out.backoff_min > out.backoff_max)
       in.problem("backoff_min",
                  "must not be longer than the duration in the setting 'backoff_max'");

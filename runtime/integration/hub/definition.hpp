@@ -72,8 +72,9 @@ struct EffectsDefinition {
   std::uint32_t breaker_failures = 5;  // The consecutive failures that open the circuit breaker.
   Millis breaker_pause{5'000};  // The wait before an open circuit breaker allows one trial call.
   Millis call_timeout{10'000};
-  // How long after its timeout a call with an unknown outcome may still take effect.
-  Millis settle{2'000};
+  // How long after its timeout a call with an unknown outcome may still take effect. Only the
+  // user knows that, so without it such a call is never repeated.
+  std::optional<Millis> settle;
 };
 
 // What an export does if a booking, such as a shipment, changes after it was sent.

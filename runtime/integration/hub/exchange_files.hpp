@@ -40,10 +40,6 @@ class ExchangeFiles {
   // Returns the number of complete inbound files that are listed but not read yet. Unlike the files
   // of unread(), they are only waiting for a later fetch.
   virtual std::uint64_t waiting() const { return 0; }
-  // Returns whether the delivery that this receipt confirms may have written its file a second
-  // time. This is possible if the receiver removes the files that it collects, because the adapter
-  // then cannot see that an earlier attempt succeeded.
-  virtual bool may_repeat(const json::Value&) const { return false; }
   // Is called before an undecodable message is replayed, so that the adapter can notify its sender.
   virtual Result<void> before_replay(const RawMessage&) { return {}; }
 };

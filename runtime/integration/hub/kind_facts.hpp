@@ -40,13 +40,11 @@ inline bool reads_files(const AdapterDefinition& definition) {
   return definition.kind == "file" || definition.kind == "edi";
 }
 
-// Returns whether an EDI adapter could send a document of this type twice, under two control
-// (serial) numbers. This is the case without the setting `done_directory`, which names the
-// directory to which the partner moves collected files. The hub then cannot see that a file was
-// already delivered.
-inline bool renumbers_collected_files(const AdapterDefinition& definition,
-                                      const std::string& type) {
-  if (definition.kind != "edi") return false;
+// Returns whether the adapter writes files of this type, and cannot see that one was collected.
+// This is the case without the setting `done_directory`, which names the directory to which the
+// receiver moves collected files.
+inline bool loses_collected_files(const AdapterDefinition& definition, const std::string& type) {
+  if (definition.kind != "file" && definition.kind != "edi") return false;
   for (const json::Value& out : json::items_at(definition.settings, "out"))
     if (text_of(out, "type") == type && out.find("done_directory") != nullptr)
       return text_of(out, "done_directory").empty();

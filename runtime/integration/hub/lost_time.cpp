@@ -41,17 +41,22 @@ Novelty novelty_of(const record::StateReader& view, const RecordVersion& version
                                                                    : Novelty::unknown;
 }
 
-Novelty novelty_of(const record::StateReader& view, const EffectRow& effect) {
+std::optional<RecordVersion> cause_of(const record::StateReader& view, const EffectRow& effect) {
   const placement::RegionRole role = placement::region_role(view);
-  if (effect.source_revision < restored_at(view, role)) return Novelty::repeated;
-  // Walk back through the history to the version that caused the operation.
   for (auto version = version_at(view, effect.source_collection, effect.source_key); version;
        version = version_before(view, *version)) {
     const auto order = order_of(role, version->record) <=> effect.source_order();
-    if (order == 0) return novelty_of(view, *version);
+    if (order == 0) return version;
     if (order < 0) break;
   }
-  return Novelty::unknown;
+  return std::nullopt;
+}
+
+Novelty novelty_of(const record::StateReader& view, const EffectRow& effect) {
+  if (effect.source_revision < restored_at(view, placement::region_role(view)))
+    return Novelty::repeated;
+  const auto version = cause_of(view, effect);
+  return version ? novelty_of(view, *version) : Novelty::unknown;
 }
 
 bool may_reuse_earlier_number(const record::StateReader& view, const EffectRow& effect) {

@@ -17,6 +17,9 @@ bool has_lost_operations(const record::StateReader& view, const std::string& ada
 // Returns whether the version was written before the last restore or take-over.
 bool precedes_loss(const record::StateReader& view, const record::Record& version);
 
+// Returns the record version that caused this outbound operation, if the history still has it.
+std::optional<RecordVersion> cause_of(const record::StateReader& view, const EffectRow& effect);
+
 // Whether a change was made before or after the loss.
 enum class Novelty : std::uint8_t {
   repeated,  // The lost cluster or region had the same change.

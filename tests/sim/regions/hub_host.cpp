@@ -30,6 +30,7 @@ integration::AdapterDefinition make_definition(const char* key) {
   definition.kind = "simulated";
   definition.heartbeat = std::chrono::minutes{2};
   definition.effects.lanes = 1;
+  definition.effects.settle = std::chrono::seconds{2};
   definition.effects.backoff_max = std::chrono::seconds{2};
   auto parsed = integration::Mapping::parse(json::parse(mapping).value());
   if (!parsed) throw harness::Violation{"the mapping is valid", to_string(parsed.error())};

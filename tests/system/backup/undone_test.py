@@ -37,6 +37,8 @@ BOOKS = """kind = "http"
 [settings]
 url = "http://127.0.0.1:{port}"
 out = [{{type = "payment", path = "/payments/{{key}}", lookup = "/payments/{{key}}", form = "plain"}}]
+[effects]
+settle = "2s"
 [[export]]
 collection = "payments"
 mapping = "out.json"
@@ -152,10 +154,10 @@ class UndoneTest(unittest.TestCase):
             path.unlink()
         next(self.place.glob("bank/archive/*typo*")).write_text('{"id": "C", "amount": 4}', encoding="utf-8")
         self.tool("restore", "resume")
-        self.expect(lambda: [one["subject"] for one in self.get("adapters/books/letters")["letters"]], ["A"])
-        self.assertEqual(["B"], [one["document"] for one in self.get("adapters/books/notices")["notices"]])
+        self.expect(lambda: self.reports("books"), ["A", "B"])
         self.tool("flow", "replay", "books")
         self.expect(lambda: [self.booked(key) for key in "ABCD"], [[10, 100, 1000, 10], [7], [400, 4], [5]])
+        self.expect(lambda: self.reports("books"), ["B"])
 
     def test_a_second_restore_reports_the_last_operations_of_both_clusters(self) -> None:
         self.mark()
@@ -165,13 +167,12 @@ class UndoneTest(unittest.TestCase):
         self.expect(lambda: self.booked("A"), [10, 20, 30])
         self.go_back()
         self.tool("restore", "resume")
-        self.expect(lambda: self.reports("books", "letters"), ["A"])
+        self.expect(lambda: self.reports("books"), ["A"])
         self.client.put("payments", "B", {"amount": 5})
         self.expect(lambda: self.booked("B"), [5])
         self.go_back("--cluster", first)
         self.tool("restore", "resume")
-        self.expect(lambda: self.reports("books", "notices"), ["B"])
-        self.assertEqual(["A"], self.reports("books", "letters"))
+        self.expect(lambda: self.reports("books"), ["A", "B"])
 
     def test_a_rehearsed_repair_does_not_count_as_delivered(self) -> None:
         self.mark()
@@ -181,7 +182,7 @@ class UndoneTest(unittest.TestCase):
         for _ in ("rehearsal", "production"):
             self.go_back("--cluster", first)
             self.tool("restore", "resume")
-            self.expect(lambda: self.reports("books", "letters"), ["A"])
+            self.expect(lambda: self.reports("books"), ["A"])
             self.tool("flow", "replay", "books")
             self.expect(lambda: self.booked("A"), [10, 400, 10])
             self.books.shipped.popitem()
@@ -197,7 +198,7 @@ class UndoneTest(unittest.TestCase):
         for path in [path for path, amount in self.books.shipped.items() if amount == 0]:
             del self.books.shipped[path]
         self.tool("restore", "resume")
-        self.expect(lambda: self.reports("books", "notices"), ["C"])
+        self.expect(lambda: "C" in self.reports("books"), True)
         self.pay("a2", "A", 7)
         self.pay("b4", "B", 6)
         self.assertEqual(["4", "5"], [path[-1] for path, amount in self.books.shipped.items() if amount in (7, 6)])
@@ -226,8 +227,8 @@ class UndoneTest(unittest.TestCase):
         self.write("adapters/more.toml", BOOKS.format(port=self.books.server_port)
                    .replace('"payments"', f'"{collection}"').replace("out.json", "more.json"))
 
-    def reports(self, adapter: str, what: str) -> list[str]:
-        return sorted(one.get("subject") or one["document"] for one in self.get(f"adapters/{adapter}/{what}")[what])
+    def reports(self, adapter: str) -> list[str]:
+        return sorted(one["subject"] for one in self.get(f"adapters/{adapter}/letters")["letters"])
 
     def test_a_write_after_the_verification_is_compared_with_the_undone_one(self) -> None:
         self.cluster.declare("fees")
@@ -240,13 +241,15 @@ class UndoneTest(unittest.TestCase):
         self.expect(lambda: self.booked("F") + self.booked("P"), [40, 24])
         self.go_back()
         self.tool("restore", "resume")
-        self.expect(lambda: self.reports("more", "notices") + self.reports("books", "notices"), ["F", "P"])
+        self.expect(lambda: self.reports("more") + self.reports("books"), ["F", "P"])
         self.tool("flow", "end-verification", "more")
         self.client.put("fees", "F", {"amount": 40})
         self.client.put("payments", "P", {"amount": 8})
-        self.expect(lambda: (self.get("collections/hub-effects/records/more%2FF").get("state"), self.booked("P")),
-                    ("acknowledged", [24, 8]))
-        self.assertEqual(([40], [], ["P"]), (self.booked("F"), self.reports("more", "notices"), self.reports("books", "notices")))
+        self.expect(lambda: self.get("collections/hub-effects/records/more%2FF").get("state"), "acknowledged")
+        self.expect(lambda: "replay the dead letter" in str(self.get("adapters/books/letters")), True)
+        self.assertEqual(([40], [24], []), (self.booked("F"), self.booked("P"), self.reports("more")))
+        self.tool("flow", "replay", "books")
+        self.expect(lambda: self.booked("P"), [24, 8])
 
     def test_a_passed_test_does_not_lift_an_undone_hold(self) -> None:
         def inspect(name: str, verdict: str = "passed", status: str = "released") -> None:
@@ -262,13 +265,13 @@ class UndoneTest(unittest.TestCase):
         self.expect(lambda: self.booked("L"), ["released", "hold"])
         self.go_back()
         self.tool("restore", "resume")
-        self.expect(lambda: self.reports("more", "letters"), ["L"])
+        self.expect(lambda: self.reports("more"), ["L"])
         inspect("width", "failed", "rejected")
         self.expect(lambda: self.booked("L"), ["released", "hold", "rejected"])
         inspect("width")
         self.client.put("lot_status", "M", {"lot": "M", "status": "hold"})
         self.expect(lambda: self.booked("M"), ["hold"])
-        self.assertEqual((["L"], ["released", "hold", "rejected"]), (self.reports("more", "letters"), self.booked("L")))
+        self.assertEqual((["L"], ["released", "hold", "rejected"]), (self.reports("more"), self.booked("L")))
         self.tool("flow", "replay", "more")
         self.expect(lambda: self.booked("L"), ["released", "hold", "rejected", "released"])
 

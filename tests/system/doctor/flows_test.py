@@ -51,6 +51,7 @@ type = "thing"
 path = "/told/{{key}}"
 lookup = "/told/{{key}}"
 [effects]
+settle = "200ms"
 breaker_failures = 2
 breaker_pause = "300ms"
 backoff_min = "20ms"

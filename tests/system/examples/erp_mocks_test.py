@@ -142,7 +142,7 @@ class ErpMocksTest(unittest.TestCase):
             cls.addClassCleanup(one.shutdown)
         here = f"http://127.0.0.1:{server.server_port}"
         cls.node = Node(directory, {
-            "odoo": [("https://odoo.example", here), ("odoo.key", "secret"), ("[effects]\n", '[effects]\nsettle = "50ms"\n')],
+            "odoo": [("https://odoo.example", here), ("odoo.key", "secret"), ('settle = "10m"', 'settle = "50ms"')],
             "netsuite": [("https://ACCOUNT_ID.suitetalk.api.netsuite.com", here), ("netsuite.key", str(key)), ("1000", "2")],
             "yonyou": [("yonyou.example", f"127.0.0.1:{older.server_port}"),
                        ("[settings]\n", f'[settings]\nauthority = "{key.with_suffix(".pem")}"\n'),

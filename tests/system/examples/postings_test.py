@@ -99,7 +99,7 @@ class Kingdee(Postings):
         self.state, self.bills, self.approved, self.organization, self.failures = vendors.State(), {}, [], "100", []
         text = self.files["kingdee.toml"].replace("https://erp.example", f"{self.url}/kingdee").replace("erp.password", "secret")
         text = text.replace('Pcs = "C62"', 'ge = "C62"\nPcs = "C62"') + 'every = "300ms"\nsettle = "50ms"\n'
-        self.texts = {"erp": text + '[effects]\nsettle = "50ms"\ncall_timeout = "2s"\n'}
+        self.texts = {"erp": text.replace('settle = "2m"', 'call_timeout = "2s"\nsettle = "50ms"')}
         self.start(OPTIONS.build, self.texts)
         wait_until(lambda: self.hub.records("orders"), 30, "the order")
 

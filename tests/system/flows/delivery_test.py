@@ -101,42 +101,32 @@ class DeliveryTest(unittest.TestCase):
         wait_until(lambda: len(self.carrier.posts) > 1, 60, "a retry")
         wait_until(lambda: "out of memory" in self.cluster.run_tool("flow", "trace", "A", check=False).stderr, 30, "the reason")
 
-    def test_a_failure_with_a_2xx_status_is_reported(self):
+    def test_a_failure_with_a_2xx_status_is_a_dead_letter(self):
         self.carrier.replies = {"list": (200, '{"Errors":["no such item"]}'), "word": (200, '{"status":"rejected","id":40018}'),
                                 "part": (207, '{"parts":[{"status":422}]}'), "php": (200, "<b>Fatal error</b>"),
                                 "xml": (200, "<Status>ERROR</Status>"), "text": (200, "ERROR: no such item")}
         self.start()
         self.sell("first", *self.carrier.replies, "last")
-        self.wait_acknowledged(8)
-        self.assertEqual(set(self.carrier.replies), self.noticed("unconfirmed_operation"))
-        self.assertIn("ERROR: no such item", self.cluster.run_tool("flow", "trace", "text"))
-        self.assertNotIn("last", self.carrier.lookups, "the wording of its response was known")
+        wait_until(lambda: self.hub.balance_of_effects("carrier")[1:3] == (2, 6), 60, "two receipts and six dead letters")
+        reasons = {one["id"]: one["reason"] for one in self.hub.letters("carrier").values()}
+        self.assertEqual(set(self.carrier.replies), set(reasons))
+        self.assertIn("ERROR: no such item", reasons["text"])
         self.assertEqual(8, len(self.carrier.posts))
 
-    def test_a_long_result_code_is_part_of_the_wording(self):
-        self.carrier.replies = {"created": (200, '{"retCode":"0000"}'), "full": (200, '{"retCode":"1003"}')}
-        self.start()
-        self.sell("created", "full")
-        self.wait_acknowledged(2)
-        self.assertEqual({"full"}, self.noticed("unconfirmed_operation"))
-
     def test_the_checks_count_toward_the_rate(self):
-        self.carrier.replies = {f"order-{number}": (200, "x" * 5000) for number in range(10)}
         self.start(CARRIER.replace("[effects]", "[effects]\nrate_per_second = 4"))
         began = time.monotonic()
-        self.sell(*self.carrier.replies)
+        self.sell(*(f"order-{number}" for number in range(10)))
         self.wait_acknowledged(10)
         self.assertGreater(time.monotonic() - began, 2 * 9 / 4 - 0.1, "each order but the last takes two calls")
-        self.assertIn("xxx", self.cluster.run_tool("flow", "trace", "order-0"))
 
     def test_a_lookup_that_lags_neither_stalls_nor_doubles(self):
         self.carrier.hidden = {"A", "B", "C"}
-        self.start()
+        self.start(CARRIER.replace('settle = "200ms"', 'settle = "5s"'))
         self.sell("A", "B", "C")
-        self.wait_acknowledged(3)
-        self.assertEqual({"A", "B", "C"}, self.noticed("unconfirmed_operation"))
+        wait_until(lambda: self.carrier.lookups.count("C") > 2, 60, "repeated lookups")
         self.carrier.hidden = set()
-        wait_until(lambda: not self.noticed("unconfirmed_operation"), 60, "the withdrawal of the notices")
+        self.wait_acknowledged(3)
         # The lag is no sign that the carrier removes shipments, so a lost call is still repeated.
         self.carrier.replies = {"D": (502, "")}
         self.sell("D")

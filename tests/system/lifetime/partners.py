@@ -44,6 +44,7 @@ class Depot:
         for name in ("in", "out", "done"):
             (directory / name).mkdir(parents=True)
         self.documents, self.deliveries = {}, collections.Counter()
+        self.contents = {}  # The first document of each operation key.
         self.is_away = False
         self.gateway_errors = []  # The statuses that replace the next responses, starting with that to a delivery.
         self.failing = set()      # Each delivery about one of these record keys gets status 500.
@@ -63,6 +64,7 @@ class Depot:
         with self.lock:
             self.deliveries[key] += 1
             if self.deliveries[key] == 1:
+                self.contents[key] = document
                 self.documents[document["collection"], document["key"]] = document
             with open(self.directory.with_suffix(".log"), "a", encoding="utf-8") as log:
                 print(key, json.dumps(document), file=log)

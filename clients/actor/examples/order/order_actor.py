@@ -189,6 +189,8 @@ def booked(turn: Turn) -> None:
     if turn.state.get("status") != "booking":
         return  # The adapter can report again after a restore.
     if "tracking" in turn.body:
+        if not turn.body["tracking"]:
+            turn.refuse("the carrier's response has no tracking number. Check 'receipt' in carrier.toml")
         turn.state["tracking"] = turn.body["tracking"]
         ship(turn)
     else:

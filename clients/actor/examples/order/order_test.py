@@ -66,6 +66,12 @@ class OrderTest(unittest.TestCase):
         self.sandbox.send("shipping", "A", "report", {"state": "acknowledged", "receipt": {}})
         self.assertIn("Cancel that booking", self.sandbox.dead_letters[0]["error"])
 
+    def test_an_order_does_not_ship_without_its_tracking_number(self) -> None:
+        self.place(customer="C", postcode="200120")
+        self.sandbox.send("shipping", "A", "report", {"state": "acknowledged", "receipt": {"body": {}}})
+        self.assertEqual("booking", self.sandbox.get("order", "A")["status"])
+        self.assertIn("no tracking number", self.sandbox.dead_letters[0]["error"])
+
     def test_a_paid_order_ships_and_only_a_second_payment_is_refunded(self) -> None:
         self.place()
         for payment in ("P1", "P1", "P2"):

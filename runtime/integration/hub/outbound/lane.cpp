@@ -136,7 +136,8 @@ Millis Lane::oldest_age() const {
 // setting `settle` is the time that the external system may keep working after a call.
 Millis Lane::call_lasts_at_most() const {
   const int times = adapter_.traits().several_calls ? 2 : 1;
-  return call_begins_within + times * definition_.effects.call_timeout + definition_.effects.settle;
+  return call_begins_within + times * definition_.effects.call_timeout +
+         definition_.effects.settle.value_or(lookup_delay);
 }
 
 // Returns for how much longer the operation's last call can take effect.
@@ -158,6 +159,18 @@ bool Lane::may_have_been_sent(const record::StateReader& view, const EffectRow& 
   if (!role_.take_over || MUTANT(region_old_intent_not_looked_up)) return false;
   return precedes(row.source_order(), *role_.take_over) ||
          verification_of(view, epoch_.adapter).has_value();
+}
+
+bool Lane::was_left_in_doubt(const record::StateReader& view, const EffectRow& row) const {
+  if (row.state == EffectState::intent || row.attempt == 0) return false;
+  // A repair has queued the operation again, whose last call had finished.
+  if (!row.finished.empty() && row.finished >= row.sent) return false;
+  const auto letter = find_letter(view, letter_key(epoch_.adapter, "out", row.key));
+  if (!letter || letter->state != LetterState::released || letter->attempts < row.attempt)
+    return true;
+  // No call has begun since the dead letter was released. An operator's replay has decided the
+  // outcome, but the retry under another definition has not.
+  return letter->resumes_under(definition_.hash) && letter->kind != to_string(LetterClass::refused);
 }
 
 void Lane::take_in(const record::StateReader& view, const std::string& key, const Value& value) {
@@ -182,7 +195,8 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
   // call can no longer take effect.
   if (waiting.row.state != EffectState::intent) {
     waiting.must_look_up = !MUTANT(unknown_repeated_blindly);
-    if (!adapter_.traits().idempotent && !waiting.row.sent.empty())
+    waiting.is_in_doubt = was_left_in_doubt(view, waiting.row);
+    if (looks_up(waiting) && !waiting.row.sent.empty())
       waiting.due = port_.monotonic() + left_of_call(view, key, waiting.row);
   } else {
     waiting.must_look_up = may_have_been_sent(view, waiting.row);
@@ -516,7 +530,7 @@ Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
   for (const QueuePosition& position : positions) {
     Waiting& waiting = effects_.at(position);
     // A lookup has no side effects, and needs no commit.
-    if (!waiting.must_look_up || adapter_.traits().idempotent) {
+    if (!looks_up(waiting)) {
       EffectRow row = waiting.row;
       row.state = EffectState::sent;
       row.attempt += 1;
@@ -539,14 +553,12 @@ Result<Step> Lane::work(const std::vector<QueuePosition>& positions) {
   std::size_t called = 0;
   const std::uint64_t finished = counts_.acknowledged;
   for (Waiting* waiting : chosen) {
-    const bool looks_up = waiting->must_look_up && !adapter_.traits().idempotent;
     const bool stop = port_.monotonic() >= until || !breaker_.allows(port_.monotonic());
     is_rate_limited = is_rate_limited || (!stop && !take_call(port_.monotonic()));
     if (stop || is_rate_limited) {
-      // An operation that was not called returns to `intent`. One that awaits a lookup keeps its
-      // state.
-      if (looks_up) continue;
-      waiting->row.state = EffectState::intent;
+      // An operation that was not called returns to its earlier state.
+      if (looks_up(*waiting)) continue;
+      waiting->row.state = waiting->is_in_doubt ? EffectState::unknown : EffectState::intent;
       waiting->row.attempt -= 1;
       after.push_back({put_action(hub::effects, key_of(*waiting), to_value(waiting->row))});
       continue;

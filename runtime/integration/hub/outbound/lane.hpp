@@ -6,7 +6,8 @@
 //                         │ refused, unparsable: parked as a dead letter, which blocks its key
 //                         ▼
 //                      unknown ──► once the call can no longer take effect, a lookup decides
-//                                  whether to acknowledge or to repeat it
+//                                  whether to acknowledge or to repeat it. If the definition
+//                                  lacks `settle`, that time is unknown, and the operation is held
 //
 // A lookup asks the external system whether it has the operation. After a restore or a region
 // take-over, operations start in the state `unknown` (doubt.hpp). The "lost period" is the time
@@ -61,6 +62,10 @@ bool is_parkable(const json::Value& document, std::size_t bytes);
 // adds this time to its wait.
 inline constexpr Millis call_begins_within{2'000};
 
+// How long the lane waits before a lookup if the definition lacks `settle`. It only gives the
+// lookup a better chance, and never justifies a repetition.
+inline constexpr Millis lookup_delay{2'000};
+
 class Lane {
  public:
   // Creates lane `number` out of `definition.effects.lanes`. All references must outlive the Lane.
@@ -93,7 +98,10 @@ class Lane {
     MonotonicTime due{};
     std::uint32_t failures = 0;  // The number of consecutive failures.
     bool must_look_up = false;   // Whether it must be looked up before the next call.
-    bool timed_out = false;      // Whether the last call timed out and may still be running.
+    // Whether an earlier call has an unknown outcome, which neither a lookup nor an operator has
+    // decided.
+    bool is_in_doubt = false;
+    MonotonicTime call_ends{};  // Until this time, a lookup may lag behind a reported success.
     // The result to write to the export's results collection with the next commit.
     std::optional<EffectRow> result = {};
     // The number of calls for this operation that certainly had no effect in the external system.
@@ -121,6 +129,9 @@ class Lane {
                       const EffectRow& row) const;
   // Returns whether an operation in the state `intent` may have been sent in the lost period.
   bool may_have_been_sent(const record::StateReader& view, const EffectRow& row) const;
+  // Returns whether the stored operation's last call may have taken effect, and nobody has decided
+  // that it has not.
+  bool was_left_in_doubt(const record::StateReader& view, const EffectRow& row) const;
   // Commits writes that must precede calls. The commit checks the epoch and the region's term.
   Result<Step> note_calls(std::vector<record::Action> actions);
   // These two copy a stored dead letter or the exporter's latest heartbeat into the lane's state.
@@ -144,17 +155,21 @@ class Lane {
   Result<Step> report_breaker(bool open);
   // Returns the deadline for starting a batch's calls. `begun` is the start of its commit.
   Result<MonotonicTime> calls_begin_until(MonotonicTime begun);
+  // Returns whether the operation's next step is a lookup instead of a call.
+  bool looks_up(const Waiting& waiting) const;
   // In these functions, `after` collects the writes that are committed after the calls.
   Result<void> call_or_look_up(Waiting& waiting, ActionGroups& after);
-  // Returns true if the call is withheld, because the lost period makes it unsafe.
+  // Returns true if the call is withheld, because a failure or the lost period makes it unsafe.
   bool holds_back(Waiting& waiting, const Effect& effect, std::vector<record::Action>& after);
   // Sets `waiting.result` if the export has a results collection.
   void note_result(Waiting& waiting) const;
   // Marks a batch of operations as sent, makes the calls or lookups, and commits the results.
   Result<Step> work(const std::vector<QueuePosition>& positions);
-  // Asks the external system for the operation. If it is missing, the operation returns to
-  // `intent`.
+  // Asks the external system for the operation, and passes the answer to one of the next three.
   void look_up_first(Waiting& waiting, std::vector<record::Action>& after);
+  void take_found(Waiting& waiting, json::Value receipt, std::vector<record::Action>& after);
+  void take_missing(Waiting& waiting, std::vector<record::Action>& after);
+  void await_confirmation(Waiting& waiting, std::vector<record::Action>& after);
   void call(Waiting& waiting, std::vector<record::Action>& after);
   // Tells the circuit breaker that the external system has responded, and clears `trouble_`.
   void call_succeeded();

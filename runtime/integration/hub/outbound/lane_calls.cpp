@@ -15,7 +15,6 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
-#include "runtime/integration/hub/exchange_files.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
@@ -23,12 +22,12 @@
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/outbound/lookup_proof.hpp"
 #include "runtime/integration/hub/outbound/postings.hpp"
 #include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
@@ -63,141 +62,43 @@ Value kept_receipt(Value receipt) {
 
 // Removes a long HTTP response from the receipt. Operation rows are kept forever, so only the
 // record in the results collection has the full response.
-void drop_long_response(Value& receipt, bool keeps_beginning) {
+void drop_long_response(Value& receipt) {
   if (!receipt.is(json::Type::object)) return;
-  std::string text = text_of(receipt, "text");
   receipt.erase("text");
   if (const Value* body = receipt.find("body");
-      body != nullptr && json::to_text(*body).size() > detail_bytes_max) {
-    text = json::to_text(*body);
+      body != nullptr && json::to_text(*body).size() > detail_bytes_max)
     receipt.erase("body");
-  }
-  if (keeps_beginning && !text.empty())
-    receipt.set("text", Value::string(beginning_of(text, detail_bytes_max)));
 }
 
-void note_operation(const record::StateReader& view, const EffectRow& row, const char* kind,
-                    const char* detail, std::vector<Action>& after) {
-  for (Action& action : notice_changes(view, row.adapter, {{kind, row.key, detail}}))
-    after.push_back(std::move(action));
+// Returns whether the operation's call has reported a success that no lookup has confirmed yet.
+bool is_unconfirmed(const EffectRow& row) {
+  return json::flag_at(row.receipt, unconfirmed_operation);
 }
 
-// Returns whether the external system may hold other content under a key that a lookup has found. A
-// lookup does not show the content. An operation without revisions is at risk if its change is
-// `fresh`, because a recovered message would give the same content as before. A revision is at risk
-// if its change is of unknown age. Polling may have skipped states that were sent in the lost
-// period, so the same number may then stand for another state.
-bool may_hide_other_content(const record::StateReader& view, const EffectRow& row) {
-  if (!has_lost_operations(view, row.adapter) || repeats_undone(view, row)) return false;
-  return novelty_of(view, row) == (row.content.empty() ? Novelty::fresh : Novelty::unknown);
-}
-
-// Returns whether the HTTP lookup only checks that the object exists, and not which operation
-// created it.
-bool looks_up_only_object(const AdapterDefinition& definition, const EffectRow& row) {
-  const std::string number = row.key.substr(row.key.rfind('/') + 1);
-  if (definition.kind != "http") return false;
-  std::string asked;
-  for (const json::Value& out : json::items_at(definition.settings, "out")) {
-    if (text_of(out, "type") != row.type || out.find("lookup_done") != nullptr) continue;
-    for (const char* name : {"lookup", "lookup_body", "lookup_match"})
-      if (const json::Value* part = out.find(name)) json::append_text(asked, *part);
-  }
-  // If a placeholder of the lookup, such as {/revision}, yields the revision number, the lookup
-  // identifies this very operation.
-  for (auto at = asked.find("{/"); at != std::string::npos; at = asked.find("{/", at + 1)) {
-    const json::Value* field =
-        json::find(row.document, asked.substr(at + 1, asked.find('}', at) - at - 1));
-    if (field != nullptr && !row.content.empty() &&
-        (*field == json::Value::string(number) || json::to_text(*field) == number))
-      return false;
-  }
-  return !asked.empty() && asked.find("{key}") == std::string::npos;
-}
-
-// Returns whether an earlier operation exists for the same object. Even revision 1 can follow an
-// operation from before the mapping had revisions.
-bool follows_earlier_revision(cluster::Port& port, const EffectRow& row) {
-  if (row.content.empty()) return false;
-  const auto view = port.view();
-  return revision_number(row) != 1 || !view ||
-         find_value(**view, hub::effects,
-                    effect_key(row.adapter, row.key.substr(0, row.key.rfind('/'))));
-}
-
-std::string key_numbered(const EffectRow& row, std::uint64_t number) {
-  return row.key.substr(0, row.key.rfind('/') + 1) + std::to_string(number);
-}
-
-// Returns the other operation types that the object's revisions can have, such as an order and its
-// cancellation.
-std::set<std::string> other_types_of(const record::StateReader& view,
-                                     const AdapterDefinition& definition, const EffectRow& row) {
-  std::set<std::string> types;
-  for (const std::uint64_t number : {std::uint64_t{1}, revision_number(row) - 1})
-    if (const auto sent =
-            find_value(view, hub::effects, effect_key(row.adapter, key_numbered(row, number))))
-      types.insert(text_of(*sent, "type"));
-  const auto version = version_at(view, row.source_collection, row.source_key);
-  for (const ExportDefinition& exported : definition.exports) {
-    if (!version || !exported.takes_instruction || exported.collection != row.source_collection)
-      continue;
-    const Instructed instructed{view, definition, exported, *version};
-    if (!instructed.is_selected()) continue;
-    for (const char* action : {"new", "change", "withdraw"}) {
-      std::vector<Action> none;
-      const Instructed mapping = instructed.with_action(action);
-      const ExportPlan plan{view, none, row.adapter, mapping, *version, {}, definition};
-      const Mapped mapped = plan.map(*version).value_or(Mapped{});
-      for (const MappedEffect& one : mapped.effects)
-        // Compares the two keys without their revision numbers, by giving both the number 0.
-        if (one.key + "/0" == key_numbered(row, 0)) types.insert(one.type);
-    }
-  }
-  types.erase(row.type);
-  return types;
-}
-
-bool has_revision(Adapter& adapter, const EffectRow& row, const std::string& type,
-                  std::uint64_t number) {
-  const Effect effect{key_numbered(row, number), type, row.subject, row.document};
-  return knows_key(adapter, effect).value_or(false);
-}
-
-// Returns whether an operation of another type used this revision number during the lost period.
-bool is_used_by_other_type(cluster::Port& port, Adapter& adapter,
-                           const AdapterDefinition& definition, const EffectRow& row,
-                           std::uint64_t number) {
-  std::set<std::string> types;
-  if (const auto view = port.view(); view && compares_content(definition) &&
-                                     has_lost_operations(**view, row.adapter) &&
-                                     !row.content.empty())
-    types = other_types_of(**view, definition, row);
-  const auto has = [&](const std::string& type, std::uint64_t asked) {
-    return has_revision(adapter, row, type, asked);
-  };
-  // No operation has the revision number 0. If a lookup for that number succeeds, the lookup
-  // ignores the key, so its other results prove nothing.
-  return std::ranges::any_of(types, [&](const std::string& type) {
-    return has(type, number) && !has(type, 0) && !has(row.type, number);
-  });
-}
+constexpr const char* undone_key_reason =
+    "the external system got another document under this operation's key after the restore point. "
+    "Cancel that document there, and replay the dead letter. If it is the right one, discard the "
+    "dead letter";
 
 }  // namespace
 
+bool Lane::looks_up(const Waiting& waiting) const {
+  return waiting.must_look_up && (!adapter_.traits().idempotent || is_unconfirmed(waiting.row));
+}
+
 Result<void> Lane::call_or_look_up(Waiting& waiting, ActionGroups& after) {
   std::vector<Action> own;
-  const bool looks_up = waiting.must_look_up && !adapter_.traits().idempotent;
+  const bool lacks_response = looks_up(waiting) && !is_unconfirmed(waiting.row);
   if (waiting.must_look_up && is_used_by_other_type(port_, adapter_, definition_, waiting.row,
                                                     revision_number(waiting.row)))
     skip_revision_number(waiting, Value::object(), own);
-  else if (looks_up)
+  else if (looks_up(waiting))
     look_up_first(waiting, own);
   else
     call(waiting, own);
   if (const auto result = std::exchange(waiting.result, std::nullopt)) {
     TRY_ASSIGN(const auto view, port_.view());
-    const bool is_looked_up = looks_up && result->state == EffectState::acknowledged;
+    const bool is_looked_up = lacks_response && result->state == EffectState::acknowledged;
     for (Action& action : result_changes(*view, *result, time_text(port_.wall()), is_looked_up))
       own.push_back(std::move(action));
   }
@@ -213,31 +114,37 @@ void Lane::note_result(Waiting& waiting) const {
   if (!row.results.empty() && row.content != other_content) waiting.result = row;
 }
 
-// Returns true, and records why, if the operation must not be sent yet after a restore or a
-// take-over.
+// Returns true, and records why, if the operation must not be sent yet.
 bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action>& after) {
-  // An operator's replay overrides these checks.
-  if ((restored_ == 0 && !role_.take_over) || is_replayed(waiting)) return false;
-  if (const auto view = port_.view();
-      view && was_discarded(**view, waiting.row) && !is_news(**view, waiting.row)) {
-    park(waiting, LetterClass::conflict,
-         "an operator discarded this operation after the restore point. If the external system "
-         "needs it, replay the dead letter. Otherwise, discard it again",
-         after);
-    return true;
+  const EffectRow& row = waiting.row;
+  const bool writes_file = loses_collected_files(definition_, effect.type);
+  bool may_be_written = waiting.is_in_doubt;
+  // An operator's replay overrides the checks of the lost period.
+  if ((restored_ != 0 || role_.take_over) && !is_replayed(waiting)) {
+    const auto view = port_.view();
+    if (view && was_discarded(**view, row) && !is_news(**view, row)) {
+      park(waiting, LetterClass::conflict,
+           "an operator discarded this operation after the restore point. If the external system "
+           "needs it, replay the dead letter. Otherwise, discard it again",
+           after);
+      return true;
+    }
+    // Such an external system would silently drop the operation.
+    if (view && adapter_.traits().idempotent && !compares_content(definition_) &&
+        reuses_undone_key(**view, row)) {
+      park(waiting, LetterClass::conflict, undone_key_reason, after);
+      return true;
+    }
+    if (writes_file && (!view || may_date_from_loss(**view, row))) may_be_written = true;
   }
-  // The partner may already have collected this EDI file. A second copy would get a new control
-  // number, so the partner could not recognize it as a duplicate.
-  if (!renumbers_collected_files(definition_, effect.type)) return false;
-  if (const auto view = port_.view(); view && !may_repeat_lost_operation(**view, waiting.row))
-    return false;
+  if (!writes_file || !may_be_written) return false;
   const auto found = adapter_.lookup(effect);
   if (found && *found) return false;
   if (found)
     park(waiting, LetterClass::conflict,
-         "the partner may have collected this document before the restore or take-over, and there "
-         "is no 'done_directory' to show it. If the partner has it, discard the dead letter. "
-         "Otherwise, replay it",
+         "the receiver may have collected this file before a failure, a restore or a take-over, "
+         "and there is no 'done_directory' to show it. If the receiver has the document, discard "
+         "the dead letter. Otherwise, replay it",
          after);
   else
     settle(waiting, EffectResult::failed(Verdict::transient, found.error().message), after);
@@ -248,13 +155,16 @@ bool Lane::holds_back(Waiting& waiting, const Effect& effect, std::vector<Action
 //
 //   undecidable  The operation becomes a dead letter if it may have been sent.
 //   failed       The lookup is repeated after a backoff.
-//   found        The operation is acknowledged, or its revision number is skipped.
-//   not found    The operation returns to `intent`, and a later step calls it.
+//   found        The operation is normally acknowledged.
+//   not found    The operation normally returns to `intent`, and a later step calls it.
 void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
   ++counts_.lookups;
   const Effect effect{waiting.row.key, waiting.row.type, waiting.row.subject, waiting.row.document,
                       waiting.row.attempt};
   auto found = adapter_.lookup(effect);
+  if (is_unconfirmed(waiting.row) &&
+      (found ? !*found : found.error().code == Errc::outcome_unknown))
+    return await_confirmation(waiting, after);
   const bool may_be_earlier = found && *found && looks_up_only_object(definition_, waiting.row) &&
                               follows_earlier_revision(port_, waiting.row);
   if (may_be_earlier)
@@ -290,31 +200,73 @@ void Lane::look_up_first(Waiting& waiting, std::vector<Action>& after) {
     waiting.due = port_.monotonic() + backoff_.after(waiting.failures++);
     return;
   }
-  if (*found) {
-    ++counts_.found;
-    call_succeeded();
-    const auto view = port_.view();
-    if (!was_called && view && is_news(**view, waiting.row))
-      return skip_revision_number(waiting, **found, after);
-    if (!was_called && view && may_hide_other_content(**view, waiting.row))
-      note_operation(
-          **view, waiting.row, "reused_key",
-          "the external system had this operation's key from before the restore or take-over, so "
-          "it was not sent. Check that the external system has the record's content",
-          after);
-    return acknowledge(waiting, **found, after);
+  if (*found) return take_found(waiting, **std::move(found), after);
+  take_missing(waiting, after);
+}
+
+// Acknowledges an operation whose key the external system knows, unless that key may belong to
+// another document from the lost period.
+void Lane::take_found(Waiting& waiting, Value receipt, std::vector<Action>& after) {
+  ++counts_.found;
+  call_succeeded();
+  EffectRow& row = waiting.row;
+  if (is_unconfirmed(row)) return acknowledge(waiting, row.receipt, after);
+  const auto view = port_.view();
+  if (!view || waiting.is_in_doubt) return acknowledge(waiting, std::move(receipt), after);
+  const bool was_called = row.attempt > 0 && row.state != EffectState::intent;
+  if (!was_called && may_hide_other_revision(**view, row))
+    return skip_revision_number(waiting, std::move(receipt), after);
+  const bool is_other = reuses_undone_key(**view, row);
+  const bool may_be_other =
+      !was_called && row.content.empty() && has_lost_operations(**view, row.adapter) &&
+      !repeats_undone(**view, row) && novelty_of(**view, row) == Novelty::fresh;
+  if (!is_other && !may_be_other) return acknowledge(waiting, std::move(receipt), after);
+  // With an attempt, a replay begins with another lookup.
+  row.attempt = std::max(row.attempt, 1U);
+  park(waiting, LetterClass::conflict,
+       is_other ? undone_key_reason
+                : "the external system has this operation's key from before the restore or "
+                  "take-over, possibly for another document. Compare the two, and cancel that "
+                  "document there if they differ. Then replay the dead letter, which sends the "
+                  "operation only if its key is gone",
+       after);
+}
+
+// Repeats the lookup of an operation whose call has reported a success, because a lookup may lag.
+// The call is never repeated.
+void Lane::await_confirmation(Waiting& waiting, std::vector<Action>& after) {
+  const MonotonicTime now = port_.monotonic();
+  if (now < waiting.call_ends) {
+    waiting.due = std::min(waiting.call_ends, now + backoff_.after(waiting.failures++));
+    return;
   }
-  // The lookup has not found this revision. Its number is still skipped if the external system has
-  // a later revision that the restore has undone in the hub.
-  if (const auto view = port_.view(); view && !was_called && precedes_undone(**view, waiting.row))
-    return skip_revision_number(waiting, Value::object(), after);
-  if (waiting.timed_out)
-    if (const auto view = port_.view())
-      note_operation(
-          **view, waiting.row, "repeated_after_timeout",
-          "the call timed out, had no effect within 'settle', and is repeated. If the "
-          "external system has applied it twice, remove the duplicate and increase 'settle'",
-          after);
+  park(waiting, LetterClass::unparsable,
+       "the call got a success status, but the lookup does not find the operation. If the response "
+       "is a rejection, fix its cause and replay the dead letter. If the lookup only lags, "
+       "increase 'settle' or add a 'success' rule. The response was: " +
+           waiting.row.detail,
+       after);
+}
+
+void Lane::take_missing(Waiting& waiting, std::vector<Action>& after) {
+  const bool was_called = waiting.row.attempt > 0 && waiting.row.state != EffectState::intent;
+  bool may_be_running = waiting.is_in_doubt;
+  if (const auto view = port_.view(); view && !was_called) {
+    // The revision's number is still skipped if the external system has a later revision that the
+    // restore has undone in the hub.
+    if (precedes_undone(**view, waiting.row))
+      return skip_revision_number(waiting, Value::object(), after);
+    // A take-over follows the last calls of the lost region within seconds.
+    may_be_running =
+        role_.take_over && !is_replayed(waiting) && may_repeat_lost_operation(**view, waiting.row);
+  }
+  if (may_be_running && !definition_.effects.settle && !has_key_locks(adapter_))
+    return park(waiting, LetterClass::conflict,
+                "the outcome of a call is unknown, and the lookup does not find the operation, but "
+                "the external system may still be processing it. In [effects], declare how long "
+                "that can take after a timeout, as in settle = \"2m\"",
+                after, "effects.settle");
+  waiting.is_in_doubt = false;
   waiting.must_look_up = false;
   // The backoff continues, because a working lookup does not prove that calls work.
   if (waiting.failures > 0) waiting.due = port_.monotonic() + backoff_.after(waiting.failures - 1);
@@ -330,53 +282,36 @@ void Lane::call(Waiting& waiting, std::vector<Action>& after) {
                       waiting.row.attempt};
   if (holds_back(waiting, effect, after)) return;
   ++counts_.calls;
-  // A call that takes at least 90% of its timeout counts as timed out.
-  const MonotonicTime deadline = port_.monotonic() + definition_.effects.call_timeout * 9 / 10;
-  const EffectResult result = adapter_.apply(effect);
-  waiting.timed_out = result.verdict == Verdict::unknown && port_.monotonic() >= deadline;
-  const ExchangeFiles* files = waiting.must_look_up ? exchange_files_of(adapter_) : nullptr;
-  if (files != nullptr && files->may_repeat(result.receipt)) {
-    const bool is_repeated = effect.attempt > 1 || is_repetition(waiting);
-    const Notice notice{
-        "maybe_repeated", text_of(result.receipt, "file"),
-        "the file was written after a failure, a restore or a take-over. If the external system "
-        "had collected it before, it now has the document twice. Set 'done_directory'"};
-    if (const auto view = port_.view();
-        view && (is_repeated || is_verifying_loss(**view, epoch_.adapter)))
-      for (Action& action : notice_changes(**view, epoch_.adapter, {notice}))
-        after.push_back(std::move(action));
-  }
-  settle(waiting, result, after);
+  settle(waiting, adapter_.apply(effect), after);
 }
 
 void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& after) {
+  EffectRow& row = waiting.row;
+  if (receipt.find(unconfirmed_operation) != nullptr) receipt.erase(unconfirmed_operation);
+  // An application waits for the response, so it must not get a result without it.
+  if (receipt.find(dropped_response_member) != nullptr && row.content != other_content &&
+      !results_collection(definition_, row.source_collection, row.mapping).empty()) {
+    // With an attempt, a replay begins with a lookup.
+    row.attempt = std::max(row.attempt, 1U);
+    return park(
+        waiting, LetterClass::conflict,
+        "the external system has applied the operation, but its response is too large for "
+        "the result, or is not text. In [[settings.out]], declare the fields to keep, as in "
+        "receipt = {tracking = \"/tracking\"}. Do not discard the dead letter",
+        after, "settings.out.receipt");
+  }
   ++counts_.acknowledged;
   if (const std::string warning = text_of(receipt, receipt_warning); !warning.empty())
     after.push_back(
         put_action(hub::letters, letter_key(epoch_.adapter, "export", waiting.row.key + "@warning"),
                    to_value(letter_about_key(waiting.row, beginning_of(warning, detail_bytes_max),
                                              port_.wall()))));
-  const bool is_unconfirmed = json::flag_at(receipt, unconfirmed_operation);
-  // This field shows that the adapter made its own lookup, which counts towards the rate limit.
-  if (receipt.find(unconfirmed_operation) != nullptr) {
-    receipt.erase(unconfirmed_operation);
-    ++owed_calls_;
-  }
-  if (is_unconfirmed) {
-    if (const auto view = port_.view())
-      note_operation(
-          **view, waiting.row, unconfirmed_operation,
-          "the call got a 2xx status, but the lookup has not found the operation. Read the "
-          "response with `mainstay flow trace`, and enter any missing data in the external "
-          "system. Add a 'success' rule to decide such cases",
-          after);
-  }
   waiting.row.state = EffectState::acknowledged;
   waiting.row.finished = time_text(port_.wall());
   waiting.row.receipt = kept_receipt(std::move(receipt));
   waiting.row.detail.clear();
   note_result(waiting);
-  if (definition_.kind == "http") drop_long_response(waiting.row.receipt, is_unconfirmed);
+  if (definition_.kind == "http") drop_long_response(waiting.row.receipt);
   after.push_back(put_action(hub::effects, key_of(waiting), to_value(waiting.row)));
   const std::string letter = letter_key(epoch_.adapter, "out", waiting.row.key);
   if (!released_.contains(letter)) return;
@@ -417,6 +352,7 @@ void Lane::park(Waiting& waiting, LetterClass kind, const std::string& reason,
   ++counts_.parked;
   waiting.row.state = EffectState::parked;
   waiting.row.detail = reason;
+  if (is_unconfirmed(waiting.row)) waiting.row.receipt = {};
   note_result(waiting);
   LetterRow letter = letter_of_step(waiting.row, kind, time_text(port_.wall()));
   letter.hold_for(std::move(missing), definition_.hash);
@@ -554,7 +490,17 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
   if (result.verdict != Verdict::done) ++waiting.failures;
   switch (result.verdict) {
     case Verdict::done:
-      return acknowledge(waiting, result.receipt, after);
+      // This field shows that the adapter made its own lookup, which counts towards the rate limit.
+      if (result.receipt.find(unconfirmed_operation) != nullptr) ++owed_calls_;
+      if (!json::flag_at(result.receipt, unconfirmed_operation))
+        return acknowledge(waiting, result.receipt, after);
+      waiting.row.state = EffectState::unknown;
+      waiting.row.receipt = kept_receipt(result.receipt);
+      waiting.row.receipt.set(unconfirmed_operation, Value::boolean(true));
+      waiting.must_look_up = true;
+      waiting.call_ends = now + call_lasts_at_most();
+      waiting.due = now + backoff_.after(0);
+      break;
     case Verdict::refused:
       return park(waiting, LetterClass::refused, detail, after, missing_setting_of(result));
     case Verdict::unparsable:
@@ -564,7 +510,7 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
       ++waiting.declined;
       if (fails_too_often(waiting, UINT32_MAX))
         return park(waiting, LetterClass::transient, detail, after);
-      waiting.row.state = EffectState::intent;
+      waiting.row.state = waiting.is_in_doubt ? EffectState::unknown : EffectState::intent;
       waiting.due = now + backoff_.after(waiting.failures - 1);
       break;
     case Verdict::conflict:
@@ -585,9 +531,11 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
             after);
       waiting.row.state = EffectState::unknown;
       waiting.must_look_up = !MUTANT(unknown_repeated_blindly);
+      waiting.is_in_doubt = true;
       // The call has returned, but the external system may still be processing it.
-      waiting.due = now + (adapter_.traits().idempotent ? backoff_.after(waiting.failures - 1)
-                                                        : definition_.effects.settle);
+      waiting.due =
+          now + (adapter_.traits().idempotent ? backoff_.after(waiting.failures - 1)
+                                              : definition_.effects.settle.value_or(lookup_delay));
       break;
   }
   waiting.row.detail = detail;

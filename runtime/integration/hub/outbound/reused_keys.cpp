@@ -11,6 +11,9 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
+#include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/outbound/postings.hpp"
+#include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
@@ -105,6 +108,39 @@ Mapped map_earlier(const ExportPlan& plan, const std::optional<RecordVersion>& b
   return plan.map(earlier).value_or(Mapped{});
 }
 
+// Makes a discarded operation a dead letter again if a later change asks for it anew. It is not
+// sent at once, because an operator also discards an operation that the external system already
+// has.
+void reopen_discarded(const ExportPlan& plan, const MappedEffect& effect,
+                      const std::function<Mapped()>& map_before) {
+  auto row = effect.revisions ? std::nullopt : plan.effect(effect.key);
+  if (!row || row->state != EffectState::refused || !is_of_export(plan, *row)) return;
+  const std::string key = effect_key(plan.adapter, effect.key);
+  const auto discarded = plan.view.find_record(hub::effects, key);
+  const record::Record& version = plan.version.record;
+  if (!discarded || discarded->revision >= version.revision ||
+      plan.has_effect_like(map_before(), effect))
+    return;
+  row->type = effect.type;
+  row->document = effect.document;
+  row->mapping = plan.mapping.label();
+  row->source_version = version.version;
+  row->set_source_order(order_of(placement::region_role(plan.view), version));
+  row->state = EffectState::parked;
+  row->finished.clear();
+  row->detail =
+      "an operator has discarded this operation, and its record now asks for it again. To send it "
+      "unless the external system has its key, replay the dead letter. Otherwise, discard it";
+  row->results = results_collection(plan.definition, row->source_collection, row->mapping);
+  record::Action put = put_action(hub::effects, key, to_value(*row));
+  if (!is_parkable(row->document, put.value.size())) return;
+  plan.add(std::move(put));
+  const std::string now = time_text(plan.now);
+  plan.add(put_action(hub::letters, letter_key(plan.adapter, "out", effect.key),
+                      to_value(letter_of_step(*row, LetterClass::conflict, now))));
+  for (record::Action& action : result_changes(plan.view, *row, now)) plan.add(std::move(action));
+}
+
 // Returns a JSON object whose field names are the operation keys that cannot be sent. Each value is
 // the key of a later operation that has overridden it, or "". `reported` is the object from the
 // open dead letter, if there is one.
@@ -187,6 +223,7 @@ bool report_reused_keys(const ExportPlan& plan, const Mapped& mapped,
   const std::string stamp =
       fmt::format("{:016}.{:010}", version.record.stamp.millis, version.record.stamp.counter);
   if (may_be_known && text_of(row, "stamp") >= stamp) return false;
+  for (const MappedEffect& effect : mapped.effects) reopen_discarded(plan, effect, map_before);
   const bool was_open = is_open(letter_state_of(row).value_or(LetterState::resolved));
   const Value* reported = was_open ? row.find("keys") : nullptr;
   Value unsent = unsent_keys(plan, mapped, map_before, reported != nullptr ? *reported : Value{});

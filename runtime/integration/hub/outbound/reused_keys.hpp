@@ -22,7 +22,8 @@ bool has_unsent_change(const ExportPlan& plan);
 
 // Creates, updates or resolves the record's dead letter, and returns whether it has written an open
 // one. Only operations that differ from those of the version `before` count, so neither a changed
-// mapping nor an old difference causes a dead letter.
+// mapping nor an old difference causes a dead letter. An operation that was discarded becomes an
+// outbound dead letter again instead.
 //
 // `may_be_known` means that the version may have been handled before, by the other region or by
 // this exporter before its catch_up() scan. A dead letter about this or a later version is then

@@ -31,7 +31,9 @@
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
@@ -50,7 +52,6 @@ using json::Value;
 namespace {
 
 constexpr std::chrono::sys_days revision_epoch{std::chrono::year{2020} / 1 / 1};
-constexpr const char* unsent_change_notice = "maybe_outdated";
 
 std::string revision_key(const std::string& key, std::uint64_t number) {
   return key + "/" + std::to_string(number);
@@ -181,16 +182,15 @@ bool may_differ_from_lost(const ExportPlan& plan, std::string key) {
   return may_reuse_earlier_number(plan.view, planned);
 }
 
-// Adds a notice when a lost revision is sent again under its usual number. An earlier restore may
-// have made the numbers jump during the lost period, and the restored cluster cannot detect that.
-// The external system would then have the revision under two numbers.
-void note_lost_jump(const ExportPlan& plan, const std::string& key) {
-  if (restored_at(plan.view, placement::region_role(plan.view)) != 0 &&
-      verification_of(plan.view, plan.adapter))
-    plan.note({"maybe_renumbered", key,
-               "a revision from the lost time was sent again. If the cluster had an earlier "
-               "restore or take-over, the external system may have it under two numbers, so "
-               "compare its data with the record. Otherwise, dismiss this notice"});
+// Returns whether the external system may book a revision of this record in addition to the earlier
+// one.
+bool may_book_twice(const ExportPlan& plan) {
+  const std::string& collection = plan.version.collection;
+  const auto replaces = [&collection](const ExportDefinition& exported) {
+    return exported.collection != collection || exported.changed_bookings == ChangedBookings::send;
+  };
+  return (moved_field(collection) != nullptr || collection == "production_reports") &&
+         !std::ranges::all_of(plan.definition.exports, replaces);
 }
 
 // Returns whether the external system already had the operation. The SQL adapters state this in the
@@ -223,22 +223,25 @@ std::uint64_t begin_series(const ExportPlan& plan, const std::string& key, std::
 
 }  // namespace
 
-void note_unsent_change(const ExportPlan& plan, const std::string& key, const EffectRow& newest) {
+bool may_be_outdated(const ExportPlan& plan, const std::string& key, const EffectRow& newest) {
   const record::Record& version = plan.version.record;
   if (!is_verifying_loss(plan.view, plan.adapter) || covers(plan.view, newest, version) ||
       novelty_of(plan.view, plan.version) != Novelty::fresh || is_ahead_of_loss(plan, newest) ||
-      undone_operation(plan, key))
-    return;
+      undone_operation(plan, key) || may_book_twice(plan))
+    return false;
   // After a loss, an actor runs its lost turns again and writes the same records. Such a write is
-  // not meant to correct the external system, so it needs no notice.
+  // not meant to correct the external system.
   if (const auto writer = record::decode_author(version.author.view());
       writer && writer->kind == record::AuthorKind::actor)
-    return;
-  // The newest revision is still waiting to be sent, and cannot date from before the loss. Its
-  // delivery worker will skip any numbers that the external system already has, so no notice is
-  // needed.
-  if (is_open(newest.state) && is_news(plan.view, newest)) return;
-  plan.note({unsent_change_notice, key,
+    return false;
+  // If the newest revision is still waiting and cannot date from before the loss, its delivery
+  // worker will skip any numbers that the external system already has.
+  return !is_open(newest.state) || !is_news(plan.view, newest);
+}
+
+void note_unsent_change(const ExportPlan& plan, const std::string& key, const EffectRow& newest) {
+  if (!may_be_outdated(plan, key, newest)) return;
+  plan.note({"maybe_outdated", key,
              "the record was written again but not sent, because its last known revision has the "
              "same content. The external system may have a later revision from before the restore "
              "or take-over. If its data differs from the record, correct it there. Then dismiss "
@@ -340,10 +343,8 @@ bool number_revision(const ExportPlan& plan, bool is_blind, bool is_correction,
   const auto newest = plan.effect(revision_key(effect.key, number));
   if (is_correction && newest) row.position = newest->position + 1;
   if (number != 0 && newest && !is_correction && !MUTANT(revision_made_again) &&
-      is_delivered(plan, effect, *newest)) {
-    note_unsent_change(plan, effect.key, *newest);
+      is_delivered(plan, effect, *newest) && !may_be_outdated(plan, effect.key, *newest))
     return false;
-  }
   // `start` exceeds `number` if the series' row was committed without its first operation.
   std::uint64_t next = std::max(number + 1, start);
   // `is_adopted` means that the numbering continues from an undone revision (adopt_revision()).
@@ -378,14 +379,7 @@ bool number_revision(const ExportPlan& plan, bool is_blind, bool is_correction,
     const bool is_ahead = newest && is_ahead_of_loss(plan, *newest);
     if (!is_blind && !is_ahead && may_have_lost_revisions(plan, number))
       row.state = EffectState::unknown;
-  } else if (is_blind) {
-    // No collision is expected, so the revision keeps its usual number.
-    note_lost_jump(plan, effect.key);
   }
-  // A revision is being sent, so an empty text withdraws the notice about an unsent change.
-  if (number != 0 &&
-      (has_lost_operations(plan.view, plan.adapter) || verification_of(plan.view, plan.adapter)))
-    plan.note({unsent_change_notice, effect.key, ""});
   // Step 4.
   effect = numbered(plan, next, std::move(effect));
   return true;

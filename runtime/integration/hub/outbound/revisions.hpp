@@ -24,11 +24,12 @@ bool number_revision(const ExportPlan& plan, bool is_blind, bool is_correction,
 // Maps the record again with this revision number, and appends the number to the key.
 MappedEffect numbered(const ExportPlan& plan, std::uint64_t number, MappedEffect effect);
 
-// Must be called when a change is not sent because the `newest` revision has the same content. The
-// external system may still have a later revision that a restore or take-over has lost, and the
-// change may be meant to correct it. During the verification that follows such a loss, this
-// function therefore adds a notice. Sending the change just in case is not an option, because that
-// would amend every object that an application rewrites.
+// Returns whether a record version must be sent although the `newest` revision has the same
+// content. The external system may have a later revision that a restore or take-over has lost, and
+// the version may be meant to correct it. That applies once per object, during the verification.
+bool may_be_outdated(const ExportPlan& plan, const std::string& key, const EffectRow& newest);
+
+// Adds a notice about an unchanged instruction for which may_be_outdated() is true.
 void note_unsent_change(const ExportPlan& plan, const std::string& key, const EffectRow& newest);
 
 // Returns whether the sent operation had this content, ignoring its revision number.

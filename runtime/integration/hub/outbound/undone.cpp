@@ -1,7 +1,8 @@
 // Two functions compare the listed (undone) operations with the restored cluster's own operations.
 // settle_undone() runs whenever the exporter is about to create an operation. report_undone() runs
 // once for each listed row, after all adapters have read their lost messages again. A difference
-// becomes a notice (note_undone()) or a dead letter (park_undone()).
+// becomes one of two dead letters. That of report_lost() only asks for a correction. That of
+// park_undone() also holds back automatic changes, and its replay sends the record.
 //
 // Below, `undone` is the listed operation, and `own` is the restored cluster's newest operation
 // under the same key. A revision is an operation that amends an object. Its key ends in
@@ -22,11 +23,11 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
+#include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/placement/pause.hpp"
 #include "runtime/record/author.hpp"
@@ -39,7 +40,6 @@ namespace {
 
 constexpr const char* undone_prefix = "%undone/";
 constexpr const char* discarded_prefix = "%gaveup/";
-constexpr const char* undone_notice = "undone_operation";
 constexpr std::size_t undone_compared_max = 50;
 // How long the comparison of undone operations waits after all lost messages have been read again.
 // It gives actors and derived fields time to process the last of them.
@@ -69,12 +69,32 @@ LetterState undone_letter_state(const ExportPlan& plan, const std::string& key) 
   return letter_state_of(letter.value_or(json::Value{})).value_or(LetterState::resolved);
 }
 
-void note_undone(const ExportPlan& plan, const std::string& key) {
-  plan.note(
-      {undone_notice, key,
-       "the external system got this operation after the restore point, and the hub now lacks it "
-       "or has other content. Unless an actor has made it again under another key, repeat the lost "
-       "change. Otherwise, correct the external system"});
+std::string lost_letter_key(const std::string& adapter, const std::string& key) {
+  return letter_key(adapter, "export", key + "@lost");
+}
+
+// The dead letter may exist only among this plan's uncommitted writes, where a patch would find no
+// row. The whole row is therefore written.
+void resolve_report(const ExportPlan& plan, const std::string& key) {
+  auto letter = plan.row(hub::letters, key);
+  if (!letter || !is_open(letter_state_of(*letter).value_or(LetterState::resolved))) return;
+  json::merge(*letter, letter_patch(LetterState::resolved, time_text(plan.now)));
+  plan.add(put_action(hub::letters, key, *letter));
+}
+
+void report_lost(const ExportPlan& plan, const std::string& key, const EffectRow& undone) {
+  LetterRow letter = letter_about_key(
+      undone,
+      "the external system got this operation after the restore point, and the hub now lacks it or "
+      "has other content. Unless an actor has made it again under another key, repeat the lost "
+      "change or correct the external system. If the dead letter then stays open, discard it",
+      plan.now);
+  // The list keeps neither the source nor the mapping of an operation without revisions.
+  if (letter.subject.empty()) letter.subject = key;
+  if (letter.mapping.empty()) letter.mapping = plan.mapping.label();
+  // A replay would only close the report, so a replay by filter skips it.
+  letter.barrier = confirm_barrier;
+  plan.add(put_action(hub::letters, lost_letter_key(plan.adapter, key), to_value(letter)));
 }
 
 void park_undone(const ExportPlan& plan, const std::string& key, EffectRow undone) {
@@ -85,6 +105,7 @@ void park_undone(const ExportPlan& plan, const std::string& key, EffectRow undon
           "the external system has a change that the restore has undone. To send the record as it "
           "is now, replay the dead letter. If the change was right, repeat it instead",
           plan.now))));
+  resolve_report(plan, lost_letter_key(plan.adapter, key));
   adopt_revision(plan, key, std::move(undone));
 }
 
@@ -100,8 +121,8 @@ bool is_calculated_change(const ExportPlan& plan) {
 // dead letter is already parked. The function also creates a dead letter and returns false in two
 // cases:
 //
-//   - An actor has created the object, and may have given it the number of a lost document
-//     (`reuses_number`).
+//   - A client or an actor has created the object, and may have given it the number of a lost
+//     document (`reuses_number`).
 //   - The hub has calculated that a lot is released, but the undone revision may have been a
 //     quality hold (`may_lift_hold`).
 bool may_replace_undone(const ExportPlan& plan, const MappedEffect& effect, EffectRow undone) {
@@ -112,15 +133,19 @@ bool may_replace_undone(const ExportPlan& plan, const MappedEffect& effect, Effe
   const bool is_lot = plan.version.collection == "lot_status";
   // A status that blocks a lot is never delayed.
   if (is_lot && text_of(plan.version.value(), "status") != "released") return true;
-  // While the dead letter is open, automatic changes must wait for the operator.
+  // While the dead letter is open, automatic changes must wait for the operator. So must all
+  // changes of an object that the restored cluster has never sent.
   if (undone_letter_state(plan, effect.key) == LetterState::parked)
-    return !is_derived && !is_by_actor;
+    return !is_derived && !is_by_actor &&
+           plan.effect(effect.key + "/1").value_or(EffectRow{}).source_revision != 0;
   const auto own = newest_operation(plan, effect.key);
   const std::uint64_t next = own ? revision_number(*own) + 1 : 1, last = revision_number(undone);
   if (next > last || (own && has_content_of(*own, effect))) return true;
-  // A newly created object may have received the document number of a lost one.
-  if (!own && author == Author::client) note_undone(plan, effect.key);
-  const bool reuses_number = !own && is_by_actor && has_compared_undone(plan);
+  // Before the comparison, an actor may still be repeating its lost turns, each of which can depend
+  // on the result of the one before.
+  const bool is_created = !own && author == Author::client;
+  const bool reuses_number = is_created && (!is_by_actor || has_compared_undone(plan));
+  if (is_created && !reuses_number) report_lost(plan, effect.key, undone);
   const bool may_lift_hold =
       is_lot && is_derived && (next == last || !is_any_recovering(plan.view));
   if (!reuses_number && !may_lift_hold) return true;
@@ -143,20 +168,21 @@ bool report_undone(const ExportPlan& plan, const AdapterDefinition& definition,
   const bool is_disputed = own && revision_number(*own) <= json::number_at(row, "disputed");
   // Decide whether the hub's own operation makes a report unnecessary. The three branches are:
   // - An operation without revisions was created again. It needs no report if its document is
-  //   equal.
-  // - The hub has reached the undone revision number. Only a disputed number gets a notice.
+  //   equal. The delivery worker holds a different one, unless the lost cluster had that change too.
+  // - The hub has reached the undone revision number. Only a disputed number is reported.
   // - The hub's revision has a lower number, but already has the undone revision's content.
   if (own && undone.content.empty()) {
     if (own->document.is(json::Type::null) || has_document(row, own->document)) return false;
+    if (novelty_of(plan.view, *own) != Novelty::repeated) return true;
   } else if (own && revision_number(*own) >= revision_number(undone)) {
-    if (is_disputed) note_undone(plan, key);
+    if (is_disputed) report_lost(plan, key, undone);
     return is_disputed;
   } else if (own && own->content == undone.content && !is_disputed) {
     return true;
   }
   if (!own || undone.content.empty() ||
       !record::find_value(plan.view, own->source_collection, own->source_key)) {
-    note_undone(plan, key);
+    report_lost(plan, key, undone);
     return true;
   }
   // Marking the content as different forces the next change to be sent, even if it repeats the
@@ -277,6 +303,13 @@ bool precedes_undone(const record::StateReader& view, const EffectRow& row) {
   return number > 1 && number < last && last - number < skipped_max;
 }
 
+bool is_undone(const record::StateReader& view, const EffectRow& row) {
+  const auto listed = find_value(view, hub::states, undone_key(row.adapter, unnumbered_key(row)));
+  if (!listed) return false;
+  return row.content.empty() ||
+         revision_number(row) <= revision_number(effect_row(*listed).value_or(EffectRow{}));
+}
+
 bool was_discarded(const record::StateReader& view, const EffectRow& row) {
   return find_value(view, hub::states, discarded_prefix + effect_key(row.adapter, row.key))
       .has_value();
@@ -293,26 +326,17 @@ bool settle_undone(const ExportPlan& plan, const MappedEffect& effect) {
   const auto undone = undone_operation(plan, effect.key);
   if (!undone) return true;
   const bool has_revisions = effect.revisions && !undone->content.empty();
-  // If the same content is sent again, an empty text withdraws the notice.
-  if (has_revisions
-          ? has_content_of(*undone, effect)
-          : has_document(*find_value(plan.view, hub::states, undone_key(plan.adapter, effect.key)),
-                         effect.document))
-    plan.note({undone_notice, effect.key, ""});
-  else if (has_revisions && !may_replace_undone(plan, effect, *undone))
-    return false;
-  else if (undone_letter_state(plan, effect.key) == LetterState::parked &&
-           is_calculated_change(plan))
-    // The dead letter stays open. It may be about a manual hold on a lot that the restore has
-    // undone, and a calculated change, such as a passed retest, must not resolve it.
-    return true;
-  if (!is_open(undone_letter_state(plan, effect.key))) return true;
-  // The dead letter may exist only among this plan's uncommitted writes, where a patch would find
-  // no row. The whole row is therefore written.
-  const std::string key = undone_letter_key(plan.adapter, effect.key);
-  json::Value letter = plan.row(hub::letters, key).value();
-  json::merge(letter, letter_patch(LetterState::resolved, time_text(plan.now)));
-  plan.add(put_action(hub::letters, key, letter));
+  const bool is_same = has_revisions && has_content_of(*undone, effect);
+  if (has_revisions && !is_same && !may_replace_undone(plan, effect, *undone)) return false;
+  // An object is no longer lost once its content is repeated, or its own source has sent it again.
+  // The delivery worker compares the document of an operation without revisions.
+  if (is_same || !has_revisions || author_of(plan.view, plan.version) != Author::client)
+    resolve_report(plan, lost_letter_key(plan.adapter, effect.key));
+  // The other dead letter may be about a manual hold on a lot that the restore has undone. A
+  // calculated change, such as a passed retest, must not resolve it.
+  if (is_same || undone_letter_state(plan, effect.key) != LetterState::parked ||
+      !is_calculated_change(plan))
+    resolve_report(plan, undone_letter_key(plan.adapter, effect.key));
   return true;
 }
 

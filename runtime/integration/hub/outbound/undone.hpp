@@ -42,6 +42,9 @@ bool has_compared_undone(const ExportPlan& plan);
 // Returns whether the operation is a revision after the first, and the external system has received
 // a later, undone one.
 bool precedes_undone(const record::StateReader& view, const EffectRow& row);
+// Returns whether the external system received an operation with this key, or a later revision of
+// the same object, after the restore point.
+bool is_undone(const record::StateReader& view, const EffectRow& row);
 // Returns whether an operator discarded the operation after the restore point.
 bool was_discarded(const record::StateReader& view, const EffectRow& row);
 // Returns whether the external system received the same document under this key after the restore

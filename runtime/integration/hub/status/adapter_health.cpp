@@ -71,17 +71,17 @@ void judge_placement(const std::set<std::uint64_t>& silent, AdapterHealth& healt
   if (const auto reason = quarantine_of(placed)) worsen(health, AdapterState::quarantined, *reason);
 }
 
-// Marks an exporting adapter as misconfigured if its setup check has found a problem with a
-// destination, such as a table that it writes.
+// Marks an adapter as misconfigured if its setup check has found a problem with a table that it
+// reads or writes.
 void judge_setup(const record::StateReader& view, const std::string& adapter,
                  AdapterHealth& health) {
-  if (health.exported_until.empty()) return;
-  scan_notices(view, adapter, destination_notice,
-               [&health](std::string_view, const Notice& notice) {
-                 if (notice.kind == destination_notice)
-                   worsen(health, AdapterState::misconfigured, notice.detail);
-                 return false;
-               });
+  for (const std::string_view kind : {destination_notice, source_notice}) {
+    if (kind == destination_notice && health.exported_until.empty()) continue;
+    scan_notices(view, adapter, kind, [&health, kind](std::string_view, const Notice& notice) {
+      if (notice.kind == kind) worsen(health, AdapterState::misconfigured, notice.detail);
+      return false;
+    });
+  }
 }
 
 void judge_rename(const record::StateReader& view, const std::string& adapter,

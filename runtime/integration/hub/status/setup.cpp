@@ -21,12 +21,11 @@ std::vector<Notice> setup_notices(const char* kind, const std::vector<SetupCheck
 }  // namespace
 
 void SetupWatch::watch_source(MonotonicTime now) {
-  constexpr const char* kind = "source_setup";
   if (now < next_source_check_) return;
   const auto checks = adapter_.check_source();
   // An error from check_source() is not reported. If the external system is unreachable, the fetch
   // fails too.
-  if (!checks || notices_.report(setup_notices(kind, *checks), kind))
+  if (!checks || notices_.report(setup_notices(source_notice, *checks), source_notice))
     next_source_check_ = now + setup_check_every;
 }
 

@@ -9,7 +9,8 @@
 
 namespace mainstay::integration {
 
-// The kind of notice that also puts the adapter into the state "misconfigured".
+// The kinds of notices that also put the adapter into the state "misconfigured".
+inline constexpr const char* source_notice = "source_setup";
 inline constexpr const char* destination_notice = "destination_setup";
 
 struct SetupCheck {

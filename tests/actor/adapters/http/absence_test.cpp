@@ -1,5 +1,6 @@
 #include "actors/adapters/http/absence.hpp"
 
+#include "runtime/base/json_members.hpp"
 #include "tests/actor/adapters/http/http_fixture.hpp"
 #include "tests/unit/integration/hub/lane_lab.hpp"
 
@@ -95,32 +96,32 @@ TEST_F(AbsenceTest, NothingIsLearnedDuringAnOutage) {
   EXPECT_FALSE(is_absent(*adapter, "{}"));
 }
 
-TEST_F(HttpAdapterTest, ADoubtfulSuccessIsReportedUnlessTheLookupConfirmsIt) {
-  for (const char* body : {R"({"status":"error"})", R"({"Error":"bad"})", R"([{"success":false}])",
-                           R"({"code":500})", R"({"results":[{"status":400}]})"}) {
-    const Counterpart erp{[body](const http::Request& request) {
-      if (request.method == http::Method::post) return http::json_response(200, body);
+TEST_F(HttpAdapterTest, ASuccessStatusNeedsALookupUnlessItProvesTheOperation) {
+  struct Response {
+    int status;
+    const char *body, *rules;
+    bool is_proof;
+  };
+  for (const Response& one :
+       {Response{200, R"({"outcome":"B17"})", "{}", false}, Response{202, "", "{}", false},
+        Response{200, R"({"outcome":"B17"})", R"({"refused":{"/outcome":"E"}})", false},
+        Response{200, R"({"outcome":"A"})", R"({"success":{"/outcome":"A"}})", true},
+        Response{201, R"({"id":1})", "{}", true}, Response{204, "", "{}", true}}) {
+    const Counterpart erp{[&one](const http::Request& request) {
+      if (request.method == http::Method::post) return http::json_response(one.status, one.body);
       return http::json_response(request.target.ends_with("kept") ? 200 : 404, "{}");
     }};
-    const auto adapter = make(erp, R"("out":[{"type":"a","path":"/a","lookup":"/a/{key}"}])");
+    const auto adapter =
+        make(erp, R"("out":[{"type":"a","path":"/a","lookup":"/a/{key}","answers":)" +
+                      std::string{one.rules} + "}]");
     for (const std::string key : {"kept", "dropped"}) {
       const auto result = adapter->apply({key, "a", key, json::Value::object()});
       EXPECT_EQ(result.verdict, integration::Verdict::done);
-      EXPECT_EQ(result.receipt.find("mainstay_warning") != nullptr, key == "dropped") << body;
+      EXPECT_EQ(json::flag_at(result.receipt, integration::unconfirmed_operation),
+                key == "dropped" && !one.is_proof)
+          << one.status << one.body << one.rules;
     }
   }
-}
-
-TEST_F(HttpAdapterTest, AnEchoOfTheDocumentIsNoSignOfFailure) {
-  const char* const body = R"({"code":"4711"})";
-  const Counterpart erp{[body](const http::Request& request) {
-    if (request.method == http::Method::post) return http::json_response(202, body);
-    return http::json_response(404, "{}");
-  }};
-  const auto adapter = make(erp, R"("out":[{"type":"a","path":"/a","lookup":"/a/{key}"}])");
-  const auto result = adapter->apply({"new", "a", "new", json::parse(body).value()});
-  EXPECT_EQ(result.verdict, integration::Verdict::done);
-  EXPECT_EQ(result.receipt.find("mainstay_warning"), nullptr);
 }
 
 // The warehouse system deletes each job immediately, so a later lookup cannot find it. The second

@@ -185,6 +185,36 @@ TEST_F(OperationTest, AReadFindsTheOneObjectToChange) {
   }
 }
 
+TEST_F(OperationTest, TheReceiptKeepsTheDeclaredFieldsOfALargeResponse) {
+  const std::string label =
+      R"({"ref":"issue/7","tracking":"T-1","pdf":")" + std::string(80'000, 'A') + "\"}";
+  Counterpart carrier{[&label](const http::Request& request) {
+    if (request.method == http::Method::post) return http::json_response(201, label);
+    return http::json_response(200, R"({"value":[)" + label + "]}");
+  }};
+  const std::string out =
+      R"("out":[{"type":"issue","path":"/x","lookup":"/x?ref={key}","lookup_items":"/value")";
+  EXPECT_NE(make(carrier, out + "}]")->apply(issue_).receipt.find("body_bytes"), nullptr);
+  const auto adapter = make(carrier, out + R"(,"receipt":{"number":"/tracking"}}])");
+  EXPECT_EQ(json::to_text(adapter->apply(issue_).receipt),
+            R"({"status":201,"body":{"number":"T-1"}})");
+  EXPECT_EQ(text_at(adapter->lookup(issue_).value().value(), "/body/number"), "T-1");
+}
+
+TEST_F(OperationTest, AValueNeitherLeavesItsPathNorPutsAControlCharacterIntoAHeader) {
+  Counterpart erp{[](const http::Request&) { return http::Response{.status = 204}; }};
+  const auto adapter = make(erp, R"("idempotent":true,"out":[{"type":"issue",
+    "path":"/customers/{/no}/notes?from={/from}","headers":{"X-Name":"{/name}"}}])");
+  const auto verdict = [&adapter](const char* document) {
+    return adapter->apply({"k", "issue", "k", json_of(document)}).verdict;
+  };
+  EXPECT_EQ(verdict(R"({"no":"..","from":"a","name":"a"})"), Verdict::refused);
+  EXPECT_EQ(verdict(R"({"no":".","from":"a","name":"a"})"), Verdict::refused);
+  EXPECT_EQ(verdict(R"({"no":"7","from":"a","name":"\u001b[2J"})"), Verdict::refused);
+  EXPECT_EQ(verdict(R"({"no":"../a","from":"..","name":"张"})"), Verdict::done);
+  EXPECT_THAT(erp.targets(), ElementsAre("/api/customers/..%2Fa/notes?from=.."));
+}
+
 // A clock that advances by one minute each time it is read.
 class RacingClock final : public sys::Clock {
  public:

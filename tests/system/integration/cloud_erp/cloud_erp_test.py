@@ -23,7 +23,7 @@ class CloudErpTest(unittest.TestCase):
         cls.erp = erp = Servers(directory, cls.addClassCleanup)
         cls.token_url = f"http://127.0.0.1:{erp.issuer}/token"
         common = [("[settings]\n", "[settings]\n" + erp.connection()), ('poll = "30s"', 'poll = "1s"'),
-                  ("[effects]\n", '[effects]\nsettle = "200ms"\n')]
+                  ('settle = "10m"', 'settle = "200ms"')]
         cls.node = Node(directory, {
             "s4hana": [*common, ("s4hana.example", f"127.0.0.1:{erp.tls}"), ("s4hana.password", f"{erp.directory}/client.secret")],
             "business-central": [

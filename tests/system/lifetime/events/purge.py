@@ -4,7 +4,7 @@ import re
 
 from ..model import Order
 from ..partners import order_of
-from ..properties import AGREE, DEPOT_WORKS, STAYS, check, noticed, was_reported
+from ..properties import AGREE, DEPOT_WORKS, STAYS, check, was_reported
 from ..sequence import event
 from ..site import Refused, record_path
 from .application import CONNECTED
@@ -101,7 +101,9 @@ def a_purge_is_not_exported(world):
     for number, order in world.model.purged.items():
         with world.depot.lock:
             keys = [key for key in world.depot.deliveries if re.search(rf"{number}\D", key)]
-        is_explained = len(keys) == 1 or was_reported(world, number, len(keys), number in noticed(world, "depot", "maybe_renumbered"))
+            first, *others = [world.depot.contents[key] for key in keys] or [None]
+        # After a restore or a take-over, the hub may repeat a document under another revision number.
+        is_explained = all(other == first for other in others) or was_reported(world, number, len(keys))
         if not world.has("depot-away") and (world.depot.order(number) != order or not is_explained):
             yield number, f"it was purged as {order}, but the depot got {keys} and has {world.depot.order(number)}"
 

@@ -2,7 +2,7 @@
 import collections
 
 from .. import definitions
-from ..properties import AGREE, check, is_reported, noticed, was_reported
+from ..properties import AGREE, check, is_reported
 from ..sequence import event
 from ..site import letter_path, record_path
 from .application import daily
@@ -60,13 +60,11 @@ def ask_the_supplier(world):
 
 @check(AGREE, "supplier")
 def the_supplier_has_each_order_once(world):
-    """The hub cannot recognize a lost order that a client has entered again, but it must name that order."""
     for number in world.model.supplies:
         controls = world.supplier.controls(number)
         if not controls and not is_reported(world, number):
             yield number, "the supplier lacks it"
-        if len(controls) > 1 and not (number in world.model.journal.doubtful and was_reported(
-                world, number, controls, f"{number}.edi" in noticed(world, "supplier", "maybe_repeated"))):
+        if len(controls) > 1:
             yield number, f"the supplier has it under the control numbers {controls}"
     for control, times in collections.Counter(control for control, _ in world.supplier.interchanges).items():
         if times > 1:

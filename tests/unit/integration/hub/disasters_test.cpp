@@ -84,11 +84,12 @@ TEST_F(TakeOverTest, ALongerTimeoutInThePeerIsAwaitedToo) {
 }
 
 TEST_F(TakeOverTest, AnInterchangeThatMayHaveBeenCollectedWaitsForAPerson) {
-  EXPECT_THAT(interchanges_after_loss("{}"), testing::ElementsAre("ship/B/1"));
+  EXPECT_THAT(interchanges_after_loss("{}"), testing::IsEmpty())
+      << "the client may be repeating a lost write of B";
   must(south,
        replay_letter(south.state, {"erp", letter_key("erp", "out", "ship/A/1").substr(4)}).value());
   work(south, 15);
-  EXPECT_THAT(counterpart.effects, testing::ElementsAre("ship/B/1", "ship/A/1"));
+  EXPECT_THAT(counterpart.effects, testing::ElementsAre("ship/A/1"));
 }
 
 TEST_F(TakeOverTest, AnInterchangeThatIsNotInTheDoneDirectoryIsSent) {

@@ -321,6 +321,7 @@ inline AdapterDefinition lab_definition() {
                  "key": {"$key": [{"$const": "ship"}, "/id"]}, "revisions": true,
                  "document": {"id": "/id", "state": "/state"}}]})")});
   definition.effects.lanes = 2;
+  definition.effects.settle = Millis{2'000};
   return definition;
 }
 

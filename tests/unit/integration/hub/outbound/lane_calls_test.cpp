@@ -1,5 +1,6 @@
 // Tests the rules of "What a lookup proves" in docs/integration/adapters/http.md, and responses
 // that do not clearly confirm an outbound operation.
+#include <set>
 #include <string>
 
 #include <gmock/gmock.h>
@@ -34,9 +35,20 @@ struct LaneCallsTest : DeliveryLab {
   void answer_with(const std::string& field, const json::Value& value) {
     counterpart.answer = [this, field, value](const Effect& call) {
       received.push_back(call.key);
-      return EffectResult::done(
-          json::Value::object({{field, value}, {"text", json::Value::string("queued")}}));
+      return EffectResult{
+          Verdict::done,
+          json::Value::object({{field, value}, {"text", json::Value::string("queued")}}),
+          "200: queued"};
     };
+  }
+  void lose_calls() {
+    counterpart.answer = [this](const Effect& call) {
+      received.push_back(call.key);
+      return EffectResult::failed(Verdict::unknown, "timed out");
+    };
+  }
+  std::string letter(const std::string& pointer) const {
+    return cluster.text(hub::letters, "erp/" + open_letter(), pointer);
   }
 };
 
@@ -86,14 +98,127 @@ TEST_F(LaneCallsTest, AConflictWithoutADocumentIsRetriedBeforeItBecomesADeadLett
   EXPECT_THAT(letters(), ElementsAre("conflict"));
 }
 
-TEST_F(LaneCallsTest, AnUnconfirmedOperationIsNoticedWithItsResponseAndNotSentAgain) {
+TEST_F(LaneCallsTest, ASuccessThatNoLookupConfirmsIsADeadLetterWithItsResponse) {
   answer_with(unconfirmed_operation, json::Value::boolean(true));
   order("A");
-  settle();
+  run(Millis{60'000});
+  EXPECT_THAT(received, ElementsAre("ship/A/1"));
+  EXPECT_EQ(effect("ship/A/1", "/state"), "parked");
+  EXPECT_THAT(letter("/reason"), testing::EndsWith("200: queued"));
+  accept_calls();
+  replay();
+  EXPECT_THAT(received, ElementsAre("ship/A/1", "ship/A/1 confirmed"));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(LaneCallsTest, ALookupThatLagsConfirmsTheResponseEvenForAnotherWorker) {
+  answer_with(unconfirmed_operation, json::Value::boolean(true));
+  order("A");
+  run(Millis{5'000});
+  EXPECT_EQ(effect("ship/A/1", "/state"), "unknown");
+  counterpart.effects = {"ship/A/1"};
+  run(Millis{60'000});
   EXPECT_THAT(received, ElementsAre("ship/A/1"));
   EXPECT_EQ(effect("ship/A/1", "/state"), "acknowledged");
   EXPECT_EQ(effect("ship/A/1", "/receipt/text"), "queued");
-  EXPECT_THAT(noticed("unconfirmed_operation"), ElementsAre("ship/A/1"));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(LaneCallsTest, WithoutSettleAnUnknownOutcomeIsHeldUntilItIsDeclared) {
+  definition.effects.settle.reset();
+  lose_calls();
+  order("A");
+  settle();
+  EXPECT_EQ(letter("/missing"), "effects.settle");
+  definition.hash = "another change";
+  settle();
+  EXPECT_EQ(letter("/missing"), "effects.settle");
+  EXPECT_THAT(received, ElementsAre("ship/A/1"));
+
+  counterpart.effects = {"ship/A/1"};
+  definition.effects.settle = Millis{20'000};
+  definition.hash = "declared";
+  settle();
+  EXPECT_EQ(effect("ship/A/1", "/state"), "acknowledged");
+  EXPECT_THAT(received, ElementsAre("ship/A/1"));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(LaneCallsTest, WithoutSettleAReplayAllowsOneMoreCall) {
+  definition.effects.settle.reset();
+  lose_calls();
+  order("A");
+  settle();
+  replay();
+  EXPECT_THAT(received, ElementsAre("ship/A/1", "ship/A/1"));
+  EXPECT_EQ(letter("/state"), "parked");
+}
+
+TEST_F(LaneCallsTest, WithoutSettleOnlyTheCallOfADeadWorkerThatIsNotFoundIsHeld) {
+  definition.effects.settle.reset();
+  lose_response("confirmed", "ship/A/1");
+  EXPECT_THAT(letters(), IsEmpty());
+  order("B");
+  export_all();
+  leave_sent("ship/B/1");
+  settle();
+  EXPECT_THAT(received, IsEmpty());
+  EXPECT_EQ(letter("/missing"), "effects.settle");
+}
+
+TEST_F(LaneCallsTest, AResultWaitsUntilTheFieldsOfALargeResponseAreDeclared) {
+  cluster.declare("results");
+  definition.exports[0].results = "results";
+  answer_with(dropped_response_member, json::Value::number(80'000));
+  order("A");
+  settle();
+  EXPECT_EQ(cluster.text("results", effect_key("erp", "ship/A/1"), "/state"), "parked");
+  EXPECT_EQ(letter("/missing"), "settings.out.receipt");
+  counterpart.effects = {"ship/A/1"};
+  definition.hash = "declared";
+  settle();
+  EXPECT_EQ(cluster.text("results", effect_key("erp", "ship/A/1"), "/receipt"), "found ship/A/1");
+  EXPECT_THAT(received, ElementsAre("ship/A/1"));
+}
+
+// A folder without a directory of collected files.
+struct CollectedFiles final : Adapter {
+  AdapterTraits traits() const override { return {.has_effects = true, .idempotent = true}; }
+  Result<std::vector<json::Value>> decode(const RawMessage&) override {
+    return fail(Errc::unsupported, "");
+  }
+  EffectResult apply(const Effect& effect) override {
+    if (waiting.insert(effect.key).second) written.push_back(effect.key);
+    return EffectResult::done();
+  }
+  Result<std::optional<json::Value>> lookup(const Effect& effect) override {
+    if (!waiting.contains(effect.key)) return std::optional<json::Value>{};
+    return std::optional{json::Value::object()};
+  }
+  std::set<std::string> waiting;
+  std::vector<std::string> written;
+};
+
+TEST_F(LaneCallsTest, AFileThatADeadWorkerMayHaveWrittenIsHeldUnlessItIsStillThere) {
+  definition.kind = "file";
+  definition.effects.lanes = 1;
+  for (const char* id : {"A", "B", "C"}) order(id);
+  export_all();
+  for (const char* key : {"ship/A/1", "ship/B/1"}) leave_sent(key);
+  CollectedFiles folder;
+  folder.waiting = {"ship/B/1"};
+  const auto write_files = [&] {
+    Lane lane{definition, epoch, 0, folder, cluster, random};
+    for (int i = 0; i < 10; ++i) ASSERT_TRUE(lane.step());
+  };
+  write_files();
+  EXPECT_THAT(folder.written, ElementsAre("ship/C/1"));
+  EXPECT_EQ(effect("ship/B/1", "/state"), "acknowledged");
+  EXPECT_EQ(letter("/id"), "ship/A/1");
+  cluster.run(replay_letter(cluster.state, {"erp", open_letter()}).value());
+  write_files();
+  EXPECT_THAT(folder.written, ElementsAre("ship/C/1", "ship/A/1"));
+  EXPECT_THAT(letters(), IsEmpty());
 }
 
 TEST_F(LaneCallsTest, AWarningInAReceiptIsADeadLetterThatBlocksNothing) {

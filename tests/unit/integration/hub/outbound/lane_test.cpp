@@ -227,7 +227,7 @@ TEST_F(LaneTest, WhatDidNotHappenIsRepeated) {
 
 TEST_F(LaneTest, NothingIsRepeatedBeforeTheFirstCallCanComeTrueNoMore) {
   const Millis timeout = definition.effects.call_timeout;
-  const Millis settle = definition.effects.settle;
+  const Millis settle = definition.effects.settle.value();
   EXPECT_GE(until_another_repeats("A"), timeout + settle);
   counterpart.several_calls = true;
   EXPECT_GE(until_another_repeats("B"), 2 * timeout + settle);
@@ -242,7 +242,7 @@ TEST_F(LaneTest, ACallThatWasWrittenDownLongAgoDoesNotBegin) {
   // Simulate a node that is cut off or frozen. Each commit returns so late that another node may
   // have taken over the adapter.
   cluster.on_commit = [this](const record::Command&) {
-    cluster.advance(definition.effects.call_timeout + 2 * definition.effects.settle);
+    cluster.advance(definition.effects.call_timeout + 2 * definition.effects.settle.value());
   };
   for (int i = 0; i < 10; ++i) EXPECT_TRUE(lane.step());
   EXPECT_TRUE(counterpart.effects.empty());
@@ -263,8 +263,8 @@ TEST_F(LaneTest, WhoeverTakesOverWaitsForTheLastCallThatCouldBegin) {
     return EffectResult::done();
   };
   run(Millis{30'000});
-  EXPECT_GE(called - written,
-            call_begins_within + definition.effects.call_timeout + definition.effects.settle);
+  EXPECT_GE(called - written, call_begins_within + definition.effects.call_timeout +
+                                  definition.effects.settle.value());
 }
 
 TEST_F(LaneTest, ACallThatWasNotLookedAtYetIsNotForgotten) {

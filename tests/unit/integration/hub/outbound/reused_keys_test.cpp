@@ -57,6 +57,28 @@ TEST_F(ReusedKeysTest, EditsUnderAUsedKeyAreOneDeadLetterUntilANewKeyIsSent) {
   EXPECT_THAT(counterpart.effects, ElementsAre("A/1", "A/2"));
 }
 
+TEST_F(ReusedKeysTest, ADiscardedOperationThatIsRequestedAgainIsADeadLetterWithAResult) {
+  cluster.declare("results");
+  definition.exports[0].results = "results";
+  const auto result = [this] {
+    return cluster.text("results", effect_key("erp", "A/2"), "/state");
+  };
+  const LetterName operation{"erp", letter_key("erp", "out", "A/2").substr(4)};
+  counterpart.answer = [](const Effect&) { return EffectResult::failed(Verdict::refused, "no"); };
+  write(2, "asked");
+  cluster.run(discard_letter(cluster.state, operation, "kim", "now").value());
+  counterpart.answer = nullptr;
+  write(2, "asked");
+  EXPECT_EQ(result(), "discarded") << "the request has not changed";
+  cluster.run(record::single(record::remove_action("orders", "A")));
+  write(2, "asked");
+  EXPECT_EQ(result(), "parked");
+  cluster.run(replay_letter(cluster.state, operation).value());
+  run(Millis{30'000});
+  EXPECT_EQ(result(), "acknowledged");
+  EXPECT_THAT(counterpart.effects, ElementsAre("A/1", "A/2"));
+}
+
 TEST_F(ReusedKeysTest, TakingTheEditBackResolvesTheLetter) {
   write(1, "edited");
   write(1, "confirmed");

@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/inbound/source.hpp"
+#include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/record/version_ranges.hpp"
 #include "tests/unit/integration/hub/pair_lab.hpp"
 
@@ -173,7 +173,7 @@ TEST_P(RevisionsTest, ACancellationSkipsTheLostRevisionsOfAnotherType) {
   EXPECT_EQ(change(north, "off", 60), 6U) << "the lost cancellation was followed by a reopening";
 }
 
-TEST_P(RevisionsTest, AChangeThatALookupMayMistakeForALostOneIsANotice) {
+TEST_P(RevisionsTest, AChangeThatALookupMayMistakeForALostOneWaitsForAReplay) {
   definition.exports[0].mapping = lab_mapping(R"({"mapping":"m","version":1,"effects":[
       {"type":"t","key":"/id","document":{"state":"/state"}}]})");
   pair();
@@ -183,11 +183,14 @@ TEST_P(RevisionsTest, AChangeThatALookupMayMistakeForALostOneIsANotice) {
   order(south, "A", "b");
   work(south, 20);
   EXPECT_THAT(counterpart.effects, ElementsAre("A"));
-  EXPECT_THAT(notices_of(south.state, "erp"),
-              ElementsAre(testing::Field(&Notice::kind, "reused_key")));
+  EXPECT_EQ(south.text(hub::effects, effect_key("erp", "A"), "/state"), "parked");
+  south.run(replay_letter(south.state, {"erp", "out/A"}).value());
+  work(south, 20);
+  EXPECT_EQ(south.text(hub::effects, effect_key("erp", "A"), "/state"), "acknowledged");
+  EXPECT_THAT(counterpart.effects, ElementsAre("A"));
 }
 
-TEST_P(RevisionsTest, ARewriteThatMayCorrectALostRevisionIsANotice) {
+TEST_P(RevisionsTest, ARewriteThatMayCorrectALostRevisionIsSentOnce) {
   for (const char* id : {"A", "B"}) order(north, id, "a");
   work(north);
   pair();
@@ -195,16 +198,12 @@ TEST_P(RevisionsTest, ARewriteThatMayCorrectALostRevisionIsANotice) {
   work(north);
   lose_north();
   work(south, 20);
-  EXPECT_THAT(notices_of(south.state, "erp"), ElementsAre());
-  order(south, "A", "a");
-  work(south, 20);
-  EXPECT_THAT(notices_of(south.state, "erp"),
-              ElementsAre(testing::FieldsAre("maybe_outdated", "ship/A", testing::_)));
+  EXPECT_EQ(counterpart.effects.size(), 3U);
   for (int write = 0; write < 2; ++write) {
-    order(south, "A", "b");
+    order(south, "A", "a");
     work(south, 20);
-    EXPECT_THAT(notices_of(south.state, "erp"), ElementsAre()) << "a new revision was sent";
   }
+  EXPECT_EQ(south.text(hub::effects, effect_key("erp", "ship/A/3"), "/document/state"), "a");
   EXPECT_THAT(counterpart.effects,
               testing::UnorderedElementsAre("ship/A/1", "ship/B/1", "ship/A/2", "ship/A/3"));
 }

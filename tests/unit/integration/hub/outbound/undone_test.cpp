@@ -72,7 +72,16 @@ struct UndoneTest : DeliveryLab {
   void export_postings() {
     export_with(R"({"type":"post","key":{"$format":"post/{/id}"},"document":{"state":"/state"}})");
   }
-  Texts notices() const { return noticed("undone_operation"); }
+  // Returns the ordering key of each open dead letter.
+  Texts reported() const {
+    Texts subjects;
+    scan_open(cluster.state, hub::letters, "erp",
+              [&subjects](std::string_view, const json::Value& row, const record::Record&) {
+                subjects.push_back(text_of(row, "subject"));
+                return true;
+              });
+    return subjects;
+  }
 
   record::MemoryState backup;
   std::map<std::string, record::Action> undone;
@@ -85,7 +94,6 @@ TEST_F(UndoneTest, ALaterRevisionIsADeadLetterWhoseReplaySendsTheRestoredContent
   replay();
   EXPECT_THAT(received, ElementsAre("ship/A/3 confirmed"));
   EXPECT_THAT(letters(), IsEmpty());
-  EXPECT_THAT(notices(), IsEmpty());
 }
 
 TEST_F(UndoneTest, RepeatingTheUndoneChangeResolvesTheDeadLetter) {
@@ -105,15 +113,24 @@ TEST_F(UndoneTest, AnActorsChangeWaitsForTheDeadLetterButAClientsDoesNot) {
   EXPECT_THAT(letters(), IsEmpty());
 }
 
-TEST_F(UndoneTest, OnlyTheSameContentWithdrawsTheNoticeOfALostObject) {
+TEST_F(UndoneTest, AClientOverwritesALostObjectOnlyWithTheSameContent) {
   lose_order();
   settle();
-  EXPECT_THAT(notices(), ElementsAre("ship/A"));
+  EXPECT_THAT(reported(), ElementsAre("A"));
   deliver("A", "draft");
-  EXPECT_THAT(received, ElementsAre("ship/A/2 draft"));
-  EXPECT_THAT(notices(), ElementsAre("ship/A"));
+  deliver("A", "picked");
+  EXPECT_THAT(reported(), ElementsAre("A"));
   deliver("A", "confirmed");
-  EXPECT_THAT(notices(), IsEmpty());
+  EXPECT_THAT(received, IsEmpty());
+  EXPECT_THAT(reported(), IsEmpty());
+}
+
+TEST_F(UndoneTest, AReplayLetsAClientReuseALostNumber) {
+  lose_order();
+  deliver("A", "draft");
+  replay();
+  EXPECT_THAT(received, ElementsAre("ship/A/2 draft"));
+  EXPECT_THAT(letters(), IsEmpty());
 }
 
 TEST_F(UndoneTest, AnActorThatReusesALostNumberDoesNotOverwriteThatObject) {
@@ -133,7 +150,6 @@ TEST_F(UndoneTest, AnOperationThatTheBackupHadPlannedIsNotReported) {
   settle();
   EXPECT_THAT(received, IsEmpty());
   EXPECT_THAT(letters(), IsEmpty());
-  EXPECT_THAT(notices(), IsEmpty());
 }
 
 TEST_F(UndoneTest, APostingIsReportedOnlyIfItIsRepeatedWithOtherContent) {
@@ -145,7 +161,27 @@ TEST_F(UndoneTest, APostingIsReportedOnlyIfItIsRepeatedWithOtherContent) {
   order("A", "five");
   deliver("B", "nine");
   EXPECT_THAT(received, IsEmpty());
-  EXPECT_THAT(notices(), ElementsAre("post/B"));
+  EXPECT_THAT(reported(), ElementsAre("post/B"));
+  EXPECT_EQ(effect("post/A", "/state"), "acknowledged");
+  replay();
+  EXPECT_EQ(effect("post/B", "/state"), "parked") << "it never gets the other posting's receipt";
+  std::erase(counterpart.effects, "post/B");
+  replay();
+  EXPECT_THAT(received, ElementsAre("post/B nine"));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(UndoneTest, AFileThatTheReceiverHasCollectedIsNotWrittenAgain) {
+  definition.kind = "file";
+  order("A");
+  export_all();
+  back_up();
+  settle();
+  counterpart.effects.clear();
+  restore();
+  settle();
+  EXPECT_THAT(received, IsEmpty());
+  EXPECT_THAT(letters(), ElementsAre("conflict"));
 }
 
 TEST_F(UndoneTest, ALongListIsReportedCompletely) {
@@ -155,7 +191,7 @@ TEST_F(UndoneTest, ALongListIsReportedCompletely) {
   settle();
   restore();
   settle();
-  EXPECT_EQ(notices().size(), 60U);
+  EXPECT_EQ(letters().size(), 60U);
 }
 
 TEST_F(UndoneTest, ADiscardedOperationIsSentOnlyByAReplay) {
