@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <future>
+#include <map>
+#include <mutex>
 #include <thread>
 
 #include <fmt/format.h>
@@ -9,6 +11,7 @@
 #include "actors/adapters/odbc/attributes.hpp"
 #include "actors/adapters/sql/sqlstate.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/sys/clock.hpp"
 #include "runtime/sys/crash_blame.hpp"
 #include "runtime/sys/file.hpp"
 #include "runtime/sys/reachable.hpp"
@@ -46,6 +49,21 @@ auto finished_in(Millis timeout, Work work) {
   return decltype(result){};
 }
 
+// Returns the driver that the connection string or its data source names. If that is an installed
+// driver, the result is its library. Errors: not_found for an unknown data source.
+Result<std::string> driver_of(const std::string& connection) {
+  const Registry installed = Driver{}.registry();
+  std::string driver = value_in(connection, "driver");
+  const std::string source = value_in(connection, "dsn");
+  if (driver.empty() && !source.empty()) {
+    const auto found = installed.data_sources.find(lower(source));
+    if (found == installed.data_sources.end())
+      return fail(Errc::not_found, "the ODBC data source '" + source + "' is not defined");
+    driver = found->second;
+  }
+  return installed.drivers.contains(lower(driver)) ? library_of_driver(driver) : driver;
+}
+
 // Returns the connection string with the password from `password_file` appended.
 Result<std::string> with_password(const ConnectionOptions& options) {
   if (options.password_file.empty()) return options.connection;
@@ -57,22 +75,21 @@ Result<std::string> with_password(const ConnectionOptions& options) {
   const std::string start = options.connection + (options.connection.ends_with(';') ? "" : ";");
   // ODBC quotes a value with special characters in braces, and doubles each "}" inside it.
   if (password->find_first_of(";{}=+% ") == std::string::npos) return start + "PWD=" + *password;
+  // Oracle's driver takes the braces as a part of the password.
+  if (options.dialect == "oracle" ||
+      driver_of(options.connection).value_or("").contains("libsqora")) {
+    if (!password->contains(';')) return start + "PWD=" + *password;
+    return fail(
+        Errc::unauthorized,
+        "Oracle's ODBC driver cannot take a password with a semicolon. Change the password");
+  }
   std::string escaped;
   for (const char c : *password) escaped.append(c == '}' ? 2 : 1, c);
   return start + "PWD={" + escaped + "}";
 }
 
 Result<void> check_driver(const std::string& connection) {
-  const Registry installed = Driver{}.registry();
-  std::string driver = value_in(connection, "driver");
-  const std::string source = value_in(connection, "dsn");
-  if (driver.empty() && !source.empty()) {
-    const auto found = installed.data_sources.find(lower(source));
-    if (found == installed.data_sources.end())
-      return fail(Errc::not_found, "the ODBC data source '" + source + "' is not defined");
-    driver = found->second;
-  }
-  if (installed.drivers.contains(lower(driver))) driver = library_of_driver(driver);
+  TRY_ASSIGN(const std::string driver, driver_of(connection));
   if (driver.empty()) return {};
   // The name is that of a library. The driver manager searches for one that has no path.
   const bool is_searched = !driver.starts_with('/') && driver.find(".so") != driver.npos;
@@ -96,6 +113,46 @@ Failure connect_failure(const DriverFailure& failure) {
                                   "installed on this node. `odbcinst -q -d` lists the drivers"
                                 : ""));
 }
+
+// Remembers rejected logins for all connections of this process, because a database locks an
+// account after a number of failures, however far apart they are. The pause starts at five minutes
+// and doubles, so the tenth attempt comes after almost two days. It is thread-safe.
+class RejectedLogins {
+ public:
+  // Fails during the pause of this login. Afterwards, it admits only one caller.
+  Result<void> admit(const std::string& login) {
+    const std::scoped_lock lock{mutex_};
+    const auto found = rejected_.find(login);
+    if (found == rejected_.end()) return {};
+    Rejection& last = found->second;
+    const MonotonicTime now = sys::monotonic_now();
+    if (now - last.at < last.pause)
+      return fail(Errc::unauthorized,
+                  fmt::format("{}. To avoid locking the account, the adapter tries again after {} "
+                              "minutes, or when you save the password file",
+                              last.message, last.pause.count()));
+    last.at = now;
+    last.pause *= 2;
+    return {};
+  }
+  void reject(const std::string& login, const std::string& message) {
+    const std::scoped_lock lock{mutex_};
+    rejected_.try_emplace(login, Rejection{message, sys::monotonic_now()});
+  }
+  void forget(const std::string& login) {
+    const std::scoped_lock lock{mutex_};
+    rejected_.erase(login);
+  }
+
+ private:
+  struct Rejection {
+    std::string message;
+    MonotonicTime at;
+    std::chrono::minutes pause{5};
+  };
+  std::mutex mutex_;
+  std::map<std::string, Rejection> rejected_;
+};
 
 }  // namespace
 
@@ -152,11 +209,20 @@ Result<void> Connection::connect() {
                             "network and the database server",
                             abandoned_.size()));
   TRY_ASSIGN(std::string text, with_password(options_));
+  static RejectedLogins rejected;
+  std::error_code no_file;
+  const auto saved = std::filesystem::last_write_time(options_.password_file, no_file);
+  const std::string login = fmt::format("{} {}", saved.time_since_epoch().count(), text);
+  TRY(rejected.admit(login));
   driver_ = std::make_shared<Driver>();
   const Millis timeout = options_.timeouts.connect;
   const Answer answer = in_time(
       [text = std::move(text), timeout](Driver& driver) { return driver.connect(text, timeout); },
       timeout);
+  if (!answer && answer.error().sqlstate.starts_with("28"))
+    rejected.reject(login, connect_failure(answer.error()).value().message);
+  else
+    rejected.forget(login);
   if (!answer) return connect_failure(answer.error());
   const std::string product = answer->rows.at(0).at(0).value_or("");
   dialect_ = find_dialect(options_.dialect.empty() ? product : options_.dialect);

@@ -49,6 +49,8 @@ class Connection {
   // After any error except invalid_argument, the transaction may have been committed.
   Result<void> commit();
   void close();
+  // Returns the dialect of the last connection, or null before the first.
+  const Dialect* dialect() const { return dialect_; }
 
   // Checks that this host has the password file, the data source and the driver. If the server's
   // host and port are stated, it also checks that they can be reached.

@@ -11,6 +11,7 @@
 
 #include "actors/adapters/sql/documents.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/time_parts.hpp"
 
 namespace mainstay::adapters::odbc {
 
@@ -34,9 +35,6 @@ std::string_view misfit(const Column& column, const std::string& value) {
   if (has_date && !starts_with_iso_date(value))
     return "an ISO date, such as 2026-01-31 or 2026-01-31T08:00:00. Convert the field with $date "
            "in the mapping";
-  if (column.declared == "smalldatetime" &&
-      !parameter_of(column, value).value.value_or("").ends_with(":00"))
-    return "a time in whole minutes";
   if (column.declared.starts_with("year") && (value.size() != 4 || !all_digits(value)))
     return "a year with four digits";
   // MySQL interprets a number for an ENUM or SET as the position of a member. A number is allowed
@@ -47,14 +45,11 @@ std::string_view misfit(const Column& column, const std::string& value) {
   return "";
 }
 
-// Converts a UTC time to the session's time zone for MySQL's TIMESTAMP. Other values are returned
-// unchanged. The query also converts the result back to UTC. A different result means that the
-// local time is ambiguous, as in the hour that repeats when daylight saving time ends, and the
-// function fails.
+// Converts a UTC time to the session's time zone for MySQL's TIMESTAMP. The query also converts the
+// result back to UTC. A different result means that the local time is ambiguous, as in the hour
+// that repeats when daylight saving time ends, and the function fails.
 Result<Cell> in_session_zone(Connection& connection, const std::string& target,
                              const Column& column, const std::string& value) {
-  const bool in_utc = value.ends_with('Z') || value.ends_with("+00:00");
-  if (!is_local_instant(column) || !in_utc) return Cell{value};
   const Parameter utc = parameter_of(column, value);
   TRY_ASSIGN(const Rows found,
              connection.run({"select cast(l as char), cast(convert_tz(l, @@time_zone, '+00:00') as "
@@ -90,25 +85,36 @@ Column column_for(Column column, const json::Value& value) {
 }
 
 Result<Cell> exact_cell(Connection& connection, const std::string& target, Column& column,
-                        const std::string& source, const json::Value& field) {
+                        const std::string& source, const json::Value& field,
+                        const integration::Zone* zone) {
   const Cell value = sql::value_at(field, "");
   if (!value) return Cell{};
   column = column_for(std::move(column), field);
   const std::string_view expected = column.kind == Kind::binary && field.is(json::Type::number)
                                         ? "a string of hexadecimal digits"
                                         : misfit(column, *value);
-  if (!expected.empty())
+  const auto requires_other = [&](std::string_view what) {
     return fail(Errc::invalid_argument,
                 fmt::format("{} cannot store the document field {}, because it requires {}", target,
-                            source, expected));
+                            source, what));
+  };
+  if (!expected.empty()) return requires_other(expected);
   // MySQL's DOUBLE(10,2) rounds like DECIMAL(10,2).
   if (const std::size_t limits = column.declared.find('(');
       column.kind == Kind::real && limits != std::string::npos)
     TRY(sql::exact_value(target, column_of("", "decimal" + column.declared.substr(limits)).type,
-                         source, *value, column.declared));
-  TRY_ASSIGN(const std::string exact,
-             sql::exact_value(target, column.type, source, *value, column.declared));
-  return in_session_zone(connection, target, column, exact);
+                         source, *value, zone, column.declared));
+  // MySQL's TIMESTAMP stores an instant, so it needs no declared zone.
+  static const integration::ZonePtr utc = integration::find_zone("Z").value();
+  const bool is_instant =
+      is_local_instant(column) && !time_parts_of(*value).value_or(TimeParts{}).zone.empty();
+  TRY_ASSIGN(std::string exact, sql::exact_value(target, column.type, source, *value,
+                                                 is_instant ? utc.get() : zone, column.declared));
+  if (is_instant) return in_session_zone(connection, target, column, exact);
+  if (column.declared == "smalldatetime" &&
+      !parameter_of(column, exact).value.value_or("").ends_with(":00"))
+    return requires_other("a time in whole minutes");
+  return Cell{std::move(exact)};
 }
 
 // Returns true if the stored number is the written number, rounded or truncated to 0, 1, 2, ...

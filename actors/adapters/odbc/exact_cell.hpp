@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "actors/adapters/odbc/connection.hpp"
+#include "runtime/integration/mapping/zones.hpp"
 
 namespace mainstay::adapters::odbc {
 
@@ -16,10 +17,11 @@ Column column_for(Column column, const json::Value& value);
 
 // Converts a document field into the text to bind for `column`, and fails if the database would
 // alter the value. It also applies column_for() to `column`. `target` and `source` name the column
-// and the field in error messages. Errors: invalid_argument for such a value, and the errors of
-// Connection, because a time zone conversion queries the database.
+// and the field in error messages. Errors: those of sql::exact_value(), and those of Connection,
+// because a time zone conversion may query the database.
 Result<Cell> exact_cell(Connection& connection, const std::string& target, Column& column,
-                        const std::string& source, const json::Value& field);
+                        const std::string& source, const json::Value& field,
+                        const integration::Zone* zone);
 
 // Returns true if the stored number is the written number with fewer decimals. REQUIRES: the two
 // values differ.

@@ -40,6 +40,7 @@ class OdbcAdapter final : public integration::Adapter,
                           public integration::FindsDeleted,
                           public integration::ReadsListedItems,
                           public integration::FindsKeys,
+                          public integration::LocksKeys,
                           public integration::ChecksSetup,
                           public integration::TestsAccess,
                           public integration::SkipsUnreadable {
@@ -105,7 +106,10 @@ class OdbcAdapter final : public integration::Adapter,
   Result<std::optional<json::Value>> lookup(const Effect& effect) override {
     const Write* write = table_of(settings_.writes, effect.type);
     if (write == nullptr) return fail(Errc::invalid_argument, no_write_for(effect));
-    return Writer{settings_.marker_name, *write, effect, connection_}.lookup();
+    auto found = Writer{settings_.marker_name, *write, effect, connection_}.lookup();
+    // The hub then retries, and apply() holds the operation.
+    if (!found && found.error().code == sql::lacks_zone) return std::optional<json::Value>{};
+    return found;
   }
   Result<bool> has_key(const Effect& effect) override {
     const Write* write = table_of(settings_.writes, effect.type);
@@ -115,6 +119,10 @@ class OdbcAdapter final : public integration::Adapter,
     Write key_only = *write;
     key_only.columns.clear();
     return Writer{settings_.marker_name, key_only, effect, connection_}.has_key();
+  }
+  // On Oracle, the user may lack the privilege to take the lock.
+  bool locks_keys() const override {
+    return connection_.dialect() != nullptr && connection_.dialect()->name != "oracle";
   }
   Result<void> probe() override {
     TRY_ASSIGN(const Dialect* dialect, connection_.open());

@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "actors/adapters/common/settings.hpp"
+#include "actors/adapters/sql/documents.hpp"
 #include "runtime/base/ascii.hpp"
 
 namespace mainstay::adapters::odbc {
@@ -300,6 +301,8 @@ Result<OdbcSettings> read_settings(const integration::AdapterContext& context) {
   settings.marker_name = from.text("marker_name", context.name);
   for (Settings& table : from.tables("poll")) add_once(table, settings.polls, read_poll(table));
   for (Settings& table : from.tables("write")) add_once(table, settings.writes, read_write(table));
+  const integration::ZonePtr zone = sql::take_zone(from);
+  for (Write& write : settings.writes) write.zone = zone;
   settings.observe = take_texts(from, "observe");
   for (auto& [kind, query] : settings.observe) {
     query = without_semicolon(query);

@@ -10,6 +10,7 @@
 
 #include "actors/adapters/odbc/connection.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/mapping/zones.hpp"
 
 namespace mainstay::adapters::odbc {
 
@@ -97,6 +98,8 @@ struct Write {
   // set, a later revision of the document updates that row instead of inserting another.
   Sources replace;
   std::string replace_where;  // An SQL condition that a row must meet to be replaced.
+  // The time zone of the columns that have none, or null if it is not declared.
+  integration::ZonePtr zone;
 };
 
 struct OdbcSettings {

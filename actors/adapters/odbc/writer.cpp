@@ -75,7 +75,7 @@ Result<Writer::Values> Writer::values_of(const Relation& table, const Sources& s
     TRY_ASSIGN(
         Cell cell,
         exact_cell(connection_, fmt::format("column {} of table {}", column.name, table.source()),
-                   column, source, value_of(source, item)));
+                   column, source, value_of(source, item), write_.zone.get()));
     values.columns.push_back(std::move(column));
     values.cells.push_back(std::move(cell));
   }
@@ -405,7 +405,7 @@ Result<void> Writer::call() {
     const std::string& source = write_.parameters[i];
     const std::string target = fmt::format(
         "parameter {} of {}", i + 1, write_.procedure.empty() ? "the statement" : write_.procedure);
-    const std::string type = i < types.rows.size() ? types.rows[i].at(0).value_or("") : "text";
+    const std::string type = i < types.rows.size() ? types.rows[i].at(0).value_or("") : "";
     Column column = column_of("", type);
     if (!dialect_->declared_types.empty()) column.declared = type;
     // SQL Server's smalldatetime is checked as a timestamp only if the value is an ISO date.
@@ -414,8 +414,8 @@ Result<void> Writer::call() {
       column = column_of("", "timestamp(0)");
       column.declared = type;
     }
-    TRY_ASSIGN(const Cell cell,
-               exact_cell(connection_, target, column, source, value_of(source, nullptr)));
+    TRY_ASSIGN(const Cell cell, exact_cell(connection_, target, column, source,
+                                           value_of(source, nullptr), write_.zone.get()));
     statement.parameters.push_back(parameter_of(column, cell));
     placeholders.push_back(placeholder(*dialect_, column));
     // A non-Unicode parameter would silently lose characters, so the text is converted once as a
@@ -539,8 +539,9 @@ Result<Writer::Proof> Writer::write() {
 // lock.
 EffectResult Writer::failed(const Error& error) {
   connection_.close();
-  return EffectResult::failed(
-      error.code == Errc::invalid_argument ? Verdict::refused : Verdict::transient, error.message);
+  if (error.code == Errc::invalid_argument || error.code == sql::lacks_zone)
+    return sql::unwritable(error);
+  return EffectResult::failed(Verdict::transient, error.message);
 }
 
 EffectResult Writer::commit(EffectResult result) {

@@ -191,7 +191,7 @@ std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
   const auto types = types_of(inbox);
   if (!types) return before_commit(types.error());
   if (const auto exact = check_exact(inbox, effect, *types); !exact)
-    return EffectResult::failed(Verdict::refused, exact.error().message);
+    return sql::unwritable(exact.error());
   if (const Answer begun = calls_.run("begin"); !begun) return before_commit(begun.error());
   const Answer inserted = calls_.run(insert(inbox, effect, *types));
   if (!inserted) return before_commit(inserted.error());

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "actors/adapters/common/settings.hpp"
+#include "actors/adapters/sql/documents.hpp"
 #include "actors/adapters/sql/timeouts.hpp"
 #include "runtime/base/json.hpp"
 
@@ -105,7 +106,9 @@ Result<PostgresSettings> read_settings(const integration::AdapterContext& contex
       sql::take_duration(from, "late_after", 60 * second, second, 86'400 * second);
   settings.consumed = consumed_of(from.choice("consumed", "mark", {"mark", "delete", "keep"}));
   for (Settings& table : from.tables("outbox")) settings.outboxes.push_back(read_outbox(table));
-  for (Settings& table : from.tables("inbox")) settings.inboxes.push_back(read_inbox(table));
+  const integration::ZonePtr zone = sql::take_zone(from);
+  for (Settings& table : from.tables("inbox"))
+    settings.inboxes.emplace_back(read_inbox(table)).zone = zone;
   settings.observe = take_texts(from, "observe");
   TRY(from.done());
   return settings;

@@ -8,6 +8,7 @@
 #include "runtime/base/result.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/mapping/zones.hpp"
 
 namespace mainstay::adapters::postgres {
 
@@ -42,6 +43,8 @@ struct InboxTable {
   std::string receipt;   // The column with the external system's own ID of the row.
   // Further columns, each with the JSON pointer to its value in the document.
   std::vector<std::pair<std::string, std::string>> columns;
+  // The time zone of the columns that have none, or null if it is not declared.
+  integration::ZonePtr zone = {};
 };
 
 // Selects how the adapter treats an outbox row after the hub has acknowledged it. It sets the row's

@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "actors/adapters/postgres/column_fit.hpp"
 #include "actors/adapters/sql/documents.hpp"
 #include "runtime/base/ascii.hpp"
 
@@ -101,7 +100,8 @@ std::vector<ColumnValue> column_values(const InboxTable& inbox, const integratio
   for (const auto& [column, pointer] : inbox.columns) {
     auto value = value_at(effect.document, pointer);
     const auto type = types.find(column);
-    if (value && type != types.end()) value = exact_text(type->second, *value).value_or(*value);
+    if (value && type != types.end())
+      value = sql::exact_text(type->second, *value, inbox.zone.get()).value_or(*value);
     filled.push_back({column, false, std::move(value)});
   }
   return filled;
@@ -275,7 +275,7 @@ Result<void> check_exact(const InboxTable& inbox, const integration::Effect& eff
     const auto value = value_at(effect.document, pointer);
     if (type == types.end() || !value) continue;
     TRY(sql::exact_value(fmt::format("column {} of table {}", column, inbox.table), type->second,
-                         pointer, *value));
+                         pointer, *value, inbox.zone.get()));
   }
   return {};
 }

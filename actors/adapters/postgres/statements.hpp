@@ -76,7 +76,7 @@ Statement read_past(const OutboxTable& outbox, const PastRange& range, std::size
 Statement column_types(const InboxTable& inbox);
 using ColumnTypes = std::map<std::string, std::string>;  // Maps a column name to its type.
 // Checks that each column can store its value from the outbound operation `effect` exactly. Errors:
-// invalid_argument, with a message that names the column that would alter its value.
+// those of sql::exact_value(), whose message names the column that would alter its value.
 Result<void> check_exact(const InboxTable& inbox, const integration::Effect& effect,
                          const ColumnTypes& types);
 

@@ -34,7 +34,7 @@ Result<integration::SetupCheck> check_table(Connection& connection, const Outbox
     if (row.front() == "t")
       problems.push_back(fmt::format(
           "no trigger sets column {} when a row is edited, so the adapter misses edits. Add the "
-          "trigger, unless rows are never edited",
+          "trigger. If rows are never edited, dismiss the notice instead",
           outbox.transaction));
     if (row.back() == "t")
       problems.push_back(fmt::format(

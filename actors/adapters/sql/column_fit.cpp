@@ -3,13 +3,16 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <cstdlib>
+#include <format>
 #include <optional>
 #include <vector>
 
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/time_parts.hpp"
 
 namespace mainstay::adapters::sql {
 
@@ -165,11 +168,40 @@ MomentText moment_text(std::string_view text) {
   return {begin > 1, text.substr(begin, end - begin), offset};
 }
 
-// Returns whether the text after a time of day denotes a nonzero offset from UTC.
-bool is_nonzero_offset(std::string_view offset) {
-  constexpr std::array none{"", "Z", "z", "UTC", "GMT", "AM", "PM", "am", "pm"};
-  return std::find(none.begin(), none.end(), offset) == none.end() &&
-         offset.find_first_not_of("+-0:") != std::string_view::npos;
+// Returns whether the text after a time of day names a zone.
+bool names_zone(std::string_view offset) {
+  return !offset.empty() && lower(offset) != "am" && lower(offset) != "pm";
+}
+
+struct ZonedText {
+  std::string local;  // For example, "2026-03-01T07:05:00.5".
+  std::chrono::minutes offset;
+};
+
+// Returns what the clocks of `zone` show at this time. Errors: `lacks_zone`.
+Result<ZonedText> shown_in(const integration::Zone* zone, const TimeParts& time) {
+  if (zone == nullptr)
+    return fail(lacks_zone,
+                "may drop the offset from UTC. Add the time zone of the database to [settings], as "
+                "in zone = \"Europe/Berlin\" or zone = \"UTC\"");
+  const std::chrono::sys_seconds moment{std::chrono::floor<std::chrono::seconds>(time.unix_time())};
+  const auto offset = std::chrono::round<std::chrono::minutes>(zone->offset_at(moment));
+  std::string local = std::format("{:%FT%T}", moment + offset);
+  if (!time.fraction.empty()) local.append(".").append(time.fraction);
+  return ZonedText{std::move(local), offset};
+}
+
+// Removes the digits of a second that exceed the column's precision. The server would round them,
+// which can move a time into the next day.
+std::string within_precision(const ColumnType& type, std::string text) {
+  const std::string_view clock = moment_text(text).clock;
+  const std::size_t point = clock.find('.');
+  if (point == std::string_view::npos) return text;
+  const auto digits =
+      static_cast<std::size_t>(type.limits.empty() ? second_digits : type.limits[0]);
+  const std::size_t kept = std::min(clock.size(), digits == 0 ? point : point + 1 + digits);
+  text.erase(static_cast<std::size_t>(clock.data() - text.data()) + kept, clock.size() - kept);
+  return text;
 }
 
 // Returns whether the server's DateStyle setting decides the meaning of a date, as it does for
@@ -195,7 +227,8 @@ bool depends_on_date_style(std::string_view value) {
 
 // Checks a value for a date, time or timestamp column. The prefix "time " (with the space) matches
 // only the types for a time of day.
-Result<std::string> exact_moment(const ColumnType& type, std::string_view value) {
+Result<std::string> exact_moment(const ColumnType& type, std::string_view value,
+                                 const integration::Zone* zone) {
   if (!type.name.starts_with("time ") && depends_on_date_style(value))
     return fail(Errc::invalid_argument,
                 "would guess the order of day, month and year. Convert the field to an ISO date "
@@ -211,20 +244,18 @@ Result<std::string> exact_moment(const ColumnType& type, std::string_view value)
     return std::string{value};
   }
   if (type.name.starts_with("time ") && moment.has_date) return lacks("date");
-  if (type.name.ends_with("without time zone") && is_nonzero_offset(moment.offset))
-    return lacks("offset from UTC");
-  const auto point = moment.clock.find('.');
-  if (point == std::string_view::npos) return std::string{value};
-  // The fraction's digits up to the last nonzero one must fit the column's precision.
-  const auto last = static_cast<long>(moment.clock.find_last_not_of('0'));
-  const long limit = type.limits.empty() ? second_digits : type.limits[0];
-  if (last - static_cast<long>(point) > limit) return rounds();
-  return std::string{value};
+  if (!type.name.ends_with("without time zone") || !names_zone(moment.offset))
+    return within_precision(type, std::string{value});
+  const auto time = time_parts_of(value);
+  if (!time || !time->is_time_of_day()) return lacks("offset from UTC");
+  TRY_ASSIGN(ZonedText shown, shown_in(zone, *time));
+  return within_precision(type, std::move(shown.local));
 }
 
 }  // namespace
 
-Result<std::string> exact_text(std::string_view type_text, std::string_view value) {
+Result<std::string> exact_text(std::string_view type_text, std::string_view value,
+                               const integration::Zone* zone) {
   constexpr std::array numbers{"smallint", "integer", "bigint",          "numeric",
                                "money",    "real",    "double precision"};
   constexpr std::array moments{"date", "timestamp without time zone", "timestamp with time zone",
@@ -234,10 +265,19 @@ Result<std::string> exact_text(std::string_view type_text, std::string_view valu
     return std::find(names.begin(), names.end(), type.name) != names.end();
   };
   if (is_one_of(numbers)) return exact_number(type, value);
-  if (is_one_of(moments)) return exact_moment(type, value);
+  if (is_one_of(moments)) return exact_moment(type, value, zone);
   if (type.name == "character varying" || type.name == "character")
     return exact_characters(type, value);
   return std::string{value};
+}
+
+Result<std::string> untyped_text(std::string_view value, const integration::Zone* zone) {
+  const auto time = time_parts_of(value);
+  if (!time || !time->ends_as_rfc3339 || !time->is_time_of_day()) return std::string{value};
+  TRY_ASSIGN(const ZonedText shown, shown_in(zone, *time));
+  if (shown.offset == time->offset) return std::string{value};
+  return std::format("{}{}{:%R}", shown.local, shown.offset.count() < 0 ? '-' : '+',
+                     std::chrono::abs(shown.offset));
 }
 
 }  // namespace mainstay::adapters::sql

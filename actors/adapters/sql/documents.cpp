@@ -2,7 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "actors/adapters/sql/column_fit.hpp"
+#include "actors/adapters/common/settings.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 
 namespace mainstay::adapters::sql {
 
@@ -13,6 +14,13 @@ constexpr std::size_t shown_bytes_max = 60;
 
 }  // namespace
 
+integration::ZonePtr take_zone(Settings& from) {
+  if (!from.has("zone")) return nullptr;
+  auto zone = integration::find_zone(from.text("zone", ""));
+  if (!zone) from.wrong("zone", zone.error().message);
+  return zone.value_or(nullptr);
+}
+
 std::optional<std::string> value_at(const json::Value& document, std::string_view pointer) {
   const json::Value* value = json::find(document, pointer);
   if (value == nullptr || value->is(json::Type::null)) return std::nullopt;
@@ -22,15 +30,21 @@ std::optional<std::string> value_at(const json::Value& document, std::string_vie
 
 Result<std::string> exact_value(std::string_view target, std::string_view type,
                                 std::string_view field, std::string_view value,
-                                std::string_view declared) {
-  auto exact = exact_text(type, value);
+                                const integration::Zone* zone, std::string_view declared) {
+  auto exact = type.empty() ? untyped_text(value, zone) : exact_text(type, value, zone);
   if (exact) return exact;
+  if (declared.empty()) declared = type.empty() ? "(unknown)" : type;
   return fail(
-      Errc::invalid_argument,
+      exact.error().code,
       fmt::format("{} cannot store the exact value of the document field {}{}: the "
                   "column's type {} {}",
                   target, field, value.size() <= shown_bytes_max ? ", " + std::string{value} : "",
-                  declared.empty() ? type : declared, exact.error().message));
+                  declared, exact.error().message));
+}
+
+integration::EffectResult unwritable(const Error& why) {
+  if (why.code == lacks_zone) return integration::held_for({"settings.zone", why.message});
+  return integration::EffectResult::failed(integration::Verdict::refused, why.message);
 }
 
 Result<std::vector<json::Value>> decode_row(const integration::RawMessage& message) {

@@ -29,14 +29,40 @@ TEST_F(OdbcLogin, RejectsAConnectionThatReplacesCharacters) {
   EXPECT_THAT(error_in(adapter_->probe()), HasSubstr("CHARSET=utf8mb4"));
 }
 
+TEST_F(OdbcLogin, GivesOracleItsPasswordWithoutBraces) {
+  start("password_file = 'password'\ndialect = 'oracle'");
+  write("password", "a;b");
+  EXPECT_THAT(error_in(adapter_->probe()), HasSubstr("semicolon"));
+  write("password", "Winter+2027");
+  database_.product = "Oracle";
+  EXPECT_TRUE(adapter_->probe());
+  EXPECT_EQ(database_.last_login, "DSN=wms;PWD=Winter+2027");
+}
+
+TEST_F(OdbcLogin, NoWorkerTriesARejectedPasswordAgain) {
+  write("password", "outdated");
+  int logins = 0;
+  database_.on_step = [&logins](const std::string&) {
+    ++logins;
+    return DriverFailure{"28000", 1017, "denied"};
+  };
+  for (int worker = 0; worker < 3; ++worker) {
+    start("password_file = 'password'");
+    EXPECT_THAT(error_in(adapter_->probe()), HasSubstr("denied"));
+  }
+  EXPECT_EQ(logins, 1);
+}
+
 TEST_F(OdbcLogin, TellsAWrongPasswordFromATimeoutAndRecovers) {
-  start("");
+  write("password", "wrong");
+  start("password_file = 'password'");
   const auto code = [this] {
     const auto probed = adapter_->probe();
     return probed ? Errc::internal : probed.error().code;
   };
   fail_steps("connect", {"28000", 0, "denied"});
   EXPECT_EQ(code(), Errc::unauthorized);
+  write("password", "right");
   fail_steps("select 1", {"HYT00", 0, "too slow"});
   EXPECT_EQ(code(), Errc::deadline_exceeded);
   database_.on_step = nullptr;

@@ -122,12 +122,14 @@ TEST(OdbcColumn, SmalldatetimeTakesWholeMinutes) {
   Connection unused{ConnectionOptions{}};
   Column column = column_of("c", "timestamp(0)");
   column.declared = "smalldatetime";
+  const auto zone = integration::find_zone("+08:00").value();
   const auto fits = [&](const char* time) {
-    return exact_cell(unused, "c", column, "/t", json::Value::string(time)).has_value();
+    return exact_cell(unused, "c", column, "/t", json::Value::string(time), zone.get()).has_value();
   };
   EXPECT_TRUE(fits("2026-03-04"));
   EXPECT_TRUE(fits("2026-03-04T08:15:00.000Z"));
   EXPECT_FALSE(fits("2026-03-04T08:15:30"));
+  EXPECT_FALSE(fits("2026-03-04T08:15:30+08:00"));
 }
 
 TEST(OdbcFilter, APageContinuesAfterBoundValues) {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/outbound/applied_operations.hpp"
 #include "runtime/integration/hub/status/setup.hpp"
 #include "tests/actor/adapters/odbc/database_fixture.hpp"
@@ -180,6 +181,20 @@ TEST_F(OdbcWrite, RefusesCharactersThatTheDatabaseWouldReplace) {
   EXPECT_THAT(apply("a", R"({"text":"中"})"), refused("character set of parameter 1"));
   EXPECT_THAT(apply("a", R"({"text":"é"})"), done());
   EXPECT_EQ(rows("cells") + rows("book"), "a|é;é|NULL;");
+}
+
+TEST_F(OdbcWrite, HoldsAUtcTimeUntilTheZoneOfItsColumnIsDeclared) {
+  create_cell("timestamp(0)");
+  const std::string left = R"({"n":"2026-02-28T23:05:00.678Z"})";
+  EXPECT_EQ(missing_setting_of(adapter_->apply(effect("a", left))), "settings.zone");
+  EXPECT_FALSE(adapter_->lookup(effect("a", left)).value());
+  EXPECT_TRUE(has_key_locks(*adapter_));
+  start(
+      "zone = 'Asia/Shanghai'\n[[write]]\ntype = 'move'\ntable = 'cells'\ncolumns = {n = '/n'}\n"
+      "key_column = 'op'");
+  EXPECT_THAT(apply("a", left), done());
+  EXPECT_THAT(apply("a", left), HasSubstr("repeated"));
+  EXPECT_EQ(rows("cells"), "a|2026-03-01T07:05:00;");
 }
 
 TEST_F(OdbcWrite, RollsBackWhatWasRoundedOrLeftNoProof) {

@@ -1,4 +1,4 @@
-#include "actors/adapters/postgres/column_fit.hpp"
+#include "actors/adapters/sql/column_fit.hpp"
 
 #include <gtest/gtest.h>
 
@@ -6,8 +6,9 @@ namespace mainstay::adapters::postgres {
 namespace {
 
 // Returns the text that is sent to a column of this type, or the reason why the value is rejected.
-std::string sent(std::string_view type, std::string_view value) {
-  const auto text = exact_text(type, value);
+std::string sent(std::string_view type, std::string_view value, const char* zone = "") {
+  const auto text =
+      sql::exact_text(type, value, integration::find_zone(zone).value_or(nullptr).get());
   return text ? *text : text.error().message;
 }
 
@@ -40,17 +41,38 @@ TEST(ColumnFit, ABinaryNumberMustTellTheSameDigitsAgain) {
   EXPECT_EQ(sent("double precision", "12345678901234567.1"), "would round the value");
 }
 
-TEST(ColumnFit, AMomentKeepsItsSecondsAndItsOffset) {
+TEST(ColumnFit, AColumnWithoutAZoneGetsTheLocalTimeOfTheDeclaredZone) {
   const std::string plain = "timestamp without time zone";
-  EXPECT_EQ(sent(plain, "2026-11-28T09:00:00.123456Z"), "2026-11-28T09:00:00.123456Z");
-  EXPECT_EQ(sent(plain, "2026-11-28T09:00:00.1234567Z"), "would round the value");
-  EXPECT_EQ(sent("timestamp(0) without time zone", "2026-11-28 09:00:00.5"),
-            "would round the value");
-  EXPECT_EQ(sent("timestamp(3) with time zone", "2026-11-28T09:00:00.120+02:00"),
-            "2026-11-28T09:00:00.120+02:00");
-  EXPECT_EQ(sent(plain, "2026-11-28T09:00:00+02:00"), "cannot store the offset from UTC");
-  EXPECT_EQ(sent(plain, "2026-11-28T09:00:00-05:00"), "cannot store the offset from UTC");
-  EXPECT_EQ(sent(plain, "2026-11-28T09:00:00+00:00"), "2026-11-28T09:00:00+00:00");
+  for (const char* time :
+       {"2026-02-28T23:05:00Z", "2026-02-28 23:05+00", "2026-02-28T18:05:00-05:00"}) {
+    EXPECT_EQ(sent(plain, time, "Asia/Shanghai"), "2026-03-01T07:05:00");
+    EXPECT_EQ(sql::exact_text(plain, time).error().code, sql::lacks_zone);
+  }
+  EXPECT_EQ(sent(plain, "2026-07-01T10:00:00.25Z", "Europe/Berlin"), "2026-07-01T12:00:00.25");
+  EXPECT_EQ(sent(plain, "9999-12-31T00:00:00Z", "UTC"), "9999-12-31T00:00:00");
+  EXPECT_EQ(sent(plain, "2026-07-01T10:00:00", "Europe/Berlin"), "2026-07-01T10:00:00");
+  EXPECT_EQ(sent(plain, "2026-07-01 10:00:00 UTC", "UTC"), "cannot store the offset from UTC");
+  EXPECT_EQ(sent("time without time zone", "09:00Z", "UTC"), "cannot store the offset from UTC");
+}
+
+TEST(ColumnFit, AnUntypedTimeIsRightWithAndWithoutItsOffset) {
+  const auto untyped = [](const char* zone) {
+    return sql::untyped_text("2026-02-28T23:05:00Z", integration::find_zone(zone).value().get());
+  };
+  EXPECT_EQ(untyped("Asia/Shanghai").value(), "2026-03-01T07:05:00+08:00");
+  EXPECT_EQ(untyped("America/St_Johns").value(), "2026-02-28T19:35:00-03:30");
+  EXPECT_EQ(untyped("UTC").value(), "2026-02-28T23:05:00Z");
+  EXPECT_EQ(sql::untyped_text("2026-02-28T23:05:00Z", nullptr).error().code, sql::lacks_zone);
+  EXPECT_EQ(sql::untyped_text("2026-02-28", nullptr).value(), "2026-02-28");
+}
+
+TEST(ColumnFit, AMomentLosesOnlyTheDigitsOfASecondThatItsColumnLacks) {
+  const std::string plain = "timestamp without time zone";
+  EXPECT_EQ(sent(plain, "2026-11-28T09:00:00.1234567"), "2026-11-28T09:00:00.123456");
+  EXPECT_EQ(sent("timestamp(0) without time zone", "2026-11-28T23:59:59.999Z", "UTC"),
+            "2026-11-28T23:59:59");
+  EXPECT_EQ(sent("timestamp(2) with time zone", "2026-11-28T09:00:00.129+02:00"),
+            "2026-11-28T09:00:00.12+02:00");
   EXPECT_EQ(sent(plain, "20261128T090000.5"), "20261128T090000.5");
   EXPECT_EQ(sent("date", "2026-11-28"), "2026-11-28");
   EXPECT_EQ(sent("date", "2026-11-28+02:00"), "2026-11-28+02:00");

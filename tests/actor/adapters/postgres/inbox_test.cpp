@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "actors/adapters/postgres/postgres_adapter.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 #include "tests/actor/adapters/postgres/fake_postgres.hpp"
 
 namespace mainstay::adapters::postgres {
@@ -20,7 +21,7 @@ class InboxTest : public testing::Test {
     context.settings = json::parse(R"({"connection":"host=127.0.0.1 port=)" + server_.port() +
                                    R"( dbname=wms user=hub sslmode=disable gssencmode=disable",)"
                                    R"("inbox":[{"type":"order","table":"t","columns":)"
-                                   R"({"amount":"/sum","pieces":"/count"}}]})")
+                                   R"({"amount":"/sum","pieces":"/count","left_at":"/at"}}]})")
                            .value();
     integration::Effect effect;
     effect.type = "order";
@@ -31,7 +32,9 @@ class InboxTest : public testing::Test {
 
   FakePostgres server_{[](const std::string& sql) -> FakePostgres::Rows {
     if (sql.find("format_type") == std::string::npos) return {{"17"}};
-    return {{"amount", "numeric(10,2)"}, {"pieces", "integer"}};
+    return {{"amount", "numeric(10,2)"},
+            {"pieces", "integer"},
+            {"left_at", "timestamp without time zone"}};
   }};
 };
 
@@ -42,6 +45,11 @@ TEST_F(InboxTest, WhatAColumnWouldRoundIsRefusedByItsName) {
             "column amount of table t cannot store the exact value of the document field /sum, "
             "12.345: the column's type "
             "numeric(10,2) would round the value");
+  EXPECT_THAT(server_.statements(), Not(Contains(HasSubstr("insert"))));
+}
+
+TEST_F(InboxTest, UtcForAColumnWithoutAZoneIsHeld) {
+  EXPECT_EQ(missing_setting_of(apply(R"({"at":"2026-02-28T23:05:00Z"})")), "settings.zone");
   EXPECT_THAT(server_.statements(), Not(Contains(HasSubstr("insert"))));
 }
 

@@ -80,8 +80,8 @@ class Database:
     def reader(self, position="", **poll):
         return Reader(self.adapter(poll=[{"type": "row", "table": "parts", "key": "id", **poll}]), position)
 
-    def writer(self, **write):
-        return self.adapter(write=[{"type": "order", **write}])
+    def writer(self, zone="+08:00", **write):
+        return self.adapter(write=[{"type": "order", **write}], **({"zone": zone} if zone else {}))
 
     def assert_verdict(self, verdict, result, detail=""):
         self.assertEqual(verdict, result["verdict"], result)
@@ -258,15 +258,15 @@ class Cases(Database):
         self.assertTrue(adapter.ask("lookup", effect=order)["found"])
         self.assert_verdict("conflict", adapter.ask("apply", effect=effect(name="other")), "different content")
         (name, amount, due, urgent, body), = self.sql("select name, amount, due, urgent, body from staging")
-        self.assertEqual((CHINESE, Decimal(AMOUNT), "2026-01-02T03:04:05.500000", True, CHINESE * 1000),
+        self.assertEqual((CHINESE, Decimal(AMOUNT), "2026-01-02T11:04:05.500000", True, CHINESE * 1000),
                          (name, amount, due.isoformat(), urgent, body))
         self.assert_verdict("done", adapter.ask("apply", effect=effect("ORDER/1", name="")))
         self.assertEqual([("",)], self.sql("select name from staging where id > 1"), "a key in other case is another operation")
 
     def test_what_a_column_would_change_is_refused(self):
-        adapter = self.staging(key_column="ref")
+        adapter = self.staging(key_column="ref", zone=None)
         for document, detail in (({"amount": "0.00000000001"}, "would round"), ({"amount": "1,5"}, "requires a number"),
-                                 ({"due": "2026-01-02T03:04:05+08:00"}, "offset"), ({"due": "01.02.2026"}, "ISO date"),
+                                 ({"due": "2026-01-02T03:04:05Z"}, "zone ="), ({"due": "01.02.2026"}, "ISO date"),
                                  ({"due": "10.11.12"}, "ISO date"), ({"no": "much too long"}, "")):
             self.assert_verdict("refused", adapter.ask("apply", effect=effect(**document)), detail)
         self.assertEqual([], self.sql("select * from staging"))
@@ -422,7 +422,7 @@ class OnMariaDb(Cases, unittest.TestCase):
             self.assert_verdict("refused", adapter.ask("apply", effect=effect(**document)), detail)
         for _ in range(2):
             self.assert_verdict("done", adapter.ask("apply", effect=effect(due="2026-01-01T10:00:00Z", area=7, built=2026)))
-        self.assertEqual([(1767261600, 10, "7")], self.sql("select unix_timestamp(due), hour(clock), area from parts"))
+        self.assertEqual([(1767261600, 18, "7")], self.sql("select unix_timestamp(due), hour(clock), area from parts"))
 
     def test_a_zero_date_does_not_break_paging(self):
         self.sql("create table parts (id int primary key, changed datetime not null)")
@@ -434,8 +434,7 @@ class OnMariaDb(Cases, unittest.TestCase):
         self.sql(self.server.procedure("price", "p decimal(9,2), t datetime", "select p; select t;"))
         adapter = self.writer(procedure="price", parameters=["/price", "/time"], marker_table="markers")
         self.assert_verdict("refused", adapter.ask("apply", effect=effect(price="1.005")), "would round")
-        self.assert_verdict("refused", adapter.ask("apply", effect=effect(time="2026-01-02T03:04:05.5Z")), "would round")
-        self.assert_verdict("done", adapter.ask("apply", effect=effect(price="1.5", time="2026-01-02T03:04:05Z")))
+        self.assert_verdict("done", adapter.ask("apply", effect=effect(price="1.5", time="2026-01-02T03:04:05.5Z")))
 
     def test_the_password_comes_from_a_file(self):
         self.versioned(1)

@@ -372,7 +372,7 @@ class InboxTest(PostgresCase):
         names = ("price", "pieces", "day", "seen")
         adapter = self.adapter(inbox=[{"type": "part", "table": "wms_in.parts", "subject": "", "document": "",
                                        "columns": {name: f"/{name}" for name in names}}])
-        fits = {"price": "12.340", "pieces": "3.000", "day": "2026-11-28", "seen": "2026-11-28T09:00:00.5Z"}
+        fits = {"price": "12.340", "pieces": "3.000", "day": "2026-11-28", "seen": "2026-11-28T09:00:00.5"}
         part = {"key": "part/1", "type": "part", "subject": "1", "document": fits}
         self.assertEqual("done", adapter.ask("apply", effect=part)["verdict"])
         self.assertTrue(adapter.ask("apply", effect=part)["receipt"]["repeated"])
@@ -382,6 +382,10 @@ class InboxTest(PostgresCase):
             self.assertEqual("refused", refused["verdict"])
             self.assertIn(f"column {name} of table wms_in.parts", refused["detail"])
         self.assertEqual([(1,)], self.run_sql("select count(*) from wms_in.parts"))
+        zoned = self.adapter(zone="Asia/Shanghai", inbox=[{"type": "part", "table": "wms_in.parts", "subject": "", "document": "",
+                                                           "columns": {"seen": "/seen"}}])
+        zoned.ask("apply", effect={**part, "key": "part/3", "document": {"seen": "2026-02-28T23:05:00.123456Z"}})
+        self.assertEqual([("2026-03-01 07:05:00.123",)], self.run_sql("select seen::text from wms_in.parts where price is null"))
 
     def test_a_locked_table_is_waited_for_no_longer_than_allowed(self):
         blocker = self.connect()
