@@ -28,6 +28,7 @@ idempotent = true
 [[settings.poll]]
 type = "report"
 path = "/reports"
+paging = "link"
 id = "/report"
 version = "/version"
 subject = "/order"

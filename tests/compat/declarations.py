@@ -21,9 +21,28 @@ def with_contracts(text, read_mapping):
     return text
 
 
+def with_adapter_settings(text):
+    """Each added line states what the earlier release assumed without it."""
+    definition = tomllib.loads(text)
+    kind, settings = definition["kind"], definition.get("settings", {})
+    if (kind == "edi" or (kind == "file" and "in" in settings)) and "arrival" not in settings:
+        text = add_setting(text, 'arrival = "settled"')
+    if kind == "http":
+        text = add_to_tables(text, "poll|observe", "paging", "link")
+    if kind == "mqtt":
+        text = add_to_tables(text, "counters", "kind", "running")
+    return text
+
+
+def add_to_tables(text, names, setting, value):
+    def completed(table):
+        return table[0] if re.search(rf"(?m)^{setting} =", table[2]) else f'{table[1]}{setting} = "{value}"\n{table[2]}'
+    return re.sub(rf"(?m)^(\[\[settings\.(?:{names})]]\n)((?:[^\[\n].*\n|\n)*)", completed, text)
+
+
 def upgraded(text, read_mapping):
     """Returns a definition with all required settings. `read_mapping` returns the text of a mapping file."""
-    return with_contracts(text, read_mapping)
+    return with_contracts(with_adapter_settings(text), read_mapping)
 
 
 def upgrade_directory(directory):

@@ -139,17 +139,6 @@ void finish_pass(const HttpPoll& poll, Value& state, const HttpPages::Piece& las
   if (!poll.since_field.empty()) state.erase("etag");
 }
 
-std::vector<integration::Notice> notices_of_ambiguous(const HttpPoll& poll,
-                                                      const std::vector<std::string>& ids) {
-  std::vector<integration::Notice> notices;
-  notices.reserve(ids.size());
-  for (const std::string& id : ids)
-    notices.push_back({"ambiguous_id", poll.type + "/" + id,
-                       "one response has several different items with this ID, which may overwrite "
-                       "each other in every poll. Correct 'id', or set 'group_by' or 'version'"});
-  return notices;
-}
-
 }  // namespace
 
 HttpAdapter::HttpAdapter(HttpAdapterOptions options, const sys::Clock& clock)
@@ -257,7 +246,6 @@ Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, 
     failing_ = poll.type;
     return Failure{std::move(piece).error()};
   }
-  if (!piece->ambiguous.empty()) TRY(report(notices_of_ambiguous(poll, piece->ambiguous)));
   page.messages = std::move(piece->messages);
   // rewinds() clears `state` if the saved time lies in the future. The poll then starts again.
   page.more = rewinds(poll, state, *piece);

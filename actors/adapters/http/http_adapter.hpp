@@ -13,7 +13,6 @@
 #include "actors/adapters/http/pages.hpp"
 #include "actors/adapters/http/webhook.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/status/tests_access.hpp"
 #include "runtime/sys/clock.hpp"
 
@@ -70,8 +69,7 @@ struct HttpAdapterOptions {
 
 class HttpAdapter final : public integration::Adapter,
                           public integration::TestsAccess,
-                          public integration::TestsLookups,
-                          public integration::ReportsNotices {
+                          public integration::TestsLookups {
  public:
   // `clock` must outlive this.
   HttpAdapter(HttpAdapterOptions options, const sys::Clock& clock);

@@ -18,6 +18,7 @@
 #include "actors/adapters/http/http_adapter.hpp"
 #include "actors/adapters/http/login.hpp"
 #include "runtime/base/ascii.hpp"
+#include "runtime/integration/hub/missing_declarations.hpp"
 #include "runtime/integration/mapping/date_pattern.hpp"
 #include "runtime/sys/file.hpp"
 
@@ -46,6 +47,7 @@ class Reader {
     if (auto table = settings.table("webhook")) options.webhook = take_webhook(*table);
     check(settings, options);
     TRY(settings.done());
+    TRY(missing_.check());
     return options;
   }
 
@@ -205,7 +207,7 @@ class Reader {
                                            : "");
     poll.more = pointer_or_header(settings, "more", "");
     poll.total = pointer_or_header(settings, "total", "");
-    poll.only_first = paging == "none" && settings.has("paging");
+    poll.only_first = paging == "none";
     // Paging by page, offset or cursor needs a query parameter. It is named after the paging method
     // by default, and is not needed if the path or body has a placeholder instead.
     const bool counts = poll.paging != Paging::link;
@@ -217,8 +219,17 @@ class Reader {
       poll.page_size = settings.integer("page_size", 0, 1, 1'000'000);
   }
 
+  // The query is left out of the list's name, because it may contain a secret.
+  void require_paging(const Settings& settings, const HttpPoll& list) {
+    if (settings.has("paging")) return;
+    missing_.add("the table with the path '" + list.path.substr(0, list.path.find('?')) + "'",
+                 R"(Say how the API gives the next page: "link", "odata", "odata2", "page", )"
+                 R"("offset" or "cursor". Use "none" if one response has the whole list.)",
+                 R"(paging = "link")");
+  }
+
   // Reads the settings that polls, reconciliation reads and detail requests have in common.
-  HttpPoll take_list(Settings& settings) const {
+  HttpPoll take_list(Settings& settings) {
     HttpPoll poll;
     poll.path = settings.required_text("path");
     if (!poll.path.starts_with('/')) settings.wrong("path", "expected a path that starts with '/'");
@@ -235,9 +246,10 @@ class Reader {
   }
 
   // Reads a [[settings.poll.detail]] table, which describes an extra request for each item.
-  HttpPoll take_detail(Settings& settings) const {
+  HttpPoll take_detail(Settings& settings) {
     HttpPoll detail = take_list(settings);
     detail.is_list = settings.has("items") || settings.has("paging");
+    if (detail.is_list) require_paging(settings, detail);
     detail.into = pointer(settings, "into", "");
     if (!detail.is_list) detail.object = pointer(settings, "object", "");
     if (detail.is_list && detail.into.empty())
@@ -271,10 +283,12 @@ class Reader {
 
   // Reads a [[settings.poll]] table if `source` is true, and a [[settings.observe]] table
   // otherwise.
-  HttpPoll take_poll(Settings settings, bool source) const {
+  HttpPoll take_poll(Settings settings, bool source) {
     std::string type = settings.required_text(source ? "type" : "kind");
     HttpPoll poll = take_list(settings);
+    require_paging(settings, poll);
     poll.type = std::move(type);
+    poll.is_source = source;
     poll.false_is_null = settings.boolean("false_is_null", false);
     poll.booleans = settings.texts("booleans");
     if (!source) return poll;
@@ -477,6 +491,7 @@ class Reader {
   }
 
   const integration::AdapterContext& context_;
+  integration::MissingDeclarations missing_;
   Answers answers_;  // The response rules that apply to all requests by default.
 };
 

@@ -116,7 +116,6 @@ class HttpPages {
     std::string future;      // A `since_field` value far in the future, which `since` ignores.
     WallTime now = {};       // The server's time.
     bool unchanged = false;  // The server reported no change since Query::etag.
-    std::vector<std::string> ambiguous;
   };
   // Reads the next piece. `at` is "" at first, and then `next` from the previous piece. If `at`
   // points into a page that another HttpPages object fetched, that page is read from its start.

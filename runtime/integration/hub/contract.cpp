@@ -44,6 +44,22 @@ bool has_sequences(const ContractSubject& subject) {
   });
 }
 
+// Returns the table [settings.webhook] if the type arrives through a webhook whose requests have
+// no delivery ID, and otherwise null.
+const Value* webhook_without_delivery_id(const ContractSubject& subject) {
+  const AdapterDefinition& definition = subject.definition;
+  const Value* webhook = definition.settings.find("webhook");
+  if (definition.kind != "http" || webhook == nullptr) return nullptr;
+  // A webhook that takes the type from each request is assumed to bring the types without a poll.
+  const bool is_pushed =
+      text_of(*webhook, "type") == subject.type || poll_of(definition, subject.type) == nullptr;
+  // Each sender other than "plain" has a delivery ID or an event ID of its own.
+  const std::string sender = text_of(*webhook, "sender");
+  const bool has_delivery_id =
+      (!sender.empty() && sender != "plain") || !text_of(*webhook, "delivery_header").empty();
+  return is_pushed && !has_delivery_id ? webhook : nullptr;
+}
+
 // Returns the setting that the adapter lacks to tell each delivery from the others, or "". Without
 // it, the third of the states A, B, A is dropped as a duplicate of the first.
 std::string missing_delivery_identity(const ContractSubject& subject) {
@@ -55,16 +71,8 @@ std::string missing_delivery_identity(const ContractSubject& subject) {
     const bool has_no_id = poll->find("id") != nullptr && text_of(*poll, "id").empty();
     if (has_no_id) return "'id' in [[settings.poll]]";
   }
-  const Value* webhook = definition.settings.find("webhook");
-  if (webhook == nullptr) return "";
-  // A webhook that takes the type from each request is assumed to bring the types without a poll.
-  const bool is_pushed =
-      text_of(*webhook, "type") == subject.type || poll_of(definition, subject.type) == nullptr;
-  // Each sender other than "plain" has a delivery ID or an event ID of its own.
-  const std::string sender = text_of(*webhook, "sender");
-  const bool has_delivery_id =
-      (!sender.empty() && sender != "plain") || !text_of(*webhook, "delivery_header").empty();
-  return is_pushed && !has_delivery_id ? "'delivery_header' in [settings.webhook]" : "";
+  if (webhook_without_delivery_id(subject) == nullptr) return "";
+  return "'delivery_header' in [settings.webhook]";
 }
 
 // Returns false if the rule certainly produces no value at these steps of a JSON pointer. A rule
@@ -184,6 +192,18 @@ Contract read_contract(DefinitionTable& table, const ContractSubject& subject) {
   for (const char* name : {"newer", "fixed", "vanished"})
     if (table.find(name) != nullptr) table.problem(name, "does not apply to events");
   return contract;
+}
+
+void require_event_identity(const ContractSubject& subject, MissingDeclarations& missing) {
+  const Value* webhook = webhook_without_delivery_id(subject);
+  if (webhook == nullptr || !(text_of(*webhook, "id") + text_of(*webhook, "id_header")).empty())
+    return;
+  missing.add("[settings.webhook]",
+              fmt::format("Say what tells two equal events of type '{}' apart. Set 'id' to a field "
+                          "or 'delivery_header' to a header that differs for each event. For "
+                          "CloudEvents, set sender = \"cloudevents\".",
+                          subject.type),
+              R"(id = "/id")");
 }
 
 std::string draft_contract(const ContractSubject& subject, const std::string& mapping_file) {

@@ -23,6 +23,7 @@ class DefinitionTable;
 namespace mainstay::integration {
 
 struct AdapterDefinition;
+class MissingDeclarations;
 
 struct Contract {
   enum class Messages : std::uint8_t {
@@ -55,6 +56,10 @@ struct ContractSubject {
 // Reads the contract from the type's table. A contract that the hub could not enforce with this
 // adapter and mapping is recorded as a problem of the table.
 Contract read_contract(DefinitionTable& table, const ContractSubject& subject);
+
+// Call this for a type whose messages are events. If they arrive through a webhook that would drop
+// the second of two equal events as a duplicate, it adds the setting that tells them apart.
+void require_event_identity(const ContractSubject& subject, MissingDeclarations& missing);
 
 // Returns the TOML table of an enforceable contract, for an engineer to start from.
 std::string draft_contract(const ContractSubject& subject, const std::string& mapping_file);

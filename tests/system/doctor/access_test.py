@@ -20,7 +20,7 @@ MAPPING = {"mapping": "in", "version": 1, "records": [{"collection": "things", "
 SOURCE = '[source]\npoll = "1s"\ntypes = {{thing = {{mapping = "in.json", messages = "events"}}}}\n'
 DEFINITIONS = {
     "erp": 'kind = "http"\n[settings]\nurl = "http://127.0.0.1:{port}"\nuser = "hub"\npassword_file = "password"\n'
-           '[[settings.poll]]\ntype = "thing"\npath = "/things"\n' + SOURCE,
+           '[[settings.poll]]\ntype = "thing"\npath = "/things"\npaging = "none"\n' + SOURCE,
     "press": 'kind = "mqtt"\n[settings]\nhost = "127.0.0.1"\nport = {port}\n'
              '[[settings.reports]]\ntype = "thing"\ntopic = "things"\nid = "/id"\nacknowledge_topic = "acks"\n' + SOURCE,
 }

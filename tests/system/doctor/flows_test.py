@@ -34,6 +34,7 @@ url = "http://127.0.0.1:{port}"
 [[settings.poll]]
 type = "thing"
 path = "/things"
+paging = "none"
 [source]
 poll = "100ms"
 types = {{thing = {{mapping = "in.json", messages = "events"}}}}

@@ -108,7 +108,8 @@ class OrderTest(ExamplePlant):
     def definitions(self):
         """All ERPs run at once. So none can have the name "erp", and each exports only what belongs to its own order."""
         texts = {name: self.definition(name, reads=True) for name in ORDERS if name != "tryton"}
-        polls = "".join(f'[[settings.poll]]\ntype = "{kind}"\npath = "/{kind}"\n' for kind in ("order", "production_order"))
+        polls = "".join(f'[[settings.poll]]\ntype = "{kind}"\npath = "/{kind}"\npaging = "none"\n'
+                        for kind in ("order", "production_order"))
         tryton = re.sub(r'(collection = "orders"\n.*\n(input.*\n)?)(where.*\n)?', r'\1where = {"/order" = "tryton"}\n',
                         self.definition("erp", system="tryton"))
         texts["tryton"] = (f'{tryton}{polls}[source]\npoll = "150ms"\n'

@@ -181,7 +181,7 @@ class Web:
 
 
 class AmbiguousIds(unittest.TestCase):
-    def test_an_id_with_two_contents_in_one_response_is_named(self):
+    def test_an_id_with_two_contents_in_one_response_is_a_dead_letter(self):
         order = json.loads((SAMPLES / "http" / "odata_order.json").read_text(encoding="utf-8"))
         web = Web([{**order, "key": key, "part": part} for key, part in (("same", 1), ("split", 1), ("same", 1), ("split", 2))])
         self.addCleanup(web.close)
@@ -194,9 +194,8 @@ class AmbiguousIds(unittest.TestCase):
             source = {{messages_max = 1, types = {{order = {{mapping = "odata_order.json", messages = "states", newer = "sequence"}}}}}}
             [settings]
             url = "http://127.0.0.1:{web.port}"
-            poll = [{{type = "order", path = "/orders", items = "/value", id = "/key"}}]""")
-        notices = wait_until(lambda: (node.hub.ask("/v1/adapters/erp/notices") or {}).get("notices"), 60, node.story)
-        self.assertEqual([(one["kind"], one["document"]) for one in notices], [("ambiguous_id", "order/split")])
+            poll = [{{type = "order", path = "/orders", paging = "none", items = "/value", id = "/key"}}]""")
+        wait_until(lambda: [one["id"] for one in node.hub.letters().values()] == ["split", "split"], 60, node.story)
 
 
 class ThroughTheHub(unittest.TestCase):

@@ -217,7 +217,7 @@ class Retailers(unittest.TestCase):
         for number, good in (("M", 500), ("M", 10), ("N", 5)):
             self.tell("count", device="d", session="1", order=number, good=good, scrap=0, time_ms=1_700_000_000_000 + next(SERIAL))
             self.hub.client.put("production_orders", "M", {"order": "M", "item": "A", "quantity": "9", "unit": "EA", "status": "firm"})
-        self.assertEqual(self.notices("counter_fell"), ["file/d/1/M"])
+        wait_until(lambda: any("fell from 500 to 10" in one["reason"] for one in self.hub.letters().values()), 30, "a dead letter")
         self.assertEqual(self.notices("unknown_order"), ["N"])
 
 

@@ -19,8 +19,8 @@ READER = """kind = "http"
 source = {{poll = "200ms", types = {{order = {{mapping = "own.json", messages = "states", newer = "arrival"}}}}}}
 [settings]
 url = "http://127.0.0.1:{port}"
-poll = [{{type = "order", path = "/orders"}}]
-observe = [{{kind = "order", path = "/orders"}}]
+poll = [{{type = "order", path = "/orders", paging = "none"}}]
+observe = [{{kind = "order", path = "/orders", paging = "none"}}]
 """
 RECONCILE = '[[reconcile]]\nname = "{}"\nkind = "order"\nmapping = "own.json"\ncollection = "sales"\nevery = "1s"\nwhere = {}\n'
 OWN = {"mapping": "own", "version": 1, "records": [

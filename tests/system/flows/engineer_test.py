@@ -51,6 +51,7 @@ login = {url = "http://127.0.0.1:PORT/in?k=SESAME", body = {id = "SESAME", p = "
 [[settings.poll]]
 type = "part"
 path = "/parts?$orderby=id&code=SESAME&SESAME"
+paging = "none"
 id = "/no"
 body = {args = ["db", 2, "SESAME"]}""" + SOURCE, "/parts?$orderby=id&code=***&***"),
     "odbc": (ODBC + 'connection = "Driver=/none.so;UID=hub;Auth={a;Server=SESAME}"' + EXPORT, "UID=hub;***"),

@@ -22,6 +22,7 @@ types.order = {mapping = "order.json", messages = "states", newer = "arrival"}
 types.move = {mapping = "move.json", messages = "events"}
 [settings]
 directory = "../exchange"
+arrival = "rename"
 identity = "content_and_time"
 in = [{type = "order", pattern = "orders_*.csv", format = "csv", split = "row"},
       {type = "move", pattern = "moves_*.csv", format = "csv", split = "row"}]

@@ -79,7 +79,7 @@ def portal(port, depots):
     return {"portal-call-off.json": json.dumps({"mapping": "portal-call-off", "version": 1, "records": [record], "trace": "/id"}),
             "depot-call-off.json": json.dumps({"mapping": "depot-call-off", "version": 1, "effects": [effect]}),
             "portal.toml": f'kind = "http"\n{HEARTBEAT}[settings]\nurl = "http://127.0.0.1:{port}"\n[[settings.poll]]\ntype = "call_off"\n'
-                           'path = "/call-offs"\nsince = "since"\nsince_field = "/counter"\n'
+                           'path = "/call-offs"\npaging = "link"\nsince = "since"\nsince_field = "/counter"\n'
                            f'[source]\n{POLL}\nlook_back = "5s"\ntypes = {{call_off = "portal-call-off.json"}}\n',
             **{f"{name}.toml": _file_receiver(depot.directory) + EFFECTS + _export("call_offs", "depot-call-off.json")
                + f'where = {{"/depot" = "{name}"}}\n' for name, depot in depots.items()}}
@@ -96,7 +96,8 @@ def supplier(directory, first_control):
             "ids": [{"qualifier": {"$const": "BP"}, "value": {"$const": "BOLT"}}]}
     effect = {"type": "order", "key": "/_record/key", "subject": "/_record/key", "document": {"header": header, "lines": [line]}}
     return {**_mapping("supply", effects=[effect]),
-            "supplier.toml": f'kind = "edi"\n{HEARTBEAT}[settings]\ndirectory = "{directory}"\n[settings.envelope]\nstandard = "x12"\n'
+            "supplier.toml": f'kind = "edi"\n{HEARTBEAT}[settings]\ndirectory = "{directory}"\narrival = "rename"\n'
+                             '[settings.envelope]\nstandard = "x12"\n'
                              'own_qualifier = "ZZ"\nown_id = "PLANT"\npartner_qualifier = "ZZ"\npartner_id = "SUPPLIER"\n'
                              f'first_control = {first_control}\n[[settings.out]]\ntype = "order"\nset = "850"\n'
                              + EFFECTS + _export("supplies", "supply.json")}

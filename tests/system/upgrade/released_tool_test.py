@@ -78,7 +78,8 @@ class ReleasedToolTest(unittest.TestCase):
         definition = self.adapters / "wms.toml"
         (self.adapters / "pick.json").write_text('{"mapping": "pick", "version": 1, "records": [{"collection": "picks", "key": "/id", '
                                                  '"value": "."}]}')
-        definition.write_text('kind = "file"\n[settings]\ndirectory = "."\n[[settings.out]]\ntype = "order"\nname = "{key}.json"\n'
+        definition.write_text('kind = "file"\n[settings]\ndirectory = "."\narrival = "rename"\n'
+                              '[[settings.out]]\ntype = "order"\nname = "{key}.json"\n'
                               'format = "json"\n[[settings.in]]\ntype = "pick"\npattern = "*.pick"\nformat = "json"\n'
                               '[source.types.pick]\nmapping = "pick.json"\nmessages = "events"\n[[export]]\ncollection = "orders"\n')
         named = "wms (input, [source.types.pick])" if OLD == "0.7.0" else "wms ([source.types.pick])"

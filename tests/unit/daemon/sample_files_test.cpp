@@ -26,6 +26,7 @@ class SampleFiles : public ::testing::Test {
     define(R"(kind = "file"
       [settings]
       directory = "exchange"
+      arrival = "settled"
       in = [{type = "part", pattern = "*.csv", format = "csv", split = "row"},
             {type = "other", pattern = "*.json", format = "json"}]
       out = [{type = "part", name = "{key}.json", format = "json"}]

@@ -280,6 +280,7 @@ TEST_F(EdiAdapterTest, WrongSettingsAreReported) {
               HasSubstr("settings.envelope.delimiters: expected five characters, such as"));
   EXPECT_THAT(error_for(R"({"guides":["missing.guide"]})"),
               HasSubstr("settings.guides: missing.guide"));
+  EXPECT_THAT(error_for("{}"), testing::EndsWith(R"(arrival = "rename")"));
   EXPECT_THAT(error_for(R"({"acknowlege":false})"), HasSubstr("did you mean acknowledge?"));
 }
 

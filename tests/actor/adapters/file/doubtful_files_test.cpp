@@ -15,15 +15,15 @@ namespace {
 
 using testing::ElementsAre;
 using testing::IsEmpty;
-using testing::StartsWith;
 
 class DoubtfulFilesTest : public FolderTest {
  protected:
   DoubtfulFilesTest() { restart(); }
-  void restart(std::size_t file_bytes_max = 20) {
+  void restart(std::size_t file_bytes_max = 20, bool final_line_break = true) {
     FileAdapterOptions options;
     options.in.push_back({"order", "*.csv", "", {}});
     options.in[0].form.format = FileFormat::csv;
+    options.in[0].final_line_break = final_line_break;
     options.observe.push_back({"stock", "levels", "*.csv", "", true, options.in[0].form});
     options.observe[0].form.whole = false;
     options.source.file_bytes_max = file_bytes_max;
@@ -36,6 +36,16 @@ class DoubtfulFilesTest : public FolderTest {
     inbox_.drain(*adapter_);
     return inbox_.order.size();
   }
+  // Delivers a file, and returns its only message.
+  integration::RawMessage message_of(const std::string& content) {
+    write("in/a.csv", content);
+    inbox_.drain(*adapter_);
+    clock_.now += std::chrono::seconds{2};
+    const integration::Page page = adapter_->fetch(inbox_.position, 10).value();
+    inbox_.commit(page);
+    EXPECT_TRUE(adapter_->acknowledge(page.position));
+    return page.messages.at(0);
+  }
 
   TestClock clock_;
   NoticeBoard board_;
@@ -43,35 +53,28 @@ class DoubtfulFilesTest : public FolderTest {
   Inbox inbox_;
 };
 
-TEST_F(DoubtfulFilesTest, ABrokenUploadWaitsForItsRepetition) {
-  write("in/a.csv", "qty\n12");
-  EXPECT_EQ(messages_after(29), 0u);
-  write("in/a.csv", "qty\n1250\n");
-  EXPECT_EQ(messages_after(2), 1u);
+TEST_F(DoubtfulFilesTest, AFileWithoutAFinalLineBreakIsHeldUntilThatFormIsDeclared) {
+  const integration::RawMessage broken = message_of("qty\n12");
+  EXPECT_EQ(adapter_->missing_for(broken).value().setting, "settings.in.final_line_break");
+  const integration::RawMessage complete = message_of("qty\n1250\r\n\x1a");
+  EXPECT_FALSE(adapter_->missing_for(complete));
+  EXPECT_NE(broken.subject, complete.id) << "the complete file must not wait behind it";
+  restart(20, false);
+  EXPECT_FALSE(adapter_->missing_for(broken));
+  EXPECT_TRUE(adapter_->decode(broken));
+  EXPECT_FALSE(adapter_->missing_for(message_of("qty\n7")));
   EXPECT_THAT(board_.all, IsEmpty());
 }
 
-TEST_F(DoubtfulFilesTest, AnUnfinishedLineIsReportedAndNotOvertaken) {
-  write_aged("in/a.csv", "qty\n12", 1);
-  write("in/b.csv", "qty\n7\n");
-  EXPECT_EQ(messages_after(29), 0u);
-  messages_after(1);
-  EXPECT_THAT(inbox_.order, ElementsAre("a.csv", "b.csv"));
-  write("in/a.csv", "qty\n99\n");
-  messages_after(2);
-  EXPECT_THAT(board_.all, ElementsAre(StartsWith("maybe_incomplete a.")));
-  write("in/a.csv", "qty\n1250\n");
-  messages_after(2);
-  EXPECT_THAT(board_.all, IsEmpty());
-}
-
-TEST_F(DoubtfulFilesTest, ASenderThatNeverEndsItsLastLineIsNotDelayed) {
-  write("archive/a.0123456789abcdef.csv", "qty\n1");
-  write("in/b.csv", "qty\n2");
-  EXPECT_EQ(messages_after(2), 0u) << "one file is no habit";
-  write("archive/c.0123456789abcdef.csv", "qty\n1");
-  restart();
-  EXPECT_EQ(messages_after(2), 1u);
+TEST_F(DoubtfulFilesTest, AnEmptyFileIsOnlyADeadLetter) {
+  adapter_.reset();
+  const auto adapter = make_file_adapter(context(
+      R"({"arrival":"rename","in":[{"type":"a","pattern":"*","format":"json","split":"row"}]})"));
+  board_.connect(dynamic_cast<integration::ReportsNotices&>(**adapter));
+  write("in/a.json", "");
+  inbox_.drain(**adapter);
+  EXPECT_THAT(inbox_.order, ElementsAre("a.json"));
+  EXPECT_EQ(names("quarantine").size(), 2u) << "the file and its reason";
   EXPECT_THAT(board_.all, IsEmpty());
 }
 

@@ -263,7 +263,7 @@ TEST_F(FileAdapterTest, AStalledUploadWaitsUntilItIsClosed) {
 
 // The adapter restarts while the upload is paused.
 TEST_F(FileAdapterTest, AnotherProcessSeesThatAnUploadWentOn) {
-  constexpr std::string_view settled = R"({"settle":"0ms",
+  constexpr std::string_view settled = R"({"arrival":"settled","settle":"0ms",
     "in":[{"type":"order","pattern":"*.csv","format":"csv"}]})";
   std::ofstream upload{root_ / "in/a.csv"};
   upload << "no\n1\n" << std::flush;
@@ -516,6 +516,8 @@ TEST_F(FileAdapterTest, WrongSettingsAreReported) {
   EXPECT_THAT(
       error_for(R"({"in":[{"type":"a","pattern":"*","format":"csb"}]})"),
       HasSubstr("settings.in[0].format: expected one of csv json ndjson xml xlsx, not csb"));
+  EXPECT_THAT(error_for(R"({"in":[{"type":"a","pattern":"*","format":"csv"}]})"),
+              testing::EndsWith(R"(arrival = "rename")"));
   EXPECT_THAT(error_for(R"({"in":[{"type":"a","patern":"*","format":"csv"}]})"),
               HasSubstr("settings.in[0].pattern: is required"));
   EXPECT_THAT(error_for(R"({"in":[{"type":"a","pattern":"*","format":"csv","splitt":"row"}]})"),

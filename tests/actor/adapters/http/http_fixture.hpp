@@ -79,11 +79,16 @@ class Counterpart {
 
 class HttpAdapterTest : public FolderTest {
  protected:
+  // A list without `paging` gets the method "link".
   std::unique_ptr<integration::Adapter> make(const std::string& settings) const {
     integration::AdapterContext context;
     context.name = "test";
     context.directory = root_.string();
     context.settings = json_of(settings);
+    for (const char* name : {"poll", "observe"})
+      if (json::Value* lists = context.settings.find(name))
+        for (json::Value& list : lists->items())
+          if (list.find("paging") == nullptr) list.set("paging", json::Value::string("link"));
     context.call_timeout = Millis{2'000};
     auto made = make_http_adapter(context);
     EXPECT_TRUE(made) << to_string(made.error());

@@ -87,10 +87,10 @@ class PagesTest : public HttpAdapterTest {
   Counterpart erp_{[this](const http::Request& request) { return shop_.answer(request); }};
 };
 
-TEST_F(PagesTest, TheLinkInTheHeaderIsFollowedWithoutASetting) {
+TEST_F(PagesTest, TheLinkInTheHeaderIsFollowed) {
   shop_.next_hint = Shop::NextHint::link;
   shop_.put(1, 25);
-  read_all(*polling(erp_, ""), inbox_);
+  read_all(*polling(erp_, R"(,"paging":"link")"), inbox_);
   EXPECT_EQ(inbox_.order.size(), 25U);
   EXPECT_THAT(erp_.targets(),
               ElementsAre("/api/orders", "/api/orders?page=2", "/api/orders?page=3"));
@@ -324,6 +324,23 @@ TEST_F(PagesTest, ADocumentWithTooManyValuesIsForPeople) {
   ASSERT_THAT(page.messages, SizeIs(1));
   EXPECT_EQ(page.messages[0].id, "7");
   EXPECT_EQ(adapter->decode(page.messages[0]).error().message, "more than 1000000 values");
+}
+
+TEST_F(PagesTest, DifferentItemsWithOneIdAreDeadLettersOnce) {
+  Counterpart erp{[](const http::Request&) {
+    return http::json_response(200, R"([{"id":1,"n":1},{"id":2},{"id":2},{"id":1,"n":2}])");
+  }};
+  const auto adapter = polling(erp, "");
+  std::vector<bool> is_accepted;
+  const integration::Page page = adapter->fetch("", 10).value();
+  for (const auto& message : page.messages) {
+    is_accepted.push_back(adapter->decode(message).has_value());
+    EXPECT_EQ(integration::is_state_version(message.version), is_accepted.back());
+  }
+  EXPECT_THAT(is_accepted, ElementsAre(false, true, true, false));
+  EXPECT_THAT(adapter->decode(page.messages.at(0)).error().message, HasSubstr("Correct 'id'"));
+  const auto versioned = polling(erp, R"(,"version":"/n")");
+  EXPECT_TRUE(versioned->decode(versioned->fetch("", 10).value().messages.at(0)));
 }
 
 TEST_F(PagesTest, ATimeThatCannotBePutInOrderIsTold) {

@@ -113,10 +113,11 @@ TEST_F(PagingTest, TheLastPageMayComeAgain) {
                                                   std::to_string(10 * pages) + "}"
                                             : R"({"list":)" + list + "}");
       };
-      const std::string trouble = read(answer, R"("items":"/list","paging":"page")");
+      const std::string trouble = read(answer, std::string{R"("items":"/list","paging":"page")"} +
+                                                   (gives_total ? R"(,"total":"/total")" : ""));
       EXPECT_THAT(inbox_.order, SizeIs(10 * pages));
       if (pages == 1 && !gives_total)
-        EXPECT_THAT(trouble, HasSubstr("supports the page number parameter")) << "nobody can know";
+        EXPECT_THAT(trouble, HasSubstr("set 'total'")) << "nobody can know";
       else
         EXPECT_EQ(trouble, "");
     }
@@ -178,19 +179,47 @@ TEST_F(PagingTest, RowsAreKnownByTheirId) {
   EXPECT_THAT(inbox_.order, SizeIs(25));
 }
 
-// If the operator forgot to configure paging, the adapter would read only the first page forever.
+TEST_F(PagingTest, LinksAndCursorsAreHeldToTheTotal) {
+  std::size_t total = 0;
+  for (const std::string paging : {"link", "cursor"}) {
+    const auto answer = [&](const http::Request& request) {
+      const std::size_t from = Asked{request}.number("cursor", 0);
+      const std::string next = (paging == "link" ? "?cursor=" : "") + std::to_string(from + 10);
+      return http::json_response(200, R"({"items":)" + rows(from, from + 10) + R"(,"next":")" +
+                                          (from < 20 ? next : "") + R"(","total":)" +
+                                          std::to_string(total) + "}");
+    };
+    const std::string poll =
+        R"("items":"/items","next":"/next","total":"/total","paging":")" + paging + "\"";
+    total = 30;
+    EXPECT_EQ(read(answer, poll), "");
+    total = 31;
+    EXPECT_THAT(read(answer, poll), HasSubstr("(see /total) than the 30"));
+    EXPECT_THAT(inbox_.order, SizeIs(30));
+  }
+}
+
+TEST_F(PagingTest, EveryListDeclaresItsPaging) {
+  const std::string lacks = error_for(R"({"url":"http://x","observe":[{"kind":"b","path":"/b"}],
+    "poll":[{"type":"a","path":"/a","detail":[{"path":"/d","items":"","into":"/d"},{"path":"/e"}]}]})");
+  for (const char* path : {"'/a'", "'/b'", "'/d'"}) EXPECT_THAT(lacks, HasSubstr(path));
+  EXPECT_THAT(lacks, testing::Not(HasSubstr("'/e'"))) << "it returns one object";
+}
+
+// With a wrong paging method, the adapter would read only the first page forever.
 TEST_F(PagingTest, MoreThanIsReadIsTroubleThatStaysWhileTheDataFlows) {
   std::atomic<int> id = 1;
   const auto answer = [&id](const http::Request&) {
     return http::json_response(
         200, R"({"items":[{"id":)" + std::to_string(id) + R"(}],"meta":{"total_count":2}})");
   };
-  EXPECT_THAT(read(answer, R"("items":"/items")"), HasSubstr("/meta/total_count"));
+  const std::string poll = R"("items":"/items","paging":"none","total":"/meta/total_count")";
+  EXPECT_THAT(read(answer, poll), HasSubstr("/meta/total_count"));
   EXPECT_THAT(inbox_.order, SizeIs(1)) << "what is there is taken";
   EXPECT_EQ(read(answer, R"("items":"/items","paging":"none")"), "") << "it is meant so";
   Counterpart erp{answer};
   const auto adapter = make(R"({"url":")" + erp.url() +
-                            R"(","poll":[{"type":"order","path":"/orders","items":"/items"}]})");
+                            R"(","poll":[{"type":"order","path":"/orders",)" + poll + "}]}");
   inbox_ = {};
   inbox_.commit(adapter->fetch("", 10).value());
   EXPECT_FALSE(adapter->fetch(inbox_.position, 10));
@@ -210,7 +239,8 @@ TEST_F(PagingTest, AListThatIsReadByTimeNeedsNoPages) {
                                         R"(1T00:00:00Z"},{"id":2,"at":")" + day +
                                         R"(2T00:00:00Z"}]})");
   };
-  EXPECT_EQ(read(answer, R"("items":"/items","since":"since","since_field":"/at")"), "");
+  EXPECT_EQ(
+      read(answer, R"("items":"/items","total":"/total","since":"since","since_field":"/at")"), "");
   EXPECT_THAT(inbox_.taken, SizeIs(2));
 }
 

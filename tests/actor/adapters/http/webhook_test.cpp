@@ -102,6 +102,12 @@ TEST_F(WebhookTest, OthersAreRefused) {
   EXPECT_THAT(adapter_->fetch("", 10).value().messages, IsEmpty());
 }
 
+TEST_F(WebhookTest, ARequestWithoutItsDeclaredIdIsRefused) {
+  start();
+  EXPECT_EQ(send(call(R"({"sku":"A"})", now(), "key")).get(), 400);
+  EXPECT_THAT(adapter_->fetch("", 10).value().messages, IsEmpty());
+}
+
 TEST_F(WebhookTest, TooManyAreSentAway) {
   start(R"(,"waiting_max":1)");
   auto first = send(call(R"({"id":"A"})", now(), "key"));

@@ -27,7 +27,7 @@ SOURCE = '[source]\npoll = "1s"\ntypes = {thing = {mapping = "in.json", messages
 TABLES = {
     "postgres": '[[settings.outbox]]\ntype = "thing"\ntable = "things"\n' + SOURCE,
     "odbc": '[[settings.poll]]\ntype = "thing"\ntable = "things"\nkey = "id"\nstatus_column = "s"\npending = "a"\ndone = "b"\n' + SOURCE,
-    "file": '[[settings.in]]\ntype = "thing"\npattern = "*.json"\nformat = "json"\n' + SOURCE,
+    "file": 'arrival = "rename"\n[[settings.in]]\ntype = "thing"\npattern = "*.json"\nformat = "json"\n' + SOURCE,
     "mqtt": '[[settings.reports]]\ntype = "thing"\ntopic = "things"\nid = "/id"\nacknowledge_topic = "acks"\n' + SOURCE,
     "backup": "",
 }

@@ -14,7 +14,7 @@ from tests.system.lab.cluster import Cluster
 OPTIONS = argparse.Namespace(build="build/check")
 GUIDE = pathlib.Path("docs/integration/csv-to-database.md")
 MISHAPS = """
-<!-- test: run cp draft/orders_1.csv exchange/in/orders_3.csv -->
+<!-- test: run cp draft/orders_1.csv upload.tmp && mv upload.tmp exchange/in/orders_3.csv -->
 <!-- test: wait mainstay flow dead-letters warehouse | grep "4711.*no longer meets the setting 'replace_where'" -->
 <!-- test: run test "$(sudo mariadb warehouse -NBe 'select sum(qty) from order_lines')" = 80.000 -->
 

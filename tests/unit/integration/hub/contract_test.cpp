@@ -100,6 +100,18 @@ TEST_F(ContractTest, ArrivalNeedsAnIdentityForEachDelivery) {
   }
 }
 
+TEST_F(ContractTest, TheEventsOfAWebhookNeedAnIdentity) {
+  kind = "http";
+  const auto is_complete = [this](const std::string& webhook) {
+    settings = R"({"webhook":)" + webhook + "}";
+    return parse(R"({"mapping":"m.json","messages":"events"})")->missing.check().has_value();
+  };
+  EXPECT_FALSE(is_complete("{}"));
+  for (const char* webhook : {R"({"id":"/scan"})", R"({"id_header":"X-Id"})",
+                              R"({"delivery_header":"X-Id"})", R"({"sender":"cloudevents"})"})
+    EXPECT_TRUE(is_complete(webhook)) << webhook;
+}
+
 TEST_F(ContractTest, TheDraftFitsTheMappingAndTheAdapter) {
   EXPECT_EQ(draft(), R"([source.types.ship]
 mapping = "m.json"

@@ -16,9 +16,11 @@ class AdapterPollTest : public ScriptedNodeTest {
       const std::string& types = "thing = {mapping = 'in.json', messages = 'events'}") {
     write_file("in.json", R"({"mapping":"in","version":1,"records":[{"collection":"things",
         "key":"/no","value":{"n":{"$decimal":"/n"}}}]})");
-    return write_file("shop.toml", "kind = 'http'\nsource = {types = {" + types +
-                                       "}}\n[settings]\nurl = 'http://" + address() + "'\n" +
-                                       "poll = [{type = 'thing', path = '/things'}]\n" + settings);
+    return write_file("shop.toml",
+                      "kind = 'http'\nsource = {types = {" + types +
+                          "}}\n[settings]\nurl = 'http://" + address() + "'\n" +
+                          "poll = [{type = 'thing', path = '/things', paging = 'none'}]\n" +
+                          settings);
   }
 };
 

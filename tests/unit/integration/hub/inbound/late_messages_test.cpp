@@ -40,6 +40,26 @@ TEST_F(LateMessageTest, ASkippedUpdateShowsInTheTrace) {
       << trace;
 }
 
+TEST_F(LateMessageTest, ALaterButLowerTotalOfAMachineIsADeadLetter) {
+  cluster.declare("production_reports");
+  map_states(definition, "count", R"({"mapping":"count","version":1,"records":[{
+    "collection":"production_reports","key":"/report","sequence":"/good",
+    "value":{"report":"/report","order":"/order","good":"/good","time":"/time",
+             "unit":{"$const":"C62"},"cumulative":true,"origin":{"id":{"$context":"id"}}}}]})");
+  const auto count = [this](const std::string& good, const std::string& hour) {
+    give({"A", good, "count", "", "application/json",
+          R"({"report":"K","order":"J","good":")" + good + R"(","time":"2024-01-01T)" + hour +
+              R"(:00:00Z"})"});
+    run();
+  };
+  count("100", "08");
+  count("3", "07");
+  EXPECT_EQ(cluster.count(hub::letters), 0u) << "a late message";
+  count("98", "09");
+  EXPECT_NE(letter("98", "/reason").find("fell from 100 to 98"), std::string::npos);
+  EXPECT_EQ(cluster.text("production_reports", "K", "/good"), "100");
+}
+
 TEST_F(LateMessageTest, ARestartedSequenceBecomesADeadLetterWhoseReplayContinuesTheRecord) {
   for (const char* sequence : {"900", "1", "2", "3", "4"}) take_after(minute, sequence);
   EXPECT_EQ(state_of("A"), "900");
