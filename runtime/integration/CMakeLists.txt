@@ -40,8 +40,9 @@ mainstay_library(integration
     hub/inbound/intake_parts.cpp hub/inbound/later_changes.cpp hub/inbound/letter_search.cpp hub/inbound/look_back.cpp
     hub/inbound/review.cpp hub/inbound/source_backfill.cpp canonical/violation.cpp hub/way_down.cpp
     canonical/instruction.cpp canonical/related_order.cpp mapping/definition_tables.cpp hub/outbound/instructed.cpp mapping/unread.cpp
-    hub/outbound/export_change.cpp hub/outbound/instruction_export.cpp hub/outbound/record_export.cpp hub/outbound/export_review.cpp
+    hub/outbound/export_change.cpp hub/outbound/instruction_export.cpp hub/outbound/record_export.cpp hub/outbound/export_waiting.cpp
     hub/outbound/written_form.cpp hub/outbound/finished.cpp hub/outbound/export_remap.cpp hub/outbound/export_operations.cpp
+    hub/outbound/sent_keys.cpp
     canonical/due.cpp
     hub/outbound/call_window.cpp hub/outbound/results.cpp hub/inbound/overlaps.cpp
     hub/purge/actor_mail.cpp hub/purge/finished_status.cpp

@@ -16,26 +16,16 @@ using json::Value;
 
 namespace {
 
-// The ERP can close an order before the warehouse's shipment arrives. A closed order is therefore
-// withdrawn only if the ERP has cancelled part of a line.
+// The ERP can close an order before its goods have moved. An order that was closed short is
+// therefore sent as a change, because a withdrawal would also cancel the goods that are still due.
 Due due_of_closed_order(const Value& order) {
   const json::Array& lines = items_at(order, "lines");
   const auto has_rest = [](const Value& line) { return is_above_zero(line, "open"); };
   const auto is_cut = [](const Value& line) {
-    return text_of(line, "status") != "cancelled" && is_above_zero(line, "cancelled");
-  };
-  // If the hub has derived the lines' progress and nothing is open, the order has fully shipped.
-  if (flag_at(order, "derived") && std::ranges::none_of(lines, has_rest)) return Due::change;
-  return std::ranges::any_of(lines, is_cut) ? Due::withdrawal : Due::nothing;
-}
-
-// A purchase order that was closed short is sent as a change. A withdrawal would also cancel the
-// goods that the supplier has delivered.
-Due due_of_closed_purchase(const Value& order) {
-  const auto is_cut = [](const Value& line) {
     return net_ordered(line) < stated_amount(line, "quantity").value_or(Decimal{});
   };
-  return std::ranges::any_of(items_at(order, "lines"), is_cut) ? Due::change : Due::nothing;
+  const bool has_shipped = flag_at(order, "derived") && std::ranges::none_of(lines, has_rest);
+  return has_shipped || std::ranges::any_of(lines, is_cut) ? Due::change : Due::nothing;
 }
 
 Due due_of_order(const Value& order, const std::string& status, bool is_sale) {
@@ -44,8 +34,7 @@ Due due_of_order(const Value& order, const std::string& status, bool is_sale) {
     return Due::withdrawal;
   if (status == "confirmed" || status == "released") return Due::start;
   if (status == "partial") return Due::change;
-  if (status == "closed")
-    return is_sale ? due_of_closed_order(order) : due_of_closed_purchase(order);
+  if (status == "closed") return due_of_closed_order(order);
   return status == "exception" && !is_sale ? Due::change : Due::withdrawal;
 }
 

@@ -379,6 +379,17 @@ class InstructionBuilder {
     whole_.append("lines", std::move(line));
   }
 
+  // Returns the number and item of each order line that the document moves nothing for.
+  static Value other_lines_of(const Share& share) {
+    json::Array others;
+    if (const Fact* order = share.related.order())
+      for (const Value& line : items_at(order->value, "lines"))
+        if (!net_ordered(line).is_zero() && !share.total_at.contains(text_of(line, "line")))
+          others.push_back(Value::object({{"line", Value::string(text_of(line, "line"))},
+                                          {"item", Value::string(text_of(line, "item"))}}));
+    return Value::array(std::move(others));
+  }
+
   // Adds one order's line totals to the document's `order_lines`, and the order itself to `orders`.
   void add_share(Share& share, const std::string& suffix) {
     use_items_of(share);
@@ -392,6 +403,7 @@ class InstructionBuilder {
     Assembly order = share.header;
     order.value.set("suffix", Value::string(suffix));
     order.take_fields(share.lists);
+    order.value.set("other_lines", other_lines_of(share));
     whole_.append("orders", std::move(order));
   }
 

@@ -6,8 +6,8 @@ namespace mainstay::integration {
 
 namespace {
 
-// Builds the declaration of a hub collection. `indexes` is a space-separated list of the top-level
-// fields to index.
+// Builds the declaration of a hub collection. `indexes` is a space-separated list of the fields to
+// index. The index of a nested field, such as "source/key", is named after its top-level field.
 DeclaredCollection hub_declaration(const char* name, std::string_view what,
                                    std::string_view indexes) {
   std::string text = R"({"description":")";
@@ -15,7 +15,7 @@ DeclaredCollection hub_declaration(const char* name, std::string_view what,
   while (!indexes.empty()) {
     const std::size_t end = std::min(indexes.find(' '), indexes.size());
     const std::string index{indexes.substr(0, end)};
-    text.append(R"({"name":")").append(index);
+    text.append(R"({"name":")").append(index.substr(0, index.find('/')));
     text.append(R"(","pointer":"/)").append(index).append("\"}");
     indexes.remove_prefix(std::min(end + 1, indexes.size()));
     if (!indexes.empty()) text += ',';
@@ -35,7 +35,7 @@ const std::vector<DeclaredCollection>& hub_collections() {
       hub_declaration(hub::inbox, "What came in, and which records it made", "subject trace"),
       hub_declaration(hub::states, "The last state of what has no versions of its own", ""),
       hub_declaration(hub::effects, "What shall happen outside, and its receipt",
-                      "open subject trace state"),
+                      "open subject trace state source/key"),
       hub_declaration(hub::letters, "Messages and effects that somebody must look at",
                       "open subject trace adapter"),
       hub_declaration(hub::commands, "Commands to adapters: backfill, reconcile, replay", "open"),

@@ -9,6 +9,7 @@
 #include "runtime/base/definition_table.hpp"
 #include "runtime/base/definition_text.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/integration/canonical/related_order.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/record/internal_collections.hpp"
@@ -35,6 +36,38 @@ std::string results_setting(Table& in, const std::string& exported) {
     in.problem("results",
                "expected the name of one of your collections, other than the exported one");
   return name;
+}
+
+std::optional<WallTime> since_setting(Table& in) {
+  if (in.find("since") == nullptr) return std::nullopt;
+  const std::string text = in.text("since", "");
+  if (text == "beginning") return WallTime{};
+  if (const auto since = time_of(text)) return *since;
+  in.problem("since", R"(expected "beginning" or a time such as "2026-03-01T08:00:00+08:00")");
+  return std::nullopt;
+}
+
+// Returns whether the definition shows that the external system belongs to one customer or
+// supplier. An EDI adapter names its partner, and any other does so in the filter of an export.
+bool serves_one_partner(const AdapterDefinition& definition) {
+  const auto selects_party = [](const std::pair<std::string, std::string>& condition) {
+    const auto& [pointer, value] = condition;
+    return pointer == "/party" || pointer == "/customer" || pointer == "/supplier" ||
+           (pointer == "/own_order" && value == "true");
+  };
+  return definition.kind == "edi" ||
+         std::ranges::any_of(definition.exports, [&](const ExportDefinition& one) {
+           return std::ranges::any_of(one.where, selects_party);
+         });
+}
+
+// Returns whether an export of this collection must state `where`. A purchase order is addressed to
+// one supplier, so that applies to it in every adapter.
+bool needs_filter(const AdapterDefinition& definition, std::string_view collection) {
+  constexpr std::string_view with_party[] = {"orders",          "shipments",     "receipts",
+                                             "order_responses", "stock_reports", "parties"};
+  return collection == "purchase_orders" ||
+         (std::ranges::contains(with_party, collection) && serves_one_partner(definition));
 }
 
 // Parses one definition. A Table reads the settings of one TOML table. It remembers an invalid
@@ -70,6 +103,7 @@ class Parser {
     TRY(each(top, "export", [this](const std::string& where, const Value& value) {
       return parse_export(where, value);
     }));
+    require_filters(text);
     TRY(each(top, "reconcile", [this](const std::string& where, const Value& value) {
       return parse_reconcile(where, value);
     }));
@@ -219,9 +253,7 @@ class Parser {
   Result<void> parse_export(const std::string& where, const Value& value) {
     Table in{where, value};
     ExportDefinition out;
-    const auto since = time_of(in.text("since", time_text(out.since)));
-    if (!since) in.problem("since", "expected a time such as \"2026-03-01T08:00:00+08:00\"");
-    out.since = since.value_or(out.since);
+    out.since = since_setting(in);
     out.collection = in.text("collection", "", true);
     out.results = results_setting(in, out.collection);
     out.changed_bookings = changed_bookings_setting(in);
@@ -253,6 +285,22 @@ class Parser {
                       "'except' from the example's definition");
     out_.exports.push_back(std::move(out));
     return {};
+  }
+
+  // REQUIRES: all exports of the definition `text` are parsed.
+  void require_filters(const Value& text) {
+    for (std::size_t i = 0; i < out_.exports.size(); ++i) {
+      const ExportDefinition& one = out_.exports[i];
+      if (!needs_filter(out_, one.collection) ||
+          text.find("export")->items()[i].find("where") != nullptr)
+        continue;
+      const char* field = one.takes_instruction ? "party" : party_field(one.collection);
+      out_.missing.add("the [[export]] of " + one.collection,
+                       "Name the partner whose documents the external system may get. If it may "
+                       "get those of all partners, write where = {}.",
+                       fmt::format(R"(where = {{"/{}" = "PARTNER"}})",
+                                   one.collection == "parties" ? "party" : field));
+    }
   }
 
   Result<void> parse_reconcile(const std::string& where, const Value& value) {

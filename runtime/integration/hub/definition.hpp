@@ -87,7 +87,9 @@ enum class ChangedBookings : std::uint8_t {
 struct ExportDefinition {
   std::string collection;
   std::shared_ptr<const Mapping> mapping;
-  WallTime since = {};  // Versions that were written earlier are not exported.
+  // Versions that were written earlier are not exported. Without it, a new export does not start
+  // if it would send earlier bookings.
+  std::optional<WallTime> since = {};
   // Whether the mapping's input is an instruction instead of the plain record. An instruction is
   // the record as prepared for one receiver, with an action and net quantities.
   bool takes_instruction = false;

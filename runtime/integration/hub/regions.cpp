@@ -94,6 +94,8 @@ record::Action put_export_position(const std::string& adapter, const ExportPosit
                                {"at", Value::string(time_text(now))},
                                {"exports", Value::array(std::move(collections))},
                                {"mappings", Value::array(std::move(mappings))}});
+  // Without this field, a rollback to release 0.9.0 would check all exported records again.
+  value.set("reviewed", Value::boolean(true));
   if (mark.region != 0) {
     value.set("region", Value::number(mark.region));
     value.set("peer", Value::number(mark.peer));

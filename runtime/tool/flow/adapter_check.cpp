@@ -270,6 +270,13 @@ void AdapterCheck::check_exports() {
       if (!is_found)
         add(CheckResult::warning, "type " + type,
             "the settings use the field '" + path + "', but none of these operations has it");
+  for (const std::string& collection : preview->waiting)
+    add(CheckResult::error, "exports",
+        fmt::format("the export of {} would wait for 'since', because the external system may "
+                    "already have the earlier bookings. To send them, set it to \"beginning\". To "
+                    "skip them, add this line",
+                    collection),
+        {fmt::format("since = \"{}\"", time_text(run_.world.clock.wall()))});
   for (const auto& [collection, count] : preview->silent)
     add(CheckResult::warning, "exports",
         fmt::format("{} has {}, but none would be sent. If that is unexpected, check 'where' and "

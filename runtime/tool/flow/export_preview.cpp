@@ -14,6 +14,7 @@
 #include <set>
 
 #include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/record/memory_state.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -191,17 +192,27 @@ Result<ExportPreview> preview_exports(Run& run, integration::AdapterDefinition d
       TRY(copy.load(collection));
     // keys_since() applies `since`. It is then cleared for the exporter, because the copied records
     // do not have their original write times.
-    TRY_ASSIGN(const auto keys, copy.keys_since(one.collection, std::exchange(one.since, {})));
+    const auto since = std::exchange(one.since, {});
+    TRY_ASSIGN(const auto keys, copy.keys_since(one.collection, since.value_or(WallTime{})));
     definition.exports = {one};
     integration::Exporter exporter{definition, {definition.name}, copy};
     const std::size_t before = planned.size();
-    for (const std::string& key : keys)
-      if (const auto record = copy.state().find_record(one.collection, key))
-        for (const record::Action& action :
-             exporter.preview(copy.state(), one.collection, key, *record))
-          // The records in `states` are the exporter's own bookkeeping.
-          if (action.collection != integration::hub::states && planned.insert(action.key).second)
-            tally_row(action, definition.settings, preview);
+    bool would_book = false;
+    for (const std::string& key : keys) {
+      const auto record = copy.state().find_record(one.collection, key);
+      if (!record) continue;
+      const std::size_t known = planned.size();
+      for (const record::Action& action :
+           exporter.preview(copy.state(), one.collection, key, *record))
+        // The records in `states` are the exporter's own bookkeeping.
+        if (action.collection != integration::hub::states && planned.insert(action.key).second)
+          tally_row(action, definition.settings, preview);
+      // The copy does not show which collections are ledgers, so only the standard one is known.
+      would_book = would_book || (planned.size() != known &&
+                                  (one.collection == "stock_moves" ||
+                                   integration::is_booking({one.collection, key, *record})));
+    }
+    if (!since && would_book) preview.waiting.push_back(one.collection);
     if (planned.size() == before && !keys.empty())
       preview.silent.emplace_back(one.collection, keys.size());
   }

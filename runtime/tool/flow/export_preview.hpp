@@ -26,6 +26,8 @@ struct ExportPreview {
   Tally letters;
   // The collections that would send nothing, each with the number of records that were tried.
   std::vector<std::pair<std::string, std::size_t>> silent;
+  // The collections whose export would wait for `since`, because it would send earlier bookings.
+  std::vector<std::string> waiting;
   // False if a collection could not be copied completely, for example because it is too large.
   bool is_complete = true;
 };

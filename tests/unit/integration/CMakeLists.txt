@@ -29,6 +29,7 @@ mainstay_test(hub_contracts_test
 mainstay_test(hub_exports_test
   SOURCES hub/outbound/instruction_export_test.cpp hub/outbound/order_progress_test.cpp hub/outbound/record_export_test.cpp
     hub/outbound/written_form_test.cpp hub/outbound/finished_test.cpp hub/outbound/export_remap_test.cpp
+    hub/outbound/sent_keys_test.cpp hub/outbound/export_waiting_test.cpp hub/outbound/export_operations_test.cpp
   DEPENDS mainstay_integration mainstay_config)
 
 mainstay_test(hub_safeguards_test

@@ -4,16 +4,19 @@
 // source record no longer exists.
 //
 // A record can also disappear because its collection was dropped. Each orphan therefore becomes a
-// dead letter, and an operator decides whether to send the deletion.
+// dead letter, and an operator decides whether to send the deletion. A deletion that the export has
+// seen leaves an orphan too, which the row hub-states/%deleted/<adapter>/<collection>/<key> marks.
 #include <algorithm>
 #include <charconv>
 
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
+#include "runtime/integration/hub/outbound/sent_keys.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
+#include "runtime/integration/mapping/names.hpp"
 
 namespace mainstay::integration {
 
@@ -46,14 +49,51 @@ bool shows_unsent_content(const record::Action& action) {
   return letter && letter->kind == to_string(LetterClass::conflict) && is_open(letter->state);
 }
 
-// Returns whether the record was purged (archived and removed) after this operation, so that it is
-// not an orphan. An operation after the purge belongs to a recreated record.
-bool precedes_purge(const record::StateReader& view, const EffectRow& effect) {
-  const auto mark = purge_mark(view, effect.source_collection, effect.source_key);
-  return mark && effect.source_order() <= order_of(placement::region_role(view), *mark);
+std::string deletion_mark_key(const EffectRow& sent) {
+  return "%deleted/" + sent.adapter + "/" + sent.source_collection + "/" +
+         key_part(sent.source_key);
+}
+
+// Returns whether the record was purged (archived and removed) after this operation, or the export
+// has seen its deletion. An operation after such a mark belongs to a recreated record.
+bool precedes_mark(const record::StateReader& view, const EffectRow& effect) {
+  const auto is_later = [&](const std::optional<record::Record>& mark) {
+    return mark && effect.source_order() <= order_of(placement::region_role(view), *mark);
+  };
+  return is_later(purge_mark(view, effect.source_collection, effect.source_key)) ||
+         is_later(view.find_record(hub::states, deletion_mark_key(effect)));
 }
 
 }  // namespace
+
+bool Exporter::needs_deletion(const EffectRow& sent) const {
+  const auto instructs = [&sent](const ExportDefinition& one) {
+    return one.takes_instruction && one.collection == sent.source_collection;
+  };
+  return holds_work_documents(sent.source_collection) ||
+         (!sent.content.empty() && std::ranges::any_of(definition_.exports, instructs));
+}
+
+void Exporter::mark_deletion(const record::StateReader& view, const RecordVersion& deletion,
+                             std::vector<record::Action>& actions) const {
+  const auto mark = [&](const EffectRow& sent) {
+    if (!needs_deletion(sent)) return true;
+    const std::string key = deletion_mark_key(sent);
+    if (find_action(actions, hub::states, key) == nullptr)
+      actions.push_back(
+          put_action(hub::states, key,
+                     json::Value::object({{"at", json::Value::string(time_text(port_.wall()))}})));
+    return false;
+  };
+  // The record's first operation may not be committed yet.
+  const std::string spelled = json::to_text(json::Value::string(deletion.key));
+  for (std::size_t i = 0, planned = actions.size(); i < planned; ++i)
+    if (actions[i].collection == hub::effects && actions[i].value.view().contains(spelled))
+      if (const auto row = effect_row(json::parse(actions[i].value.view()).value_or(json::Value{}));
+          row && row->source_collection == deletion.collection && row->source_key == deletion.key)
+        mark(*row);
+  scan_operations_of(view, epoch_.adapter, deletion, mark);
+}
 
 // Scans the next batch of operations, and stores the newest one of each missing record in
 // `orphans_`. Returns whether the scan has ended.
@@ -66,7 +106,7 @@ bool Exporter::find_orphans(const record::StateReader& view) {
                           effect_row(json::parse(row.value.view()).value_or(json::Value{}));
                       if (effect && exports(effect->source_collection) &&
                           !view.find_record(effect->source_collection, effect->source_key) &&
-                          !precedes_purge(view, *effect)) {
+                          !precedes_mark(view, *effect)) {
                         auto& newest = orphans_[{effect->source_collection, effect->source_key}];
                         if (effect->source_order() >= newest.first)
                           newest = {effect->source_order(), catch_up_key_};
@@ -76,37 +116,32 @@ bool Exporter::find_orphans(const record::StateReader& view) {
   return examined < effects_per_step;
 }
 
-// Adds the dead letter or notice for one missing record. `newest` is the record's latest operation.
+// Adds the dead letter for one missing record. `newest` is the record's latest operation.
 void Exporter::report_orphan(const record::StateReader& view, const EffectRow& newest,
                              std::vector<record::Action>& actions) {
-  // An export with input = "instruction" builds its cancellation from the record's last content,
-  // which is gone. It cannot send the deletion, so the operator gets a notice.
-  const std::string name = newest.source_collection + "/" + newest.source_key;
-  if (std::ranges::any_of(definition_.exports, [&newest](const ExportDefinition& one) {
-        return one.takes_instruction && one.collection == newest.source_collection;
-      }))
-    for (record::Action& action : notice_changes(
-             view, epoch_.adapter,
-             {{"expired_deletion", name,
-               name +
-                   " was sent and has been deleted, possibly while the export was stopped. Check "
-                   "that the external system has withdrawn it"}}))
-      actions.push_back(std::move(action));
   // Preview the export of the deletion, without changing the counters. If the newest operation
   // already was the deletion, the preview plans nothing.
   const ExporterCounts counts = counts_;
   const auto planned = preview(view, newest.source_collection, newest.source_key,
                                tombstone_at(view, newest.source_version, port_.wall()));
   counts_ = counts;
+  const bool can_send = std::ranges::any_of(planned, shows_unsent_content);
+  // An instruction is withdrawn with the record's last content, which is gone.
+  if (!can_send && (!needs_deletion(newest) || text_of(newest.document, "action") == "withdraw"))
+    return;
   LetterRow letter = letter_about_key(
       newest,
-      "the record no longer exists, but the export was stopped for longer than the history lasts, "
-      "and has not sent a deletion. Replay this dead letter to send it, or discard the dead letter",
+      can_send
+          ? "the record no longer exists, but the export was stopped for longer than the "
+            "history lasts, and has not sent a deletion. Replay this dead letter to send it, "
+            "or discard the dead letter"
+          : "the record was sent and no longer exists. The export was stopped for longer than "
+            "the history lasts, so it cannot withdraw the record. If the external system still "
+            "has it open, withdraw it there. Then discard this dead letter",
       port_.wall());
-  letter.id = name;
+  letter.id = newest.source_collection + "/" + newest.source_key;
   letter.version = std::to_string(newest.source_version + 1);
   const std::string key = deletion_letter_key(letter);
-  if (std::ranges::none_of(planned, shows_unsent_content)) return;
   // A dead letter that is older than the operation belongs to an earlier record with the same key,
   // and is replaced.
   const auto known = find_letter(view, key);

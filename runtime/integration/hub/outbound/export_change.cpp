@@ -14,7 +14,9 @@
 
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/base/limits.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/derived.hpp"
@@ -22,6 +24,7 @@
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/outbound/sent_keys.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/remap/edits.hpp"
@@ -41,23 +44,14 @@ Decimal line_amount(const Value& line, const char* pointer) {
   return Decimal::parse(amount->text()).value_or(Decimal{});
 }
 
+// Returns the name of the field that holds a document's own number.
+const char* number_field(std::string_view collection) {
+  if (collection == "shipments") return "shipment";
+  return collection == "receipts" ? "receipt" : "order";
+}
+
 bool has_good_parts(const Value& job) {
   return Decimal::parse(text_of(job, "good")).value_or(Decimal{}) > Decimal{};
-}
-
-// Returns whether the record reports a movement or an output, which a receiver adds to its books. A
-// cumulative report states a running total instead.
-bool is_booking(const RecordVersion& version) {
-  const Value value = version.value();
-  if (version.collection == "production_reports") return !flag_at(value, "cumulative");
-  return moved_field(version.collection) != nullptr &&
-         due_of(version.collection, value) == Due::start;
-}
-
-bool is_ledger_entry(const record::StateReader& view, const RecordVersion& version) {
-  const auto declaration =
-      find_value(view, record::system_collection::collections, version.collection);
-  return declaration && text_of(*declaration, "kind") == "ledger";
 }
 
 // Returns whether the mapping marks a revision of this operation as such, but only in fields that
@@ -69,22 +63,6 @@ bool drops_revision_mark(const ExportPlan& plan, const MappedEffect& effect) {
   const MappedEffect first = numbered(plan, 1, effect), second = numbered(plan, 2, effect);
   return first.type == second.type && first.document != second.document &&
          form.of(first.document) == form.of(second.document);
-}
-
-// Returns whether a release that sent every change of a booking has sent operations of this type.
-// Only its revisions lack the hash of the written fields.
-bool was_sent_by_earlier_release(const ExportPlan& plan, const std::string& type) {
-  bool is_found = false;
-  plan.view.scan_records(
-      hub::effects, plan.adapter + "/", "", [&](std::string_view, const record::Record& stored) {
-        // Searching the text is much faster than parsing each row.
-        const std::string_view text = stored.value.view();
-        if (stored.tombstone || text.find(R"("written":")") != text.npos) return true;
-        const Value row = json::parse(text).value_or(Value{});
-        is_found = text_of(row, "type") == type && !text_of(row, "content").empty();
-        return !is_found;
-      });
-  return is_found;
 }
 
 }  // namespace
@@ -134,17 +112,18 @@ bool ExportChange::has_open_letter() const {
   return is_open(letter_state_of(report_row()).value_or(LetterState::resolved));
 }
 
-std::string ExportChange::notice_name() const {
-  return fmt::format("{} ({})", record_name(), plan.mapping.name());
+std::vector<record::Action> ExportChange::old_notice_removal() const {
+  Notice withdrawn;
+  withdrawn.kind = "doubtful_export";
+  withdrawn.document = fmt::format("{} ({})", record_name(), plan.mapping.name());
+  return notice_changes(plan.view, plan.adapter, std::vector(1, withdrawn));
 }
 
 bool ExportChange::was_reported() const {
   const Value row = report_row();
   if (letter_state_of(row).value_or(LetterState::resolved) != LetterState::resolved)
     return !flag_at(row, "waiting");
-  // Test whether a notice exists. notice_changes() treats a notice without a detail as a request to
-  // remove it, and returns a write only if there is a notice to remove.
-  return !notice_changes(plan.view, plan.adapter, {{"doubtful_export", notice_name()}}).empty();
+  return !old_notice_removal().empty();
 }
 
 bool ExportChange::is_approved() const {
@@ -156,7 +135,6 @@ bool ExportChange::is_waiting() const {
 }
 
 bool ExportChange::is_replayed() const {
-  if (cause == ExportCause::review) return false;
   if (cause != ExportCause::preview) return letter_state_of(report_row()) == LetterState::replay;
   // A preview counts as a replay if it is for the stored version and the dead letter is open.
   const auto stored = plan.view.find_record(plan.version.collection, plan.version.key);
@@ -178,12 +156,63 @@ std::optional<RecordVersion> ExportChange::last_version(
   return std::nullopt;
 }
 
+std::optional<bool> ExportChange::was_due_before_since() const {
+  const WallTime since = exported.since.value_or(WallTime{});
+  // An operator sends a skipped record by writing it again unchanged.
+  if (since == WallTime{} || !follows_before() || before->value() == plan.version.value())
+    return false;
+  for (auto one = before; one; one = version_before(plan.view, *one)) {
+    if (one->record.tombstone || due_of(one->collection, one->value()) == Due::withdrawal)
+      return false;
+    if (WallTime{Millis{one->record.stamp.millis}} < since) return true;
+    if (one->record.revision == one->record.created_revision) return false;
+  }
+  return std::nullopt;
+}
+
+std::optional<ExportReport> ExportChange::check_skipped_booking() const {
+  if (!is_booking(plan.version) || is_waiting()) return std::nullopt;
+  const auto is_skipped = was_due_before_since();
+  if (!is_skipped) return unsent_old_booking();
+  if (*is_skipped) return ExportReport{ExportReport::Kind::unchanged};
+  return std::nullopt;
+}
+
+bool ExportChange::is_renumbered_booking() const {
+  if (moved_field(plan.version.collection) == nullptr || !is_booking(plan.version) ||
+      exported.changed_bookings == ChangedBookings::send)
+    return false;
+  const char* field = number_field(plan.version.collection);
+  const std::string number = text_of(plan.version.value(), field);
+  const auto differs = [&](const RecordVersion& one) {
+    return !is_booking(one) || text_of(one.value(), field) != number;
+  };
+  // A booking that was taken back in between may rightly return under another number.
+  const auto earlier = last_version(differs, true);
+  return earlier && is_booking(*earlier) && has_any_operation();
+}
+
 std::optional<EffectRow> ExportChange::operation_of(const MappedEffect& effect) const {
   auto row = effect.revisions ? newest_operation(plan, effect.key) : plan.effect(effect.key);
   if (row &&
       (row->source_collection != plan.version.collection || row->source_key != plan.version.key))
     row.reset();
   return row;
+}
+
+bool ExportChange::has_operations(const Mapped& mapped) const {
+  return std::ranges::any_of(
+      mapped.effects, [this](const MappedEffect& one) { return operation_of(one).has_value(); });
+}
+
+bool ExportChange::has_any_operation() const {
+  bool is_found = false;
+  scan_operations_of(plan.view, plan.adapter, plan.version, [&](const EffectRow& row) {
+    is_found =
+        row.state != EffectState::refused && row.mapping.starts_with(plan.mapping.name() + "@");
+    return !is_found;
+  });
+  return is_found;
 }
 
 bool ExportChange::was_sent(const MappedEffect& effect) const {
@@ -205,9 +234,7 @@ bool ExportChange::receiver_holds(const Mapped& mapped) const {
 std::string ExportChange::number_clash(const Mapped& mapped) const {
   const std::string& collection = plan.version.collection;
   if (!collection.ends_with("orders") && moved_field(collection) == nullptr) return "";
-  const char* field = collection == "shipments"  ? "shipment"
-                      : collection == "receipts" ? "receipt"
-                                                 : "order";
+  const char* field = number_field(collection);
   for (const MappedEffect& effect : mapped.effects) {
     const auto sent = effect.revisions ? newest_operation(plan, effect.key) : std::nullopt;
     if (!sent || sent->source_collection != collection || sent->source_key == plan.version.key)
@@ -241,28 +268,11 @@ bool ExportChange::books_again(const ExportPlan& with, const Mapped& mapped) con
       sent = plan.effect(fmt::format("{}/{}", one.key, revision_number(*sent) - 1));
     return sent.has_value();
   };
-  // A ledger entry is a booking too. It never changes, so only a remap could send it again.
+  // Only a remap could send a ledger entry again.
   const bool is_remapped_entry =
-      cause == ExportCause::remap && is_ledger_entry(plan.view, plan.version);
+      cause == ExportCause::remap && is_ledger(plan.view, plan.version.collection);
   return (is_remapped_entry || is_booking(plan.version)) &&
          std::ranges::any_of(mapped.effects, is_booked_again);
-}
-
-bool ExportChange::admits_booking(const ExportPlan& with, const Mapped& mapped) const {
-  if (!books_again(with, mapped)) return true;
-  const auto may_replace = [&](const MappedEffect& one) {
-    return !one.revisions ||
-           (WrittenForm{definition, one.type}.repetition() == WrittenForm::Repetition::unknown &&
-            was_sent_by_earlier_release(plan, one.type));
-  };
-  if (exported.changed_bookings != ChangedBookings::undeclared ||
-      !std::ranges::all_of(mapped.effects, may_replace))
-    return false;
-  plan.note({"doubtful_export", record_name(),
-             "a change of this record was sent, but the export does not declare whether the "
-             "external system replaces a booking. If it does, set changed_bookings = \"send\". "
-             "Otherwise, reverse the first booking there, and set \"hold\""});
-  return true;
 }
 
 bool ExportChange::rules_out_lost_revision(const ExportPlan& with, const MappedEffect& effect,
@@ -275,24 +285,19 @@ bool ExportChange::rules_out_lost_revision(const ExportPlan& with, const MappedE
          sent.written == written_hash(with, effect);
 }
 
-Mapped ExportChange::left_behind(Mapped earlier, const Mapped& now) const {
-  if (definition.kind != "mqtt" || plan.version.collection != "production_orders") return {};
-  // Keep only the operations that were sent for an earlier version, and whose topic has changed.
-  std::erase_if(earlier.effects, [&](const MappedEffect& one) {
-    const auto next = std::ranges::find(now.effects, one.key, &MappedEffect::key);
-    return !one.revisions || next == now.effects.end() ||
-           topic_values(definition, one.type, one.document) ==
-               topic_values(definition, next->type, next->document) ||
-           !was_sent(one) ||
-           covers(plan.view, operation_of(one).value_or(EffectRow{}), plan.version.record);
+bool ExportChange::changes_topic(const Mapped& now, const Mapped& earlier) const {
+  if (definition.kind != "mqtt" || plan.version.collection != "production_orders") return false;
+  return std::ranges::any_of(now.effects, [&](const MappedEffect& one) {
+    auto sent = one.revisions && was_sent(one) ? operation_of(one) : std::nullopt;
+    if (!sent || covers(plan.view, *sent, plan.version.record)) return false;
+    if (sent->document.is(json::Type::null)) {
+      const auto old = std::ranges::find(earlier.effects, one.key, &MappedEffect::key);
+      if (old == earlier.effects.end()) return false;
+      sent->document = old->document;
+    }
+    return topic_values(definition, sent->type, sent->document) !=
+           topic_values(definition, one.type, one.document);
   });
-  return earlier;
-}
-
-void ExportChange::note_moved_job() const {
-  plan.note({"moved_job", record_name(),
-             "the job has moved to another topic with its whole quantity. Check that the old line "
-             "has stopped, and that the new line makes only the rest"});
 }
 
 std::optional<ExportReport> ExportChange::check_output(
@@ -334,11 +339,11 @@ bool ExportChange::is_derived() const {
          only_derives(plan.version.collection, before->value(), plan.version.value());
 }
 
-ExportReport ExportChange::unsent_withdrawal(bool is_new) const {
+ExportReport ExportChange::unsent_withdrawal() const {
   if (MUTANT(rule_cancellation_unreported)) return {};
   if (is_cleanup(plan.view, plan.version)) return {ExportReport::Kind::unchanged};
   return {
-      is_new || has_open_letter() ? ExportReport::Kind::letter : ExportReport::Kind::notice,
+      ExportReport::Kind::letter,
       fmt::format("{} was sent, but it or a part of it has since been cancelled, deleted or "
                   "reassigned. The mapping cannot withdraw it. Correct it in the external system",
                   record_name())};
@@ -346,20 +351,51 @@ ExportReport ExportChange::unsent_withdrawal(bool is_new) const {
 
 // The reason includes the record's version number, so that a further change is reported even if an
 // operator has discarded the dead letter of an earlier one.
-ExportReport ExportChange::unsent_booking() const {
+ExportReport ExportChange::unsent_booking(const Mapped& mapped) const {
+  const bool lacks_declaration =
+      exported.changed_bookings == ChangedBookings::undeclared &&
+      std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
+        return WrittenForm{definition, one.type}.repetition() == WrittenForm::Repetition::unknown;
+      });
   return {ExportReport::Kind::letter,
           fmt::format("{} has changed in version {}, after it was sent. The external system would "
                       "book it a second time, so correct it there and discard this dead letter. If "
                       "that system replaces a booking, set changed_bookings = \"send\" in the "
                       "export, and replay the dead letter",
-                      record_name(), plan.version.record.version)};
+                      record_name(), plan.version.record.version),
+          lacks_declaration ? "export.changed_bookings" : ""};
+}
+
+ExportReport ExportChange::unsent_old_booking() const {
+  return {ExportReport::Kind::letter,
+          fmt::format("{} was not sent, because it is an earlier booking that the export has "
+                      "skipped. If the external system lacks it, replay this dead letter. "
+                      "Otherwise, discard it",
+                      record_name())};
 }
 
 ExportReport ExportChange::unsent_rest() const {
-  return {ExportReport::Kind::notice,
-          fmt::format("{} was not sent, because its work had begun before the hub saw it. Check "
-                      "that the external system knows the rest",
+  return {ExportReport::Kind::letter,
+          fmt::format("{} was not sent, because its work had begun before the export saw it. If "
+                      "the external system has the order, discard this dead letter. If it knows "
+                      "only what has been done, replay the dead letter to send the whole order",
                       record_name())};
+}
+
+ExportReport ExportChange::unsent_move() const {
+  return {ExportReport::Kind::letter,
+          fmt::format("{} was not moved to its new topic, because it has output or the mapping "
+                      "cannot withdraw it. Make sure that the old line stops, and that the new "
+                      "line makes only the rest. Then replay this dead letter",
+                      record_name())};
+}
+
+ExportReport ExportChange::waiting_for(const std::string& obstacle) const {
+  return {
+      ExportReport::Kind::waiting,
+      fmt::format("{} cannot be sent yet: {}. The hub tries again when the record, an order, an "
+                  "item or the definition changes",
+                  record_name(), obstacle)};
 }
 
 // The reason includes the record's version number, so that each change counts as a separate report
@@ -388,23 +424,6 @@ bool ExportChange::is_remapped() const {
          text_of(now, "mapping") != text_of(earlier, "mapping");
 }
 
-// Returns whether the change has just happened, as opposed to being read again or caught up on.
-bool ExportChange::is_live() const {
-  if (cause != ExportCause::feed) return cause == ExportCause::preview;
-  if (is_written_by_remap(plan.version.record)) return true;
-  return !is_remapped() && author_of(plan.view, plan.version) != Author::recovered_message;
-}
-
-void ExportChange::note(const std::string& detail) const {
-  plan.note({"doubtful_export", notice_name(), detail});
-}
-
-// Stores the outcome of an export for the operator, as a dead letter or a notice. The steps are:
-//
-//   1. Skip a version that the other region has already reported.
-//   2. For the kind `unchanged`, only correct the state of the existing dead letter.
-//   3. Skip a reason that the operator already sees, or has discarded.
-//   4. Store the report as either a notice or a dead letter, and withdraw the other form.
 void ExportChange::file(const ExportReport& report) const {
   using Kind = ExportReport::Kind;
   Value row = report_row();
@@ -427,20 +446,21 @@ void ExportChange::file(const ExportReport& report) const {
     if (is_replayed()) store(LetterState::parked);
     return;
   }
-  const bool is_known = text_of(row, "reason") == report.reason && cause != ExportCause::preview;
+  for (record::Action& removal : old_notice_removal()) plan.add(std::move(removal));
+  // The operator already sees this reason, or has discarded it.
+  const bool is_known =
+      text_of(row, "reason") == beginning_of(report.reason, export_reason_bytes_max) &&
+      cause != ExportCause::preview;
   if (is_known && (state == LetterState::parked || state == LetterState::discarded)) return;
-  const bool waits = report.kind == Kind::waiting;
-  // The report becomes a dead letter if its kind is `waiting`. With the kind `letter`, it does so
-  // only if the change is live or a dead letter is already open. Any other report becomes a notice.
-  if (!waits && !(report.kind == Kind::letter && (is_open(state) || is_live()))) {
-    note(report.reason);
+  if (report.kind == Kind::none) {
     if (is_open(state)) store(LetterState::resolved);
     return;
   }
-  note("");
+  const bool waits = report.kind == Kind::waiting;
   LetterRow letter =
       plan.letter(waits ? LetterClass::refused : LetterClass::conflict, report.reason);
-  letter.trace = text_of(plan.version.value(), "order");
+  letter.hold_for(report.missing, definition.hash);
+  letter.trace = beginning_of(text_of(plan.version.value(), "order"), limits::record_key_bytes_max);
   if (is_open(state)) {
     letter.first = text_of(row, "first");
     letter.attempts += number_at(row, "attempts");

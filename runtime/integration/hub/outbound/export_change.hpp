@@ -2,9 +2,8 @@
 // mapping turns the version into outbound operations (effects). It stores a report for an operator
 // if the change cannot be sent correctly.
 //
-// Each pair of record and mapping has at most one report. For a change that has just happened, the
-// report is a dead letter. For an older change it is a notice, which raises no alert, so that an
-// upgrade or a resync stays quiet. Nothing here commits: all writes are added to the plan.
+// Each pair of record and mapping has at most one report, which is a dead letter. Nothing here
+// commits: all writes are added to the plan.
 //
 // The "receiver" is the external system. A "withdrawal" is an operation that cancels a document
 // there. A "job" is a production order. An operation with "revisions" is sent once per state of its
@@ -24,12 +23,12 @@ struct ExportReport {
   enum class Kind : std::uint8_t {
     none,       // Any earlier report is resolved.
     unchanged,  // Any earlier report stays.
-    notice,
     letter,
     waiting,  // A dead letter that the export retries by itself.
   };
   Kind kind = Kind::none;
   std::string reason = {};
+  std::string missing = {};  // The setting that the dead letter waits for (holds.hpp), or "".
 };
 
 // Returns whether the row is a dead letter that the export retries by itself
@@ -64,7 +63,7 @@ class ExportChange {
   bool is_derived() const;
   // Returns whether the report is a dead letter that is still open.
   bool has_open_letter() const;
-  // Returns whether the record has been reported to an operator, even if the report was dismissed
+  // Returns whether the record has been reported to an operator, even if the report was discarded
   // since.
   bool was_reported() const;
   // Whether an operator has replayed a dead letter that asks for a decision.
@@ -79,8 +78,22 @@ class ExportChange {
   std::optional<RecordVersion> last_version(const std::function<bool(const RecordVersion&)>& fits,
                                             bool may_skip = false) const;
 
+  // Returns whether the record was already due before the export's `since`, and this version has
+  // only edited it. Returns nothing if the history does not reach back far enough.
+  std::optional<bool> was_due_before_since() const;
+  // Returns a report if this edit must not send a booking for the first time, because `since` has
+  // skipped it. REQUIRES: the mapping produces operations for `before`, and none of them exists.
+  std::optional<ExportReport> check_skipped_booking() const;
+
+  // Returns whether the receiver would book a shipment or receipt again, because it was sent under
+  // another number. REQUIRES: none of the operations for this version exists.
+  bool is_renumbered_booking() const;
+
   // Returns the newest operation that this record has caused under the key of `effect`.
   std::optional<EffectRow> operation_of(const MappedEffect& effect) const;
+  bool has_operations(const Mapped& mapped) const;
+  // Returns whether this mapping has made any operation of the record, whatever its key.
+  bool has_any_operation() const;
   // Returns whether operation_of() finds an operation. A discarded operation counts only if earlier
   // revisions preceded it.
   bool was_sent(const MappedEffect& effect) const;
@@ -95,18 +108,13 @@ class ExportChange {
   // so if the export declares it, or else if the adapter neither writes the fields that mark a
   // revision nor replaces the earlier one. `with` is the plan that has produced `mapped`.
   bool books_again(const ExportPlan& with, const Mapped& mapped) const;
-  // Returns whether the operations may be sent, which books_again() normally rules out. There is
-  // one exception, which adds a notice. An undeclared export through a procedure or an HTTP POST
-  // keeps sending changes if an earlier release has run it, because its receiver may rely on them.
-  bool admits_booking(const ExportPlan& with, const Mapped& mapped) const;
   // Returns whether a restore or take-over is being verified, but the receiver certainly has this
   // booking as `sent`, because the export can neither revise nor withdraw it.
   bool rules_out_lost_revision(const ExportPlan& with, const MappedEffect& effect,
                                const EffectRow& sent) const;
-  // If a production order has moved to another MQTT topic, returns the operations that sent it to
-  // the old topic. `earlier` and `now` are the mapping's outputs for the previous and the current
-  // version.
-  Mapped left_behind(Mapped earlier, const Mapped& now) const;
+  // Returns whether `now` addresses another MQTT topic than the last operation of a production
+  // order. `earlier` is the output for the previous version, which stands in for a shrunk row.
+  bool changes_topic(const Mapped& now, const Mapped& earlier) const;
   // Returns a report if a production order's output (its produced quantity) needs an operator. That
   // is the case if it was sent and then corrected to 0, or if sending it would restart an order
   // whose release was revoked. `map_before` maps the previous version.
@@ -115,33 +123,33 @@ class ExportChange {
 
   // Returns "<collection>/<key>".
   std::string record_name() const;
-  // Returns the report for a sent record that was cancelled, but that the mapping cannot withdraw.
-  // It is a dead letter if `is_new` is set or a dead letter is already open, and otherwise a
-  // notice. Cleaning up a finished document causes neither.
-  ExportReport unsent_withdrawal(bool is_new) const;
-  // Returns the dead letter for a change that admits_booking() keeps from being sent.
-  ExportReport unsent_booking() const;
-  // Returns the notice for an order that was not sent because work on it had already begun.
+  // Returns the dead letter for a sent record that was cancelled, but that the mapping cannot
+  // withdraw. Cleaning up a finished document causes none.
+  ExportReport unsent_withdrawal() const;
+  // Returns the dead letter for a change that books_again() keeps from being sent.
+  ExportReport unsent_booking(const Mapped& mapped) const;
+  // Returns the dead letter for a booking that the receiver may have got in another way.
+  ExportReport unsent_old_booking() const;
+  // Returns the dead letter for an order that was not sent because work on it had already begun.
   ExportReport unsent_rest() const;
   // Returns the report for a later version of an order that was not sent because work on it had
   // begun. `can_be_sent` is false if the order has been stopped since then.
   ExportReport unsent_change(bool can_be_sent) const;
-  // Adds the notice that a production order has moved to another MQTT topic.
-  void note_moved_job() const;
+  // Returns the dead letter for a production order that must not simply move to another topic.
+  ExportReport unsent_move() const;
+  // Returns the dead letter that the export retries until `obstacle` is gone.
+  ExportReport waiting_for(const std::string& obstacle) const;
   // Adds the writes that store the report to the plan.
   void file(const ExportReport& report) const;
 
  private:
-  // Returns the name under which the report is stored as a notice.
-  std::string notice_name() const;
+  // Releases before 0.10.0 stored some reports as notices. Returns the write that removes the
+  // record's notice, if it has one.
+  std::vector<record::Action> old_notice_removal() const;
   // These two functions return the key and the row of the report's dead letter. The row is null if
   // there is none.
   std::string report_key() const;
   json::Value report_row() const;
-  // Returns whether the change has just happened, as opposed to being read again or caught up on.
-  bool is_live() const;
-  // Stores the report as a notice. An empty `detail` withdraws the notice.
-  void note(const std::string& detail) const;
 };
 
 // Returns the values that fill the placeholders of an operation's MQTT topic.
@@ -157,10 +165,5 @@ ExportReport export_instruction(const ExportChange& change);
 Result<ExportReport> export_record(const ExportChange& change);
 // Returns why the receiver would misread the lines of a plain shipment or receipt, or "".
 std::string misread_lines(const ExportPlan& plan);
-// Returns whether an export without a filter could send one partner's documents to another partner.
-bool may_reach_other_partners(const ExportDefinition& exported);
-// Adds a notice if another adapter has sent the same record under the same operation key, so that
-// two partners have received it.
-void note_other_partners(const ExportChange& change);
 
 }  // namespace mainstay::integration

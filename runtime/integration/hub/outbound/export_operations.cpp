@@ -2,6 +2,7 @@
 // the rows of the resulting outbound operations (effects). The comment in exporter.cpp shows its
 // place in the whole. Nothing here commits.
 #include <algorithm>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -12,6 +13,7 @@
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/outbound/sent_keys.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/remap/edits.hpp"
@@ -34,6 +36,31 @@ bool needs_lookup(const ExportPlan& plan, const MappedEffect& effect) {
   return !effect.revisions && has_lost_operations(plan.view, plan.adapter) &&
          (undone_operation(plan, effect.key) ||
           author_of(plan.view, plan.version) == Author::client);
+}
+
+// Returns whether the value has more than `levels` levels of arrays and objects.
+bool is_deeper_than(const Value& value, std::size_t levels) {
+  if (!value.is(json::Type::array) && !value.is(json::Type::object)) return false;
+  if (levels == 0) return true;
+  const auto is_deep = [levels](const Value& part) { return is_deeper_than(part, levels - 1); };
+  return value.is(json::Type::array)
+             ? std::ranges::any_of(value.items(), is_deep)
+             : std::ranges::any_of(value.members(), is_deep, &json::Member::second);
+}
+
+// Checks that the store accepts the operation's row of `bytes` bytes, and also its dead letter.
+Result<void> check_storable(const EffectRow& row, std::size_t bytes) {
+  constexpr std::size_t levels_max = json::depth_max - 1;  // The row itself is one level.
+  if (is_deeper_than(row.document, levels_max))
+    return fail(Errc::too_large,
+                fmt::format("the outbound operation '{}' is nested more than {} levels deep. Use a "
+                            "mapping that produces a flatter document",
+                            row.key, levels_max));
+  if (is_parkable(row.document, bytes)) return {};
+  return fail(Errc::too_large,
+              fmt::format("the outbound operation '{}' is too large ({} bytes). Change the mapping "
+                          "so that it produces several smaller operations",
+                          row.key, bytes));
 }
 
 // Returns the time that an export compares with its setting `since`. A remap only corrects an
@@ -69,6 +96,8 @@ void Exporter::park(const ExportPlan& plan, const Error& why, bool may_be_known)
 void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known,
                             bool is_correction) {
   std::uint64_t position = 0;
+  const auto first = std::ssize(plan.actions);
+  const std::uint64_t intents = counts_.intents;
   for (MappedEffect effect : mapped.effects) {
     EffectRow row;
     // Skip the operation if an operator must decide about an earlier one that a restore undid.
@@ -99,14 +128,13 @@ void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool m
       row.state = EffectState::unknown;
     if (find_action(plan.actions, hub::effects, key) != nullptr) continue;
     Action put = put_action(hub::effects, key, to_value(row));
-    if (!is_parkable(row.document, put.value.size())) {
-      park(plan,
-           {Errc::too_large,
-            fmt::format("the outbound operation '{}' is too large ({} bytes). Change the mapping "
-                        "so that it produces several smaller operations",
-                        effect.key, put.value.size())},
-           may_be_known);
-      continue;
+    if (const auto storable = check_storable(row, put.value.size()); !storable) {
+      // The steps of a posting depend on each other, so none of them is sent.
+      const auto dropped = std::ranges::remove(plan.actions | std::views::drop(first),
+                                               std::string_view{hub::effects}, &Action::collection);
+      plan.actions.erase(dropped.begin(), dropped.end());
+      counts_.intents = intents;
+      return park(plan, storable.error(), may_be_known);
     }
     plan.actions.push_back(std::move(put));
     ++counts_.intents;
@@ -115,49 +143,46 @@ void Exporter::plan_effects(const ExportPlan& plan, const Mapped& mapped, bool m
 
 void Exporter::plan(const record::StateReader& view, const Change& change,
                     std::vector<Action>& actions) {
-  if (change.cause != ExportCause::retry && change.cause != ExportCause::review) ++counts_.changes;
+  if (change.cause != ExportCause::retry) ++counts_.changes;
   const RecordVersion& version = change.version;
   if (is_purged_at(view, version.collection, version.key, version.record.revision)) return;
   std::optional<RecordVersion> before;
   if (change.after == Change::After::same_version) before = version;
   if (change.after == Change::After::previous_version) before = version_before(view, version);
+  if (version.record.tombstone && change.cause != ExportCause::preview)
+    mark_deletion(view, version, actions);
+  // A catch-up scan also finds the versions that all exports have handled.
+  if (change.cause == ExportCause::catch_up && before) return;
   const WallTime written = time_of_write(view, version);
   for (const ExportDefinition& exported : definition_.exports) {
     if (exported.collection != version.collection || written < exported.since ||
-        (change.only_added && std::find(added_.begin(), added_.end(), &exported) == added_.end()))
+        std::ranges::contains(held_, &exported) ||
+        (change.only_added && !std::ranges::contains(added_, &exported)))
       continue;
     plan_export(plan_of(view, actions, exported, version), exported, change, before);
   }
 }
 
-void Exporter::plan_export(const ExportPlan& plan, const ExportDefinition& exported,
-                           const Change& change, const std::optional<RecordVersion>& before) {
+void Exporter::plan_export(ExportPlan plan, const ExportDefinition& exported, const Change& change,
+                           const std::optional<RecordVersion>& before) {
   const auto send = [&](const ExportPlan& with, const Mapped& mapped) {
     plan_effects(with, mapped, change.may_be_known);
   };
-  // `one.file()` below stores the outcome as a dead letter or a notice.
+  // `one.file()` below stores the outcome as a dead letter.
   const ExportChange one{plan,         definition_,         exported, before,
                          change.cause, change.may_be_known, send};
-  const bool is_review = change.cause == ExportCause::review;
-  // The export is skipped in two cases:
-  // - This is a retry, and the waiting dead letter belongs to another export.
-  // - The version was exported before (`is_passed`), and the export takes instructions. Such a
-  //   version would only be checked again, and these checks exist only for exports of plain
-  //   records.
-  const bool is_passed = is_review || (change.cause == ExportCause::catch_up && before);
-  if (change.cause == ExportCause::retry ? !one.is_waiting()
-                                         : is_passed && exported.takes_instruction)
-    return;
+  // A retry concerns only the export whose dead letter is waiting.
+  if (change.cause == ExportCause::retry && !one.is_waiting()) return;
+  const record::Record& record = plan.version.record;
+  if (change.cause != ExportCause::feed || record.revision != record.created_revision)
+    plan.sent_keys = sent_keys_of(plan, exported);
   const std::size_t planned = plan.actions.size();
-  const std::uint64_t intents = counts_.intents;
   const auto report = exported.takes_instruction ? Result<ExportReport>{export_instruction(one)}
                                                  : export_record(one);
   if (report)
     one.file(*report);
-  else if (!is_review)
+  else
     park(plan, report.error(), change.may_be_known);
-  if (may_reach_other_partners(exported) && (is_review || counts_.intents != intents))
-    just_sent_.emplace(&exported, plan.version.key);
   for (std::size_t i = planned; i < plan.actions.size(); ++i)
     if (plan.actions[i].collection == hub::letters &&
         letter_state_of(json::parse(plan.actions[i].value.view()).value_or(Value{})) ==

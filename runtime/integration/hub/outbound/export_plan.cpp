@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "runtime/base/limits.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
@@ -28,10 +30,15 @@ record::Version exported_version(const record::Record& record) {
 
 Result<Mapped> map_document(const ExportPlan& plan, const RecordVersion& input,
                             const Value& document, std::uint64_t revision = 0) {
-  return plan.mapping.apply(
+  auto mapped = plan.mapping.apply(
       document, {plan.adapter, input.collection + "/" + input.key,
                  std::to_string(exported_version(input.record)),
                  time_text(WallTime{Millis{input.record.stamp.millis}}), std::to_string(revision)});
+  if (mapped) {
+    mapped->trace = beginning_of(mapped->trace, limits::record_key_bytes_max);
+    keep_sent_keys(plan.sent_keys, mapped->effects);
+  }
+  return mapped;
 }
 
 bool has_same_effects(const Mapped& first, const Mapped& second) {
@@ -61,6 +68,15 @@ bool may_describe_deletion(const ExportPlan& plan) {
 }
 
 }  // namespace
+
+void keep_sent_keys(const SentKeys& keys, std::vector<MappedEffect>& effects) {
+  for (MappedEffect& effect : effects)
+    if (const auto sent = keys.find(effect.key); sent != keys.end()) {
+      effect.key = sent->second.key;
+      effect.subject = sent->second.subject;
+      effect.revisions = sent->second.revisions;
+    }
+}
 
 Value document_of(const RecordVersion& version) {
   const record::Record& record = version.record;
@@ -137,7 +153,7 @@ void ExportPlan::note(const Notice& notice) const {
     actions.push_back(std::move(action));
 }
 
-LetterRow ExportPlan::letter(LetterClass kind, std::string reason) const {
+LetterRow ExportPlan::letter(LetterClass kind, const std::string& reason) const {
   LetterRow letter;
   letter.adapter = adapter;
   letter.direction = "export";
@@ -146,7 +162,7 @@ LetterRow ExportPlan::letter(LetterClass kind, std::string reason) const {
   letter.type = version.collection;
   letter.subject = version.key;
   letter.kind = to_string(kind);
-  letter.reason = std::move(reason);
+  letter.reason = beginning_of(reason, export_reason_bytes_max);
   letter.body = json::to_text(document_of(version));
   // The body can be omitted, because the record is still readable.
   if (!fits_in_letter(letter.body)) letter.body.clear();
@@ -158,7 +174,7 @@ LetterRow ExportPlan::letter(LetterClass kind, std::string reason) const {
 }
 
 LetterRow ExportPlan::held_letter(MissingFact fact) const {
-  LetterRow held = letter(LetterClass::refused, std::move(fact.reason));
+  LetterRow held = letter(LetterClass::refused, fact.reason);
   held.hold_for(std::move(fact.setting), definition.hash);
   return held;
 }

@@ -3,6 +3,7 @@
 // planned but not yet committed.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +19,9 @@ namespace mainstay::integration {
 struct AdapterDefinition;
 struct Notice;
 
+// A dead letter's reason can quote a record's fields, which may be almost as large as a row.
+inline constexpr std::size_t export_reason_bytes_max = 4'096;
+
 // The reason why an export processes a record version.
 enum class ExportCause : std::uint8_t {
   // The version was read from the change feed.
@@ -27,13 +31,22 @@ enum class ExportCause : std::uint8_t {
   // An operator has replayed its dead letter, or the definition that held it has changed.
   replay,
   retry,    // Its dead letter was waiting for an order or an item.
-  review,   // It is only checked, and nothing is sent.
   preview,  // Nothing is committed.
   remap,    // An operator has asked to apply a corrected mapping.
 };
 
 // Returns the mapping's input: the record's value, with its metadata under /_record.
 json::Value document_of(const RecordVersion& version);
+
+// The key and the ordering key under which a record was sent before its mapping changed.
+struct SentKey {
+  std::string key;
+  std::string subject;
+  bool revisions = false;
+};
+// Finds them by the key that the mapping produces now (sent_keys.hpp).
+using SentKeys = std::map<std::string, SentKey>;
+void keep_sent_keys(const SentKeys& keys, std::vector<MappedEffect>& effects);
 
 // The plan for one record version and one export.
 struct ExportPlan {
@@ -44,13 +57,14 @@ struct ExportPlan {
   const RecordVersion& version;
   WallTime now;
   const AdapterDefinition& definition;
+  SentKeys sent_keys = {};  // map() puts them into the mapping's output.
 
   // These functions return the same plan for another mapping or another version.
   ExportPlan with(const Mapping& other) const {
-    return {view, actions, adapter, other, version, now, definition};
+    return {view, actions, adapter, other, version, now, definition, sent_keys};
   }
   ExportPlan with(const RecordVersion& other) const {
-    return {view, actions, adapter, mapping, other, now, definition};
+    return {view, actions, adapter, mapping, other, now, definition, sent_keys};
   }
 
   // Runs the mapping on a version. `revision` is the serial number of the operation among those for
@@ -72,7 +86,7 @@ struct ExportPlan {
   void note(const Notice& notice) const;
 
   // Returns a dead letter for this version, without storing it.
-  LetterRow letter(LetterClass kind, std::string reason) const;
+  LetterRow letter(LetterClass kind, const std::string& reason) const;
   // Like letter(), but the dead letter waits for a declaration.
   LetterRow held_letter(MissingFact fact) const;
 };

@@ -11,6 +11,7 @@
 #include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/outbound/sent_keys.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/regions.hpp"
@@ -124,9 +125,8 @@ class RecordRemap {
   bool has_last_state(const Instructed& now) const {
     if (now.due() != Due::withdrawal) return is_as_sent(now);
     const Instructed ending = now.with_action("withdraw");
-    // A closed order may have been reduced instead, and a mapping may have no withdrawal.
+    // A mapping may have no withdrawal.
     const bool may_stay =
-        text_of(now.document(), "status") == "closed" ||
         change_.plan.with(ending).map(version_).value_or(Mapped{}).effects.empty();
     return is_as_sent(ending) || (may_stay && is_as_sent(now));
   }
@@ -201,7 +201,8 @@ ExportRemap Exporter::remap(const record::StateReader& view, const RecordVersion
   };
   for (const ExportDefinition& exported : definition_.exports) {
     if (exported.collection != version.collection) continue;
-    const ExportPlan plan = plan_of(view, actions, exported, version);
+    ExportPlan plan = plan_of(view, actions, exported, version);
+    plan.sent_keys = sent_keys_of(plan, exported);
     const ExportChange change{plan, definition_, exported, before, ExportCause::remap, false, send};
     RecordRemap one{change, result.differences};
     result.outcome = std::max(result.outcome, one.run());

@@ -10,7 +10,7 @@
 //
 // write() then commits the planned rows. An ExportPlan bundles the record version, the mapping and
 // the planned writes. An ExportChange adds the previous version, and stores problems for the
-// operator as a dead letter or a notice.
+// operator as a dead letter.
 //
 // In the code, an `effect` is an outbound operation, and a `letter` is a dead letter. A `path` is a
 // heartbeat row, which shows that changes get through. An operation with `revisions` is sent once
@@ -32,6 +32,7 @@
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
+#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
@@ -92,17 +93,6 @@ bool is_outdated_release(const record::StateReader& view, const RecordVersion& v
   return text_of(lot, "status") != "released";
 }
 
-// The field of the export's position row that shows that review(), the one-time check of old
-// exports after an upgrade, has finished. Releases that lack the checks of record_export.cpp drop
-// this field.
-constexpr const char* reviewed_field = "reviewed";
-
-Action as_reviewed(const Action& position) {
-  Value row = json::parse(position.value.view()).value();
-  row.set(reviewed_field, Value::boolean(true));
-  return put_action(position.collection, position.key, row);
-}
-
 }  // namespace
 
 Exporter::Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, cluster::Port& port,
@@ -130,9 +120,16 @@ Result<void> Exporter::load() {
   catching_up_ = !added_.empty();
   catch_up_at_ = 0;
   catch_up_key_.clear();
-  const auto position = find_value(*view, hub::positions, epoch_.adapter + "/feed");
-  review_at_ = position && position->find(reviewed_field) == nullptr ? 0 : read_.size();
-  review_key_.clear();
+  const bool is_first_start = !find_value(*view, hub::positions, epoch_.adapter + "/feed");
+  undecided_.clear();
+  held_.clear();
+  searched_key_.clear();
+  for (const ExportDefinition& one : definition_.exports)
+    if (!one.since && (is_first_start || std::ranges::contains(added_, &one)) &&
+        holds_bookings(*view, one.collection))
+      undecided_.push_back(&one);
+  started_at_ =
+      view->find_record(hub::adapters, epoch_.adapter).value_or(record::Record{}).revision;
   letters_.forget();
   loaded_ = true;
   return {};
@@ -163,12 +160,18 @@ void Exporter::plan_replay(const record::StateReader& view, const std::string& k
   // A version that the mapping rejected has never been compared with the operations already sent.
   const auto after = letter.kind == to_string(LetterClass::refused) ? Change::After::unknown_version
                                                                     : Change::After::same_version;
-  if (const auto record = record_of(view, key, letter))
+  const auto planned = std::ssize(actions);
+  const auto record = record_of(view, key, letter);
+  if (record)
     plan(view, {{letter.type, letter.subject, *record}, after, false, false, ExportCause::replay},
          actions);
-  if (find_action(actions, hub::letters, key) == nullptr)
-    actions.push_back(patch_action(hub::letters, key,
-                                   letter_patch(LetterState::resolved, time_text(port_.wall()))));
+  if (find_action(actions, hub::letters, key) != nullptr) return;
+  // If no export can send an expired deletion, only an operator can close its dead letter.
+  const bool stays = record && !view.find_record(letter.type, letter.subject) &&
+                     std::none_of(actions.begin() + planned, actions.end(),
+                                  [](const Action& one) { return one.collection == hub::effects; });
+  const LetterState state = stays ? LetterState::parked : LetterState::resolved;
+  actions.push_back(patch_action(hub::letters, key, letter_patch(state, time_text(port_.wall()))));
 }
 
 // Processes replayed dead letters. It maps the record's current version again, or recomputes its
@@ -190,6 +193,7 @@ Result<Step> Exporter::try_again() {
     if (!definition_.source) command = find_command(*view, epoch_, {"replay"});
     if (!command && return_watch_.is_due(*view, port_.monotonic()))
       actions = report_keys_of_both_regions(*view, epoch_.adapter, port_.wall());
+    if (!command) keep_held(*view, actions);
     for (auto at = asked_.begin(); !command && at != asked_.end();) {
       if (actions.size() >= commit_actions_max / 2) break;
       const std::string key = *at;
@@ -258,10 +262,13 @@ void Exporter::check_late_effect(const record::StateReader& view, const record::
 }
 
 Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
-  if (with_position)
-    actions.push_back(
-        put_export_position(epoch_.adapter, cursor_, port_.wall(), definition_.exports));
-  if (with_position && review_at_ == read_.size()) actions.back() = as_reviewed(actions.back());
+  if (with_position) {
+    // A held export is left out, so that it counts as added when it finally runs.
+    std::vector<ExportDefinition> running;
+    for (const ExportDefinition& one : definition_.exports)
+      if (!std::ranges::contains(held_, &one)) running.push_back(one);
+    actions.push_back(put_export_position(epoch_.adapter, cursor_, port_.wall(), running));
+  }
   if (actions.empty()) return Step::idle;
   // One source commit can cause more operations than fit into one commit. The position goes into
   // the last commit. This is safe after a crash, because existing operations are not created again.
@@ -298,14 +305,11 @@ Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
 
 Result<Step> Exporter::step() {
   if (!loaded_) TRY(load());
+  if (!undecided_.empty()) return find_earlier_booking();
   if (port_.monotonic() >= next_poll_) {
     TRY_ASSIGN(const Step tried, try_again());
     if (tried != Step::idle) return tried;
     next_poll_ = port_.monotonic() + exporter_poll_interval;
-  }
-  if (!just_sent_.empty()) {
-    TRY_ASSIGN(const Step compared, compare_partners());
-    if (compared != Step::idle) return compared;
   }
   if (catching_up_) return catch_up();
   if (port_.monotonic() >= next_heartbeat_) return send_heartbeat();
@@ -313,7 +317,6 @@ Result<Step> Exporter::step() {
     TRY_ASSIGN(const Step shrunk, shrink());
     if (shrunk != Step::idle) return shrunk;
   }
-  if (review_at_ < read_.size() && port_.monotonic() >= next_review_) return review();
   TRY_ASSIGN(const Step followed, follow());
   return followed == Step::idle ? remap_step() : followed;
 }

@@ -93,7 +93,7 @@ class Exporter {
   // Runs the periodic work. If the adapter has no source worker and an operator's replay command is
   // pending, it only executes that command. Otherwise, it does the following:
   //   1. After a lost region has returned, it reports operation keys that both regions have used.
-  //   2. It replays the dead letters in `asked_`. A replay maps the record again or, if the dead
+  //   2. It keeps the dead letters of `held_` open, and replays those in `asked_`. A replay maps the record again or, if the dead
   //      letter is about derived fields, recomputes these fields.
   //   3. It retries the dead letters in `waiting_`.
   //   4. If no write is planned so far, it checks the operations that a restore has undone.
@@ -115,7 +115,7 @@ class Exporter {
   // for the mapping's output.
   void plan(const record::StateReader& view, const Change& change,
             std::vector<record::Action>& actions);
-  void plan_export(const ExportPlan& plan, const ExportDefinition& exported, const Change& change,
+  void plan_export(ExportPlan plan, const ExportDefinition& exported, const Change& change,
                    const std::optional<RecordVersion>& before);
   // A correction is sent even if an earlier revision was made from the same version.
   void plan_effects(const ExportPlan& plan, const Mapped& mapped, bool may_be_known,
@@ -136,12 +136,12 @@ class Exporter {
   // Commits the actions. If `with_position` is set, it also stores `cursor_`.
   Result<Step> write(std::vector<record::Action> actions, bool with_position);
 
-  // These are in export_review.cpp. retry_waiting() retries the dead letters in `waiting_`.
-  // compare_partners() warns if two adapters have sent the same record to different partners.
-  // review() checks the records that an earlier release has exported, once after an upgrade.
+  // These are in export_waiting.cpp. retry_waiting() retries the dead letters in `waiting_`.
+  // find_earlier_booking() searches one batch for the last export in `undecided_`, and moves that
+  // export to `held_` if it finds one. keep_held() plans the dead letters of those exports.
   void retry_waiting(const record::StateReader& view, std::vector<record::Action>& actions);
-  Result<Step> compare_partners();
-  Result<Step> review();
+  Result<Step> find_earlier_booking();
+  void keep_held(const record::StateReader& view, std::vector<record::Action>& actions) const;
 
   // These are in remap/export_scan.cpp. They run the outbound half of an operator's remap.
   Result<Step> remap_step();
@@ -151,6 +151,11 @@ class Exporter {
   // These are in expired_deletions.cpp. They report deletions that left the change history before
   // they were exported. An orphan is an operation whose source record no longer exists.
   Result<Step> report_expired_deletions();
+  // Returns whether the receiver may have to undo the operation if its record is deleted.
+  bool needs_deletion(const EffectRow& sent) const;
+  // Plans the row which shows that the export has seen this deletion.
+  void mark_deletion(const record::StateReader& view, const RecordVersion& deletion,
+                     std::vector<record::Action>& actions) const;
   bool find_orphans(const record::StateReader& view);  // Returns whether the scan has ended.
   void report_orphan(const record::StateReader& view, const EffectRow& newest,
                      std::vector<record::Action>& actions);
@@ -189,6 +194,11 @@ class Exporter {
   std::string catch_up_key_;
   // Added exports that have not processed the existing records yet.
   std::vector<const ExportDefinition*> added_;
+  // New exports of bookings that do not state `since`. Those in `held_` would send an earlier
+  // booking, so they do not run. For the others, the search has reached the key `searched_key_`.
+  std::vector<const ExportDefinition*> undecided_, held_;
+  std::string searched_key_;
+  record::Revision started_at_ = 0;  // The revision at which the adapter's epoch began.
   // For each record that no longer exists, the sort position (SourceOrder) and the row key of its
   // newest operation.
   std::map<std::pair<std::string, std::string>, std::pair<SourceOrder, std::string>> orphans_;
@@ -201,13 +211,6 @@ class Exporter {
   // round of retries began.
   bool has_new_context_ = false;
   std::string retried_key_;  // The last key retried in the current round.
-  // The exports and record keys that compare_partners() must still check for delivery to two
-  // partners.
-  std::set<std::pair<const ExportDefinition*, std::string>> just_sent_;
-  std::size_t review_at_ = 0;  // An index into `read_`. It equals the size if no review is due.
-  // The key that review() has reached in that collection.
-  std::string review_key_;
-  MonotonicTime next_review_{};
   MonotonicTime next_remap_{};
 };
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
@@ -77,14 +76,24 @@ LineQuantities received_totals(const record::StateReader& view, std::string_view
   const InstructionReceiver erp{
       std::string{key.substr(0, key.find('/'))}, {}, [](const auto&...) { return true; }};
   LineQuantities own, totals;
-  scan_by(view, "receipts", "order", number, "",
-          [&](std::string_view receipt_key, const Value& value, const record::Record& stored) {
-            const Fact receipt{std::string{receipt_key}, value, fact_time(value, stored)};
-            const bool is_own = system_prefix(receipt_key) == system_prefix(key);
-            add_receipt(instruction_for(view, "receipts", receipt, erp), number,
-                        is_own ? own : totals);
-            return true;
-          });
+  const auto is_for_order = [&](Value receipt) {
+    add_order_numbers(view, receipt);
+    return std::ranges::any_of(items_at(receipt, "lines"), [&](const Value& line) {
+      return order_of_line(receipt, line) == number;
+    });
+  };
+  // A line can name another order than its header, which no index covers. Searching the text is
+  // much faster than parsing it, but works only without escape sequences.
+  view.scan_records("receipts", "", "", [&](std::string_view at, const record::Record& stored) {
+    const std::string_view text = stored.value.view();
+    if (!text.contains(number) && !text.contains(key) && !text.contains('\\')) return true;
+    const Value value = json::parse(text).value_or(Value{});
+    if (!is_for_order(value)) return true;
+    const Fact receipt{std::string{at}, value, fact_time(value, stored)};
+    add_receipt(instruction_for(view, "receipts", receipt, erp), number,
+                system_prefix(at) == system_prefix(key) ? own : totals);
+    return true;
+  });
   for (const auto& [line, total] : own) totals[line] = std::max(totals[line], total);
   return totals;
 }
@@ -118,13 +127,18 @@ struct OrderCount {
   std::size_t closed = 0, others = 0;
 };
 
-// Counts the orders that a shipment or receipt names by their key, or else by their number.
+// Counts the orders that a booking names by their key, or else by their number.
 OrderCount count_orders_of(const record::StateReader& view, std::string_view collection,
                            const Value& delivery) {
-  const char* orders = collection == "shipments" ? "orders" : "purchase_orders";
+  const char* orders = collection == "shipments"  ? "orders"
+                       : collection == "receipts" ? "purchase_orders"
+                                                  : "production_orders";
   OrderCount count;
-  const auto add = [&count](const Value& order) {
-    ++(text_of(order, "status") == "closed" ? count.closed : count.others);
+  const auto add = [&](const Value& order) {
+    const bool is_closed = collection == "production_reports"
+                               ? is_carried_out(orders, order)
+                               : text_of(order, "status") == "closed";
+    ++(is_closed ? count.closed : count.others);
     return true;
   };
   const std::string key = order_key_of(delivery);
@@ -138,6 +152,14 @@ OrderCount count_orders_of(const record::StateReader& view, std::string_view col
   return count;
 }
 
+bool states_rest(std::string_view collection, const Value& order) {
+  return is_trade_order(collection) && text_of(order, "status") == "closed" &&
+         std::ranges::any_of(items_at(order, "lines"), [&](const Value& line) {
+           const auto stated = stated_delivery(collection, order, line);
+           return stated && *stated < net_ordered(line);
+         });
+}
+
 bool has_moved_for_order(std::string_view collection, const Value& value) {
   return moved_field(collection) != nullptr && due_of(collection, value) == Due::start &&
          !(text_of(value, "order").empty() && order_key_of(value).empty());
@@ -145,19 +167,22 @@ bool has_moved_for_order(std::string_view collection, const Value& value) {
 
 }  // namespace
 
-std::vector<Decimal> stated_rests(std::string_view collection, const Value& order) {
-  std::vector<Decimal> rests;
-  if (!is_trade_order(collection) || text_of(order, "status") != "closed") return rests;
-  for (const Value& line : items_at(order, "lines"))
-    if (const auto stated = stated_delivery(collection, order, line);
-        stated && *stated < net_ordered(line))
-      rests.push_back(net_ordered(line).minus(*stated).value_or(Decimal{}));
-  return rests;
+std::vector<Decimal> closing_quantities(std::string_view collection, const Value& order) {
+  if (!is_trade_order(collection) || text_of(order, "status") != "closed") return {};
+  std::vector<Decimal> quantities;
+  bool is_short = false;
+  for (const Value& line : items_at(order, "lines")) {
+    const Decimal net = net_ordered(line);
+    quantities.push_back(std::min(net, stated_delivery(collection, order, line).value_or(net)));
+    is_short = is_short || quantities.back() < quantity_at(line, "/quantity").value_or(Decimal{});
+  }
+  if (!is_short) quantities.clear();
+  return quantities;
 }
 
 Value with_rest_cancelled(const record::StateReader& view, std::string_view collection,
                           std::string_view key, Value order) {
-  if (stated_rests(collection, order).empty()) return order;
+  if (!states_rest(collection, order)) return order;
   LineQuantities moved =
       collection == "orders" ? shipped_totals(view, key, order) : received_totals(view, key, order);
   for (Value& line : order.find("lines")->items()) {
@@ -170,14 +195,27 @@ Value with_rest_cancelled(const record::StateReader& view, std::string_view coll
   return order;
 }
 
-bool asks_for_same(const Value& earlier, const Value& later) {
-  const auto quantities_of = [](const Value& instruction) {
-    std::multiset<std::pair<std::string, Decimal>> quantities;  // Lines may share a number.
-    for (const Value& line : items_at(instruction, "order_lines"))
-      quantities.emplace(text_of(line, "line"), quantity_at(line, "/quantity").value_or(Decimal{}));
-    return quantities;
-  };
-  return quantities_of(earlier) == quantities_of(later);
+bool holds_work_documents(std::string_view collection) {
+  return is_trade_order(collection) || moved_field(collection) != nullptr ||
+         collection == "production_orders" || collection == "production_reports";
+}
+
+bool is_booking(const RecordVersion& version) {
+  if (version.record.tombstone) return false;
+  if (version.collection == "production_reports") return !flag_at(version.value(), "cumulative");
+  return moved_field(version.collection) != nullptr &&
+         due_of(version.collection, version.value()) == Due::start;
+}
+
+bool is_ledger(const record::StateReader& view, const std::string& collection) {
+  const auto declared =
+      record::find_value(view, record::system_collection::collections, collection);
+  return declared && text_of(*declared, "kind") == "ledger";
+}
+
+bool holds_bookings(const record::StateReader& view, const std::string& collection) {
+  return moved_field(collection) != nullptr || collection == "production_reports" ||
+         is_ledger(view, collection);
 }
 
 bool is_finished_document(const record::StateReader& view, const RecordVersion& version) {
@@ -199,7 +237,7 @@ bool is_cleanup(const record::StateReader& view, const RecordVersion& version) {
   const auto before = version.record.tombstone ? version_before(view, version) : std::nullopt;
   if (!before) return false;
   const Value value = before->value();
-  if (has_moved_for_order(version.collection, value))
+  if (version.collection == "production_reports" || has_moved_for_order(version.collection, value))
     return count_orders_of(view, version.collection, value).others == 0;
   return is_carried_out(version.collection, value);
 }

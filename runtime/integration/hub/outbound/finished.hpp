@@ -12,17 +12,24 @@
 
 namespace mainstay::integration {
 
-// Returns the undelivered quantity of each line that a closed order states as short. The result is
-// empty for any other record.
-std::vector<Decimal> stated_rests(std::string_view collection, const json::Value& order);
+// Returns the quantity that each line of a closed order is left with, according to the order's own
+// system. The result is empty unless that is less than was ordered in some line.
+std::vector<Decimal> closing_quantities(std::string_view collection, const json::Value& order);
 
-// Returns the record with the rest of each such line marked as cancelled. The delivered quantity is
-// the larger of the ERP's figure and the total of the shipments or receipts.
+// Returns the record with the undelivered rest of each line marked as cancelled. The delivered
+// quantity is the larger of the ERP's figure and the total of the shipments or receipts.
 json::Value with_rest_cancelled(const record::StateReader& view, std::string_view collection,
                                 std::string_view key, json::Value order);
 
-// Returns whether two instructions for an order have the same quantity in each line.
-bool asks_for_same(const json::Value& earlier, const json::Value& later);
+// Returns whether the collection holds orders, or the reports of their goods and output.
+bool holds_work_documents(std::string_view collection);
+
+// Returns whether the record reports a movement or an output, which a receiver adds to its books. A
+// cumulative report states a running total instead.
+bool is_booking(const RecordVersion& version);
+// A ledger entry is a booking too, but it never changes.
+bool is_ledger(const record::StateReader& view, const std::string& collection);
+bool holds_bookings(const record::StateReader& view, const std::string& collection);
 
 // Returns whether no work is left on the document. That is so for an order that is closed,
 // cancelled or completely delivered, and for a production order with a final report. A shipment or
@@ -30,7 +37,8 @@ bool asks_for_same(const json::Value& earlier, const json::Value& later);
 bool is_finished_document(const record::StateReader& view, const RecordVersion& version);
 
 // Returns whether the version deletes a record that the external systems no longer work on. That is
-// an order that was carried out, or a shipment or receipt whose order is closed or gone.
+// an order that was carried out, or a shipment, receipt or production report whose order is closed
+// or gone.
 bool is_cleanup(const record::StateReader& view, const RecordVersion& version);
 
 }  // namespace mainstay::integration

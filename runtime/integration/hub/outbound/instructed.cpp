@@ -164,6 +164,16 @@ void erase_stand_ins(Instruction& instruction) {
       const_cast<Value*>(json::find(instruction.document, field.object))->erase(field.name);
 }
 
+// Removes `other_lines` unless the mapping reads them by name. A mapping that copies a whole order
+// would otherwise see each change of that order as a change of its shipments.
+void erase_unnamed_lines(const Mapping& mapping, Value& document) {
+  if (items_at(document, "orders").empty()) return;
+  const auto is_read = values_read_by(mapping, document);
+  const bool copies_all = is_read(document) || is_read(*document.find("orders"));
+  for (Value& order : document.find("orders")->items())
+    if (order.is(Type::object) && (copies_all || is_read(order))) order.erase("other_lines");
+}
+
 // Returns the word for goods that are announced but have not moved yet. A shipment or receipt uses
 // it both as its status and as the name of the quantity field in its lines.
 const char* announced_name(std::string_view collection) {
@@ -266,6 +276,7 @@ Instructed::Instructed(const record::StateReader& view, const AdapterDefinition&
   }
   if (obstacle_.empty()) obstacle_ = obstacle_for(*mapping_, made);
   if (obstacle_.empty()) erase_stand_ins(made);
+  if (moved_field(version.collection) != nullptr) erase_unnamed_lines(*mapping_, made.document);
   instruction_ = std::make_shared<const Instruction>(std::move(made));
 }
 
@@ -282,18 +293,15 @@ bool Instructed::wants(const ExportDefinition& exported, const Value& offered,
   std::string undecided;
   for (const UnknownField& field : unknown)
     if (drop(where, field.name) + drop(except, field.name) != 0) undecided = field.reason;
-  // If the filter selects by party and the record names none, this function returns false. It still
-  // evaluates the other conditions, to learn whether the missing party is the only reason.
-  const bool is_anonymous = offered.find("party") == nullptr && drop(where, "party") != 0;
-  if (!takes_part(offered, where, except)) {
-    if (flag_at(offered, "own_order") && drop(where, "party") != 0 &&
-        takes_part(offered, where, except))
-      skips_own_order_ = true;
-    return false;
+  if (takes_part(offered, where, except)) {
+    if (!undecided.empty()) obstacle_ = undecided;
+    return true;
   }
-  lacks_party_ = lacks_party_ || is_anonymous;
-  if (!is_anonymous && !undecided.empty()) obstacle_ = undecided;
-  return !is_anonymous;
+  if (drop(where, "party") != 0 && takes_part(offered, where, except)) {
+    skips_own_order_ = skips_own_order_ || flag_at(offered, "own_order");
+    lacks_party_ = lacks_party_ || offered.find("party") == nullptr;
+  }
+  return false;
 }
 
 Instructed Instructed::with_action(const char* action) const {

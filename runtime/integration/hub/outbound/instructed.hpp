@@ -46,8 +46,7 @@ class Instructed final : public Mapping {
 
   // Returns whether the record exists and the export's filter accepts it.
   bool is_selected() const { return !instruction_->document.is(json::Type::null); }
-  // Returns whether the filter selects by party, and excluded the record only because it names no
-  // party.
+  // Returns whether the filter has excluded the record only because it names no party.
   bool lacks_party() const { return lacks_party_; }
   // Returns whether an order that came from the receiver was excluded only because of its party.
   bool skips_own_order() const { return skips_own_order_; }

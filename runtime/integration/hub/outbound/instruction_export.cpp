@@ -13,7 +13,7 @@
 //   withdrawal     an operation that cancels a record at the receiver
 //   posting        the operations (steps) that one version causes under one ordering key (subject)
 //   revisions      an operation with revisions can be amended, and any other is sent only once
-//   report         a dead letter or notice for the operator. `Kind::unchanged` keeps the last one
+//   report         a dead letter for the operator. `Kind::unchanged` keeps the last one
 //   held back      not sent for the first time, because the receiver could repeat work
 //   derived        a change in which the hub only updated computed fields, such as `shipped`
 #include <algorithm>
@@ -22,7 +22,6 @@
 #include <fmt/format.h>
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
@@ -31,7 +30,6 @@
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/regions.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/reads.hpp"
 
@@ -57,6 +55,7 @@ class InstructionExport {
     if (was_closed_short_before()) return {Kind::unchanged};
     if (now_.mapping.due() == Due::withdrawal) return stop();
     if (now_.mapping.due() == Due::nothing && is_job()) return check_finished_job();
+    if (skips_reduction()) return change_.unsent_withdrawal();
     return now_.is_active() ? deliver() : ExportReport{};
   }
 
@@ -106,10 +105,30 @@ class InstructionExport {
   // cancelled when the order's system first states it, and not when a changed mapping reveals it.
   bool was_closed_short_before() const {
     if (!previous_ || previous_->status() != "closed" || change_.is_waiting()) return false;
-    const auto rests = stated_rests(plan_.version.collection, plan_.version.value());
-    return !rests.empty() &&
+    const auto left = closing_quantities(plan_.version.collection, plan_.version.value());
+    return !left.empty() &&
            (change_.is_remapped() ||
-            rests == stated_rests(plan_.version.collection, change_.before->value()));
+            left == closing_quantities(plan_.version.collection, change_.before->value()));
+  }
+
+  // Returns whether the mapping skips the closing of an order, although the receiver has larger
+  // quantities.
+  bool skips_reduction() const {
+    if (!is_order() || now_.status() != "closed" || !now_.is_active() ||
+        !now_.mapped.effects.empty() || !now_.obstacle.empty())
+      return false;
+    const auto quantities_of = [](const Draft& draft) {
+      std::vector<Decimal> quantities;
+      for (const json::Value& line : items_at(draft.mapping.document(), "order_lines"))
+        quantities.push_back(Decimal::parse(text_of(line, "quantity")).value_or(Decimal{}));
+      return quantities;
+    };
+    std::optional<Draft> last;
+    const auto was_sent = [&](const RecordVersion& version) {
+      last = draft_of(version);
+      return last->is_active() && change_.has_operations(last->mapped);
+    };
+    return change_.last_version(was_sent, true) && quantities_of(*last) != quantities_of(now_);
   }
 
   // Returns whether the receiver would see only that the withdrawal has no lines. That cancels
@@ -134,7 +153,8 @@ class InstructionExport {
     if (gone.effects.empty()) return std::nullopt;
     const Instructed withdrawing = draft.mapping.with_action("withdraw");
     const Mapped changed = map(draft.mapping.with_action("change")).value_or(Mapped{});
-    Mapped withdrawal = map(withdrawing).value_or(Mapped{});
+    const auto output = map(withdrawing);
+    Mapped withdrawal = output.value_or(Mapped{});
     std::erase_if(withdrawal.effects, [&](const MappedEffect& one) {
       if (is_unrecognizable(one, draft.mapped)) return true;
       // Keeps only real withdrawals, which differ from both the "new" and the "change" output.
@@ -143,31 +163,18 @@ class InstructionExport {
       if (!has_effect_key(draft.mapped, one.key)) return !kept.effects.empty();
       return !one.revisions || !has_effect_key(gone, one.key);
     });
-    if (withdrawal.effects.empty() && has_operations(gone))
-      // The mapping cannot express the withdrawal, so the operator is told. `true` creates a dead
-      // letter. Deleting a record that is neither an order nor a delivery only causes a notice.
-      return change_.unsent_withdrawal(!plan_.version.record.tombstone || is_delivery_ ||
-                                       plan_.version.collection.ends_with("orders"));
+    if (withdrawal.effects.empty() && has_operations(gone)) {
+      // The mapping cannot express the withdrawal. For a deleted record that is no order or
+      // booking, that matters only if the receiver mirrors it, and the mapping has not chosen to
+      // skip withdrawals. A one-time operation, such as a request, is simply over.
+      const bool is_mirrored = !(output && output->effects.empty()) &&
+                               std::ranges::any_of(gone.effects, &MappedEffect::revisions);
+      const bool matters = !plan_.version.record.tombstone || is_mirrored ||
+                           holds_work_documents(plan_.version.collection);
+      return matters ? change_.unsent_withdrawal() : ExportReport{};
+    }
     change_.send(plan_.with(withdrawing), withdrawal);
     return ExportReport{};
-  }
-
-  // Returns whether this export has any operation for the record. It searches by order number,
-  // because the operation keys are unknown if the mapping accepts no version.
-  bool has_any_operation() const {
-    const std::string order =
-        text_of((change_.before ? *change_.before : plan_.version).value(), "order");
-    bool is_found = false;
-    for (const char* index : {"trace", "subject"})
-      scan_by(plan_.view, hub::effects, index, order, plan_.adapter + "/",
-              [&](std::string_view, const json::Value& value, const record::Record&) {
-                const EffectRow row = effect_row(value).value_or(EffectRow{});
-                is_found = is_found ||
-                           (row.adapter == plan_.adapter && row.source_key == plan_.version.key &&
-                            row.mapping.starts_with(plan_.mapping.name() + "@"));
-                return !is_found;
-              });
-    return is_found;
   }
 
   // Withdraws the record, using the last version that produced operations for this receiver. It
@@ -181,14 +188,15 @@ class InstructionExport {
       return !last->mapped.effects.empty();
     };
     if (!change_.last_version(is_usable, was_stuck)) {
-      if (was_stuck && kept.effects.empty() && has_any_operation())
-        return change_.unsent_withdrawal(true);
+      // The operation keys are unknown if the mapping accepts no version.
+      if (was_stuck && kept.effects.empty() && change_.has_any_operation())
+        return change_.unsent_withdrawal();
       return std::nullopt;
     }
     if (last->status() == "closed" || last->mapping.due() == Due::nothing ||
         (previous_ && !last->is_active()))
       return std::nullopt;
-    return withdraw(*last, kept);
+    return is_moved(*last) ? withdraw_moved() : withdraw(*last, kept);
   }
 
   static bool has_progress(const json::Value& order) {
@@ -244,33 +252,47 @@ class InstructionExport {
     return {stays ? Kind::unchanged : Kind::none};
   }
 
-  // Returns the job's earlier operations that went to a different MQTT topic.
-  Mapped left_behind() const {
-    if (!is_job() || !previous_ || !previous_->is_active()) return {};
-    return change_.left_behind(previous_->mapped, now_.mapped);
+  // Returns whether a job still runs under another MQTT topic than the draft addresses.
+  bool is_moved(const Draft& draft) const {
+    const bool was_withdrawn = previous_ && !previous_->is_active() && !change_.has_open_letter();
+    return !was_withdrawn &&
+           change_.changes_topic(draft.mapped, (previous_ ? *previous_ : now_).mapped);
   }
 
-  // Returns the operations to send. If a job has moved to another MQTT topic, a withdrawal from the
-  // old topic comes first. One record version yields only one revision, so the withdrawal cannot
-  // have its own number. Its key is "<key of the last sent revision>/withdrawal".
-  Mapped with_withdrawals() const {
-    Mapped all = now_.mapped;
-    for (const MappedEffect& old : left_behind().effects) {
-      const EffectRow sent = change_.operation_of(old).value_or(EffectRow{});
-      const Instructed withdrawing = previous_->mapping.with_action("withdraw");
-      Mapped withdrawal =
-          plan_.with(withdrawing).map(plan_.version, revision_number(sent)).value_or(Mapped{});
-      const auto stop = std::ranges::find(withdrawal.effects, old.key, &MappedEffect::key);
-      const bool can_stop = stop != withdrawal.effects.end() &&
-                            !plan_.has_effect_like(map(withdrawing).value_or(Mapped{}), old);
-      if (!can_stop || ignores_output()) change_.note_moved_job();
-      if (!can_stop) continue;
-      stop->key = fmt::format("{}/withdrawal", sent.key);
-      stop->subject = sent.subject;
-      stop->revisions = false;
-      all.effects.insert(all.effects.begin(), std::move(*stop));
+  // Returns the last version of a moved job that addresses its old topic.
+  std::optional<Draft> left_behind() const {
+    std::optional<Draft> last;
+    const auto is_at_old_topic = [&](const RecordVersion& version) {
+      last = draft_of(version);
+      return !last->mapped.effects.empty() && !is_moved(*last);
+    };
+    return change_.last_version(is_at_old_topic, true) ? last : std::nullopt;
+  }
+
+  std::optional<ExportReport> withdraw_moved() const {
+    const auto old = left_behind();
+    return old ? withdraw(*old) : change_.unsent_withdrawal();
+  }
+
+  // Returns the withdrawals of a moved job from its old topic, as far as the mapping can express
+  // them. One record version yields only one revision, so a withdrawal cannot have its own number.
+  // Its key is "<key of the last sent revision>/withdrawal".
+  std::vector<MappedEffect> withdrawals_from_old_topic() const {
+    const auto old = left_behind();
+    if (!old) return {};
+    const Instructed withdrawing = old->mapping.with_action("withdraw");
+    std::vector<MappedEffect> withdrawals;
+    for (const MappedEffect& effect : old->mapped.effects) {
+      const auto sent = effect.revisions ? change_.operation_of(effect) : std::nullopt;
+      if (!sent || plan_.has_effect_like(map(withdrawing).value_or(Mapped{}), effect)) continue;
+      Mapped numbered =
+          plan_.with(withdrawing).map(plan_.version, revision_number(*sent)).value_or(Mapped{});
+      const auto stop = std::ranges::find(numbered.effects, effect.key, &MappedEffect::key);
+      if (stop != numbered.effects.end())
+        withdrawals.push_back({stop->type, fmt::format("{}/withdrawal", sent->key), sent->subject,
+                               std::move(stop->document)});
     }
-    return all;
+    return withdrawals;
   }
 
   // Returns whether work on the order has begun. It checks quantities and derived fields, because
@@ -297,9 +319,9 @@ class InstructionExport {
   // Returns whether sending a record for the first time could make the receiver repeat work.
   bool must_hold_back() const {
     if (now_.mapped.effects.empty() ||
-        (is_order() && change_.is_approved() && now_.status() != "closed"))
+        (change_.is_approved() && !is_finished_job() && now_.status() != "closed"))
       return false;
-    const bool was_reported = is_order() && change_.was_reported();
+    const bool was_reported = (is_order() || is_job()) && change_.was_reported();
     if (now_.mapping.due() == Due::change)
       return was_reported || !may_be_lost(now_.mapped.effects.front());
     // During the verification after a restore, messages are read again, and a shipment can arrive
@@ -310,23 +332,19 @@ class InstructionExport {
 
   // Returns the report for a record that must_hold_back() keeps from being sent.
   ExportReport hold_back() const {
-    if (now_.status() == "closed") {
-      if (was_held_back() && !is_repetition()) return change_.unsent_change(false);
-      return {change_.has_open_letter() ? Kind::unchanged : Kind::none};
-    }
-    if (is_order() && change_.was_reported() &&
+    if (now_.status() == "closed")
+      return was_held_back() && !is_repetition() ? change_.unsent_change(false) : ExportReport{};
+    if (is_finished_document(plan_.view, plan_.version)) return {};
+    // The receiver is assumed to have an order that precedes `since`, so only its changes matter.
+    const bool is_skipped = change_.was_due_before_since().value_or(false);
+    if ((is_skipped || change_.was_reported()) &&
         (previous_ ? previous_->mapping.is_selected() : change_.has_open_letter())) {
       // An operator who wants the withheld order to be sent writes it again unchanged. Such a write
       // is therefore reported again, like a real change.
-      const bool is_news =
-          previous_ && (!is_repetition() || change_.before->value() == plan_.version.value());
+      const bool is_news = previous_ && !change_.is_derived() &&
+                           (!is_repetition() || change_.before->value() == plan_.version.value());
       return is_news ? change_.unsent_change(true) : ExportReport{Kind::unchanged};
     }
-    const json::Value& order = now_.mapping.document();
-    const bool is_done =
-        is_finished_job() || (has_line_with(order, "/shipped") && !has_line_with(order, "/open"));
-    if (is_done && change_.cause == ExportCause::catch_up && now_.mapping.due() == Due::start)
-      return {};
     return change_.unsent_rest();
   }
 
@@ -368,7 +386,7 @@ class InstructionExport {
       return change_.receiver_holds(held.mapped);
     };
     if (!change_.last_version(receiver_holds, true)) {
-      if (is_cancelled && is_unclear) return change_.unsent_withdrawal(false);
+      if (is_cancelled && is_unclear) return change_.unsent_withdrawal();
       return std::nullopt;
     }
     if (is_cancelled) return withdraw(held);
@@ -381,7 +399,7 @@ class InstructionExport {
     if (change_.last_version(was_selected, true)) return std::nullopt;
     if (now.mapping.due() == Due::start && !has_begun()) return withdraw(held);
     if (!now.is_active() || change_.receiver_holds(now.mapped)) return std::nullopt;
-    return change_.unsent_withdrawal(true);
+    return change_.unsent_withdrawal();
   }
 
   // Handles a version that is deleted or that the export's filter excludes.
@@ -396,27 +414,22 @@ class InstructionExport {
               fmt::format("{} was not sent, although its order came from this partner. Add the "
                           "order's customer to 'where' in the export, and replay the dead letter",
                           change_.record_name())};
-    if (!now_.mapping.lacks_party() || (change_.has_open_letter() && !change_.is_waiting()) ||
-        due_of(plan_.version.collection, plan_.version.value()) != Due::start)
-      return {Kind::unchanged};
-    return {Kind::notice, fmt::format("{} was not sent, because it names no customer or supplier",
-                                      change_.record_name())};
+    // No supplier would ever get such an order. Other documents may rightly have no party.
+    if (now_.mapping.lacks_party() && plan_.version.collection == "purchase_orders" &&
+        (!change_.has_open_letter() || change_.is_waiting()) &&
+        due_of(plan_.version.collection, plan_.version.value()) == Due::start)
+      return change_.waiting_for("it names no supplier");
+    return {Kind::unchanged};
   }
 
   // Handles a version for which a withdrawal is due.
   ExportReport stop() const {
-    // A closed order is withdrawn only for a new cut, because its other goods may be on their way.
-    const bool knows_cuts = previous_ && is_order() && now_.status() == "closed" &&
-                            !previous_->mapped.effects.empty() && !change_.has_open_letter() &&
-                            !has_unsent_change(plan_) &&
-                            stated_rests(plan_.version.collection, change_.before->value()).empty();
-    if (knows_cuts ? asks_for_same(previous_->mapping.document(), now_.mapping.document())
-                   : previous_ && previous_->mapping.due() == Due::withdrawal &&
-                         previous_->status() == now_.status())
+    if (previous_ && previous_->mapping.due() == Due::withdrawal &&
+        previous_->status() == now_.status())
       return {Kind::unchanged};
     // A cancellation may come without its lines, and then maps to no operation that was sent. In
     // that case `own` is empty, and the operations of an earlier version are withdrawn instead.
-    const auto own = withdraw(left_behind().effects.empty() ? now_ : *previous_);
+    const auto own = is_moved(now_) ? withdraw_moved() : withdraw(now_);
     if (!own)
       return withdraw_earlier().value_or(was_held_back() ? change_.unsent_change(false)
                                                          : ExportReport{Kind::unchanged});
@@ -425,11 +438,7 @@ class InstructionExport {
     return was_shared ? withdraw_earlier(now_.mapped).value_or(*own) : *own;
   }
 
-  bool has_operations(const Mapped& mapped) const {
-    return std::ranges::any_of(mapped.effects, [this](const MappedEffect& one) {
-      return change_.operation_of(one).has_value();
-    });
-  }
+  bool has_operations(const Mapped& mapped) const { return change_.has_operations(mapped); }
 
   bool has_same_lines() const {
     return previous_ && items_at(previous_->mapping.document(), "lines") ==
@@ -464,13 +473,6 @@ class InstructionExport {
         return true;
     }
     return false;
-  }
-
-  // Returns whether a newer mapping has inserted this type of step into a posting that was already
-  // sent. That posting still counts as complete.
-  bool is_added_step(const MappedEffect& effect) const {
-    return std::ranges::count(now_.mapped.effects, effect.type, &MappedEffect::type) == 1 &&
-           has_older_mapping(now_.mapped) && has_late_step();
   }
 
   static std::string first_order_of(const RecordVersion& version) {
@@ -512,14 +514,12 @@ class InstructionExport {
   ExportReport handle_repetition() const {
     const ExportPlan plan = plan_.with(now_.mapping);
     Mapped again = now_.mapped;
-    bool is_completely_sent = true;
     // `again` keeps only the operations to resend, for which the lambda returns false. `refused`
     // means discarded by an operator. `other_content` means that the receiver has different content
     // under that revision number. An empty source order means that the operation stands for no
     // current record version, for example because a restore has undone it.
     std::erase_if(again.effects, [&](const MappedEffect& one) {
       const auto sent = change_.operation_of(one);
-      is_completely_sent = is_completely_sent && (sent || is_added_step(one));
       if (!sent || !one.revisions) return true;
       if (sent->state == EffectState::refused || sent->content == other_content) return false;
       const bool is_undone = sent->source_order() == SourceOrder{};
@@ -530,14 +530,29 @@ class InstructionExport {
       note_unsent_change(plan_, one.key, *sent);
       return true;
     });
-    if (now_.obstacle.empty() && !change_.admits_booking(plan, again))
-      return change_.was_reported() ? ExportReport{Kind::unchanged} : change_.unsent_booking();
-    if (now_.obstacle.empty()) change_.send(plan, again);
-    if (is_completely_sent || change_.has_open_letter()) return {Kind::unchanged};
-    return {Kind::notice,
-            fmt::format("an earlier version of {} was not sent completely. Compare it "
-                        "with the external system",
-                        change_.record_name())};
+    if (!now_.obstacle.empty()) return {Kind::unchanged};
+    if (!change_.books_again(plan, again))
+      change_.send(plan, again);
+    else if (!change_.was_reported())
+      return change_.unsent_booking(again);
+    return {Kind::unchanged};
+  }
+
+  // Returns a report if an edit would send an earlier booking under a key that is still unused.
+  std::optional<ExportReport> check_first_booking() const {
+    if (now_.mapped.effects.empty()) return std::nullopt;
+    if (change_.is_renumbered_booking()) return change_.unsent_booking(now_.mapped);
+    if (!previous_ || change_.is_waiting()) return std::nullopt;
+    const bool was_due = previous_->is_active() && !previous_->mapped.effects.empty();
+    if (was_due && !has_operations(previous_->mapped))
+      if (auto report = change_.check_skipped_booking()) return report;
+    // A changed inbound mapping can add data that an old shipment or receipt lacked, such as its
+    // order.
+    if (!is_delivery_ || !change_.is_remapped() ||
+        text_of(change_.before->value(), "status") != now_.status())
+      return std::nullopt;
+    return was_due && !has_operations(previous_->mapped) ? ExportReport{Kind::unchanged}
+                                                         : change_.unsent_old_booking();
   }
 
   // Sends an active record, unless it is unchanged, is held back, has an obstacle, or could post a
@@ -546,30 +561,30 @@ class InstructionExport {
   ExportReport deliver() const {
     const bool is_known = has_operations(now_.mapped);
     if (is_repetition() && (is_known || now_.status() == "delivered")) return handle_repetition();
-    // A changed inbound mapping can add data that an old shipment or receipt lacked, such as its
-    // order. Such a change must not cause that record to be sent for the first time.
-    if (is_delivery_ && !is_known && previous_ && !change_.is_waiting() && change_.is_remapped() &&
-        text_of(change_.before->value(), "status") == now_.status())
-      return handle_repetition();
+    if (auto report = is_known ? std::nullopt : check_first_booking()) return *std::move(report);
     if (!is_known && must_hold_back()) return hold_back();
     const std::string obstacle =
         now_.obstacle.empty() ? change_.number_clash(now_.mapped) : now_.obstacle;
-    if (!obstacle.empty())
-      return {Kind::waiting, fmt::format("{} cannot be sent yet: {}. The hub tries again when the "
-                                         "record, an order, an item or the definition changes",
-                                         change_.record_name(), obstacle)};
+    if (!obstacle.empty()) return change_.waiting_for(obstacle);
     if (is_delivery_ && has_shifted_keys())
       return {Kind::letter,
               fmt::format("{} names another first order since it was sent, so the change was "
                           "not sent. Compare it with the external system",
                           change_.record_name())};
-    if (is_delivery_ && !has_same_lines() && has_late_step())
+    if (is_delivery_ && has_late_step())
       return {Kind::letter, fmt::format("{} has new lines since it was sent. Correct it in the "
                                         "external system",
                                         change_.record_name())};
     const ExportPlan plan = plan_.with(now_.mapping);
-    if (!change_.admits_booking(plan, now_.mapped)) return change_.unsent_booking();
-    change_.send(plan, with_withdrawals());
+    if (change_.books_again(plan, now_.mapped)) return change_.unsent_booking(now_.mapped);
+    Mapped operations = now_.mapped;
+    if (is_moved(now_)) {
+      const std::vector<MappedEffect> withdrawals = withdrawals_from_old_topic();
+      if ((withdrawals.empty() || ignores_output()) && !change_.is_approved())
+        return change_.unsent_move();
+      operations.effects.insert(operations.effects.begin(), withdrawals.begin(), withdrawals.end());
+    }
+    change_.send(plan, operations);
     const auto earlier = [this] {
       if (change_.is_waiting() || !change_.before) return Mapped{};
       if (!previous_) return now_.mapped;

@@ -11,6 +11,7 @@
 #include "runtime/integration/hub/outbound/lane.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
+#include "runtime/integration/hub/outbound/sent_keys.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/verification.hpp"
 
@@ -52,6 +53,9 @@ Remapped map_version(const record::StateReader& view, const AdapterDefinition& d
   const ExportPlan plan{view, none, definition.name, *exported.mapping, version, {}, definition};
   Mapped unnumbered;
   unnumbered.effects = possible_operations(view, definition, exported, version, 0);
+  const SentKeys keys = sent_keys_of(plan, exported);
+  keep_sent_keys(keys, made.effects);
+  keep_sent_keys(keys, unnumbered.effects);
   // The hash must not depend on the revision number.
   for (const MappedEffect& one : made.effects)
     if (plan.has_effect_like(unnumbered, one))

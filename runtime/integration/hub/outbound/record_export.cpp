@@ -3,7 +3,7 @@
 // field, a check changes that field and maps the record again.
 //
 // RecordExport::run() is the entry point. It plans the outbound operations (effects), and returns a
-// report for the operator: a dead letter (`letter`), a notice, or `unchanged`, which keeps the last
+// report for the operator: a dead letter (`letter`), or `unchanged`, which keeps the last
 // report. An operation with `revisions` can be amended later, and any other is sent only once.
 //
 // `ExportPlan` maps the record version and collects the writes. `ExportChange` adds the previous
@@ -20,15 +20,12 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/related_order.hpp"
-#include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
-#include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/regions.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/mapping/reads.hpp"
 
 namespace mainstay::integration {
@@ -70,15 +67,6 @@ Value in_sendable_status(std::string_view collection, Value value) {
   return value;
 }
 
-// Returns whether the unit is a package, according to the common codes of UN/ECE Recommendation 21
-// and X12. Recommendation 20 has the same codes with the prefix X.
-bool is_package(std::string_view unit) {
-  constexpr std::string_view codes[] = {"BA", "BE", "BG", "BO", "BX", "CA", "CR", "CS", "CT", "DR",
-                                        "PA", "PF", "PK", "PL", "PX", "RL", "RO", "SA", "TU"};
-  return (unit.size() == 3 && unit.starts_with('X')) ||
-         std::ranges::find(codes, unit) != std::end(codes);
-}
-
 // Compares the lines of a shipment or receipt with their orders. It finds lines that the receiver
 // would misread. For example, an order asks for 24 pieces, the shipment states 2 boxes, and the
 // mapping sends the quantity without its unit.
@@ -104,7 +92,7 @@ class LineCheck {
       if (!is_read_(lines[i]) && reads(lines[i], moved_)) check(i, lines[i]);
   }
 
-  // Returns why the receiver would certainly book something wrong, or "".
+  // Returns why the receiver would misread the lines, or "".
   std::string fault() const {
     return reason_if_relevant(quantities_).value_or(reason_if_relevant(numbers_).value_or(""));
   }
@@ -158,21 +146,17 @@ class LineCheck {
           .set("order_line", Value::string("0"));
   }
 
-  // Checks a quantity whose unit the mapping ignores. If there is no order line, the unit of the
-  // item's first line is taken as the expected one.
+  // Checks a quantity whose unit the mapping ignores. Without an order line, the item's unit is
+  // expected. If the item is unknown too, all of its lines must have the same unit.
   void check_unit(std::size_t index, const Value& line, const Decimal& quantity,
                   const Value* ordered) {
     const std::string item = text_of(ordered != nullptr ? *ordered : line, "item");
     const std::string unit = text_of(line, "unit");
-    const std::string expected = ordered != nullptr
-                                     ? text_of(*ordered, "unit")
-                                     : first_units_.try_emplace(item, unit).first->second;
+    std::string expected = ordered != nullptr ? text_of(*ordered, "unit") : units_.base_unit(item);
+    if (expected.empty()) expected = first_units_.try_emplace(item, unit).first->second;
     // `meant` is the quantity converted to the expected unit, if a conversion is known.
     const auto meant = units_.total(item, {{quantity, unit, record_.at}}, expected);
     if (meant && *meant == quantity) return;
-    // Without a conversion factor, two units may still be equal, such as PCE and C62. A package
-    // unit and a non-package unit hardly ever are.
-    if (!meant && is_package(unit) == is_package(expected)) return;
     correct_line(
         quantities_, index,
         fmt::format("line '{}' is counted in {} instead of {}, but the mapping ignores the unit",
@@ -214,21 +198,20 @@ class RecordExport {
     if (auto held =
             change_.check_output(mapped, [this] { return map_variant(plan_, earlier_value()); }))
       return *std::move(held);
-    if (has_moved_job()) change_.note_moved_job();
-    if (is_called_off(value_) || is_taken_back() || closes_short()) return cancel(mapped);
-    if (starts_by_progress(mapped)) return change_.unsent_rest();
+    if (moves_job(mapped)) return change_.unsent_move();
+    const bool is_stopped = is_called_off(value_) || is_taken_back();
+    // A cancellation under a shared number would cancel the other record.
     if (const std::string clash = change_.number_clash(mapped); !clash.empty())
-      plan_.note({"same_number", change_.record_name(), suspect(clash).reason});
+      return is_stopped ? ExportReport{} : change_.waiting_for(clash);
+    if (is_stopped || closes_short()) return cancel(mapped);
+    if (starts_by_progress(mapped)) return hold_back();
+    if (auto held = check_first_booking(mapped)) return *std::move(held);
     if (moved_field(collection_) != nullptr && !mapped.effects.empty())
       return send_lines(plan_, mapped);
     if (collection_ == "production_reports") return send_unless_booked(plan_, mapped);
     send(plan_, mapped);
-    // The mapping may skip a partly shipped order that was never sent. The operator is notified.
-    if (collection_ == "orders" && status == "partial") {
-      const Mapped whole = map_sendable(value_);
-      if (!whole.effects.empty() && !has_operations(whole) && !has_operations(mapped))
-        return change_.unsent_rest();
-    }
+    if (collection_ == "orders" && status == "partial" && !has_operations(mapped))
+      return check_partial_order();
     return ExportReport{};
   }
 
@@ -266,12 +249,44 @@ class RecordExport {
     });
   }
 
-  // Returns whether a sent production order (job) now maps to a different MQTT topic.
-  bool has_moved_job() const {
-    return change_.definition.kind == "mqtt" && change_.follows_before() &&
-           due_of(collection_, earlier_value()) != Due::withdrawal &&
-           !change_.left_behind(map_sendable(earlier_value()), map_sendable(value_))
-                .effects.empty();
+  // Returns whether a production order (job) would go to another MQTT topic, while its old line
+  // still has it. A mapping of plain records cannot withdraw it there.
+  bool moves_job(const Mapped& mapped) const {
+    if (change_.definition.kind != "mqtt" || change_.is_approved()) return false;
+    const bool was_withdrawn = change_.follows_before() && !change_.has_open_letter() &&
+                               due_of(collection_, earlier_value()) == Due::withdrawal;
+    return !was_withdrawn && change_.changes_topic(mapped, map_sendable(earlier_value()));
+  }
+
+  // Returns the report for an order that was never sent, although work on it has begun. That is
+  // intended if the order precedes `since`.
+  ExportReport hold_back() const {
+    if (is_finished_document(plan_.view, plan_.version)) return {};
+    if (change_.was_due_before_since().value_or(false)) return {Kind::unchanged};
+    return change_.unsent_rest();
+  }
+
+  // Handles a partly shipped order that the mapping skips. If the mapping would send it as a
+  // confirmed order, the receiver may lack it. It is then reported, and a replay sends it.
+  ExportReport check_partial_order() const {
+    const RecordVersion confirmed =
+        version_with(plan_.version, in_sendable_status(collection_, value_));
+    const Mapped whole = plan_.map(confirmed).value_or(Mapped{});
+    if (whole.effects.empty() || has_operations(whole)) return {};
+    if (!change_.is_approved()) return hold_back();
+    send(plan_.with(confirmed), whole);
+    return {};
+  }
+
+  // Returns a report if an edit would send an earlier booking under a key that is still unused.
+  std::optional<ExportReport> check_first_booking(const Mapped& mapped) const {
+    if (!is_booking(plan_.version) || mapped.effects.empty() || has_operations(mapped))
+      return std::nullopt;
+    if (change_.is_renumbered_booking()) return change_.unsent_booking(mapped);
+    if (!change_.before || !is_selected(earlier_value())) return std::nullopt;
+    const Mapped earlier = map_variant(plan_, earlier_value());
+    if (earlier.effects.empty() || has_operations(earlier)) return std::nullopt;
+    return change_.check_skipped_booking();
   }
 
   // Returns whether an update of derived fields, such as the shipped quantity, would send an order
@@ -287,7 +302,6 @@ class RecordExport {
 
   // Plans the operations. Returns whether a reused operation key has caused a dead letter.
   bool send(const ExportPlan& plan, const Mapped& mapped) const {
-    if (change_.cause == ExportCause::review) return false;
     change_.send(plan, mapped);
     return report_reused_keys(plan, mapped, change_.before, change_.may_be_known);
   }
@@ -305,40 +319,32 @@ class RecordExport {
 
   // Reports a record that is not sent because it is not a JSON object.
   ExportReport hold_value(const Mapped& mapped) const {
-    const bool is_same = change_.before && earlier_value() == value_ && is_old(mapped);
+    if (change_.before && earlier_value() == value_ && is_old(mapped)) return {Kind::unchanged};
     return {
-        is_same ? Kind::notice : Kind::letter,
+        Kind::letter,
         fmt::format("the content of {} was not sent, because it is not a JSON object. Put it in "
                     "an object, or set input = \"instruction\" and map /value",
                     change_.record_name())};
   }
 
-  // Sends a shipment or receipt, unless LineCheck finds a certain fault in its lines.
+  // Sends a shipment or receipt, unless LineCheck finds a fault in its lines. A missing order or
+  // conversion factor can be the cause, so the export tries again by itself.
   ExportReport send_lines(const ExportPlan& plan, const Mapped& mapped) const {
-    const LineCheck check{plan, mapped};
-    const std::string fault = check.fault();
-    if (!fault.empty() && !is_old(mapped))
-      return {Kind::letter, fmt::format("{} was not sent: {}. Correct the record, or use a mapping "
-                                        "with input = \"instruction\"",
-                                        change_.record_name(), fault)};
-    if (!fault.empty()) return suspect(fault);
-    return send_unless_booked(plan, mapped);
+    const std::string fault = LineCheck{plan, mapped}.fault();
+    if (fault.empty()) return send_unless_booked(plan, mapped);
+    if (is_old(mapped)) return {Kind::unchanged};
+    return {Kind::waiting,
+            fmt::format("{} was not sent: {}. Correct the record, or use a mapping with input = "
+                        "\"instruction\". If the units are equal, add that conversion to the item",
+                        change_.record_name(), fault)};
   }
 
   // Sends the operations, unless the receiver would book the record a second time.
   ExportReport send_unless_booked(const ExportPlan& plan, const Mapped& mapped) const {
-    if (!change_.admits_booking(plan, mapped))
-      return is_old(mapped) ? ExportReport{Kind::unchanged} : change_.unsent_booking();
+    if (change_.books_again(plan, mapped))
+      return is_old(mapped) ? ExportReport{Kind::unchanged} : change_.unsent_booking(mapped);
     send(plan, mapped);
     return {};
-  }
-
-  // Returns a notice that the record may have been sent wrongly, or no report if `doubt` is empty.
-  ExportReport suspect(const std::string& doubt) const {
-    if (doubt.empty()) return {};
-    return {Kind::notice, fmt::format("{} may have been sent wrongly: {}. Compare it with the "
-                                      "external system",
-                                      change_.record_name(), doubt)};
   }
 
   // Handles a delivered shipment that the mapping skips. If the mapping would send it in the status
@@ -348,15 +354,17 @@ class RecordExport {
         version_with(plan_.version, in_sendable_status(collection_, value_));
     const auto mapped = plan_.map(shipped);
     if (mapped && mapped->effects.empty()) return {};
-    if (mapped && change_.is_replayed()) return send_lines(plan_.with(shipped), *mapped);
+    if (mapped && (change_.is_replayed() || change_.is_waiting()))
+      return send_lines(plan_.with(shipped), *mapped);
     const Value earlier = earlier_value();
     const bool had_left = has_left(text_of(earlier, "status"));
     if (change_.has_open_letter() || (!mapped && had_left)) return {Kind::unchanged};
     const bool is_known = mapped && has_operations(*mapped);
-    if (is_known && !(had_left && has_other_lines(*mapped, earlier)))
-      return suspect(LineCheck{plan_.with(shipped), *mapped}.fault());
+    if (is_known && !(had_left && has_other_lines(*mapped, earlier))) return {};
+    // Its departure was skipped on purpose, such as by `since`.
+    if (had_left && !is_known) return {Kind::unchanged};
     return {
-        had_left && !is_known ? Kind::notice : Kind::letter,
+        Kind::letter,
         fmt::format("{} is delivered, but the mapping sends it only in the status 'shipped', "
                     "so the external system lacks its lines. A replay of its dead letter sends it",
                     change_.record_name())};
@@ -412,14 +420,13 @@ class RecordExport {
     };
     if (std::ranges::any_of(mapped.effects, informs_counterpart)) return {};
     if (!is_known) return {is_called_off(earlier) ? Kind::unchanged : Kind::none};
-    if (is_from_receiver()) return {Kind::unchanged};
-    return change_.unsent_withdrawal(!is_called_off(earlier));
+    if (is_from_receiver() || is_called_off(earlier)) return {Kind::unchanged};
+    return change_.unsent_withdrawal();
   }
 
   // Handles a record that is deleted or no longer matches the filter. The mapping receives both
   // cases as a deletion. If it produces no operation that withdraws the record, and the receiver
-  // got the record earlier, the operator is told. The argument `true` of unsent_withdrawal() asks
-  // for a dead letter instead of a notice.
+  // got the record earlier, the operator is told.
   Result<ExportReport> handle_unselected() const {
     const bool is_deleted = plan_.version.record.tombstone;
     // `last` is the latest earlier version that the filter accepted.
@@ -436,7 +443,7 @@ class RecordExport {
         !is_called_off(earlier_value()) &&
         std::ranges::none_of(change_.definition.exports, has_sent_it) &&
         change_.receiver_holds(map_variant(plan_, earlier_value())))
-      return change_.unsent_withdrawal(true);
+      return change_.unsent_withdrawal();
     if (has_filter && !last && (!is_deleted || version_before(plan_.view, plan_.version)))
       return ExportReport{Kind::unchanged};
     const Value earlier = last ? last->value() : Value{};
@@ -456,11 +463,15 @@ class RecordExport {
     const std::string status = text_of(earlier, "status");
     if (!last || is_called_off(earlier)) return ExportReport{Kind::unchanged};
     if (!is_known || status == "closed" || status == "completed") return ExportReport{};
-    // Deleting a finished document or master data is only cleanup. A deleted open order gets a dead
-    // letter, because the receiver would still carry it out.
-    const bool is_open_work = collection_.ends_with("orders") && !status.empty() &&
-                              due_of(collection_, earlier) != Due::withdrawal;
-    return change_.unsent_withdrawal(!is_deleted || is_open_work);
+    // The receiver would still carry out a deleted open order, and keep a deleted booking. Any
+    // other deletion matters only if the receiver mirrors the record, and the mapping has not
+    // chosen to skip deletions. A one-time operation, such as a request, is simply over.
+    const bool is_work = holds_work_documents(collection_) &&
+                         due_of(collection_, earlier) != Due::withdrawal &&
+                         !(collection_.ends_with("orders") && status.empty());
+    const bool is_mirrored =
+        is_ignored && std::ranges::any_of(map_sendable(earlier).effects, &MappedEffect::revisions);
+    return !is_deleted || is_work || is_mirrored ? change_.unsent_withdrawal() : ExportReport{};
   }
 
   const ExportChange& change_;
@@ -479,46 +490,6 @@ std::string misread_lines(const ExportPlan& plan) {
   if (moved_field(plan.version.collection) == nullptr) return "";
   const Mapped mapped = plan.map(plan.version).value_or(Mapped{});
   return LineCheck{plan, mapped}.fault();
-}
-
-bool may_reach_other_partners(const ExportDefinition& exported) {
-  // An export of shipping orders always filters by status. If that is its only condition, the
-  // filter does not restrict it to one partner.
-  if (sends_shipping_orders(exported)) return exported.where.size() == 1;
-  const std::string& name = exported.collection;
-  return !exported.takes_instruction && exported.where.empty() &&
-         (name == "purchase_orders" || name == "order_responses" || name == "stock_reports" ||
-          moved_field(name) != nullptr);
-}
-
-// Adds a notice if another adapter has sent the same record to its partner. Adapters that were set
-// up from the same example share the mapping's name and the operation's key. `family` is the start
-// of the mapping's label "<name>@<version>". For EDI, it ends at the first hyphen, because the X12
-// and EDIFACT examples differ after that.
-void note_other_partners(const ExportChange& change) {
-  const ExportPlan& plan = change.plan;
-  Mapped mapped = map_variant(plan, plan.version.value());
-  if (mapped.effects.empty())
-    mapped = map_variant(plan, in_sendable_status(plan.version.collection, plan.version.value()));
-  if (mapped.effects.empty() || !change.was_sent(mapped.effects.front())) return;
-  const MappedEffect& effect = mapped.effects.front();
-  std::string family = plan.mapping.label();
-  family.resize(family.find_first_of(change.definition.kind == "edi" ? "-@" : "@") + 1);
-  scan_rows(plan.view, hub::adapters, "", [&](std::string_view name, const Value&) {
-    const std::string other{name};
-    if (other == plan.adapter) return true;
-    const ExportPlan theirs{plan.view,    plan.actions, other,          plan.mapping,
-                            plan.version, plan.now,     plan.definition};
-    const auto sent =
-        effect.revisions ? newest_operation(theirs, effect.key) : theirs.effect(effect.key);
-    if (!sent || sent->source_key != plan.version.key || !sent->mapping.starts_with(family))
-      return true;
-    plan.note({"sent_to_two_partners", change.record_name(),
-               fmt::format("{} was sent to both {} and {}. Set 'where' in their [[export]] tables, "
-                           "so that each partner gets only its own documents",
-                           change.record_name(), plan.adapter, other)});
-    return false;
-  });
 }
 
 }  // namespace mainstay::integration

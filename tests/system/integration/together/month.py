@@ -148,13 +148,17 @@ class WarehouseMonth(Month):
                 self._move(story, item, lot, quantity - gone, item.other_unit, "SUPPLIER", item.bin, "opening")
 
     def go_live(self):
-        """The MES has never heard of the demo's jobs that already run in Tryton. A notice must name each, and the planner dismisses it."""
+        """The MES has never heard of the demo's jobs that already run in Tryton. A dead letter must name each, and is discarded."""
         plant = self.plant
         running = [] if plant.is_early else self.office.rows("production", ["number"], ("state", "=", "running"))
-        documents = {f"production_orders/erp/{job['number']} (mes-job)" for job in running}
-        plant.wait(lambda: documents <= {notice["document"] for notice in plant.notices()}, "the notices about running jobs")
-        for document in documents:
-            plant.cluster.run_tool("flow", "notices", "mes", "--document", document, "--dismiss")
+        documents = {f"production_orders/erp/{job['number']}" for job in running}
+
+        def reported():
+            return {key: one["id"] for key, one in plant.hub.letters("mes").items() if one["id"] in documents}
+        plant.wait(lambda: documents == set(reported().values()), "the dead letters about running jobs")
+        for key in reported():
+            name = urllib.parse.quote(key.partition("/")[2], safe="")
+            assert plant.hub.client.request("POST", f"/v1/adapters/mes/letters/{name}/discard").status < 300
 
     def move_goods(self):
         for story in self.stories:

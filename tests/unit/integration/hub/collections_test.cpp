@@ -30,7 +30,7 @@ TEST(HubCollections, CanBeDeclared) {
     }
     if (one.name == hub::effects) {
       EXPECT_THAT(index_names(*declaration),
-                  testing::ElementsAre("open", "subject", "trace", "state"));
+                  testing::ElementsAre("open", "subject", "trace", "state", "source"));
     }
   }
   EXPECT_EQ(names.size(), 15U);

@@ -41,6 +41,8 @@ struct ExportLab : HubLabTest {
     auto parsed = parse_definition(name, config::read_table(name, toml).value(), read);
     if (!parsed) throw std::runtime_error{parsed.error().message};
     definition = *std::move(parsed);
+    for (ExportDefinition& one : definition.exports)
+      if (sends_history && !one.since) one.since = WallTime{};
     epoch = cluster.begin(name);
     exporter.emplace(definition, epoch, cluster);
     settle();
@@ -133,6 +135,18 @@ struct ExportLab : HubLabTest {
       found.push_back(one.detail);
     return found;
   }
+  void discard_first() {
+    const std::string id = letters(true).at(0).substr(definition.name.size() + 1);
+    cluster.run(discard_letter(cluster.state, {definition.name, id}, "ann", "now").value());
+    settle();
+  }
+  // Makes the history forget all versions that have been replaced or deleted so far.
+  void expire_history() {
+    const auto window = std::exchange(cluster.window_ms, 1'000);
+    cluster.advance(Millis{10'000});
+    for (int i = 0; i < 20; ++i) put_box();
+    cluster.window_ms = window;
+  }
   void replay() {
     const std::string id = letters(true).at(0).substr(definition.name.size() + 1);
     cluster.run(replay_letter(cluster.state, {definition.name, id}).value());
@@ -145,6 +159,7 @@ struct ExportLab : HubLabTest {
     "key":{"$format":"shipment/{/shipment}"},"document":{"number":"/order",
     "lines":{"$each":"/lines","value":{"sku":"item","qty":"shipped"}}}}]})";
   const std::string bolts = line("BOLT", "3", "C62"), boxes = line("BOLT", "2", "BX");
+  bool sends_history = true;  // Whether an export without `since` gets "beginning".
   std::optional<Exporter> exporter;
   std::set<std::string> seen;
 };

@@ -39,6 +39,7 @@ TEST_F(LaneTest, AnExportLeavesOutWhatWasWrittenBeforeItsStart) {
 }
 
 TEST_F(LaneTest, ADeletionIsADeadLetterOnlyIfTheMappingTriesToDescribeIt) {
+  definition.exports[0] = export_as("orders", "once");
   definition.exports.push_back({"orders", lab_mapping(R"({"mapping":"gone","version":1,
       "when":{"value":"/_record/removed","equals":true},
       "effects":[{"type":"t","key":{"$format":"gone/{/id}"},"document":{}}]})")});

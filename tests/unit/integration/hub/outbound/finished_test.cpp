@@ -34,6 +34,9 @@ struct FinishedTest : ExportLab {
           {{"line":"1","item":"BOLT","received":"{}","unit":"BX"}}]}})",
                     quantity));
   }
+  static testing::Matcher<std::string> reduced_to(const std::string& quantity) {
+    return AllOf(HasSubstr(R"("action":"change")"), HasSubstr(R"("quantity":")" + quantity + '"'));
+  }
   void expect_quiet() {
     EXPECT_THAT(sent(), IsEmpty());
     EXPECT_THAT(letters(), IsEmpty());
@@ -44,11 +47,11 @@ struct FinishedTest : ExportLab {
     "revisions":true,"key":"/order","document":{"quantity":"/lines/0/quantity"}}]})";
 };
 
-TEST_F(FinishedTest, TheRestOfAnOrderThatClosesShortIsWithdrawnOnce) {
+TEST_F(FinishedTest, AnOrderThatClosesShortIsReducedOnce) {
   start_sold();
   ship({line("BOLT", "6", "C62")});
   sell("closed", delivered("6"));
-  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("action":"withdraw")")));
+  EXPECT_THAT(sent(), ElementsAre(reduced_to("6")));
   ship({line("BOLT", "10", "C62")});
   patch("orders", "erp/A", R"({"note":"late"})");
   remove("orders", "erp/A");
@@ -74,26 +77,55 @@ TEST_F(FinishedTest, AnEarlierCutIsNoRestWhenTheOrderCloses) {
   expect_quiet();
 }
 
-TEST_F(FinishedTest, ARestAfterAnEarlierCutIsWithdrawn) {
+TEST_F(FinishedTest, ARestAfterAnEarlierCutIsCancelledToo) {
   const std::string cut = R"(,"cancelled":"4")";
   start_sold();
   sell("confirmed", cut);
   sell("closed", cut);
   EXPECT_THAT(sent(), ElementsAre(HasSubstr("change")));
   sell("closed", cut + delivered("5"));
-  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+  EXPECT_THAT(sent(), ElementsAre(reduced_to("5")));
 }
 
-TEST_F(FinishedTest, ACutThatTheMappingHasSkippedIsWithdrawnWhenTheOrderCloses) {
-  start_own("orders", R"({"mapping":"m","version":1,
-    "when":{"not":{"value":"/status","equals":"partial"}},
-    "effects":[{"type":"t","revisions":true,"key":"/order","document":"/action"}]})",
+TEST_F(FinishedTest, AShortLineLeavesTheOtherLinesAsTheyAre) {
+  const std::string forks = R"(},{"line":"2","item":"FORK","quantity":"5","unit":"C62")";
+  start_own("orders", "");
+  sell("confirmed", forks);
+  sent();
+  sell("closed", delivered("6") + forks + delivered("5"));
+  EXPECT_THAT(sent(), ElementsAre(AllOf(reduced_to("6"), reduced_to("5"))));
+}
+
+TEST_F(FinishedTest, AnOpenDeadLetterDoesNotMakeTheClosingAWithdrawal) {
+  start_own("orders", R"({"mapping":"m","version":1,"tables":{"docks":{"NORTH":"1"}},"effects":[{
+    "type":"t","revisions":true,"key":"/order","document":{"action":"/action",
+    "dock":{"$lookup":"/ship_to","table":"docks"},"quantity":"/order_lines/0/quantity"}}]})",
             "input='instruction'");
-  sell("confirmed");
-  sell("partial", R"(,"cancelled":"4")");
-  EXPECT_THAT(sent(), ElementsAre(HasSubstr("new")));
+  sell("confirmed", R"(,"cancelled":"4")");
+  EXPECT_THAT(sent(), SizeIs(1));
+  patch("orders", "erp/A", R"({"ship_to":"SOUTH"})");
+  EXPECT_THAT(letters(), SizeIs(1));
   sell("closed", R"(,"cancelled":"4")");
-  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+  expect_quiet();
+}
+
+TEST_F(FinishedTest, ACutThatTheMappingHasSkippedIsSentOrReportedWhenTheOrderCloses) {
+  for (const std::string skipped : {R"("partial")", R"("partial","closed")"}) {
+    const bool skips_closing = skipped.contains("closed");
+    sell("confirmed");
+    start_own(
+        "orders",
+        R"({"mapping":"m","version":1,"when":{"not":{"value":"/status","in":[)" + skipped + R"(]}},
+      "effects":[{"type":"t","revisions":true,"key":"/order",
+      "document":{"action":"/action","quantity":"/order_lines/0/quantity"}}]})",
+        fmt::format("input='instruction'\nsince='{}'", time_text(cluster.wall())),
+        skips_closing ? "skips" : "sends");
+    sell("partial", R"(,"cancelled":"4")");
+    EXPECT_THAT(sent(), ElementsAre(HasSubstr("new")));
+    sell("closed", R"(,"cancelled":"4")");
+    EXPECT_THAT(sent(), SizeIs(skips_closing ? 0 : 1));
+    EXPECT_THAT(letters(), SizeIs(skips_closing ? 1 : 0));
+  }
 }
 
 TEST_F(FinishedTest, AMappingWithoutOutputForChangesStillSendsTheCut) {
@@ -108,7 +140,7 @@ TEST_F(FinishedTest, AMappingWithoutOutputForChangesStillSendsTheCut) {
   expect_quiet();
 }
 
-TEST_F(FinishedTest, ACutOfAnOrderThatIsSentOnlyOnceIsReportedAndWithdrawn) {
+TEST_F(FinishedTest, ACutOfAnOrderThatIsSentOnlyOnceIsReportedAndNotWithdrawn) {
   start_own("orders", R"({"mapping":"m","version":1,"effects":[
     {"type":"t","when":{"value":"/action","equals":"new"},"key":"/order",
      "document":{"quantity":"/order_lines/0/quantity"}},
@@ -120,16 +152,17 @@ TEST_F(FinishedTest, ACutOfAnOrderThatIsSentOnlyOnceIsReportedAndWithdrawn) {
   EXPECT_THAT(sent(), SizeIs(1));
   EXPECT_THAT(letters(), ElementsAre(HasSubstr("already used")));
   sell("closed", R"(,"cancelled":"4")");
-  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("already used")));
 }
 
-TEST_F(FinishedTest, ACutOfALineThatSharesItsNumberIsWithdrawn) {
+TEST_F(FinishedTest, ACutOfALineThatSharesItsNumberIsSent) {
   const std::string second = R"(},{"line":"1","item":"NUT","quantity":"5","unit":"C62")";
   start_own("orders", "");
   sell("confirmed", second);
   EXPECT_THAT(sent(), SizeIs(1));
   sell("closed", delivered("6") + second);
-  EXPECT_THAT(sent(), ElementsAre(HasSubstr("withdraw")));
+  EXPECT_THAT(sent(), ElementsAre(AllOf(reduced_to("6"), reduced_to("5"))));
 }
 
 TEST_F(FinishedTest, TheLargerOfTheTwoFiguresIsDelivered) {
@@ -168,6 +201,40 @@ TEST_F(FinishedTest, APurchaseThatClosesShortIsReducedToWhatHasArrived) {
   EXPECT_THAT(sent(), ElementsAre(AllOf(HasSubstr(R"("quantity":"6)"), HasSubstr("change"))));
   patch("purchase_orders", "erp/A", R"({"currency":"EUR"})");
   expect_quiet();
+}
+
+TEST_F(FinishedTest, AReceiptUnderAnotherOrdersHeaderCounts) {
+  start_bought();
+  put("receipts", "wms/R", R"({"receipt":"R","order":"B","status":"received","lines":[
+    {"line":"1","item":"NUT","received":"3","unit":"C62"},
+    {"line":"2","item":"BOLT","received":"6","unit":"C62","extension":{"order":"A"}}]})");
+  buy("closed", R"(,"received":"0")");
+  EXPECT_THAT(sent(), ElementsAre(reduced_to("6")));
+}
+
+TEST_F(FinishedTest, DeletingARequestRaisesNothingButDeletingAMirroredRecordDoes) {
+  cluster.declare("labels");
+  const auto delete_sent = [this](const std::string& name, const std::string& input,
+                                  const std::string& when, const std::string& revisions) {
+    cluster.advance(Millis{1'000});
+    start_own("labels",
+              R"({"mapping":"m","version":1,)" + when + R"("effects":[{"type":"t",
+      "key":"/order","document":{"order":"/order"},"revisions":)" +
+                  revisions + "}]}",
+              fmt::format("input='{}'\nsince='{}'", input, time_text(cluster.wall())),
+              name + input);
+    put("labels", "A", R"({"order":"A"})");
+    EXPECT_THAT(sent(), SizeIs(1));
+    remove("labels", "A");
+  };
+  for (const std::string input : {"record", "instruction"}) {
+    delete_sent("once", input, "", "false");
+    expect_quiet();
+    delete_sent("skips", input, R"("when":{"value":"/_record/removed","equals":false},)", "true");
+    expect_quiet();
+    delete_sent("mirrors", input, "", "true");
+    EXPECT_THAT(letters(), ElementsAre(HasSubstr("cannot withdraw"))) << input;
+  }
 }
 
 TEST_F(FinishedTest, TheErpsCopyOfAReceiptDoesNotCountTwice) {

@@ -16,7 +16,8 @@ TEST_F(InstructionExportTest, AShipmentWaitsForItsOrderAndItsFactor) {
   EXPECT_THAT(sent(), IsEmpty());
   put_box();
   EXPECT_THAT(sent(),
-              ElementsAre(HasSubstr(R"("line":10,"quantity":27})"), testing::_, testing::_));
+              ElementsAre(HasSubstr(R"("line":20,"quantity":0})"),
+                          HasSubstr(R"("line":10,"quantity":27})"), testing::_, testing::_));
   EXPECT_THAT(letters(), IsEmpty());
 }
 
@@ -24,7 +25,7 @@ TEST_F(InstructionExportTest, APostingIsNeitherExtendedNorReversed) {
   start_example("erp", "business-central/business-central.toml");
   put_order("erp", "A");
   ship({bolts});
-  EXPECT_THAT(sent(), SizeIs(3));
+  EXPECT_THAT(sent(), SizeIs(4));
   ship({bolts, line("GLUE", "1", "KGM")});
   EXPECT_THAT(letters(), ElementsAre(HasSubstr("new lines")));
   ship({bolts});
@@ -104,7 +105,9 @@ TEST_F(InstructionExportTest, ACustomerSeesOnlyItsShareOfATruck) {
 TEST_F(InstructionExportTest, AReassignedOrderIsWithdrawnWithItsOldContent) {
   start_example("supplier", "edi/supplier.toml");
   put_order("erp", "N", R"("status":"confirmed")", "purchase_orders");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("erp/N was not sent")));
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("it names no supplier")));
+  patch("purchase_orders", "erp/N", R"({"supplier":"RIVAL"})");
+  EXPECT_THAT(letters(), IsEmpty());
   put_order("erp", "O", R"("status":"confirmed","supplier":"RIVAL")", "purchase_orders");
   put_order("erp", "P", R"("status":"confirmed","supplier":"SUPPLIER")", "purchase_orders");
   EXPECT_THAT(sent(), ElementsAre(StartsWith(R"(order/P/1 {"header":{"purpose":"00")")));
@@ -119,7 +122,7 @@ TEST_F(InstructionExportTest, TheWarehouseGetsOnlyWhatItMayShip) {
   put_order("shop", "7");
   for (const char* status : {"draft", "cancelled", "closed", "partial"})
     put_order("erp", status, fmt::format(R"("status":"{}")", status));
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("erp/partial was not sent")));
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("erp/partial was not sent")));
   put_order("erp", "A");
   remove("orders", "erp/A");
   EXPECT_THAT(sent(), ElementsAre(StartsWith("order/A/1"), HasSubstr(R"("change":"cancel")")));
@@ -151,8 +154,6 @@ TEST_F(InstructionExportTest, AShippingOrderIsNewOnlyIfTheWarehouseLacksIt) {
   patch("shipments", "erp/R", R"({"extension":{"copy_of":"S"}})");
   EXPECT_THAT(sent(), IsEmpty());
   EXPECT_THAT(letters(), IsEmpty());
-  start_example("second", "edi/warehouse.toml");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("sent to both")));
 }
 
 TEST_F(InstructionExportTest, APlainOrderCanBeAShippingOrder) {
@@ -203,16 +204,27 @@ TEST_F(InstructionExportTest, AnotherFirstOrderPostsNothingTwice) {
   EXPECT_THAT(letters(), ElementsAre(HasSubstr("another first order")));
 }
 
-TEST_F(InstructionExportTest, AnExpiredDeletionIsANotice) {
+TEST_F(InstructionExportTest, OnlyADeletionThatTheExportHasMissedIsADeadLetter) {
   start_own("orders", "");
-  put_order("erp", "A");
+  for (const char* number : {"A", "B", "C"}) put_order("erp", number);
+  patch("orders", "erp/C", R"({"status":"closed"})");
+  for (const char* key : {"erp/B", "erp/C"}) remove("orders", key);
   exporter.reset();
-  cluster.window_ms = 1'000;
   remove("orders", "erp/A");
-  cluster.advance(Millis{10'000});
-  for (int i = 0; i < 20; ++i) put_box();
+  expire_history();
   start_own("orders", "");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("erp/A was sent and has been deleted")));
+  EXPECT_THAT(letters(true), ElementsAre(HasSubstr("erp%2FA@deleted")));
+  replay();
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("cannot withdraw")));
+}
+
+TEST_F(InstructionExportTest, AMappingThatCopiesTheOrdersDoesNotGetTheirOtherLines) {
+  start_own("shipments", R"({"mapping":"m","version":1,"effects":[
+    {"type":"t","key":"/shipment","document":"/orders"}]})",
+            "input='instruction'");
+  put_order("erp", "A");
+  ship({bolts});
+  EXPECT_THAT(sent(), ElementsAre(Not(HasSubstr("other_lines"))));
 }
 
 TEST_F(InstructionExportTest, ARewriteSendsWhatAWrongFilterHasSkipped) {
@@ -308,7 +320,7 @@ TEST_F(InstructionExportTest, AnOrderThatHasShippedIsNotNewToAnotherWarehouse) {
   ship({bolts});
   patch("orders", "shop/A", R"({"ship_from":"SOUTH"})");
   EXPECT_THAT(sent(), IsEmpty());
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("shop/A was not sent")));
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("shop/A was not sent")));
 }
 
 TEST_F(InstructionExportTest, AnOrderOfAnEarlierFilterIsWithdrawnOnce) {
@@ -357,7 +369,7 @@ TEST_F(InstructionExportTest, ACancellationIsReportedAfterANewFilterAndMapping) 
   start_own("orders", bare_order_mapping("m", 2, "/action"),
             "input='instruction'\nwhere={'/customer'='B'}");
   patch("orders", "erp/A", R"({"status":"cancelled"})");
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("cannot withdraw")));
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("cannot withdraw")));
 }
 
 TEST_F(InstructionExportTest, ADeletedLineHasNoFreeGoods) {
@@ -437,6 +449,45 @@ TEST_F(JobExportTest, TheLineThatHasAJobGetsItsAbort) {
   EXPECT_THAT(notices(), IsEmpty());
 }
 
+TEST_F(JobExportTest, AStartedJobMovesOnlyAfterAReplay) {
+  start_example("mes", "mqtt/mes.toml");
+  report("1");
+  sent();
+  change(R"({"location":"L2"})");
+  report("2");
+  change(R"({"quantity":"12"})");
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("was not moved")));
+  replay();
+  EXPECT_THAT(sent(),
+              ElementsAre(HasSubstr(R"("abort","line":"L1")"), HasSubstr(R"("line":"L2")")));
+  change(R"({"location":"L3"})");
+  change(R"({"status":"aborted"})");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("abort","line":"L2")")));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(JobExportTest, AJobThatTheMappingCannotWithdrawMovesOnlyAfterAReplay) {
+  for (const std::string input : {"record", "instruction"}) {
+    change(R"({"location":"L1"})");
+    cluster.advance(Millis{1'000});
+    start(input,
+          fmt::format(R"(kind='mqtt'
+      settings={{dispatch=[{{type='job',topic='jobs/{{/line}}'}}]}}
+      export=[{{collection='production_orders',mapping='m',input='{}',since='{}'}}])",
+                      input, time_text(cluster.wall())),
+          [](const std::string&) {
+            return R"({"mapping":"m","version":1,"effects":[{"type":"job","key":"/order",
+              "revisions":true,"document":{"line":"/location"}}]})";
+          });
+    change("{}");
+    change(R"({"location":"L2"})");
+    EXPECT_THAT(sent(), ElementsAre(HasSubstr("L1")));
+    replay();
+    EXPECT_THAT(sent(), ElementsAre(HasSubstr("L2")));
+  }
+}
+
 TEST_F(JobExportTest, AnOperatorDecidesWhetherAJobLeavesALineThatIsDown) {
   start_example("mes", "mqtt/mes.toml");
   definition.effects.lanes = 1;
@@ -474,7 +525,7 @@ TEST_F(JobExportTest, ProgressIsNotIgnored) {
   report("1");
   start_example("hall", "mqtt/mes.toml");
   EXPECT_THAT(sent(), IsEmpty());
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("had begun")));
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("had begun")));
   start_example("mes", "mqtt/mes.toml");
   report("2", finished);
   change(R"({"quantity":"20"})");

@@ -35,7 +35,9 @@ TEST_F(OrderProgressTest, AnOrdersOperationIsFoundByItsNumberWithoutATraceRule) 
 TEST_F(OrderProgressTest, EachChangeOfAnUnsentOrderIsReported) {
   order("orders", "confirmed", R"(,"extension":{"shipped":"1"})");
   order("orders", "partial", R"(,"extension":{"shipped":"2"})");
-  EXPECT_THAT(notices(), SizeIs(1));
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("its work had begun")));
+  discard();
+  order("orders", "partial", R"(,"extension":{"shipped":"2.5"})");
   EXPECT_THAT(letters(), IsEmpty());
   for (const char* change :
        {R"({"ship_to":"X"})", R"({"ship_to":"Y"})", R"({"status":"cancelled"})"}) {
@@ -48,11 +50,33 @@ TEST_F(OrderProgressTest, EachChangeOfAnUnsentOrderIsReported) {
 
 TEST_F(OrderProgressTest, AnOperatorSendsAnOrderThatHasBegunAsItsFirstRevision) {
   order("orders", "partial");
-  patch("orders", "erp/A", "{}");
   replay();
   order("orders", "cancelled");
   EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("revision":1)"), HasSubstr("cancel")));
   EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(OrderProgressTest, AnOrderThatAnEarlierReleaseHasReportedStaysQuietUntilItChanges) {
+  order("orders", "partial");
+  cluster.run(record::single(record::remove_action(hub::letters, letters(true).at(0))));
+  ASSERT_TRUE(
+      report_notices(cluster, epoch, {{"doubtful_export", "orders/erp/A (wms-order)", "x"}}));
+  ship({line("BOLT", "1", "C62")});
+  EXPECT_THAT(letters(), IsEmpty());
+  patch("orders", "erp/A", R"({"ship_to":"X"})");
+  EXPECT_THAT(letters(), SizeIs(1));
+  EXPECT_THAT(notices(), IsEmpty());
+}
+
+TEST_F(OrderProgressTest, TheProgressOfAnOrderFromBeforeSinceAsksForNothing) {
+  order("orders", "confirmed");
+  cluster.advance(Millis{1'000});
+  start_own("orders", "", fmt::format("since='{}'", time_text(cluster.wall())));
+  for (const char* quantity : {"1", "2"}) ship({line("BOLT", quantity, "C62")});
+  EXPECT_THAT(letters(), IsEmpty());
+  patch("orders", "erp/A", R"({"ship_to":"X"})");
+  EXPECT_THAT(letters(), SizeIs(1));
+  EXPECT_THAT(sent(), IsEmpty());
 }
 
 TEST_F(OrderProgressTest, AnOrderThatClosesBeforeItsShipmentArrivesNeedsNothing) {

@@ -27,23 +27,26 @@ TEST_F(RecordExportTest, AQuantityWithoutItsUnitIsHeld) {
   EXPECT_THAT(letters(), IsEmpty());
 }
 
-TEST_F(RecordExportTest, AQuantityThatMayBeRightIsSent) {
+TEST_F(RecordExportTest, AnIgnoredUnitWaitsUntilItIsKnownToBeEqual) {
   start_own("shipments", old_shop);
   put_order("shop", "A");
-  int quantity = 0;
-  for (const std::string unit : {"KG", "C62"}) {
-    ship({line("GLUE", std::to_string(++quantity).c_str(), unit.c_str())});
-    EXPECT_THAT(sent(), SizeIs(1));
-    EXPECT_THAT(letters(), IsEmpty());
-    EXPECT_THAT(notices(), IsEmpty());
-  }
-  put("items", "erp/GLUE",
-      R"({"item":"GLUE","unit":"KGM","conversions":[{"unit":"C62","quantity":"5"}]})");
-  for (const std::string unit : {"C62", "DR", "XBG"}) {
-    ship({line("GLUE", std::to_string(++quantity).c_str(), unit.c_str())});
+  for (const std::string unit : {"C62", "DR", "KG"}) {
+    ship({line("GLUE", "12.5", unit.c_str())});
     EXPECT_THAT(sent(), IsEmpty());
     EXPECT_THAT(letters(), ElementsAre(HasSubstr(unit + " instead of KGM")));
   }
+  put("items", "erp/GLUE",
+      R"({"item":"GLUE","unit":"KGM","conversions":[{"unit":"KG","quantity":"1"}]})");
+  EXPECT_THAT(sent(), SizeIs(1));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(RecordExportTest, WithoutAnOrderTheItemsUnitIsExpected) {
+  start_own("shipments", old_shop);
+  put_box();
+  ship({boxes});
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("BX instead of C62")));
+  EXPECT_THAT(sent(), IsEmpty());
 }
 
 TEST_F(RecordExportTest, AMappingThatSendsTheUnitOrNoQuantityIsNotHeld) {
@@ -100,23 +103,26 @@ TEST_F(RecordExportTest, AReportThatTheFinalOneHasOvertakenStillGoesToTheErp) {
   EXPECT_THAT(sent(), ElementsAre(HasSubstr(R"("good":"3")"), HasSubstr(R"("good":"6")")));
 }
 
-TEST_F(RecordExportTest, OldCasesAreOnlyNotices) {
-  ship({bolts}, "delivered");
-  cluster.put(hub::positions, "shop/feed",
-              fmt::format(R"({{"position":"{}","exports":["shipments"]}})",
-                          cluster.state.counters().revision));
+TEST_F(RecordExportTest, ACatchUpReportsOnlyTheVersionsThatTheExportHasMissed) {
   start_own("shipments", old_shop);
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("wms/S is delivered")));
-  EXPECT_EQ(cluster.count(hub::letters) + cluster.count(hub::effects), 0U);
+  ship({bolts}, "delivered");
+  cluster.run(record::single(record::remove_action(hub::letters, letters(true).at(0))));
+  exporter.reset();
+  put("shipments", "wms/T", R"({"shipment":"T","status":"delivered"})");
+  expire_history();
+  start_own("shipments", old_shop);
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("wms/T is delivered")));
 }
 
-TEST_F(RecordExportTest, TwoUnfilteredPartnersKeepSendingWithANotice) {
-  ship({bolts});
-  start_own("shipments", old_shop, "", "alpha");
-  EXPECT_THAT(notices(), IsEmpty());
-  start_own("shipments", old_shop, "", "beta");
-  EXPECT_THAT(sent(), SizeIs(1));
-  EXPECT_THAT(notices(), ElementsAre(HasSubstr("wms/S was sent to both beta and alpha")));
+TEST_F(RecordExportTest, AnotherRecordWithTheSameNumberOverwritesNothing) {
+  start_own("orders", R"({"mapping":"m","version":1,"effects":[{"type":"t","revisions":true,
+    "key":"/order","document":["/_record/key","/status"]}]})");
+  put_order("shop", "A");
+  put_order("kiosk", "A");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("already has shop/A")));
+  patch("orders", "kiosk/A", R"({"status":"cancelled"})");
+  EXPECT_THAT(sent(), ElementsAre(HasSubstr("shop/A")));
+  EXPECT_THAT(letters(), IsEmpty());
 }
 
 TEST_F(RecordExportTest, LeavingTheFilterIsADeletion) {

@@ -171,20 +171,23 @@ TEST_F(WrittenFormTest, ADeclarationHoldsChangesWhateverTheForm) {
   }
 }
 
-TEST_F(WrittenFormTest, ACallThatAnEarlierReleaseHasMadeKeepsGettingChanges) {
+TEST_F(WrittenFormTest, AChangeOfACallWaitsForTheDeclaration) {
   for (const Form& form : calls) {
     SCOPED_TRACE(form.table);
     start_shipped(form);
     forget_written_hash();
     track_and_deliver(bolts);
     expect_quiet();
-    for (const std::string& lines : {more_bolts, bolts}) {
-      ship({lines});
-      EXPECT_THAT(sent(), SizeIs(1));
-    }
-    track_and_deliver(bolts);
-    EXPECT_THAT(letters(), IsEmpty());
-    EXPECT_THAT(notices(), ElementsAre(HasSubstr("changed_bookings")));
+    ship({more_bolts});
+    EXPECT_THAT(sent(), IsEmpty());
+    EXPECT_EQ(cluster.text(hub::letters, letters(true).at(0), "/missing"),
+              "export.changed_bookings");
+    definition.exports[0].changed_bookings = ChangedBookings::send;
+    definition.hash = "declared";
+    exporter.emplace(definition, epoch, cluster);
+    settle();
+    EXPECT_THAT(sent(), SizeIs(1));
+    expect_quiet();
   }
   start_shipped(csv);
   forget_written_hash();

@@ -1,0 +1,104 @@
+// Tests the facts that a new export must state: `since` for earlier bookings, and `where` for a
+// partner's documents.
+#include "tests/unit/integration/hub/outbound/export_lab.hpp"
+
+namespace mainstay::integration {
+namespace {
+
+struct NewExportTest : ExportLab {
+  NewExportTest() {
+    sends_history = false;
+    put_order("erp", "A");
+    ship({bolts});
+    cluster.advance(Millis{1'000});
+  }
+
+  void ship_another() {
+    put("shipments", "wms/T",
+        R"({"shipment":"T","order":"A","status":"shipped","lines":[)" + bolts + "]}");
+  }
+  std::string since_now() { return fmt::format("since='{}'", time_text(cluster.wall())); }
+  // Returns the declarations that a definition with these exports lacks.
+  static std::string missing_in(const std::string& kind, const std::string& exports) {
+    const auto text = config::read_table("a", "kind='" + kind + "'\nexport=[" + exports + "]");
+    const auto checked = parse_definition("a", text.value(), {}).value().missing.check();
+    return checked ? "" : checked.error().message;
+  }
+};
+
+TEST_F(NewExportTest, EarlierBookingsHoldTheExportUntilSinceSkipsThem) {
+  const std::string since = since_now();
+  start_own("shipments", "");
+  ship_another();
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("since = ")));
+  EXPECT_EQ(cluster.text(hub::letters, letters(true).at(0), "/missing"), "export.since");
+  replay();
+  discard_first();
+  start_own("shipments", "");
+  EXPECT_THAT(letters(), SizeIs(1));
+  EXPECT_THAT(sent(), IsEmpty());
+  start_own("shipments", "", since);
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("shipments/wms/T/1")));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(NewExportTest, TheOtherExportsRunWhileAnAddedOneWaits) {
+  const std::string added = "[[export]]\ncollection='shipments'\n";
+  start_own("orders", "", since_now());
+  start_own("orders", "", since_now() + "\n" + added);
+  put_order("erp", "B");
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("orders/erp/B/1")));
+  start_own("orders", "", since_now() + "\n" + added + "since='beginning'");
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("shipments/wms/S/1")));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(NewExportTest, BookingsThatTheExportWouldNotSendHoldNothing) {
+  start_own("shipments", "", "except={'/shipment'='S'}");
+  ship_another();
+  start_own("shipments", "", "except={'/shipment'='S'}");
+  EXPECT_THAT(sent(), SizeIs(1));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(NewExportTest, AnExportThatAlreadyRunsNeedsNoSince) {
+  start_own("shipments", "", since_now());
+  start_own("shipments", "");
+  ship_another();
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("shipments/wms/T/1")));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
+TEST_F(NewExportTest, AnEditDoesNotSendABookingThatSinceHasSkipped) {
+  int tracking = 0;
+  for (const std::string& mapping : {std::string{}, old_shop}) {
+    const auto edit = [&] {
+      patch("shipments", "wms/S", fmt::format(R"({{"tracking":"{}"}})", ++tracking));
+    };
+    cluster.advance(Millis{1'000});
+    start_own("shipments", mapping, since_now(), mapping.empty() ? "whole" : "plain");
+    edit();
+    edit();
+    EXPECT_THAT(letters(), IsEmpty());
+    expire_history();
+    edit();
+    EXPECT_THAT(sent(), IsEmpty());
+    EXPECT_THAT(letters(), ElementsAre(HasSubstr("earlier booking")));
+    replay();
+    EXPECT_THAT(sent(), SizeIs(1));
+  }
+}
+
+TEST_F(NewExportTest, AnAdapterForOnePartnerStatesWhichDocumentsItGets) {
+  const std::string for_one = "{collection='orders',where={'/party'='C'}},";
+  for (const auto& [kind, exports] : std::initializer_list<std::pair<std::string, std::string>>{
+           {"edi", "{collection='shipments'}"},
+           {"file", "{collection='purchase_orders'}"},
+           {"http", for_one + "{collection='shipments'}"}})
+    EXPECT_THAT(missing_in(kind, exports), HasSubstr("where = ")) << exports;
+  EXPECT_EQ(missing_in("edi", "{collection='shipments',where={}},{collection='items'}"), "");
+  EXPECT_EQ(missing_in("file", "{collection='orders'},{collection='shipments'}"), "");
+}
+
+}  // namespace
+}  // namespace mainstay::integration
