@@ -100,7 +100,7 @@ class CloudErpTest(unittest.TestCase):
     def test_business_central_ships_once_although_the_response_is_lost(self):
         self.central_order("S-ORD1")
         self.erp.ask("/lose/shipAndInvoice", {})
-        self.ship("business-central", "business-central/bc_shipped.json")
+        self.ship("business-central", "business-central/bc_shipped.json", steps=4)
         posted = self.erp.ask(f"{COMPANY}/salesShipments")["value"]
         self.assertEqual([(one["orderNumber"], one["externalDocumentNumber"], one["quantity"]) for one in posted], [("S-ORD1", "S-1", 8)])
 
