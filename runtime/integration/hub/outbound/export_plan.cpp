@@ -8,7 +8,6 @@
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/record/restored.hpp"
 #include "runtime/record/version_ranges.hpp"
 
@@ -138,18 +137,6 @@ void ExportPlan::add(Action action) const {
   if (Action* planned = find_action(actions, action.collection, action.key))
     *planned = std::move(action);
   else
-    actions.push_back(std::move(action));
-}
-
-void ExportPlan::note(const Notice& notice) const {
-  // An earlier version in the same step may have planned a write to the same notice, which is
-  // removed first. The dummy text "?" forces a write, which reveals the key of the notice's row.
-  if (std::ranges::find(actions, hub::states, &Action::collection) != actions.end())
-    for (const Action& row : notice_changes(view, adapter, {{notice.kind, notice.document, "?"}}))
-      std::erase_if(actions, [&row](const Action& planned) {
-        return planned.collection == row.collection && planned.key == row.key;
-      });
-  for (Action& action : notice_changes(view, adapter, {notice}))
     actions.push_back(std::move(action));
 }
 

@@ -17,7 +17,6 @@
 namespace mainstay::integration {
 
 struct AdapterDefinition;
-struct Notice;
 
 // A dead letter's reason can quote a record's fields, which may be almost as large as a row.
 inline constexpr std::size_t export_reason_bytes_max = 4'096;
@@ -82,8 +81,6 @@ struct ExportPlan {
   std::optional<EffectRow> effect(const std::string& key) const;
   // Adds a write, replacing any planned write to the same row.
   void add(record::Action action) const;
-  // Plans the write that stores or withdraws a notice for an operator.
-  void note(const Notice& notice) const;
 
   // Returns a dead letter for this version, without storing it.
   LetterRow letter(LetterClass kind, const std::string& reason) const;

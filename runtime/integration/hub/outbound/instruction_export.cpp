@@ -527,8 +527,7 @@ class InstructionExport {
       if (change_.rules_out_lost_revision(plan, one, *sent)) return true;
       if (is_delivery_ && sent->mapping == plan_.mapping.label() && is_comparable(*sent))
         return false;
-      note_unsent_change(plan_, one.key, *sent);
-      return true;
+      return !may_be_outdated(plan_, one.key, *sent);
     });
     if (!now_.obstacle.empty()) return {Kind::unchanged};
     if (!change_.books_again(plan, again))

@@ -39,7 +39,6 @@
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/author.hpp"
@@ -237,15 +236,6 @@ bool may_be_outdated(const ExportPlan& plan, const std::string& key, const Effec
   // If the newest revision is still waiting and cannot date from before the loss, its delivery
   // worker will skip any numbers that the external system already has.
   return !is_open(newest.state) || !is_news(plan.view, newest);
-}
-
-void note_unsent_change(const ExportPlan& plan, const std::string& key, const EffectRow& newest) {
-  if (!may_be_outdated(plan, key, newest)) return;
-  plan.note({"maybe_outdated", key,
-             "the record was written again but not sent, because its last known revision has the "
-             "same content. The external system may have a later revision from before the restore "
-             "or take-over. If its data differs from the record, correct it there. Then dismiss "
-             "this notice"});
 }
 
 bool has_content_of(const EffectRow& sent, const MappedEffect& effect) {

@@ -29,9 +29,6 @@ MappedEffect numbered(const ExportPlan& plan, std::uint64_t number, MappedEffect
 // the version may be meant to correct it. That applies once per object, during the verification.
 bool may_be_outdated(const ExportPlan& plan, const std::string& key, const EffectRow& newest);
 
-// Adds a notice about an unchanged instruction for which may_be_outdated() is true.
-void note_unsent_change(const ExportPlan& plan, const std::string& key, const EffectRow& newest);
-
 // Returns whether the sent operation had this content, ignoring its revision number.
 bool has_content_of(const EffectRow& sent, const MappedEffect& effect);
 // Returns whether the receiver could not tell `effect` from the sent revision, because they differ
