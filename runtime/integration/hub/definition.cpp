@@ -187,6 +187,8 @@ class Parser {
     Table in{where, value};
     TRY_ASSIGN(source.types[type], mapping(where + ".mapping", in.text("mapping", ""), &rules));
     source.contracts[type] = read_contract(in, {out_, type, rules});
+    if (source.contracts[type].messages == Contract::Messages::events)
+      require_event_identity({out_, type, rules}, out_.missing);
     return in.finish();
   }
 
