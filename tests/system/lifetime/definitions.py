@@ -45,14 +45,15 @@ def shop(flags, directory, version):
                         "lines": {"$each": "/lines", "value": line}}}
     if "sequence" in flags:
         record["sequence"] = "/revision"
+    newer, identity = ("sequence", "content") if "sequence" in flags else ("arrival", "content_and_time")
     form = 'format = "ndjson"\nsplit = "row"' if "shop-rows" in flags else 'format = "json"'
     if "tidy" in flags:
         form += '\nsubject = "/number"'
     return {"shop-order.json": json.dumps({"mapping": "shop-order", "version": version, "tables": {"units": {"pcs": "EA"}},
                                            "records": [record], "drop": ["/remark"], "trace": "/number"}),
-            "shop.toml": f'kind = "file"\n{HEARTBEAT}[settings]\ndirectory = "{directory}"\narrival = "rename"\n'
+            "shop.toml": f'kind = "file"\n{HEARTBEAT}[settings]\ndirectory = "{directory}"\narrival = "rename"\nidentity = "{identity}"\n'
                          f'[[settings.in]]\ntype = "order"\npattern = "order-*.json"\n{form}\n'
-                         f'[source]\n{POLL}\ntypes = {{order = "shop-order.json"}}\n'}
+                         f'[source]\n{POLL}\n' + _states("order", "shop-order.json", newer)}
 
 
 def depot(flags, receiver, exports):
@@ -80,7 +81,7 @@ def portal(port, depots):
             "depot-call-off.json": json.dumps({"mapping": "depot-call-off", "version": 1, "effects": [effect]}),
             "portal.toml": f'kind = "http"\n{HEARTBEAT}[settings]\nurl = "http://127.0.0.1:{port}"\n[[settings.poll]]\ntype = "call_off"\n'
                            'path = "/call-offs"\npaging = "link"\nsince = "since"\nsince_field = "/counter"\n'
-                           f'[source]\n{POLL}\nlook_back = "5s"\ntypes = {{call_off = "portal-call-off.json"}}\n',
+                           f'[source]\n{POLL}\nlook_back = "5s"\n' + _states("call_off", "portal-call-off.json", "sequence"),
             **{f"{name}.toml": _file_receiver(depot.directory) + EFFECTS + _export("call_offs", "depot-call-off.json")
                + f'where = {{"/depot" = "{name}"}}\n' for name, depot in depots.items()}}
 
@@ -111,7 +112,7 @@ def yard(connection):
             "yard.toml": f'kind = "odbc"\n{HEARTBEAT}[settings]\nconnection = "{connection}"\n[[settings.poll]]\ntype = "move"\n'
                          'table = "moves"\nkey = "id"\ncolumns = ["id", "quantity"]\nstatus_column = "status"\npending = "N"\ndone = "Y"\n'
                          '[[settings.write]]\ntype = "document"\ntable = "tasks"\ncolumns = {task = "/key"}\nmarker_table = "markers"\n'
-                         f'[source]\n{POLL}\ntypes = {{move = "yard-move.json"}}\n' + EFFECTS + _export("yard_tasks")}
+                         f'[source]\n{POLL}\n' + _events("move", "yard-move.json") + EFFECTS + _export("yard_tasks")}
 
 
 def press(build, port, suits_old_release):
@@ -126,7 +127,8 @@ def press(build, port, suits_old_release):
                           f'context = {{order = "Order/Id"}}\nkind = "running"\n{falls}\n'
                           '[[settings.reports]]\ntype = "report"\ntopic = "mes/+/reports"\nsubject = "/order"\n'
                           'acknowledge_topic = "mes/report_acks"\n'
-                          f'[source]\n{POLL}\ntypes = {{count = "press-count.json", report = "press-report.json"}}\n'}
+                          f'[source]\n{POLL}\n' + _states("count", "press-count.json", "sequence")
+                          + _events("report", "press-report.json")}
 
 
 def prices(price):
@@ -151,6 +153,14 @@ def _mapping(name, **parts):
 
 def _export(collection, mapping="row.json"):
     return f'[[export]]\ncollection = "{collection}"\nmapping = "{mapping}"\n'
+
+
+def _states(kind, mapping, newer):
+    return f'[source.types.{kind}]\nmapping = "{mapping}"\nmessages = "states"\nnewer = "{newer}"\n'
+
+
+def _events(kind, mapping):
+    return f'[source.types.{kind}]\nmapping = "{mapping}"\nmessages = "events"\n'
 
 
 def _file_receiver(directory):

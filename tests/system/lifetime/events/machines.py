@@ -116,7 +116,6 @@ def each_piece_counts_once(world):
         excess = totals[job] - pieces
         if excess < 0 and is_in_noticed_period(world, job, "unsent_period") and world.is_apart():
             continue
-        is_noticed = excess < 0 and (is_in_noticed_period(world, job, "lost_period")
-                                     or job in world.model.reused_ids & noticed(world, "press", "reused_id"))
+        is_noticed = excess < 0 and is_in_noticed_period(world, job, "lost_period")
         if excess and not was_reported(world, job, excess, is_noticed):
             yield job, f"{pieces} pieces were made, the hub counts {totals[job]}, and nothing reports it"
