@@ -265,6 +265,9 @@ void warn_about_new_settings(const Context& context, const std::string& release,
       names = integration::settings_of_version_five(*definition);
     if (upgrade::is_older(release, "0.9.0"))
       std::ranges::move(integration::contract_settings(*definition), std::back_inserter(names));
+    if (upgrade::is_older(release, "0.10.0"))
+      std::ranges::move(integration::settings_of_version_six(*definition),
+                        std::back_inserter(names));
     if (!names.empty())
       adapters += fmt::format("{}{} ({})", adapters.empty() ? "" : ", ", definition->name,
                               fmt::join(names, ", "));

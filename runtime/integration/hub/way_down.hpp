@@ -24,4 +24,15 @@ std::vector<std::string> settings_of_version_five(const AdapterDefinition& defin
 // Returns the declared message types and `changed_bookings`, which releases before 0.9.0 reject.
 std::vector<std::string> contract_settings(const AdapterDefinition& definition);
 
+// A setting that release 0.9.0 rejects, and without which the hub holds some event.
+struct EventSetting {
+  std::string path;  // As in a held dead letter (letters/holds.hpp).
+  std::string event;
+  bool is_declared = false;
+};
+// Returns the settings that the definition has, or that its adapter may come to need.
+std::vector<EventSetting> event_settings(const AdapterDefinition& definition);
+// Like settings_of_version_five(), but for release 0.9.0. It does not look into mappings.
+std::vector<std::string> settings_of_version_six(const AdapterDefinition& definition);
+
 }  // namespace mainstay::integration

@@ -20,6 +20,7 @@
 #include "runtime/base/log.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/status/setup.hpp"
+#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/tool/flow/export_preview.hpp"
 #include "runtime/tool/flow/map.hpp"
 #include "runtime/tool/print.hpp"
@@ -66,6 +67,8 @@ class AdapterCheck {
   Result<void> check_sample(const AdapterCheckOptions& options);
   // Reports the outbound operations that new exports would send for the current records.
   void check_exports();
+  // Names the settings that the definition lacks, but that only some events need.
+  void list_event_settings();
   // Prints the report, and returns the exit code of the worst result.
   int finish() const;
 
@@ -288,6 +291,12 @@ void AdapterCheck::check_exports() {
         {preview->letters.first});
 }
 
+void AdapterCheck::list_event_settings() {
+  for (const integration::EventSetting& setting : integration::event_settings(definition_))
+    if (!setting.is_declared)
+      add(CheckResult::ok, setting.path, "not set, and needed only if " + setting.event);
+}
+
 int AdapterCheck::finish() const {
   print(run_, json::Value::object({{"checks", json::Value::array(checks_)}}),
         fmt::format("{}", fmt::join(lines_, "\n")));
@@ -323,6 +332,7 @@ Result<int> check_adapter(Run& run, const AdapterCheckOptions& options) {
   }
   if (!options.sample.empty()) TRY(check.check_sample(options));
   check.check_exports();
+  check.list_event_settings();
   return check.finish();
 }
 

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/letters/letter_counter.hpp"
+#include "runtime/integration/hub/way_down.hpp"
 #include "tests/unit/integration/hub/lane_lab.hpp"
 #include "tests/unit/integration/hub/source_lab.hpp"
 
@@ -97,6 +98,21 @@ TEST_F(HeldOperationTest, AnotherFailureNeedsAnOperator) {
   EXPECT_THAT(run_under("rejecting").missing, IsEmpty());
   EXPECT_EQ(run_under("declared").out, 1U);
   EXPECT_THAT(counterpart.effects, IsEmpty());
+}
+
+TEST(EventSettings, AreNamedBeforehandAndBeforeARollback) {
+  AdapterDefinition definition = lab_definition();
+  definition.kind = "odbc";
+  definition.settings = json::parse(R"({"poll":[{"type":"order"}]})").value();
+  EXPECT_THAT(event_settings(definition),
+              ElementsAre(testing::Field(&EventSetting::path, "source.types.order.vanished"),
+                          testing::Field(&EventSetting::path, "settings.zone")));
+  EXPECT_THAT(settings_of_version_six(definition), IsEmpty());
+  definition.settings.set("zone", json::Value::string("Asia/Shanghai"));
+  EXPECT_THAT(settings_of_version_six(definition), ElementsAre("settings.zone"));
+  definition.settings = json::parse(R"({"poll":[{"type":"order","done":"Y"}]})").value();
+  definition.exports.clear();
+  EXPECT_THAT(event_settings(definition), IsEmpty());
 }
 
 }  // namespace
