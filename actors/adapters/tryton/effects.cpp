@@ -23,6 +23,7 @@
 #include <fmt/format.h>
 
 #include "actors/adapters/tryton/effect_documents.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -79,6 +80,9 @@ EffectResult Effects::apply(const Effect& effect) {
     }
     return last;
   });
+  if (receipt && receipt->find(integration::missing_setting_member) != nullptr)
+    return integration::held_for({json::text_of(*receipt, integration::missing_setting_member),
+                                  text_at(*receipt, "/reason")});
   if (receipt) return EffectResult::done(std::move(*receipt));
   return EffectResult::failed(verdict_of(receipt.error().code), receipt.error().message);
 }
@@ -100,8 +104,8 @@ Result<std::optional<Value>> Effects::lookup(const Effect& effect) {
   if (effect.type == "production_report") {
     TRY_ASSIGN(const Production job, production(effect.document));
     if (!job.has_report()) return std::optional<Value>{};
-    TRY_ASSIGN(Value receipt, confirm_output(job));
-    return std::optional<Value>{std::move(receipt)};
+    // Later reports may have posted more, so only a final total can be too low.
+    return std::optional<Value>{confirm_output(job, job.is_final)};
   }
   if (effect.type == "note") return find_note(effect);
   const std::string_view model = made_by(effect.type);
@@ -267,10 +271,8 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
 //   3. If the line is used up or has no other move, its rest becomes its last part.
 //   4. Otherwise, add a part of the size `taken`, and repeat with the next move.
 //
-// The units can fail in two ways. A conversion may not be exact, or a line without a unit may reach
-// moves in two units. The function then starts again, once, with `by_unit` set. A line then prefers
-// moves in its own unit, and a line without a unit takes the unit of a move with exactly its
-// quantity (`guess`). All lines are redone, not only the failed line. A goods receipt calls
+// If a conversion is not exact, the function starts again, once, with `by_unit` set. A line then
+// prefers moves in its own unit. All lines are redone, not only the failed line. A receipt calls
 // spread() again in a later step (put_away()), and both calls must derive the same parts.
 Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& lines,
                                                    const std::vector<InventoryMove>& planned,
@@ -284,12 +286,16 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
   std::stable_partition(ordered_lines.begin(), ordered_lines.end(),
                         [](const Line& line) { return line.origin != 0; });
   for (Line remainder_of_line : ordered_lines) {
-    const Id guess =
-        by_unit ? unit_planned_for(moves, remainder_of_line.product, remainder_of_line.quantity)
-                : 0;
     InventoryMove* move = next_move(moves, remainder_of_line.product,
-                                    remainder_of_line.names_unit ? remainder_of_line.unit : guess,
+                                    remainder_of_line.names_unit ? remainder_of_line.unit : 0,
                                     by_unit, remainder_of_line.origin);
+    const auto has_other_unit = [&](const InventoryMove& one) {
+      return one.product == remainder_of_line.product && one.unit != move->unit;
+    };
+    if (move != nullptr && !remainder_of_line.names_unit &&
+        std::ranges::any_of(moves, has_other_unit))
+      return fail(Errc::invalid_argument, "the ERP plans item " + remainder_of_line.item +
+                                              " in several units, so its lines must name a unit");
     while (move != nullptr) {
       auto converted = quantity_in(move->unit, remainder_of_line);
       if (!by_unit && !converted && converted.error().code == Errc::invalid_argument)
@@ -306,34 +312,12 @@ Result<std::vector<Effects::Line>> Effects::spread(const std::vector<Line>& line
       // The line is used up, or no other move can take the excess. The remainder becomes the line's
       // last part below.
       if (taken == remainder_of_line.quantity || move->id == remainder_of_line.move) break;
-      // A line without a unit cannot continue in a move with another unit.
-      if (!remainder_of_line.names_unit && move->unit != remainder_of_line.unit) {
-        if (!by_unit) return spread(lines, planned, true);
-        return fail(Errc::invalid_argument, "the ERP plans item " + remainder_of_line.item +
-                                                " in several units, so its lines must name a unit");
-      }
       parts.emplace_back(remainder_of_line).quantity = taken;
       TRY_ASSIGN(remainder_of_line.quantity, remainder_of_line.quantity.minus(taken));
     }
     parts.push_back(remainder_of_line);
   }
   return parts;
-}
-
-// Reports a notice if a line names no unit although the ERP plans its item in several units. The
-// document is still posted, because the inferred unit is usually right.
-Result<void> Effects::report_inferred_units(const Effect& effect, const std::vector<Line>& lines,
-                                            const std::vector<InventoryMove>& planned) {
-  std::map<Id, std::set<Id>> units;
-  for (const InventoryMove& move : planned) units[move.product].insert(move.unit);
-  const auto inferred = std::ranges::find_if(lines, [&units](const Line& line) {
-    return !line.names_unit && units[line.product].size() > 1;
-  });
-  if (inferred == lines.end() || options_.notices == nullptr) return {};
-  return options_.notices->report({{"inferred_unit", effect.key,
-                                    "The ERP plans item " + inferred->item +
-                                        " in several units, and a line names none. Check the "
-                                        "quantities in the ERP, and send 'unit' in the mapping"}});
 }
 
 // Copies the document's date to `field`. If the document has no date, the field stays unset, and

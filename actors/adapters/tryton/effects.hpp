@@ -21,7 +21,6 @@
 #include "actors/adapters/tryton/json_rpc.hpp"
 #include "actors/adapters/tryton/picking.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -30,9 +29,8 @@ struct EffectsOptions {
   // The maximum number of stock moves to post in one call. The ERP's run time grows faster than
   // linearly with their number.
   std::size_t moves_max = 20;
-  // Receives notices, which are reports for an operator to check. It may be null, and must outlive
-  // the Effects object.
-  const integration::ReportsNotices* notices = nullptr;
+  // Whether output that another user has posted is a part of the reported total.
+  bool includes_foreign_output = false;
 };
 
 class Effects {
@@ -74,6 +72,8 @@ class Effects {
     json::Array outputs;  // The output moves of the order's own product, sorted by ID.
     // The ordered quantity, the quantity posted so far, and the reported total of good parts.
     Decimal planned, posted, good;
+    // The ordered quantity and the reported parts including scrap, both in the order's unit.
+    Decimal ordered, made;
     // This is the order's last report, which completes the order.
     bool is_final = false;
     bool is_last_foreign = false;  // Another user has posted the latest output.
@@ -98,8 +98,7 @@ class Effects {
   // Makes the shipment's moves match the picked goods, and advances it to the state "picked".
   Result<void> pick(Id shipment, const integration::Effect& effect);
   // Converts the document's lines to picks. `present` holds the shipment's existing moves.
-  Result<std::vector<Pick>> picks_of(Id shipment, const integration::Effect& effect,
-                                     const std::vector<InventoryMove>& present);
+  Result<std::vector<Pick>> picks_of(Id shipment, const integration::Effect& effect);
   Result<void> rewrite_moves(Id shipment, std::vector<Pick> picks,
                              const std::vector<InventoryMove>& present);
   // Returns the moves in the shipment's list field `link`, without cancelled moves, sorted by ID.
@@ -120,10 +119,9 @@ class Effects {
   // Reads the production order that a report names, and totals its posted output.
   Result<Production> production(const json::Value& document);
   // Returns the receipt for a report that the ERP already reflects.
-  Receipt confirm_output(const Production& job);
+  static json::Value confirm_output(const Production& job, bool is_latest);
   Result<void> post_output(const Production& job);
-  Result<void> finish_production(const integration::Effect& effect, const Production& job);
-  Result<void> report_notice(integration::Notice notice) const;
+  Result<void> finish_production(const Production& job);
   // --- orders ---
   // These two functions return the field values for creating a sales order and each of its lines.
   Result<json::Value> order_values(const integration::Effect& effect);
@@ -156,10 +154,6 @@ class Effects {
   // unit.
   Result<std::vector<Line>> spread(const std::vector<Line>& lines,
                                    const std::vector<InventoryMove>& planned, bool by_unit = false);
-  // Reports a notice if a line names no unit although its item is planned in several units.
-  Result<void> report_inferred_units(const integration::Effect& effect,
-                                     const std::vector<Line>& lines,
-                                     const std::vector<InventoryMove>& planned);
   Result<void> set_date(json::Value& values, const std::string& field, const json::Value& document);
   // `domain` is a Tryton search filter, and `what` describes the record for the error message.
   Result<Id> find_exactly_one(std::string_view model, json::Value domain, const std::string& what);

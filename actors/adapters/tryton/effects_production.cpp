@@ -10,26 +10,21 @@
 // and reported (`good`) quantities. rpc_.press() performs a workflow transition, like a button in
 // Tryton's UI. A list field such as "outputs" is changed with commands such as ["write", ids,
 // values], ["create", rows] and ["delete", ids]. "uom" is a unit of measure.
-//
-// A notice is a report for an operator to check. It does not stop the operation.
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "actors/adapters/tryton/effect_documents.hpp"
 #include "actors/adapters/tryton/effects.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 
 namespace mainstay::adapters::tryton {
 
 using integration::Effect;
 using json::Type;
 using json::Value;
-
-Result<void> Effects::report_notice(integration::Notice notice) const {
-  if (options_.notices == nullptr) return {};
-  return options_.notices->report({std::move(notice)});
-}
 
 // Returns true if the ERP has posted the reported total and, for a final report, completed the
 // order.
@@ -71,8 +66,9 @@ Result<Effects::Production> Effects::production(const Value& document) {
     line.quantity = stated;
     return quantity_in(id_at(first, "uom"), line);
   };
-  TRY_ASSIGN(const Decimal ordered, quantity_of(job.order));
-  TRY_ASSIGN(job.planned, converted(ordered, job.order));
+  TRY_ASSIGN(job.ordered, quantity_of(job.order));
+  TRY_ASSIGN(job.made, good.plus(amount(document, "/scrap").value_or(Decimal{})));
+  TRY_ASSIGN(job.planned, converted(job.ordered, job.order));
   TRY_ASSIGN(job.good, converted(good, job.order));
   // Totals the posted moves, and notes whether another user has written the most recent of them.
   std::string latest;
@@ -91,25 +87,29 @@ Result<Effects::Production> Effects::production(const Value& document) {
 }
 
 // Returns the receipt for a report that the ERP already reflects. Tryton cannot reverse a posted
-// move, so it may hold more output than was reported. Before the final report, such an excess is
-// only a notice, because later reports may catch up. After the final report, it is a warning in the
-// receipt.
-Effects::Receipt Effects::confirm_output(const Production& job) {
+// move. If its stock is therefore wrong, the receipt has a warning, which becomes a dead letter.
+Value Effects::confirm_output(const Production& job, bool is_latest) {
   const std::string number = text_at(job.order, "/number");
   Value receipt = job.order;
   receipt.erase("inputs");
   receipt.set("posted", Value::number(job.posted.to_string()));
   receipt.set("model", text("production"));
-  std::string excess;
-  if (job.posted > job.good)
-    excess = fmt::format(
+  std::vector<std::string> warnings;
+  if (is_latest && job.posted > job.good)
+    warnings.push_back(fmt::format(
         "the ERP has posted {} for production order {}, but only {} were reported. The adapter "
         "cannot take output back, so check the stock in the ERP",
-        job.posted.to_string(), number, job.good.to_string());
-  if (job.is_final && !excess.empty())
-    receipt.set(std::string{integration::receipt_warning}, text(excess));
-  // An empty text withdraws an earlier notice.
-  TRY(report_notice({"excess_output", number, job.is_final ? "" : excess}));
+        job.posted.to_string(), number, job.good.to_string()));
+  const bool has_by_products = ids_at(job.order, "outputs").size() > job.outputs.size();
+  if (job.is_final && ((job.made < job.ordered && !ids_at(job.order, "inputs").empty()) ||
+                       (job.made != job.ordered && has_by_products)))
+    warnings.push_back(
+        fmt::format("the production order ends at {} of {}, but the ERP posts its materials "
+                    "and by-products as planned. Correct their stock in the ERP",
+                    job.made.to_string(), job.ordered.to_string()));
+  if (!warnings.empty())
+    receipt.set(std::string{integration::receipt_warning},
+                text(fmt::to_string(fmt::join(warnings, "; "))));
   return receipt;
 }
 
@@ -119,20 +119,16 @@ Effects::Receipt Effects::confirm_output(const Production& job) {
 Effects::Receipt Effects::report_production(const Effect& effect) {
   for (std::size_t step = 0; step < steps_max; ++step) {
     TRY_ASSIGN(const Production job, production(effect.document));
-    if (job.has_report()) return confirm_output(job);
+    if (job.has_report()) return confirm_output(job, true);
     const std::string state = text_at(job.order, "/state");
     const Id id = id_of(job.order);
-    if (state == "running" && job.is_last_foreign)
-      TRY(report_notice(
-          {"foreign_output", effect.key,
-           "another user has posted output for this production order, which the adapter "
-           "takes for a part of the reported total. If these are other parts, the ERP has "
-           "too few"}));
+    if (state == "running" && job.is_last_foreign && !options_.includes_foreign_output)
+      return object(
+          {{integration::missing_setting_member, text("settings.foreign_output")},
+           {"reason", text("another user has posted output for this production order. If such "
+                           "output is a part of the reported total, add foreign_output = "
+                           "\"included\" to [settings]. Otherwise, post the report in the ERP")}});
     if (state == "draft") {
-      TRY(report_notice(
-          {"started_draft", effect.key,
-           "this report starts a production order that was only a draft in the ERP. Check "
-           "that the order was meant to run"}));
       TRY(rpc_.press("production", "wait", {id}));
     } else if (state == "waiting") {
       TRY_ASSIGN(const Value assigned, rpc_.press("production", "assign_try", {id}));
@@ -143,7 +139,7 @@ Effects::Receipt Effects::report_production(const Effect& effect) {
     } else if (state == "running" && job.posted < job.good) {
       TRY(post_output(job));
     } else if (state == "running") {
-      TRY(finish_production(effect, job));
+      TRY(finish_production(job));
     } else {
       return fail(Errc::forbidden, "cannot post the reported quantity " + job.good.to_string() +
                                        ", because the production order has the state '" + state +
@@ -227,19 +223,8 @@ Result<void> Effects::post_output(const Production& job) {
 // Completes the production order. It deletes the product's remaining planned output and stops the
 // order's work steps (Tryton's "works"). Tryton then posts the moves of materials and by-products
 // with their planned quantities, because a report has no quantities for them.
-Result<void> Effects::finish_production(const Effect& effect, const Production& job) {
+Result<void> Effects::finish_production(const Production& job) {
   const Id id = id_of(job.order);
-  TRY_ASSIGN(const Decimal ordered, quantity_of(job.order));
-  TRY_ASSIGN(const Decimal good, amount(effect.document, "/good"));
-  TRY_ASSIGN(const Decimal made, good.plus(amount(effect.document, "/scrap").value_or(Decimal{})));
-  const bool has_by_products = ids_at(job.order, "outputs").size() > job.outputs.size();
-  if ((made < ordered && !ids_at(job.order, "inputs").empty()) ||
-      (made != ordered && has_by_products))
-    TRY(report_notice(
-        {"posted_as_planned", effect.key,
-         fmt::format("the production order ends at {} of {}, but the ERP posts its materials "
-                     "and by-products as planned. Correct their stock in the ERP",
-                     made.to_string(), ordered.to_string())}));
   Ids moves_to_delete;
   for (const Value& move : job.outputs)
     if (is_open(move)) moves_to_delete.push_back(id_of(move));

@@ -127,51 +127,13 @@ Result<std::vector<InventoryMove>> Effects::read_moves(const Ids& which) {
   return moves;
 }
 
-// Converts the document's lines to picks, each in the unit of a planned move. `present` holds the
-// existing inventory moves. The difficulty is a line without a unit whose item is planned in
-// several units. Three methods are tried in turn:
-//   1. If an item's lines exactly fill its existing moves, they take the units of those moves.
-//   2. The other lines fill the outgoing moves in line order.
-//   3. If that fails, units are first inferred from matching quantities.
-Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect,
-                                            const std::vector<InventoryMove>& present) {
-  TRY_ASSIGN(std::vector<Line> lines, lines_of(effect.document, "/location"));
+// Converts the document's lines to picks, each in the unit of a planned move.
+Result<std::vector<Pick>> Effects::picks_of(Id shipment, const Effect& effect) {
+  TRY_ASSIGN(const std::vector<Line> lines, lines_of(effect.document, "/location"));
   TRY_ASSIGN(const auto ordered, moves_of(outgoing, shipment, "outgoing_moves"));
-  TRY(report_inferred_units(effect, lines, ordered));
-  std::map<Id, std::vector<Pick>> by_item;
-  const auto pick_of = [](const Line& line) {
-    return Pick{line.product, line.item,     line.location,
-                line.lot,     line.quantity, line.names_unit ? line.unit : 0};
-  };
-  for (const Line& line : lines) by_item[line.product].push_back(pick_of(line));
+  TRY_ASSIGN(const std::vector<Line> parts, spread(lines, ordered));
   std::vector<Pick> picks;
-  for (const auto& item : by_item) {
-    // If the item is planned in several units and its lines exactly fill the existing moves, the
-    // lines take the units of those moves. fits_mixed() returns nothing otherwise.
-    const auto fitted = fits_mixed(item.second, present);
-    if (!fitted) continue;
-    picks.insert(picks.end(), fitted->begin(), fitted->end());
-    std::erase_if(lines, [&item](const Line& line) { return line.product == item.first; });
-  }
-  // The remaining lines fill the outgoing moves in line order.
-  auto divided = spread(lines, ordered);
-  if (!divided && divided.error().code == Errc::invalid_argument) {
-    // Filling the moves in line order has failed, so the units are inferred first. Lines that add
-    // up to the planned total of a unit get that unit, and lines with exactly the quantity of a
-    // move go first. That may leave only one unit for the other lines. The argument `true` makes
-    // each line prefer moves in its own unit.
-    std::vector<Pick> open(lines.size());
-    std::ranges::transform(lines, open.begin(), pick_of);
-    for (const auto& [at, unit] : units_by_total(open, ordered)) {
-      lines[at].unit = unit;
-      lines[at].names_unit = true;
-    }
-    std::stable_partition(lines.begin(), lines.end(), [&ordered](const Line& line) {
-      return line.names_unit || unit_planned_for(ordered, line.product, line.quantity) != 0;
-    });
-    divided = spread(lines, ordered, true);
-  }
-  TRY_ASSIGN(const std::vector<Line> parts, std::move(divided));
+  picks.reserve(parts.size());
   // A pick is tied to its outgoing move only if the document's line names an order line.
   for (const Line& part : parts)
     picks.push_back({part.product, part.item, part.location, part.lot, part.quantity, part.unit,
@@ -187,7 +149,7 @@ Result<void> Effects::pick(Id shipment, const Effect& effect) {
   TRY_ASSIGN(std::vector<InventoryMove> present, moves_of(outgoing, shipment, "inventory_moves"));
   std::vector<Pick> picks;
   if (!as_planned) {
-    TRY_ASSIGN(picks, picks_of(shipment, effect, present));
+    TRY_ASSIGN(picks, picks_of(shipment, effect));
   }
   if (!as_planned && !fits(picks, present)) {
     TRY(rewrite_moves(shipment, picks, present));

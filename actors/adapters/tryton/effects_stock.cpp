@@ -171,7 +171,6 @@ Result<Id> Effects::make_receipt(const Effect& effect) {
   TRY_ASSIGN(const auto expected, read_moves(open));
   TRY_ASSIGN(const auto lines, lines_of(effect.document, "/location"));
   TRY_ASSIGN(const std::vector<Line> parts, spread(lines, expected));
-  TRY(report_inferred_units(effect, lines, expected));
   Ids arrived;
   for (const Line& part : parts) {
     if (part.move == 0)

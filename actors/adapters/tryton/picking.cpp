@@ -23,62 +23,10 @@ const InventoryMove* template_move(const std::vector<InventoryMove>& present, Id
   return at == present.end() ? (present.empty() ? nullptr : &present.front()) : &*at;
 }
 
-// Solves a subset sum. Returns the indexes of some amounts that add up to `total`, preferably of a
-// single amount. Returns an empty list if a bounded search finds no solution.
-std::vector<std::size_t> summands_of(const Decimal& total, const std::vector<Decimal>& amounts) {
-  constexpr std::size_t remainders_max = 4096;
-  if (const auto same = std::ranges::find(amounts, total);
-      same != amounts.end() && !total.is_zero())
-    return {static_cast<std::size_t>(same - amounts.begin())};
-  // Maps each remainder of `total` that has been reached to the indexes of the amounts that were
-  // subtracted. The remainder 0 is a solution.
-  std::map<Decimal, std::vector<std::size_t>> by_remainder{{total, {}}};
-  for (std::size_t i = 0; i < amounts.size() && by_remainder.size() < remainders_max; ++i) {
-    // Each inserted remainder is smaller than the current key, so this loop does not visit it and
-    // uses no amount twice.
-    for (auto at = by_remainder.lower_bound(amounts[i]); at != by_remainder.end(); ++at) {
-      if (amounts[i] <= Decimal{}) break;
-      const auto [rest, is_new] =
-          by_remainder.try_emplace(difference(at->first, amounts[i]), at->second);
-      if (is_new) rest->second.push_back(i);
-      if (rest->first.is_zero()) return rest->second;
-    }
-  }
-  return {};
-}
-
 }  // namespace
 
-Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount) {
-  for (const InventoryMove& move : moves)
-    if (move.product == product && move.quantity == amount) return move.unit;
-  return 0;
-}
-
-std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
-                                         const std::vector<InventoryMove>& planned) {
-  std::map<std::pair<Id, Id>, Decimal> totals;  // The key is the product and the unit.
-  for (const InventoryMove& move : planned) {
-    Decimal& total = totals[{move.product, move.unit}];
-    total = total.plus(move.quantity).value_or(total);
-  }
-  std::map<std::size_t, Id> units;
-  for (const auto& [key, total] : totals) {
-    const auto [product, unit] = key;
-    std::vector<Decimal> amounts;
-    for (const Pick& pick : picks) {
-      const bool may_count = pick.product == product && (pick.unit == 0 || pick.unit == unit);
-      amounts.push_back(may_count ? pick.quantity : Decimal{});
-    }
-    for (const std::size_t at : summands_of(total, amounts))
-      if (!units.emplace(at, unit).second) return {};
-  }
-  return units;
-}
-
-std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
-                                      const std::vector<InventoryMove>& present) {
-  std::vector<Pick> sorted = picks, parts;
+bool fits(const std::vector<Pick>& picks, const std::vector<InventoryMove>& present) {
+  std::vector<Pick> sorted = picks;
   // Release 0.6.0 compared only an item's total quantity if one of its picks had no bin
   // (`anywhere`). A shipment begun by that release may have posted ("done") moves, which cannot be
   // changed. If any move is posted, the bins and lots of such an item's picks are therefore ignored
@@ -100,29 +48,12 @@ std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
       if (pick.bin != 0 && move.bin != pick.bin) continue;
       if (pick.lot != 0 && move.lot != pick.lot) continue;
       const Decimal part = std::min(pick.quantity, move.quantity);
-      if (!part.is_zero())
-        parts.push_back({pick.product, pick.item, pick.bin, pick.lot, part, move.unit});
       pick.quantity = difference(pick.quantity, part);
       move.quantity = difference(move.quantity, part);
     }
-    if (!pick.quantity.is_zero()) return {};
+    if (!pick.quantity.is_zero()) return false;
   }
-  if (!std::ranges::all_of(left, &Decimal::is_zero, &InventoryMove::quantity)) return {};
-  return parts;
-}
-
-std::optional<std::vector<Pick>> fits_mixed(const std::vector<Pick>& picks,
-                                            std::vector<InventoryMove> present) {
-  std::erase_if(present,
-                [&picks](const auto& move) { return move.product != picks.at(0).product; });
-  const auto same = [](const auto& all, auto field) {
-    return std::ranges::adjacent_find(all, std::ranges::not_equal_to{}, field) == all.end();
-  };
-  if (same(present, &InventoryMove::unit)) return {};
-  if (same(picks, &Pick::bin) && same(picks, &Pick::lot))
-    for (InventoryMove& move : present)
-      std::tie(move.bin, move.lot) = std::tie(picks[0].bin, picks[0].lot);
-  return fits(picks, present);
+  return std::ranges::all_of(left, &Decimal::is_zero, &InventoryMove::quantity);
 }
 
 Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,

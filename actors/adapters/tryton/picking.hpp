@@ -6,8 +6,6 @@
 // sequence over the outgoing moves with the same item and unit.
 #pragma once
 
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -58,27 +56,8 @@ Result<std::vector<InventoryMove>> allocate(const std::vector<Pick>& picks,
                                             const std::vector<Wanted>& wanted,
                                             const std::vector<InventoryMove>& present);
 
-// Returns the unit of the first move with exactly this amount of the item, or 0.
-Id unit_planned_for(const std::vector<InventoryMove>& moves, Id product, const Decimal& amount);
-
-// Infers the units of picks by finding subsets that add up to an item's planned total in one unit.
-// For example, with 5 boxes and 12 pieces planned, the picks 2, 12 and 3 are boxes, pieces and
-// boxes. Returns a map from the index of each such pick to its unit. The map is empty if a pick
-// matches two units.
-std::map<std::size_t, Id> units_by_total(const std::vector<Pick>& picks,
-                                         const std::vector<InventoryMove>& planned);
-
-// Checks whether the moves in `present` take exactly the picked goods. A pick without a bin matches
-// any bin. Returns the picks divided over the moves, each part in the unit of its move. Returns
-// nothing if the moves do not match.
-std::optional<std::vector<Pick>> fits(const std::vector<Pick>& picks,
-                                      const std::vector<InventoryMove>& present);
-
-// Works like fits() for the picks of a single item that is planned in several units. Returns
-// nothing if the item is planned in only one unit. If all picks share one bin and lot, the moves'
-// bins and lots are ignored. The goods then leave the same stock, whichever move each pick is
-// matched with.
-std::optional<std::vector<Pick>> fits_mixed(const std::vector<Pick>& picks,
-                                            std::vector<InventoryMove> present);
+// Returns whether the moves in `present` take exactly the picked goods. A pick without a bin
+// matches any bin.
+bool fits(const std::vector<Pick>& picks, const std::vector<InventoryMove>& present);
 
 }  // namespace mainstay::adapters::tryton

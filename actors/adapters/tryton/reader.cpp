@@ -190,7 +190,6 @@ Result<void> Reader::read_changes(const ReadModel& model, ModelPosition& at, std
     if (seen == at.seen.end() || seen->second.version != row.version) unseen.push_back(row.id);
   }
   TRY_ASSIGN(std::vector<Document> news, documents(model, unseen));
-  TRY(report_ignored(model, news));
   for (Document& document : news) {
     if (!document.stamp.modified.empty() && earlier(document.stamp.modified, future_margin) > now)
       log_warn("adapter",
@@ -446,7 +445,6 @@ Result<Page> Reader::backfill(const Range& range, const std::string& position,
   Ids which;
   for (const Value& row : rows) which.push_back(id_of(row));
   TRY_ASSIGN(std::vector<Document> found, documents(*model, which));
-  TRY(report_ignored(*model, found));
   Page page;
   for (Document& document : found)
     page.messages.push_back(

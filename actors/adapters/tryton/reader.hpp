@@ -21,7 +21,6 @@
 #include "actors/adapters/tryton/models.hpp"
 #include "actors/adapters/tryton/position.hpp"
 #include "runtime/integration/adapter.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
 
 namespace mainstay::adapters::tryton {
 
@@ -39,7 +38,6 @@ struct ReaderOptions {
   // The location types that observe("stock") covers.
   std::vector<std::string> stock_types = {"storage"};
   bool related = false;  // Whether messages get the field "related", with data from linked rows.
-  const integration::ReportsNotices* notices = nullptr;  // Optional. It must outlive the reader.
 };
 
 class Reader {
@@ -93,23 +91,20 @@ class Reader {
   Result<std::vector<std::string>> supported_fields(const std::string& model,
                                                     const std::vector<std::string>& fields);
 
-  // These two are in related.cpp. The first adds data from linked rows to `rows`. The second
-  // notifies an operator of orders with a cancelled part that the ERP will not deliver.
+  // Adds data from linked rows to `rows` (related.cpp).
   Result<void> add_related(const std::string& model, json::Array& rows);
-  Result<void> report_ignored(const ReadModel& model, const std::vector<Document>& orders);
 
   // The sweep (sweep.cpp). Each call of sweep() scans at most one block of consecutive IDs with
   // sweep_block(), and then moves on with next_block().
   Result<void> sweep(Position& position, std::size_t room, integration::Page& page);
   Result<bool> sweep_block(const ReadModel& model, Position& position, std::size_t room,
                            integration::Page& page);
-  // These three handle rows that are missing from a block. still_there() finds the rows that have
+  // These two handle rows that are missing from a block. still_there() finds the rows that have
   // only changed state. check_loss() fails if the rest seem hidden by access rights instead of
-  // deleted. report_vanished() notifies an operator of each deletion.
+  // deleted.
   Result<Ids> still_there(const ReadModel& model, const Ids& known, const Ids& present);
   Result<void> check_loss(const ReadModel& model, const std::string& rights, std::size_t gone,
                           std::size_t known);
-  Result<void> report_vanished(const ReadModel& model, const Ids& gone) const;
   Result<void> next_block(const ReadModel& model, Position& position);
 
   Result<integration::ObservedPage> observe_stock(const std::string& after);

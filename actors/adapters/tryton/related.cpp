@@ -3,7 +3,8 @@
 //
 // The field is added only if the setting `related` is true. A message's version includes a checksum
 // of its content. If the field were always added, an upgrade from a release without it would change
-// every version, and all known rows would be delivered again.
+// every version, and all known rows would be delivered again. An order line with an ignored
+// quantity always gets the field, because that quantity would otherwise stay open.
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -99,7 +100,7 @@ Value related_of(std::string_view model, Value row) {
 // This needs a separate call. Requesting "shipment.number" in the call that reads the rows would
 // turn the existing field "shipment" from a string into an object.
 Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
-  if (!options_.related) return {};
+  if (!options_.related && !is_order_line(model)) return {};
   TRY_ASSIGN(const auto fields, supported_fields(model, related_fields(model)));
   if (fields.empty()) return {};
   Ids which;
@@ -107,42 +108,13 @@ Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
   TRY_ASSIGN(const json::Array found, rpc_.read(model, which, fields, everything()));
   std::map<Id, Value> related;
   for (const Value& row : found) related.emplace(id_of(row), related_of(model, row));
-  for (Value& row : rows) row.set("related", related[id_of(row)]);
-  return {};
-}
-
-// Reports a notice (a report for an operator to check) for each open order with a cancelled part
-// that the ERP will not deliver. Without the setting `related`, the message does not show this, so
-// the hub would keep counting that part as open.
-Result<void> Reader::report_ignored(const ReadModel& model, const std::vector<Document>& orders) {
-  if (options_.notices == nullptr || orders.empty() || model.children.empty() ||
-      !is_order_line(model.children[0].model))
-    return {};
-  const std::string& line_model = model.children[0].model;
-  TRY_ASSIGN(const auto fields, supported_fields(line_model, {"moves_ignored"}));
-  // Every order that has a number gets a notice. A notice without a detail text withdraws any
-  // earlier notice for that order. The first loop collects in `open` the lines of the orders that
-  // wait for a shipment, and `notice_of` maps each such line to its order's notice. The second loop
-  // sets the detail text if a line has ignored moves.
-  std::vector<integration::Notice> notices;
-  std::map<Id, std::size_t> notice_of;
-  Ids open;
-  for (const Document& order : orders) {
-    if (text_at(order.value, "/number").empty()) continue;
-    if (!options_.related && !fields.empty() &&
-        text_at(order.value, "/shipment_state") == "waiting")
-      for (const Value& line : json::items_at(order.value, "lines"))
-        notice_of[open.emplace_back(id_of(line))] = notices.size();
-    notices.push_back({"ignored_lines", model.type + "/" + text_at(order.value, "/number")});
+  for (Value& row : rows) {
+    const Value& own = related[id_of(row)];
+    const Value* ignored = own.find("ignored");
+    if (options_.related || (ignored != nullptr && !ignored->is(json::Type::null)))
+      row.set("related", own);
   }
-  TRY_ASSIGN(const json::Array lines, rpc_.read(line_model, open, fields, everything()));
-  for (const Value& line : lines)
-    if (const auto at = notice_of.find(id_of(line));
-        at != notice_of.end() && !ids_at(line, "moves_ignored").empty())
-      notices[at->second].detail =
-          "The ERP ignores a cancelled part of this order, but the hub still counts it as open. "
-          "Set related = true, use the current example mapping, and run a full resync";
-  return options_.notices->report(notices);
+  return {};
 }
 
 }  // namespace mainstay::adapters::tryton

@@ -117,18 +117,6 @@ Result<void> Reader::check_loss(const ReadModel& model, const std::string& right
                                  : ""));
 }
 
-// Reports a notice for each vanished row. An edit can hide a single row through an access rule, and
-// the ERP's responses do not distinguish that from a deletion.
-Result<void> Reader::report_vanished(const ReadModel& model, const Ids& gone) const {
-  if (gone.empty() || options_.notices == nullptr) return {};
-  std::vector<integration::Notice> notices;
-  for (const Id id : gone)
-    notices.push_back({"deleted_or_hidden", fmt::format("{},{}", model.model, id),
-                       "The ERP no longer returns this row. If nobody has deleted it, restore the "
-                       "access of the adapter's ERP user"});
-  return options_.notices->report(notices);
-}
-
 // Adds messages for the current block's deletions and rows if the block has changed since the last
 // sweep. Returns false if the messages did not all fit in `room`, so that the block must be
 // continued.
@@ -170,7 +158,6 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   TRY(check_loss(model, position.rights, gone.size(), known_ids.size()));
   const bool all_gone_fit = gone.size() <= room;
   if (!all_gone_fit) gone.resize(room);
-  TRY(report_vanished(model, gone));
   for (const Id id : gone) {
     page.messages.push_back(deletion_message(model, id));
     known.seen.erase(id);
@@ -185,7 +172,6 @@ Result<bool> Reader::sweep_block(const ReadModel& model, Position& position, std
   for (std::size_t i = at.skip; i < rows.size() && page_ids.size() < room; ++i)
     page_ids.push_back(rows[i].id);
   TRY_ASSIGN(std::vector<Document> found, documents(model, page_ids));
-  TRY(report_ignored(model, found));
   for (Document& document : found)
     page.messages.push_back(
         document_message(model, document.stamp.id, document.stamp.version, document.value));

@@ -102,20 +102,15 @@ void take_reader(Settings& settings, TrytonOptions& options) {
     options.reader.stock_types = settings.texts("stock_locations");
 }
 
-template <typename Options>
-Options reporting_to(const integration::ReportsNotices* notices, Options options) {
-  options.notices = notices;
-  return options;
-}
-
 }  // namespace
 
 TrytonAdapter::TrytonAdapter(const sys::Clock& clock, TrytonOptions options)
     : has_source_{!options.reader.models.empty()},
       unique_references_{options.unique_references},
+      vanished_is_deleted_{options.vanished_is_deleted},
       rpc_{std::move(options.rpc), clock},
-      reader_{rpc_, clock, reporting_to(this, std::move(options.reader))},
-      effects_{rpc_, reporting_to(this, std::move(options.effects))} {}
+      reader_{rpc_, clock, std::move(options.reader)},
+      effects_{rpc_, std::move(options.effects)} {}
 
 integration::AdapterTraits TrytonAdapter::traits() const {
   return {.has_source = has_source_,
@@ -134,6 +129,17 @@ Result<std::vector<Value>> TrytonAdapter::decode(const integration::RawMessage& 
   if (!document.is(json::Type::object))
     return fail(Errc::invalid_argument, "the message is not a JSON object");
   return std::vector<Value>{std::move(document)};
+}
+
+// Tryton's responses do not tell a deleted row from one that an access rule hides.
+std::optional<integration::MissingFact> TrytonAdapter::missing_for(
+    const integration::RawMessage& message) const {
+  if (vanished_is_deleted_ || message.version != "deleted") return std::nullopt;
+  return integration::MissingFact{
+      "settings.vanished",
+      "the ERP no longer returns this row. If no access rule hides rows from the adapter's user, "
+      "add vanished = \"deleted\" to [settings]. Otherwise, restore that user's access and "
+      "discard this dead letter"};
 }
 
 integration::EffectResult TrytonAdapter::apply(const integration::Effect& effect) {
@@ -169,6 +175,11 @@ Result<std::unique_ptr<integration::Adapter>> make_tryton_adapter(const AdapterC
   options.effects.reference_prefix = settings.text("reference_prefix", "HUB:");
   options.effects.moves_max = settings.integer("moves_max", 20, 1, 1'000);
   options.unique_references = settings.boolean("unique_references", false);
+  const auto declares = [&settings](std::string_view name, std::string_view word) {
+    return settings.has(name) && settings.choice(name, "", {word}) == word;
+  };
+  options.vanished_is_deleted = declares("vanished", "deleted");
+  options.effects.includes_foreign_output = declares("foreign_output", "included");
   TRY(settings.done());
   return std::make_unique<TrytonAdapter>(sys::system_clock(), std::move(options));
 }

@@ -11,6 +11,7 @@
 #include "actors/adapters/tryton/json_rpc.hpp"
 #include "actors/adapters/tryton/reader.hpp"
 #include "runtime/integration/adapter.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 #include "runtime/integration/hub/status/tests_access.hpp"
 #include "runtime/sys/clock.hpp"
 
@@ -23,10 +24,12 @@ struct TrytonOptions {
   // True if the ERP's database rejects a second document with the same reference. Outbound
   // operations are then idempotent.
   bool unique_references = false;
+  // True if no access rule hides rows from the adapter's user, so that a missing row was deleted.
+  bool vanished_is_deleted = false;
 };
 
 class TrytonAdapter final : public integration::Adapter,
-                            public integration::ReportsNotices,
+                            public integration::HoldsMessages,
                             public integration::TestsAccess {
  public:
   // `clock` must outlive this.
@@ -35,6 +38,8 @@ class TrytonAdapter final : public integration::Adapter,
   integration::AdapterTraits traits() const override;
   Result<integration::Page> fetch(const std::string& position, std::size_t messages_max) override;
   Result<std::vector<json::Value>> decode(const integration::RawMessage& message) override;
+  std::optional<integration::MissingFact> missing_for(
+      const integration::RawMessage& message) const override;
   integration::EffectResult apply(const integration::Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
   Result<void> probe() override;
@@ -47,6 +52,7 @@ class TrytonAdapter final : public integration::Adapter,
  private:
   const bool has_source_;
   const bool unique_references_;
+  const bool vanished_is_deleted_;
   tryton::JsonRpc rpc_;
   tryton::Reader reader_;
   tryton::Effects effects_;

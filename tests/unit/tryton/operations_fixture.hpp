@@ -198,8 +198,7 @@ class TrytonOperations : public testing::TestWithParam<bool> {
   int receipts_ = 0;
   FakeTryton erp_;
   JsonRpc rpc_{erp_.options(), sys::system_clock()};
-  integration::ReportsNotices notices_;
-  Effects effects_{rpc_, {.notices = &notices_}};
+  Effects effects_{rpc_, {}};
 };
 
 }  // namespace mainstay::adapters::tryton

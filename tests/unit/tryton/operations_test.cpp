@@ -1,6 +1,6 @@
 // Tests the data that each outbound operation leaves in the ERP. Every test also runs with lost
 // responses.
-#include "tests/actor/adapters/notice_board.hpp"
+#include "runtime/integration/hub/letters/holds.hpp"
 #include "tests/unit/tryton/operations_fixture.hpp"
 
 namespace mainstay::adapters::tryton {
@@ -90,20 +90,32 @@ TEST_P(TrytonOperations, OutputIsPostedInTheUnitOfItsMove) {
             (Texts{"1 8>9 draft", "250 8>9 done", "9750 8>9 draft"}));
 }
 
-TEST_P(TrytonOperations, OutputThatDiffersFromTheReportsIsNamed) {
-  NoticeBoard board;
-  board.connect(notices_);
+TEST_P(TrytonOperations, StockThatDiffersFromTheReportsCausesAWarning) {
+  const auto warning_of = [this](const char* report) {
+    run("production_report", report);
+    const auto result = effects_.apply({"K", "production_report", "", json_of(report)});
+    return text_at(result.receipt, "/mainstay_warning");
+  };
+  plan_production();
+  EXPECT_EQ(warning_of(R"({"order":"M","good":6})"), "");
+  const char* lower = R"({"order":"M","good":5})";
+  EXPECT_THAT(warning_of(lower), HasSubstr("only 5"));
+  const auto found = effects_.lookup({"K", "production_report", "", json_of(lower)}).value();
+  EXPECT_EQ(text_at(found.value_or(Value{}), "/mainstay_warning"), "") << "it may be an old report";
+  EXPECT_THAT(warning_of(R"({"order":"M","good":6,"final":true})"), HasSubstr("ends at 6 of 10"));
+}
+
+TEST_P(TrytonOperations, AnotherUsersOutputHoldsAReportUntilItIsDeclared) {
   plan_production();
   run("production_report", R"({"order":"M","good":6})");
-  run("production_report", R"({"order":"M","good":5})");
-  EXPECT_THAT(board.all, testing::ElementsAre("excess_output M", "started_draft K"));
   erp_.set("stock.move", 2, "write_uid", integer(rpc_.user() + 1));
-  const char* last = R"({"order":"M","good":5,"final":true})";
-  run("production_report", last);
-  EXPECT_THAT(board.all,
-              testing::ElementsAre("foreign_output K", "posted_as_planned K", "started_draft K"));
-  const auto receipt = effects_.lookup({"K", "production_report", "", json_of(last)}).value();
-  EXPECT_THAT(text_at(receipt.value_or(Value{}), "/mainstay_warning"), HasSubstr("only 5"));
+  const integration::Effect report{"K", "production_report", "",
+                                   json_of(R"({"order":"M","good":8})")};
+  EXPECT_EQ(integration::missing_setting_of(effects_.apply(report)), "settings.foreign_output");
+  Effects declared{rpc_, {.includes_foreign_output = true}};
+  for (int i = 0; i < 20 && declared.apply(report).verdict == Verdict::unknown; ++i) continue;
+  EXPECT_EQ(moves("production", "outputs", "state"),
+            (Texts{"1 8>9 draft", "6 8>9 done", "2 8>9 done", "2 8>9 draft"}));
 }
 
 TEST_P(TrytonOperations, ProductionNeedsMaterialAndAnOutput) {
@@ -266,59 +278,6 @@ TEST_P(TrytonOperations, APickWithoutALotFitsAPostedMoveWithOne) {
   EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "lot"), (Texts{"10 4>9 1", "10 4>9 7"}));
 }
 
-TEST_P(TrytonOperations, PicksWithoutAUnitFindTheMovesWithTheirQuantities) {
-  plan_mixed_shipment();
-  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":500},
-    {"item":"BRASS","quantity":10}]})");
-  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
-            (Texts{"10 8>9 1", "500 8>9 2"}));
-}
-
-TEST_P(TrytonOperations, SplitPicksWithoutAUnitShipAsPlannedInAnyOrder) {
-  plan_mixed_shipment();
-  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":250},
-    {"item":"BRASS","quantity":250},{"item":"BRASS","quantity":10}]})");
-  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
-            (Texts{"10 8>9 1", "500 8>9 2"}));
-}
-
-TEST_P(TrytonOperations, SplitPicksFromOneBinShipInFullBesideAShortItem) {
-  plan_mixed_shipment();
-  erp_.put("product.product", R"({"id":7,"code":"TIN","default_uom.":{"id":1,"symbol":"kg"}})");
-  add_move(R"({"id":5,"product":7})");
-  add_move(R"({"id":6,"product":7,"origin":"stock.move,5"})");
-  erp_.set("stock.shipment.out", 1, "outgoing_moves", ids({1, 2, 5}));
-  erp_.set("stock.shipment.out", 1, "inventory_moves", ids({3, 4, 6}));
-  run("shipment", R"({"shipment":"9","lines":[{"item":"TIN","quantity":2000,"unit":"g"},
-    {"item":"BRASS","quantity":300,"location":"A"},{"item":"BRASS","quantity":200,"location":"A"},
-    {"item":"BRASS","quantity":4,"location":"A"},{"item":"BRASS","quantity":6,"location":"A"}]})");
-  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
-            (Texts{"10 4>9 1", "290 4>9 2", "2 8>9 1", "200 4>9 2", "4 4>9 2", "6 4>9 2"}));
-}
-
-TEST_P(TrytonOperations, AShortPickWithoutAUnitTakesTheMoveThatIsLeft) {
-  plan_mixed_shipment();
-  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":250,"location":"A"},
-    {"item":"BRASS","quantity":10,"location":"B"}]})");
-  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
-            (Texts{"10 5>9 1", "250 4>9 2"}));
-}
-
-TEST_P(TrytonOperations, PicksThatAddUpToAnOrderLineTakeItsUnit) {
-  plan_mixed_shipment();
-  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":250,"location":"A"},
-    {"item":"BRASS","quantity":4,"location":"B"},{"item":"BRASS","quantity":6,"location":"B"}]})");
-  EXPECT_EQ(moves("stock.shipment.out", "inventory_moves", "uom"),
-            (Texts{"4 5>9 1", "250 4>9 2", "6 5>9 1"}));
-}
-
-TEST_P(TrytonOperations, APickThatCompletesEitherUnitIsRefused) {
-  plan_mixed_shipment();
-  EXPECT_THAT(refusal("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":496},
-    {"item":"BRASS","quantity":4},{"item":"BRASS","quantity":6}]})"),
-              HasSubstr("must name a unit"));
-}
-
 TEST_P(TrytonOperations, AReceiptWithoutADockSplitsItsIncomingMoves) {
   input_ = 9;
   plan_purchase();
@@ -378,21 +337,22 @@ TEST_P(TrytonOperations, ATruckIsDoneWhenEachOfItsOrdersIsShipped) {
   EXPECT_EQ(std::stod(erp_.text("stock.move", 6, "quantity")), 2);
 }
 
-TEST_P(TrytonOperations, OnlyAnInferredUnitIsReported) {
-  std::set<std::string> reported;
-  notices_.take_notice_sink([&reported](const auto& notices, std::string_view) {
-    for (const integration::Notice& notice : notices) reported.insert(notice.document);
-    return Result<void>{};
-  });
+TEST_P(TrytonOperations, APickNeedsAUnitIfItsItemIsPlannedInSeveral) {
   plan_mixed_shipment();
-  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":5,"unit":"kg"}]})");
-  key_ = "shipped";
-  plan_mixed_shipment();
-  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":5}]})");
-  key_ = "received";
+  EXPECT_THAT(refusal("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":500},
+    {"item":"BRASS","quantity":10}]})"),
+              HasSubstr("must name a unit"));
+  run("shipment", R"({"shipment":"9","lines":[{"item":"BRASS","quantity":500,"unit":"g"},
+    {"item":"BRASS","quantity":10,"unit":"kg"}]})");
+  EXPECT_THAT(moves("stock.shipment.out", "inventory_moves", "uom"),
+              testing::UnorderedElementsAre("10 8>9 1", "500 8>9 2"));
+}
+
+TEST_P(TrytonOperations, AReceiptNeedsAUnitIfItsItemIsPlannedInSeveral) {
   plan_mixed_purchase(4);
-  run("receipt", R"({"order":"P","item":"BRASS","quantity":5})");
-  EXPECT_THAT(reported, testing::ElementsAre("received", "shipped"));
+  EXPECT_THAT(refusal("receipt", R"({"order":"P","item":"BRASS","quantity":5})"),
+              HasSubstr("must name a unit"));
+  EXPECT_EQ(receipts_, 0);
 }
 
 TEST_P(TrytonOperations, ADateIsUsedAsWrittenOrRefused) {

@@ -40,14 +40,6 @@ class TrytonReaderTest : public testing::Test {
     ReaderOptions some;
     for (const char* model : models) some.models.push_back(*known_model(model));
     some.sweep = Millis{0};
-    some.notices = &notices_;
-    notices_.take_notice_sink([this](const auto& notices, std::string_view) {
-      for (const integration::Notice& notice : notices) {
-        reported_.erase(notice.document);
-        if (!notice.detail.empty()) reported_.insert(notice.document);
-      }
-      return Result<void>{};
-    });
     return some;
   }
   Page fetch(Reader& reader, std::size_t most = 100) {
@@ -69,8 +61,6 @@ class TrytonReaderTest : public testing::Test {
   ManualClock clock_;
   JsonRpc rpc_{erp_.options(), clock_};
   std::string position_;
-  integration::ReportsNotices notices_;
-  std::set<std::string> reported_;
 };
 
 TEST_F(TrytonReaderTest, ARowOfTheFutureDoesNotHideLaterChanges) {
@@ -157,7 +147,7 @@ TEST_F(TrytonReaderTest, ALaterCommitThanThatIsFoundByTheSweep) {
   EXPECT_THAT(fetch(reader).messages, IsEmpty());
 }
 
-TEST_F(TrytonReaderTest, AnIgnoredQuantityIsToldOrElseReported) {
+TEST_F(TrytonReaderTest, AnIgnoredQuantityIsAlwaysTold) {
   for (const Id id : {1, 2}) {
     line(id, 1);
     order(id, 1, fmt::format("[{}]", id));
@@ -170,8 +160,9 @@ TEST_F(TrytonReaderTest, AnIgnoredQuantityIsToldOrElseReported) {
                        {"quantity":0.1,"uom.":{"factor":1.0}}])"));
   ReaderOptions some = options();
   Reader plain{rpc_, clock_, some};
-  EXPECT_THAT(fetch(plain).messages.at(0).body, testing::Not(testing::HasSubstr("related")));
-  EXPECT_THAT(reported_, ElementsAre("order/1"));
+  const Page few = fetch(plain);
+  EXPECT_EQ(text_at(json_of(few.messages.at(0).body), "/lines/0/related/ignored"), "0.25");
+  EXPECT_THAT(few.messages.at(1).body, testing::Not(testing::HasSubstr("related")));
   some.related = true;
   Reader related{rpc_, clock_, some};
   position_.clear();
@@ -179,7 +170,6 @@ TEST_F(TrytonReaderTest, AnIgnoredQuantityIsToldOrElseReported) {
   EXPECT_EQ(text_at(json_of(page.messages.at(0).body), "/lines/0/related/ignored"), "0.25");
   EXPECT_EQ(text_at(json_of(page.messages.at(0).body), "/lines/0/related/done"), "2.00");
   EXPECT_THAT(page.messages.at(1).body, testing::HasSubstr(R"("ignored":null)"));
-  EXPECT_THAT(reported_, IsEmpty());
 }
 
 TEST_F(TrytonReaderTest, AnItemHasTheExactSizesOfItsOtherUnits) {
@@ -210,7 +200,6 @@ TEST_F(TrytonReaderTest, TheSweepTellsWhatWasDeleted) {
   EXPECT_EQ(page.messages[0].id, "sale.sale,2");
   EXPECT_EQ(page.messages[0].version, "deleted");
   EXPECT_TRUE(is_true(*json_of(page.messages[0].body).find("deleted")));
-  EXPECT_THAT(reported_, ElementsAre("sale.sale,2")) << "it may only be hidden";
   clock_.millis += 1'000;
   EXPECT_THAT(fetch(reader).messages, IsEmpty());
 }
