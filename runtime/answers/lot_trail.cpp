@@ -2,7 +2,6 @@
 // lot, under a number that never arrived, in goods without known material, or in a purged record.
 // lot_trace.hpp defines the terms.
 #include <algorithm>
-#include <chrono>
 
 #include "runtime/answers/lot_trace.hpp"
 #include "runtime/integration/canonical/lots.hpp"
@@ -11,8 +10,6 @@ namespace mainstay::answers {
 
 namespace {
 
-// The time by which a booking may differ from the real event.
-constexpr std::chrono::days booking_delay{7};
 constexpr Period all_times{WallTime::min(), WallTime::max()};
 
 bool is_output(const Orphan& orphan) {
@@ -33,22 +30,21 @@ bool may_come_from(const Orphan& orphan, const Job& job, const std::set<std::str
 }  // namespace
 
 // Adds the life of the lot that has just been closed to `lives_`. A life has a start only if the
-// lot has a known origin. It has an end only if nothing is left, and no goods of the item have come
-// in without a lot. For example, a lot that arrived on 10 March and was used up on 20 March lives
-// from 3 to 27 March.
+// lot has a known origin. It has an end only if all of the lot has left under its number, and no
+// goods of the item have come in without a lot. Goods that were written off may be those that left
+// without a lot, whenever that was booked.
 void LotTrace::end_life(const Affected& affected) {
   const Lot& lot = *affected.lot;
   Period period = all_times;
   if (affected.origin == Origin::proven) {
-    period.from = lot.events.from - booking_delay;
+    period.from = lot.events.from;
     const Lot* bare = graph_.find(lot.item, "");
     bool has_rest = bare != nullptr && bare->arrivals.meets(period);
     for (const auto& [unit, account] : affected.accounts)
-      for (const Decimal& rest :
-           {account.totals.on_hand, account.totals.in_transit, account.totals.in_production})
+      for (const Decimal& rest : {account.totals.on_hand, account.totals.in_transit,
+                                  account.totals.in_production, account.totals.written_off})
         has_rest = has_rest || !rounded_sum(rest).is_zero();
-    if (!has_rest && !affected.gaps.contains(untraced_gap.code))
-      period.to = lot.events.to + booking_delay;
+    if (!has_rest && !affected.gaps.contains(untraced_gap.code)) period.to = lot.events.to;
   }
   // A lot that is only planned has never been in the plant.
   if (affected.origin == Origin::never_stored && lot.events.is_empty()) period = {};
@@ -103,18 +99,15 @@ bool LotTrace::may_have_made_more(const Job& job, const std::vector<JobProducts:
                                   WallTime since) const {
   std::set<std::string> items = job.items;
   for (const JobProducts::Product& product : made) items.insert(product.lot->item);
-  Period period = job.active().widened(booking_delay);
-  period.from = std::max(period.from, since);
-  if (job.has_order && !job.is_finished) period.to = WallTime::max();
   return std::ranges::any_of(graph_.orphans(), [&](const Orphan& one) {
-    return one.period.meets(period) && is_output(one) && may_come_from(one, job, items);
+    return one.period.to >= since && is_output(one) && may_come_from(one, job, items);
   });
 }
 
-// Returns true if the plant made goods without known material during the lot's time. If the lot is
+// Returns true if the plant made goods without known material since the lot arrived. If the lot is
 // such goods itself, the plant does not record its materials.
 bool LotTrace::may_be_in_orphan(const Lot& lot) const {
-  const Period period{lot.events.from, lot.events.to + booking_delay};
+  const Period period{lot.events.from, WallTime::max()};
   const auto counts = [&](const Orphan& one) { return one.period.meets(period) && is_output(one); };
   const auto is_itself = [&](const Orphan& one) { return one.lot == &lot && is_output(one); };
   return std::ranges::none_of(graph_.orphans(), is_itself) &&

@@ -96,6 +96,7 @@ void read_reference(std::string_view name, Raw value, StockMove& move) {
   if (name == "production_order") move.job = value.text();
   if (name == "extension" && value["order_key"].is_string())
     move.order_key = value["order_key"].text();
+  if (name == "extension") move.is_owed_again = value["owed_again"].is_true();
 }
 
 void read_move_data(Raw data, const record::Record& stored, StockMove& move) {
@@ -280,6 +281,7 @@ StockMove classified(const record::StateReader& view, const std::string& ledger,
     std::swap(move.from, move.to);
     move.quantity = move.quantity.negated();
     move.reason.clear();
+    move.is_owed_again = false;
     Raw{original.stored.value.view()}["data"].fields(
         [&move](std::string_view name, Raw value) { read_reference(name, value, move); });
   }

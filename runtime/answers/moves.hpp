@@ -154,6 +154,7 @@ struct StockMove {
   std::string reason, job, shipment, order, order_key, line, time;
   std::string reverses;  // The key of the move that this one corrects, wholly or in part.
   Period period;
+  bool is_owed_again = false;  // True for a return whose goods the customer still expects.
 
   // Returns true if the goods get another item code or lot number.
   bool is_relabel() const { return from.lot != to.lot || from.item != to.item; }

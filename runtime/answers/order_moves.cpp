@@ -23,25 +23,12 @@ struct MovedItem {
   std::set<std::string> lines;           // The order lines that the latter name.
 };
 
-std::map<std::string, MovedItem> moved_items(const integration::Facts& shipments,
-                                             const std::vector<StockMove>& moves) {
-  std::map<std::string, WallTime> last_delivery;  // By item.
-  const auto add_delivery = [&last_delivery](const std::string& item, WallTime at) {
-    last_delivery[item] = std::max(last_delivery[item], at);
-  };
-  for (const integration::Fact& one : shipments)
-    if (integration::has_left(one.value) && one.value.find("shipped_at") != nullptr)
-      for (const Value& line : items_at(one.value, "lines"))
-        add_delivery(text_of(line, "item"), one.at);
-  for (const StockMove& move : moves)
-    if (move.to.role == Role::departure && !move.quantity.is_negative())
-      add_delivery(move.to.item, move.period.from);
+std::map<std::string, MovedItem> moved_items(const std::vector<StockMove>& moves) {
   std::map<std::string, MovedItem> items;
   for (const StockMove& move : moves) {
     const bool leaves = move.to.role == Role::departure;
     const bool is_return = !leaves && move.from.role != Role::correction;
-    if (is_return && move.shipment.empty() && move.period.to >= last_delivery[move.to.item])
-      continue;
+    if (is_return && !move.is_owed_again) continue;
     // A correction is usually followed by a new departure, which only the order's name finds.
     if (!is_return && move.order.empty() && move.order_key.empty()) continue;
     MovedItem& item = items[move.to.item];
@@ -177,7 +164,7 @@ bool OrderMoves::apply_moves(const std::string& key, Value& order,
   const std::vector<StockMove> moves = moves_of(key, order, shipments, is_unique);
   if (moves.empty() || items_at(order, "lines").empty()) return false;
   const Value before = order;
-  for (const auto& [item, moved] : moved_items(shipments, moves)) {
+  for (const auto& [item, moved] : moved_items(moves)) {
     std::vector<Value*> lines;
     for (Value& line : order.find("lines")->items())
       if (text_of(line, "item") == item) lines.push_back(&line);

@@ -2,8 +2,8 @@
 // goods that were refused, a departure that was reversed, or one whose shipment is missing. The
 // order query and the purge share this class, so they agree on which orders are open again.
 //
-// A return counts if it names its shipment, or if the order shipped the item again afterwards. Any
-// other return is taken as credited, and the customer expects no replacement.
+// A return counts only if it has `extension.owed_again`. Any other return is credited or brings
+// back empties, and the customer expects no replacement.
 #pragma once
 
 #include <string>

@@ -9,7 +9,7 @@
 // as incomplete, and gives the reason. A Fact is a record with its key and time.
 #include <algorithm>
 #include <functional>
-#include <unordered_map>
+#include <map>
 
 #include "runtime/answers/order_moves.hpp"
 #include "runtime/answers/order_progress.hpp"
@@ -61,6 +61,7 @@ class Orders final : public OrderMoves {
       plan_purged();
     for (const char* collection : {"orders", "order_responses", "shipments"}) then_link(collection);
     reads_shipments_ = may_read("shipments");
+    hides_shipments_ = !reads_shipments_ && view().find_collection("shipments").has_value();
     plan_moves();
     for (const std::string* subject : {&query_.customer, &query_.item, &query_.key})
       if (!subject->empty()) subjects_.insert(*subject);
@@ -118,11 +119,25 @@ class Orders final : public OrderMoves {
   // Returns the key of the ERP's copy, which is counted instead of this order, or "" if there is
   // none.
   std::string counted_as(const std::string& key, const Value& order) {
-    if (const auto known = copies_.find(key); known != copies_.end()) return known->second;
+    if (copies_.contains(key)) return copies_.lower_bound(key)->second;
     const auto index = index_of("orders", "customer_reference");
     if (keys_in("orders", index, string_value(text_of(order, "order")), 1).empty()) return "";
     spend(parse_cost_factor * row_cost);
     return integration::copy_of_order(view(), key, order).value_or(integration::Fact{}).key;
+  }
+
+  // Returns whether another system also has a copy of the original, so that its goods count twice.
+  bool has_copy_elsewhere(const integration::Fact& original, const integration::Fact& copy) {
+    auto keys = keys_in("orders", index_of("orders", "customer_reference"),
+                        string_value(text_of(original.value, "order")));
+    for (auto [at, end] = copies_.equal_range(original.key); at != end; ++at)
+      keys.insert(keys.end(), at->second);
+    return std::ranges::any_of(keys, [&](const std::string& key) {
+      if (integration::system_prefix(key) == integration::system_prefix(copy.key)) return false;
+      const Value other = read("orders", key);
+      const auto source = integration::original_of(view(), "orders", key, other);
+      return source && source->key == original.key && text_of(other, "status") != "cancelled";
+    });
   }
 
   // Returns whether the order passes the filters that do not depend on its progress.
@@ -161,7 +176,8 @@ class Orders final : public OrderMoves {
     keep_own_facts(original, {}, shipments);
     // One part of a split order cannot stand for the original, or get all of its shipments.
     const bool may_be_part = query_.key != original.key && shipments.empty();
-    if (!copy_agrees("orders", original, copy, units(copy.key), may_be_part))
+    if (!copy_agrees("orders", original, copy, units(copy.key), may_be_part) ||
+        (text_of(copy.value, "status") != "cancelled" && has_copy_elsewhere(original, copy)))
       progress.differing.push_back(original.key);
     for (integration::Fact& one : shipments)
       if (std::ranges::count(progress.shipments, one.key, &integration::Fact::key) == 0)
@@ -193,6 +209,8 @@ class Orders final : public OrderMoves {
                           keep_own_facts(counted, rivals, responses);
     if (original) add_original(*original, {key, stored}, progress);
     const bool is_derived = flag_at(stored, "derived");
+    // Only the derived fields can stand in for shipments that the client may not read.
+    if (hides_shipments_ && !is_derived) progress.is_known = false;
     Value order = stored;
     if (progress.is_known) {
       apply_responses(order, responses);
@@ -327,7 +345,9 @@ class Orders final : public OrderMoves {
   // result.
   bool select(const std::string& key, const Value& order, const std::string& name,
               const Progress& progress) {
-    if (name == "unknown")
+    // The items may have the conversion factor that a doubtful shipment lacks.
+    if (!progress.doubt.empty()) may_read("items");
+    if (name == "unknown" && !hides_shipments_)
       add_gap({"unknown_progress",
                "These orders count as open, because their number is not unique or their "
                "quantities cannot be matched with their shipments",
@@ -382,12 +402,12 @@ class Orders final : public OrderMoves {
 
   const OrderQuery query_;
   bool finds_copies_ = false;  // True if `customer_reference` has an index.
-  // Maps an original's key to its copy's key, for the copies that no index finds.
-  std::unordered_map<std::string, std::string> copies_;
+  // Maps an original's key to its copies' keys, for the copies that no index finds.
+  std::multimap<std::string, std::string> copies_;
   // A dead letter is relevant to this query if it mentions one of these codes, such as an order
   // number. If the set is empty, all dead letters are relevant.
   std::set<std::string> subjects_;
-  bool reads_shipments_ = false;
+  bool reads_shipments_ = false, hides_shipments_ = false;
   // The keys of the orders to evaluate.
   std::vector<std::string> keys_;
   // The number of matching orders for each progress name, such as "partial".

@@ -21,6 +21,7 @@ class Raw {
   std::string_view source() const { return source_; }
   bool is_string() const { return source_.starts_with('"'); }
   bool is_array() const { return source_.starts_with('['); }
+  bool is_true() const { return source_.starts_with("true"); }
   bool is_object() const { return source_.starts_with('{'); }
 
   // Returns the unescaped content of a string, or "" for any other value.

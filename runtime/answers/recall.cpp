@@ -53,7 +53,7 @@ void mark_row(Value& row, const std::set<std::string>& codes) {
 }  // namespace
 
 Recall::Recall(Asker who, const std::string& item, const std::string& number)
-    : LotTrace{std::move(who), item, number} {
+    : LotTrace{std::move(who), item, number}, names_item_{!item.empty()} {
   set_columns({"shipment", "status", "shipped_at", "order", "customer", "item", "lot", "quantity",
                "unit", "collection", "key"});
   then_each(trace().lots, [this](Affected& affected) { index_moves(affected); });

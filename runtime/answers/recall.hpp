@@ -94,6 +94,7 @@ class Recall final : public LotTrace {
   std::set<std::string> asked_orders_;
   std::map<std::string, Customer> customers_;
   json::Array returns_;
+  const bool names_item_;  // Whether the query names the item of the lot.
 };
 
 }  // namespace mainstay::answers

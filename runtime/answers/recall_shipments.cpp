@@ -129,7 +129,9 @@ Recall::Affected* Recall::lot_of_line(const std::string& item, const std::string
   if (!item.empty() && own != nullptr && !own->is_alias()) return nullptr;
   // A product is more likely to be shipped than its material, and was reached later.
   Affected* last = named->second.back();
-  return trace().is_known || last->lot->item.empty() ? last : nullptr;
+  if (item.empty() || last->lot->item.empty() || last->lot->has_moves) return last;
+  // Without moves, nothing suggests that another code means the requested item.
+  return names_item_ && last == &trace().lots.front() ? nullptr : last;
 }
 
 // Books the shipment's lines for the affected lots.

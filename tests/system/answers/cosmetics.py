@@ -187,7 +187,7 @@ class Cosmetics:
     def refuse_delivery(self) -> None:
         for lot in self._pick(PRODUCTS, 10):
             order = self._order(lot[0], 10)
-            self._take_back(order, lot, 5, shipment=self._deliver(order, lot, 5))
+            self._take_back(order, lot, 5, shipment=self._deliver(order, lot, 5), owed_again=True)
             self.books.orders[order][1] -= 5
             if self.random.random() < 0.7:
                 self._deliver(order, lot, 5)
@@ -195,8 +195,9 @@ class Cosmetics:
     def credit_return(self) -> None:
         for lot in self._pick(PRODUCTS, 5):
             order = self._order(lot[0], 5)
-            self._deliver(order, lot, 5)
-            self._take_back(order, lot, 2)
+            shipment = self._deliver(order, lot, 5)
+            self._take_back(order, lot, 1)
+            self._take_back(order, lot, 1, shipment=shipment)
 
     def correct_departure(self) -> None:
         """The WMS reverses a departure, and books what has really left. It does not send the shipment again."""
@@ -222,8 +223,8 @@ class Cosmetics:
         lots = [lot for (lot, place), stock in self.books.stock.items() if place == BIN and stock >= quantity and lot[0] in items]
         return self.random.sample(lots, min(count, len(lots)))
 
-    def _move(self, lot: Lot, source: str, target: str, quantity: int, reason: str, **more: str) -> Json:
-        new = (lot[0], more.get("new_lot", lot[1]))
+    def _move(self, lot: Lot, source: str, target: str, quantity: int, reason: str, **more: str | bool) -> Json:
+        new = (lot[0], str(more.get("new_lot", lot[1])))
         self.books.stock[lot, source] -= quantity
         self.books.stock[new, target] += quantity
         self.books.totals[lot, "written_off"] += quantity * (target == "LOSS")
@@ -307,6 +308,6 @@ class Cosmetics:
         self._shipment(number, order, lines, **({"customer": self._customer(order)} if self.random.random() < 0.7 else {}))
         return number
 
-    def _take_back(self, order: str, lot: Lot, quantity: int, **more: str) -> None:
+    def _take_back(self, order: str, lot: Lot, quantity: int, **more: str | bool) -> None:
         self._move(lot, "CUSTOMER", BIN, quantity, "return", order=order, **more)
         self.books.sales[lot, self._customer(order), "returned"] += quantity

@@ -56,7 +56,7 @@ STAFF_MOVES = [
     ("V-25", "L-7", "11", "CT", "PRODUCTION", "A-1", {"reason": "production", "production_order": "J-1"}),
     ("V-25", "L-7", "24", "C62", "A-1", "CUSTOMER", {"reason": "ship", "shipment": "S-1"}),
     ("V-25", "L-7", "1", "CT", "A-1", "CUSTOMER", {"reason": "ship", "shipment": "S-2"}),
-    ("V-25", "L-7", "2", "C62", "CUSTOMER", "A-1", {"reason": "return", "shipment": "S-1"}),
+    ("V-25", "L-7", "2", "C62", "CUSTOMER", "A-1", {"reason": "return", "shipment": "S-1", "extension": {"owed_again": True}}),
     ("V-25", "L-7", "5", "EA", "A-1", "TRUCK", {"reason": "transfer"}),
     ("V-25", "L-7", "2", "CT", "A-1", "A-2", {"reason": "transfer"}),
     ("P-100", "-", "1", "C62", "SUPPLIER", "A-1", {"reason": "receipt"}),

@@ -18,6 +18,10 @@
 namespace mainstay::api {
 namespace {
 
+constexpr const char* credited = R"({"reason":"return","order":"O","shipment":"S"})";
+constexpr const char* owed_again =
+    R"({"reason":"return","shipment":"S","extension":{"owed_again":true}})";
+
 class PartialAnswerTest : public QuestionTest {
  protected:
   // Stores an order for ten kilograms of item A. `more` adds JSON fields to the order, and
@@ -137,32 +141,47 @@ TEST_F(PartialAnswerTest, TheMovesOfAnOrderCorrectItsShipments) {
   book("10", "L", "CUSTOMER", "W", "{}", R"(,"reverses":"m1")");
   EXPECT_EQ(progress(), "unshipped 0;");
   book("10", "K", "W", "CUSTOMER", sale);
-  book("1", "K", "CUSTOMER", "W", R"({"reason":"return","shipment":"OTHER"})");
-  book("2", "K", "CUSTOMER", "W", R"({"reason":"return","order":"O"})");
+  book("1", "K", "CUSTOMER", "W",
+       R"({"reason":"return","shipment":"OTHER","extension":{"owed_again":true}})");
+  book("2", "K", "CUSTOMER", "W", credited);
   EXPECT_EQ(progress(), "shipped 100;") << "the return is credited";
-  book("4", "K", "CUSTOMER", "W", R"({"reason":"return","shipment":"S"})");
+  book("4", "K", "CUSTOMER", "W", owed_again);
   EXPECT_EQ(gaps("orders") + progress(), "partial 60;");
   declare_standard_ledger();
   add_indexes();
   EXPECT_EQ(gaps("orders") + progress(), "partial 60;");
 }
 
-TEST_F(PartialAnswerTest, OnlyALaterDeliveryOfItsItemReplacesAReturn) {
+TEST_F(PartialAnswerTest, ALaterDeliveryDoesNotShowThatAReturnIsOwedAgain) {
+  order("O");
+  ship_part("5");
+  book("5", "L", "CUSTOMER", "W",
+       R"({"reason":"return","order":"O","time":"2023-06-02T08:00:00Z"})");
+  put("shipments", "T", R"({"shipment":"T","status":"shipped","order":"O",
+      "shipped_at":"2023-06-03T08:00:00Z","lines":[{"item":"A","unit":"KG","shipped":"5"}]})");
+  EXPECT_EQ(gaps("orders") + progress(), "shipped 100;");
+  book("2", "L", "CUSTOMER", "W", owed_again);
+  EXPECT_EQ(progress(), "partial 80;");
+  book("2", "L", "W", "CUSTOMER", "{}", R"(,"reverses":"m2")");
+  EXPECT_EQ(progress(), "shipped 100;") << "the return was a mistake";
+}
+
+TEST_F(PartialAnswerTest, CopiesOfAnOrderInTwoSystemsAreNamed) {
+  const char* copy = R"(,"extension":{"copy_of":"shop/1"})";
+  order("shop/1");
+  order("erp/7", copy);
+  EXPECT_EQ(gaps("orders") + rows("orders", {"key"}), "erp/7;");
+  order("tms/8", copy);
+  EXPECT_EQ(gaps("orders"), R"(differing_copies ["shop/1"];)");
+  order("tms/8", R"(,"status":"cancelled","extension":{"copy_of":"shop/1"})");
+  EXPECT_EQ(gaps("orders"), "");
+}
+
+TEST_F(PartialAnswerTest, ProgressIsUnknownToATokenThatMayNotReadShipments) {
   order("O");
   ship_part("10");
-  book("2", "L", "CUSTOMER", "W",
-       R"({"reason":"return","order":"O","time":"2023-06-02T08:00:00Z"})");
-  const auto deliver_later = [this](const char* item) {
-    put("shipments", "T",
-        fmt::format(R"({{"shipment":"T","status":"shipped","order":"O",
-        "shipped_at":"2023-06-03T08:00:00Z","lines":[{{"item":"{}","unit":"KG","shipped":"1",
-        "extension":{{"extra":{}}}}}]}})",
-                    item, std::string_view{item} != "A"));
-  };
-  deliver_later("PALLET");
-  EXPECT_EQ(progress(), "shipped 100;");
-  deliver_later("A");
-  EXPECT_EQ(progress(), "partial 90;");
+  caller = new_caller(backend, Role::reader, std::vector<std::string>{"order*"});
+  EXPECT_EQ(gaps("orders") + progress(), R"(no_access ["shipments"];unknown 0;)");
 }
 
 TEST_F(PartialAnswerTest, HiddenMovesMakeAListPartialOnlyIfTheyChangeIt) {
@@ -179,9 +198,9 @@ TEST_F(PartialAnswerTest, HiddenMovesMakeAListPartialOnlyIfTheyChangeIt) {
   order("O");
   ship_part("10");
   book("10", "L", "W", "PUB", R"({"reason":"ship","order":"O","shipment":"S"})");
-  book("2", "L", "PUB", "W", R"({"reason":"return","order":"O"})");
+  book("2", "L", "PUB", "W", credited);
   EXPECT_EQ(planner_gaps("orders"), "");
-  book("4", "L", "PUB", "W", R"({"reason":"return","shipment":"S"})");
+  book("4", "L", "PUB", "W", owed_again);
   EXPECT_EQ(planner_gaps("orders?open=true"), R"(no_access ["stock_moves"];)");
   order("O", R"(,"status":"closed")");
   EXPECT_EQ(planner_gaps("orders?open=true"), "");
@@ -201,9 +220,9 @@ TEST_F(PartialAnswerTest, APurgeKeepsAnOrderWhileItsMovesReopenIt) {
   add_indexes();
   EXPECT_EQ(progress() + purgeable_orders(), "unshipped 0;0");
   book("10", "K", "W", "CUSTOMER", sale);
-  book("2", "K", "CUSTOMER", "W", R"({"reason":"return","order":"O"})");
+  book("2", "K", "CUSTOMER", "W", credited);
   EXPECT_EQ(progress() + purgeable_orders(), "shipped 100;1") << "the return is credited";
-  book("4", "K", "CUSTOMER", "W", R"({"reason":"return","shipment":"S"})");
+  book("4", "K", "CUSTOMER", "W", owed_again);
   EXPECT_EQ(progress() + purgeable_orders(), "partial 60;0");
   order("O", R"(,"derived":true)", R"(,"status":"closed","shipped":"10")");
   EXPECT_EQ(progress() + purgeable_orders(), "partial 60;0") << "an export has closed the line";

@@ -115,10 +115,8 @@ TEST_F(RecallTest, AFinishedOrderMayHaveMadeASecondLotThatNamesNoOrder) {
   use({"10", "L"}, "J");
   make({"5", "M", "P"}, "J");
   move({"5", "OTHER", "Q"}, "PRODUCTION", "W", "production");
-  day = "2023-06-10";
-  move({"5", "AFTER", "P"}, "PRODUCTION", "W", "production");
   EXPECT_EQ(doubts(), "");
-  day = "2023-06-03";
+  day = "2023-09-03";
   move({"5", "N", "P"}, "PRODUCTION", "W", "production");
   deliver("S", "C", {"5", "N", "P"});
   EXPECT_EQ(doubts(), R"(untraced_lots ["L"];)");
@@ -216,15 +214,26 @@ TEST_F(RecallTest, AStartedOrderHasUsedItsInputsUnlessItReportsZero) {
   EXPECT_EQ(doubts(), R"(uses_without_lot ["unscanned"];)");
 }
 
-TEST_F(RecallTest, AUseWithoutALotCountsFromAWeekBeforeTheArrivalUntilAWeekAfterTheEnd) {
+TEST_F(RecallTest, AUseWithoutALotCountsWhileTheLotIsPresentOrAfterAWriteOff) {
   day = "2023-06-10";
   buy({"9", "L"});
+  day = "2023-06-12";
   deliver("S", "C", {"9", "L"});
-  for (const char* date : {"2023-06-02", "2023-06-03", "2023-06-17", "2023-06-18"}) {
+  for (const char* date : {"2023-06-09", "2023-06-11", "2023-09-01"}) {
     day = date;
     use({"1", "-"}, date);
   }
-  EXPECT_EQ(doubts(), R"(uses_without_lot ["2023-06-03","2023-06-17"];)");
+  EXPECT_EQ(doubts(), R"(uses_without_lot ["2023-06-11"];)");
+  day = "2023-06-12";
+  buy({"1", "L"});
+  move({"1", "L"}, "W", "LOSS", "count");
+  EXPECT_EQ(doubts(), R"(uses_without_lot ["2023-06-11","2023-09-01"];)");
+}
+
+TEST_F(RecallTest, WithoutMovesOnlyTheLinesOfTheRequestedItemCount) {
+  list("S1", "C1", {"50", "L", "SALT"});
+  list("S2", "C2", {"3", "L", "YEAST"});
+  EXPECT_EQ(rows("recall?lot=L&item=SALT", {"customer", "quantity"}), "C1 50;");
 }
 
 TEST_F(RecallTest, AMoveMayNameTheLotThatAReportLacks) {
