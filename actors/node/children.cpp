@@ -21,6 +21,7 @@
 #include "actors/node/actors.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/integration/canonical/ledger_indexes.hpp"
+#include "runtime/integration/hub/lot_upkeep.hpp"
 #include "runtime/integration/hub/name_clashes.hpp"
 #include "runtime/metrics/history.hpp"
 #include "runtime/store/commit_note.hpp"
@@ -151,6 +152,10 @@ service_host::HostParts Node::Impl::adapter_host_parts() {
     if (auto patch = integration::add_ledger_indexes(view, cluster->standing().cluster_version))
       commands.push_back(*std::move(patch));
     return commands;
+  };
+  host.leader_step = [cluster = host.cluster,
+                      lots = integration::LotUpkeep{}](cluster::Port& port) mutable {
+    return lots.step(port, cluster->standing().cluster_version);
   };
   if (parts.adapters)
     host.services = adapter_host::services_of(

@@ -153,7 +153,7 @@ void ServiceHost::tick_at(MonotonicTime time) {
 }
 
 Millis ServiceHost::pause() const {
-  if (!watch_ || !is_settled_ || !ending_.empty()) return tick;
+  if (!watch_ || !is_settled_ || has_leader_work_ || !ending_.empty()) return tick;
   if (services_->empty()) return unused_tick;
   return role_.is_paired() ? tick : settled_tick;
 }
@@ -169,6 +169,9 @@ void ServiceHost::manage() {
   // A changed definition may need a standard collection that was deleted while it was empty.
   if (declared_ && services_ != before && misses_collection(parts_)) lacks_declarations_ = true;
   if (services_->empty()) parts_.on_announced();
+  // After an error, such as a lost quorum, the next tick repeats the step.
+  has_leader_work_ =
+      parts_.leader_step && standing.leads && may_act_ && parts_.leader_step(port_).value_or(false);
   if (!must_check(standing)) return;
   show();
   // Publish on every pass, so that this node's API agrees with its row in the cluster.

@@ -114,6 +114,9 @@ struct HostParts {
   // Returns maintenance writes that belong to no service. The leader of the primary region calls it
   // once a minute.
   std::function<std::vector<record::Command>(const record::StateReader&)> upkeep = {};
+  // Does a short piece of work that belongs to no service, and returns whether more is waiting. The
+  // leader of the primary region calls it at least once a second.
+  std::function<Result<bool>(cluster::Port&)> leader_step = {};
 };
 
 // A service moves between three maps of the host:
@@ -302,6 +305,7 @@ class ServiceHost final : public caf::event_based_actor {
   MonotonicTime next_show_{};
   MonotonicTime next_trim_{};
   MonotonicTime next_upkeep_{};
+  bool has_leader_work_ = false;  // The last result of `leader_step`.
   std::map<std::string, Running> running_;
   std::map<std::string, Failed> failed_;
   // The services that are stopping, by the address of their supervisor.

@@ -27,6 +27,7 @@
 
 #include "actors/kit/errors.hpp"
 #include "runtime/base/log.hpp"
+#include "runtime/integration/hub/lot_upkeep.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/sys/random.hpp"
@@ -446,6 +447,11 @@ Result<void> Upgrader::advance_plan(const upgrade::Plan& plan) {
   const upgrade::Facts seen = facts();
   if (const auto version = upgrade::next_version(plan, seen)) return set_version(plan, *version);
   version_asked_ = {};
+  // An older release would not keep the lot statuses of single items up to date.
+  if (plan.state == upgrade::State::lowering && seen.version < integration::item_lots_version) {
+    TRY_ASSIGN(const bool is_merging, integration::merge_item_statuses(port_));
+    if (is_merging) return {};
+  }
   // A downgrade below cluster version 5 must remove the hub's rows that only version 5 knows. They
   // are removed in batches, for about one tick at a time.
   if (plan.state == upgrade::State::lowering && seen.version < integration::beginnings_version) {

@@ -49,7 +49,7 @@ mainstay_library(integration
     hub/inbound/update_doubts.cpp hub/outbound/undone.cpp
     hub/contract.cpp hub/inbound/content_hash.cpp hub/inbound/contract_decision.cpp hub/inbound/intake_repeats.cpp
     hub/inbound/updated_record.cpp
-    hub/purge/order_links.cpp hub/manual_status.cpp
+    hub/purge/order_links.cpp hub/manual_status.cpp hub/shared_lots.cpp hub/lot_upkeep.cpp hub/outbound/lot_export.cpp
     canonical/order_lines.cpp hub/followers.cpp canonical/line_matching.cpp canonical/order_references.cpp mapping/id_fields.cpp
   DEPENDS mainstay_base mainstay_cluster mainstay_placement mainstay_record
   PRIVATE_DEPENDS mainstay_text Boost::headers absl::time fmt::fmt)

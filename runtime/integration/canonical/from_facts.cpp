@@ -192,63 +192,95 @@ class CounterLots {
   std::string further_;
 };
 
+// A counter names its machine by a full Sparkplug path, while an MES uses only the path's end.
+bool is_same_machine(const std::string& one, const std::string& other) {
+  return one == other || one.ends_with("/" + other) || other.ends_with("/" + one);
+}
+
+bool is_declared_parallel(const Value& record) {
+  const Value* extension = record.find("extension");
+  return extension != nullptr && json::flag_at(*extension, "parallel");
+}
+
+// Decides whose good parts count if the order's steps do not place a report. Machines in parallel
+// each make a part of the output, whereas machines in sequence report the same parts. Only the user
+// knows which applies, so the output of a second source is held until the records say so.
+class OutputSources {
+ public:
+  OutputSources(const Value& order, const ProductionSteps& steps, const Facts& reports)
+      : steps_{steps} {
+    if (is_declared_parallel(order)) return;
+    const auto rank = [&steps](const Fact& one) {
+      return std::tuple{steps.of(one.value) == ReportedStep::unknown, one.created,
+                        std::string_view{one.key}};
+    };
+    for (const Fact& report : reports)
+      if (names_source(report) && (first_ == nullptr || rank(report) < rank(*first_)))
+        first_ = &report;
+  }
+
+  bool holds(const Fact& report) const {
+    if (first_ == nullptr || !names_source(report) ||
+        steps_.of(report.value) != ReportedStep::unknown)
+      return false;
+    const std::string segment = text_of(report.value, "segment"),
+                      first_segment = text_of(first_->value, "segment");
+    if (!segment.empty() && !first_segment.empty()) return segment != first_segment;
+    // All machines of an order with one step work in that step.
+    return steps_.size() != 1 &&
+           !is_same_machine(text_of(report.value, "machine"), text_of(first_->value, "machine"));
+  }
+
+ private:
+  // A report that has neither a machine nor a segment applies to the whole order.
+  bool names_source(const Fact& report) const {
+    return steps_.of(report.value) != ReportedStep::earlier &&
+           !is_declared_parallel(report.value) &&
+           !quantity_of(report.value, "good").value_or(Decimal{}).is_zero() &&
+           !(text_of(report.value, "machine") + text_of(report.value, "segment")).empty();
+  }
+
+  const ProductionSteps& steps_;
+  const Fact* first_ = nullptr;  // A report of the last step, or else the first one to arrive.
+};
+
 // Warns about production reports that may describe the same good parts twice. The reports may also
 // be correct, so they still count. There are two causes:
 //
 //   1. A non-cumulative report ("sheet") has parts that a machine's counter may also have counted.
-//   2. A report counts as output although it may belong to an earlier production step, whose
-//      parts the last step reports again.
+//   2. A report counts as output although it may belong to an earlier one of the order's steps.
 class RepeatedParts {
  public:
   void add(const Fact& report, ReportedStep step) {
-    const std::string machine = text_of(report.value, "machine"),
-                      segment = text_of(report.value, "segment");
+    const std::string machine = text_of(report.value, "machine");
     (json::flag_at(report.value, "cumulative") ? counters_ : sheets_).emplace(machine, report.key);
-    if (!segment.empty()) segments_.insert(segment);
     if (step == ReportedStep::shared && shared_.empty()) shared_ = report.key;
-    sources_.insert(step == ReportedStep::unknown ? machine + "/" + segment : "/");
-    // A report that has neither a machine nor a segment applies to the whole order.
-    if (step == ReportedStep::unknown && unplaced_.empty() && !(machine.empty() && segment.empty()))
+    if (step == ReportedStep::unknown && unplaced_.empty() && !is_declared_parallel(report.value) &&
+        !(machine + text_of(report.value, "segment")).empty())
       unplaced_ = report.key;
   }
 
-  // Adds the warnings. `steps` is the number of the order's steps, `good` is the total of its good
-  // parts, and `ordered` is its quantity.
-  void report_to(std::size_t steps, const Decimal& good, const Decimal& ordered,
-                 Uncounted& uncounted) const {
-    const bool exceeds_order = good > ordered;
-    // Machines that work in parallel each make a part of the ordered quantity, whereas sequential
-    // steps each report all of it. A total above 1.5 times the ordered quantity therefore suggests
-    // sequential steps.
-    const bool has_steps = steps > 1 || segments_.size() > 1 ||
-                           (sources_.size() > 1 && good > ordered.times({15, 1}).value_or(good));
-    for (const auto& [machine, key] : sheets_)
-      if (has_counter(machine) || (!counters_.empty() && (machine.empty() || exceeds_order)))
+  // Adds the warnings. `steps` is the number of the order's steps.
+  void report_to(std::size_t steps, bool exceeds_order, Uncounted& uncounted) const {
+    for (const auto& [machine, key] : sheets_) {
+      const auto is_own = [&machine](const auto& one) {
+        return is_same_machine(one.first, machine);
+      };
+      if (std::ranges::any_of(counters_, is_own) ||
+          (!counters_.empty() && (machine.empty() || exceeds_order)))
         uncounted.push_back(key +
                             " reports good parts that a machine counter may have counted too");
-    const bool is_unplaced = !unplaced_.empty() && has_steps;
-    if (is_unplaced && sources_.size() == 1)
+    }
+    if (!unplaced_.empty() && steps > 1)
       uncounted.push_back(unplaced_ + " fits no step of the order, so its parts count as finished");
-    else if (is_unplaced || (exceeds_order && !shared_.empty()))
-      uncounted.push_back((is_unplaced ? unplaced_ : shared_) +
-                          " fits no single step of the order, so parts may count twice");
+    else if (exceeds_order && !shared_.empty())
+      uncounted.push_back(shared_ + " fits no single step of the order, so parts may count twice");
   }
 
  private:
-  // Returns whether the machine has a cumulative report. Such a report names its machine by a full
-  // Sparkplug path, while an MES uses only the path's end.
-  bool has_counter(const std::string& machine) const {
-    return std::ranges::any_of(counters_, [&machine, end = "/" + machine](const auto& one) {
-      return one.first == machine || one.first.ends_with(end);
-    });
-  }
-
   // The key of the first report of each machine. `counters_` has the cumulative reports, and
   // `sheets_` the others.
   std::map<std::string, std::string> counters_, sheets_;
-  // `sources_` has "machine/segment" for each report that matches no step ("unplaced"), and "/" for
-  // all other reports. `segments_` has the segments that the reports name.
-  std::set<std::string> sources_, segments_;
   // The key of the first report that matches no production step, and the key of the first report
   // whose machine performs both the last step and an earlier one.
   std::string unplaced_, shared_;
@@ -338,7 +370,8 @@ bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& 
   RepeatedParts repeated;
   CounterLots lots;
   bool finished = false;
-  std::string stray_end;
+  std::string stray_end, held;
+  const OutputSources sources{order, steps, reports};
   for (const Fact& report : reports) {
     const ReportedStep step = steps.of(report.value);
     finished = finished || ends_production(report.value, step);
@@ -349,6 +382,10 @@ bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& 
     if (!fact) {
       uncounted.push_back(report.key + ": " + fact.error().message);
       continue;
+    }
+    if (sources.holds(report)) {
+      if (held.empty()) held = report.key;
+      fact->good = {};
     }
     if (!fact->good.is_zero()) repeated.add(report, step);
     lots.add(report, *fact);
@@ -362,15 +399,24 @@ bool fill_made(Value& order, const Facts& reports, ItemUnits& units, Uncounted& 
                         " does not finish the order, which lacks its segment. If it is the final "
                         "report, remove 'segment'");
   lots.report_to(uncounted);
-  const auto made = made_of(order, groups, units, uncounted);
+  auto made = made_of(order, groups, units, uncounted);
+  if (!held.empty()) {
+    uncounted.push_back(held +
+                        " reports good parts from a second machine or step, which are held. If the "
+                        "machines work in parallel, set extension.parallel in the order or the "
+                        "reports. Otherwise, add the order's segments");
+    // The order does not finish meanwhile. Figures that may have been sent are not taken back.
+    finished = json::flag_at(order, "finished");
+    if (made) made->good = std::max(made->good, quantity_of(order, "good").value_or(Decimal{}));
+  }
   if (!made && !finished) return false;
   if (!made) forget_made(order);
   if (made) {
     order.set("good", Value::string(made->good.to_string()));
     order.set("scrap", Value::string(made->scrap.to_string()));
     order.set("rework", Value::string(made->rework.to_string()));
-    repeated.report_to(steps.size(), made->good,
-                       quantity_of(order, "quantity").value_or(made->good), uncounted);
+    repeated.report_to(steps.size(),
+                       made->good > quantity_of(order, "quantity").value_or(made->good), uncounted);
   }
   if (finished)
     order.set("finished", Value::boolean(true));

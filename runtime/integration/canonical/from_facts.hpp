@@ -37,8 +37,10 @@ void forget_lines(json::Value& order);
 //             the highest value of each session counts.
 //   sheet     Any other report. Each one adds its quantities.
 //
-// `uncounted` gets a warning if the same parts may have been reported twice, for example by a
-// counter and a sheet.
+// The good parts of unplaced reports count only for one machine or segment, unless the order or the
+// report has `extension.parallel`. The others are held, and the order keeps its `finished` and at
+// least its `good`. `uncounted` names them, and the parts that may have been reported twice, for
+// example by a counter and a sheet.
 bool fill_made(json::Value& order, const Facts& reports, ItemUnits& units, Uncounted& uncounted);
 void forget_made(json::Value& order);
 
@@ -53,5 +55,8 @@ void forget_made(json::Value& order);
 //                that has passed. Any other value rejects the lot.
 bool fill_lot(json::Value& lot, const Facts& results, ItemUnits& units, Uncounted& uncounted);
 void forget_lot(json::Value& lot);
+// Returns the results that decide about one item of the lot: its own, and those that name no item.
+// The latter are left out if a later release of any item has lifted them.
+Facts results_for_item(const Facts& results, const std::string& item);
 
 }  // namespace mainstay::integration

@@ -136,6 +136,16 @@ bool fill_lot(Value& lot, const Facts& results, ItemUnits&, Uncounted&) {
   return true;
 }
 
+Facts results_for_item(const Facts& results, const std::string& item) {
+  const LotReleases released{results};
+  Facts own;
+  for (const Fact& result : results) {
+    const std::string named = text_of(result.value, "item");
+    if (named.empty() ? !released.cover(result.value) : named == item) own.push_back(result);
+  }
+  return own;
+}
+
 void forget_lot(Value& lot) {
   lot.set("status", Value::string(std::string{to_string(LotStatus::unknown)}));
   for (const char* name : {"result", "since", "reason"}) lot.erase(name);

@@ -39,8 +39,8 @@ inline std::string reference_key(std::string_view collection, const std::string&
   return std::string{collection} + "/" + key_part(subject) + "/" + key_part(key);
 }
 
-// Strips `origin` and `extension`. Reading a message again can change these fields, but nothing is
-// derived from them.
+// Strips `origin` and `extension`. Reading a message again can change these fields, and only
+// `extension.parallel`, which is kept, affects a derived field.
 json::Value without_remarks(json::Value record);
 
 }  // namespace mainstay::integration

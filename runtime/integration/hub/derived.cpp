@@ -113,6 +113,8 @@ Value without_derivable(const Derivation& derivation, Value record) {
 
 Value without_remarks(Value record) {
   if (!record.is(Type::object)) return record;
+  const Value* parallel = json::find(record, "/extension/parallel");
+  if (parallel != nullptr) record.set("parallel", Value{*parallel});
   for (const char* name : {"origin", "extension"}) record.erase(name);
   if (Value* lines = record.find("lines"); lines != nullptr && lines->is(Type::array))
     for (Value& line : lines->items())
@@ -184,23 +186,33 @@ Uncounted fill_derived(const record::StateReader& view, std::string_view collect
   return uncounted;
 }
 
+void add_item_statuses(const record::StateReader& view, Followers::Records& records) {
+  const Derivation& derivation =
+      *std::ranges::find(derivations, "lot_status", &Derivation::collection);
+  std::set<std::string> lots;
+  for (const auto& [name, fresh] : records)
+    if (name.first == derivation.collection)
+      lots.insert(text_of(find_value(view, name.first, name.second).value_or(fresh), "lot"));
+  lots.erase("");
+  for (const std::string& lot : lots)
+    for (auto& [key, fresh] : outdated_item_statuses(view, lot, facts_about(view, derivation, lot)))
+      records.insert_or_assign({std::string{derivation.collection}, key}, std::move(fresh));
+}
+
 void fill_if_kept(const record::StateReader& view, std::string_view collection,
                   std::string_view key, Value& record) {
   if (collection == "shipments") keep_shipped_at(view, key, record);
   if (collection == "quality_results") keep_disposition(view, key, record);
   for (const Derivation& derivation : derivations) {
     if (derivation.collection != collection || !record.is(Type::object)) continue;
-    if (!is_exported(view, collection)) {
-      // Nothing is derived, so earlier derived fields are removed. A lot status that the hub has
-      // not calculated loses only its marker, and forget() then leaves it unchanged.
-      if (collection == "lot_status" && record.find(derived_marker) != nullptr &&
-          !is_calculated_status(view, key, facts_about(view, derivation, text_of(record, "lot")),
-                                record))
-        record.erase(derived_marker);
-      return forget(derivation, record);
-    }
+    // Without an export, no worker would keep an order's fields up to date.
+    if (derivation.has_number && !is_exported(view, collection)) return forget(derivation, record);
     // An order that is read again unchanged keeps its stored derived fields.
     const auto stored = derivation.has_number ? find_value(view, collection, key) : std::nullopt;
+    // A production order with held output keeps the figures that it has.
+    if (stored && collection == "production_orders" && record.find("good") == nullptr &&
+        stored->find(derived_marker) != nullptr)
+      keep_derived(*stored, record);
     // The exporter of the collection reports uncountable facts, so the result is ignored here.
     if (!stored || without_remarks(without_derived(collection, *stored)) !=
                        without_remarks(without_derived(collection, record)))

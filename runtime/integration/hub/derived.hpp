@@ -9,7 +9,8 @@
 // The fields are pure functions of the facts (lattice.hpp). A worker that writes such a record
 // fills them in within the same commit. An exporter, which is the worker that sends a collection's
 // changes to an external system, updates them in all other cases: when a fact is added, corrected
-// or deleted, or when another writer changes the record.
+// or deleted, or when another writer changes the record. The leader does the same for `lot_status`
+// (lot_upkeep.hpp), which therefore needs no export.
 #pragma once
 
 #include <functional>
@@ -35,8 +36,8 @@ std::string_view facts_of(std::string_view collection);
 Uncounted fill_derived(const record::StateReader& view, std::string_view collection,
                        std::string_view key, json::Value& record);
 
-// Fills in the derived fields of a record that a message is about to write. If no adapter exports
-// the collection, nothing is derived, because no worker would keep the fields up to date. A record
+// Fills in the derived fields of a record that a message is about to write. Orders and
+// production orders get them only if an adapter exports their collection. A record
 // that is read again unchanged keeps its stored fields, and a delivered shipment keeps its
 // `shipped_at`.
 void fill_if_kept(const record::StateReader& view, std::string_view collection,
@@ -85,13 +86,17 @@ void add_followers(const record::StateReader& view, std::string_view collection,
                    const std::function<bool(std::string_view)>& wanted, Followers& followers,
                    bool is_old = false);
 
+// Adds the outdated records of single items for the lots in `records` (shared_lots.hpp).
+void add_item_statuses(const record::StateReader& view, Followers::Records& records);
+
 // Returns whether the change concerns an export's dead letter for a shipment. That dead letter
 // replaces one about the same line in the shipment's order, so the caller sets `retries_letters`.
 bool is_shipment_letter(const record::Change& change);
 
 // Updates the records whose derived fields disagree with their facts. A record with uncountable
 // facts has a dead letter until they can be counted. Returns Step::idle when all records are up to
-// date, or Step::worked if a concurrent write interfered and the caller must call again.
+// date, or Step::worked if a concurrent write interfered and the caller must call again. The leader
+// passes an empty `epoch`, and creates no dead letters.
 Result<Step> write_followers(cluster::Port& port, const AdapterEpoch& epoch,
                              const Followers& followers);
 

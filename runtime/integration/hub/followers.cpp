@@ -25,6 +25,7 @@
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/shared_lots.hpp"
 #include "runtime/record/author.hpp"
 
 namespace mainstay::integration {
@@ -154,8 +155,10 @@ void refer_to_block(const record::StateReader& view, const std::string& lot, std
                     Followers::Records& references) {
   if (key == lot || key == key_part(lot)) return;
   const Value now = find_value(view, "lot_status", key).value_or(Value{});
+  const bool is_calculated_item =
+      has_lot_mark(now, item_mark) && json::flag_at(now, derived_marker);
   references.insert_or_assign({hub::references, reference_key("lot_status", lot, key)},
-                              blocks_lot(now) && text_of(now, "lot") == lot
+                              blocks_lot(now) && !is_calculated_item && text_of(now, "lot") == lot
                                   ? Value::object({{"key", Value::string(std::string{key})}})
                                   : Value{});
 }
@@ -282,7 +285,8 @@ Result<record::Command> next_writes(cluster::Port& port, const AdapterEpoch& epo
   record::Command command;
   // Any exporter may write these updates, so the author is a service instead of an adapter.
   command.author = record::encode_author({record::AuthorKind::service, derivation_author});
-  command.checks.push_back(check_of(epoch));
+  const bool has_adapter = !epoch.adapter.empty();
+  if (has_adapter) command.checks.push_back(check_of(epoch));
   std::size_t bytes = 0;
   TRY_ASSIGN(const auto view, port.view());
   const std::string now = time_text(port.wall());
@@ -295,7 +299,7 @@ Result<record::Command> next_writes(cluster::Port& port, const AdapterEpoch& epo
     std::vector<Action> writes;
     if (auto action = correction(*view, epoch, *next, live ? &*record : nullptr, uncounted))
       writes.push_back(*std::move(action));
-    if (collection != hub::references && cause == FillCause::fresh_change)
+    if (has_adapter && collection != hub::references && cause == FillCause::fresh_change)
       if (auto letter = letter_about(*view, epoch, collection, key, uncounted, now))
         writes.push_back(*std::move(letter));
     for (const Action& action : writes) bytes += bytes_of(action);
@@ -323,9 +327,9 @@ Result<Step> write_what_fits(cluster::Port& port, const AdapterEpoch& epoch,
     log_warn("adapter", "{}: cannot update the derived fields of {}/{}: {}", epoch.adapter,
              command.actions[outcome.position].collection, command.actions[outcome.position].key,
              outcome.detail);
+    // The last checks correspond to the actions.
+    command.checks.erase(command.checks.end() - std::ssize(command.actions) + at);
     command.actions.erase(command.actions.begin() + at);
-    // The first check is the epoch check. The other checks correspond to the actions.
-    command.checks.erase(command.checks.begin() + 1 + at);
   }
   return Step::idle;
 }
@@ -360,7 +364,11 @@ void add_followers(const record::StateReader& view, std::string_view collection,
       // Deleting a lot's status must not recreate it, so only existing records are added.
       if (!derivation.has_number) {
         for (const auto& lot : subjects_of(view, collection, key, record, derivation)) {
-          add_stored_lots(view, lot.first, records);
+          // The status of a single item needs a summary.
+          if (has_lot_mark(json::parse(record.value.view()).value_or(Value{}), item_mark))
+            add_records_of(view, derivation, lot.first, record.revision, records);
+          else
+            add_stored_lots(view, lot.first, records);
           refer_to_block(view, lot.first, key, followers.references);
         }
         continue;
@@ -394,10 +402,15 @@ Result<Step> write_followers(cluster::Port& port, const AdapterEpoch& epoch,
   if (followers.retries_letters) {
     TRY_ASSIGN(retried, with_open_letters(port, epoch));
   }
+  Followers::Records fresh = followers.records;
+  if (!fresh.empty()) {
+    TRY_ASSIGN(const auto view, port.view());
+    add_item_statuses(*view, fresh);
+  }
   // The references are written first, because the facts of the other records are found through
   // them.
   for (const Followers::Records* records :
-       {&followers.references, &followers.records, &std::as_const(retried), &followers.untouched,
+       {&followers.references, &std::as_const(fresh), &std::as_const(retried), &followers.untouched,
         &followers.remapped}) {
     const FillCause cause = records == &followers.untouched  ? FillCause::catch_up
                             : records == &followers.remapped ? FillCause::new_mapping

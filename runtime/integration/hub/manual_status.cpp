@@ -9,6 +9,9 @@
 //   adapter, other  hold             released            hold, and a newer result is reported
 //   adapter, other  hold             rejected            rejected, and the owner stays
 //
+// If several items share the lot number, each item's record is settled in this way from its own
+// results (shared_lots.hpp).
+//
 // From other files: `Facts` holds the lot's quality results. fill_lot() sets the status fields from
 // them, and forget_lot() removes these fields. LedgerLots finds the items that have a lot number in
 // the stock ledger. `Uncounted` is a list of messages for the operator.
@@ -24,7 +27,9 @@
 #include "runtime/integration/canonical/lots.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/lot_upkeep.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/shared_lots.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/author.hpp"
 
@@ -130,10 +135,59 @@ void impose_status(const Value& decided, Value& lot) {
   lot.set("status", Value::string(std::string{to_string(status)}));
 }
 
-// Returns the lot with the status that follows from the results, combined with any block that
-// another writer has stored under another key of the same lot.
+bool blocks_all_items(const Value& lot) {
+  return blocks_lot(lot) && lot.find("item") == nullptr && !has_lot_mark(lot, summary_mark);
+}
+
+// What the results and the stored records say about one lot number.
+struct LotNumber {
+  Facts blocks;  // The blocks that the hub does not own, under any key.
+  std::set<std::string> items;
+  bool is_by_item = false;  // Whether each item has its own record.
+  bool has_released_item = false;
+};
+
+// `new_item` is the item of a record that is about to be written under its own key, or "".
+LotNumber read_lot_number(const record::StateReader& view, const std::string& number,
+                          const Facts& results, const std::string& new_item = "") {
+  LotNumber lot;
+  lot.items.insert(new_item);
+  for (const Fact& result : results) lot.items.insert(text_of(result.value, "item"));
+  Facts stored = item_statuses(view, number);
+  for (const std::string& key : keys_of_lot(view, number))
+    if (const auto one = find_value(view, "lot_status", key);
+        one && !has_item_status_key(key, *one))
+      stored.push_back({key, *one});
+  bool has_item_records = false, has_general_block = false;
+  for (Fact& one : stored) {
+    has_item_records = has_item_records || has_lot_mark(one.value, item_mark);
+    has_general_block = has_general_block || blocks_all_items(one.value);
+    if (has_item_status_key(one.key, one.value) && !json::flag_at(one.value, "derived") &&
+        severity_of_lot(one.value) == LotStatus::released)
+      lot.has_released_item = true;
+    const bool is_given = blocks_lot(one.value) &&
+                          owner_of_status(view, one.key, results, one.value) != StatusOwner::hub;
+    if (is_given || has_item_status_key(one.key, one.value))
+      lot.items.insert(item_of_status(one.value));
+    if (is_given) lot.blocks.push_back(std::move(one));
+  }
+  lot.items.erase("");
+  // A client may have stored the lot 26/7 under the key that item 7 of the lot 26 needs.
+  const auto has_free_key = [&](const std::string& item) {
+    const std::string key = item_status_key(number, item);
+    const auto other = find_value(view, "lot_status", key);
+    return !other || has_item_status_key(key, *other);
+  };
+  // Receivers have applied a block without an item to all items, so it must end as a whole.
+  lot.is_by_item = (has_item_records || (lot.items.size() > 1 && !has_general_block)) &&
+                   keeps_lots_by_item(view) && std::ranges::all_of(lot.items, has_free_key);
+  return lot;
+}
+
+// Returns the lot with the status that follows from the results, combined with the `blocks` under
+// other keys.
 Value calculated_lot(const record::StateReader& view, std::string_view key, const Facts& results,
-                     Value lot) {
+                     const Facts& blocks, Value lot) {
   ItemUnits units{view, key};
   Uncounted none;
   if (fill_lot(lot, results, units, none)) {
@@ -142,15 +196,21 @@ Value calculated_lot(const record::StateReader& view, std::string_view key, cons
     forget_lot(lot);
     lot.erase("derived");
   }
-  for (const std::string& other : keys_of_lot(view, text_of(lot, "lot"))) {
-    const auto other_record = other == key ? std::nullopt : find_value(view, "lot_status", other);
-    if (!other_record || !blocks_lot(*other_record) ||
-        owner_of_status(view, other, results, *other_record) == StatusOwner::hub)
-      continue;
-    impose_status(*other_record, lot);
+  for (const Fact& block : blocks) {
+    if (block.key == key) continue;
+    impose_status(block.value, lot);
     lot.set("derived", Value::boolean(true));
   }
   return lot;
+}
+
+// Returns the blocks that name this item, or no item.
+Facts blocks_for_item(Facts blocks, const std::string& item) {
+  std::erase_if(blocks, [&item](const Fact& block) {
+    const std::string named = item_of_status(block.value);
+    return !named.empty() && named != item;
+  });
+  return blocks;
 }
 
 // Reports a lot with a similar number, because a block has no effect if the warehouse spells the
@@ -169,24 +229,35 @@ void check_lot_spelling(const record::StateReader& view, const Value& lot, Uncou
                         other + "'. If that lot is meant, correct the spelling");
 }
 
-// Removes the field `item` if several items share the lot number. A block applies to all of these
-// items, and so does the release that ends it.
-void cover_all_items(const record::StateReader& view, const Facts& results, const Value& before,
-                     Value& lot, Uncounted& uncounted) {
-  std::set<std::string> items;
-  for (const Fact& result : results) items.insert(text_of(result.value, "item"));
-  items.erase("");
-  // Add the items that the stock ledger has for this lot number, if the lot is blocked or if its
-  // earlier status already covered all items.
-  if (blocks_lot(lot) ||
-      (!items.empty() && before.find("status") != nullptr && before.find("item") == nullptr)) {
-    std::set<std::string> moved = LedgerLots{view}.items_of(text_of(lot, "lot"));
-    if (moved.empty() && blocks_lot(lot)) check_lot_spelling(view, lot, uncounted);
-    if (!items.empty()) items.merge(moved);
-  }
+// Returns whether the stored record is a block of all items, or has just been reset from one.
+bool follows_general_block(const record::StateReader& view, std::string_view key,
+                           const Value& stored) {
+  if (text_of(stored, "status") != "unknown") return blocks_all_items(stored);
+  const auto version = version_at(view, "lot_status", std::string{key});
+  const auto before = version ? version_before(view, *version) : std::nullopt;
+  return before && blocks_all_items(before->value());
+}
+
+// Returns whether a result or a block that names no item blocks the lot.
+bool has_cause_without_item(const record::StateReader& view, std::string_view key,
+                            const Facts& results, const LotNumber& number) {
+  const Facts blocks = blocks_for_item(number.blocks, "");
+  return !blocks.empty() ||
+         blocks_lot(calculated_lot(view, key, results_for_item(results, ""), {}, Value::object()));
+}
+
+// Handles a lot that has one record for all its items. Removes the field `item` from a block that
+// must cover several items, and from the release that ends it.
+void cover_all_items(const record::StateReader& view, std::set<std::string> items, bool is_general,
+                     bool was_general, const Value& before, Value& lot, Uncounted& uncounted) {
+  if (lot.find("item") != nullptr) items.insert(text_of(lot, "item"));
+  const bool stays_released =
+      text_of(before, "status") == "released" && before.find("item") == nullptr && !blocks_lot(lot);
+  if (!items.empty() && (is_general || was_general || stays_released))
+    items.merge(LedgerLots{view}.items_of(text_of(lot, "lot")));
   if (items.size() < 2) return;
   if (blocks_lot(lot) || before.find("item") == nullptr) lot.erase("item");
-  if (blocks_lot(lot))
+  if (blocks_lot(lot) && !is_general)
     uncounted.push_back(
         "several items have this lot number, so the block names no item. Check that each external "
         "system blocks them all");
@@ -224,6 +295,64 @@ bool has_newer_result(const record::StateReader& view, std::string_view key, con
   });
 }
 
+// Chooses between the status that the lot's owner has set and the status that the quality results
+// imply. The steps are:
+//
+//   1. Determine the owner, and `given`, which is the record with the owner's status.
+//   2. Replace `lot` with the record that the quality results imply.
+//   3. Put `given` back, unless the hub is the owner or only the results block the lot.
+Uncounted choose_status(const record::StateReader& view, std::string_view key, const Facts& results,
+                        const Facts& blocks, Value& lot) {
+  const Value stored = find_value(view, "lot_status", key).value_or(Value::object());
+  StatusOwner owner = owner_of_status(view, key, results, stored);
+  // `given` is the record with the status that the lot's owner has set. A stored manual block stays
+  // in force. Without such a block, a status that differs from the stored one must come from a
+  // message.
+  Value given = lot;
+  if (owner == StatusOwner::other && blocks_lot(stored))
+    impose_status(stored, given);
+  else if (!agree_in(given, stored, {"status", "reason"}))
+    owner = severity_of_lot(given) == LotStatus::unknown ? StatusOwner::hub : StatusOwner::adapter;
+  const bool is_stored = lot == stored;
+  lot = calculated_lot(view, key, results, blocks, given);
+  Uncounted uncounted;
+  if (!results.empty() && blocks_lot(lot) && is_released_by_caller(view, key, results))
+    uncounted.push_back(
+        "the manual release was undone, because a quality result blocks the lot. To release it, "
+        "set that result's disposition to released");
+  // If an external system or a person has set the status (`given`), that status is kept, except
+  // when only the quality results block the lot. The results can still make a block more severe.
+  if (owner != StatusOwner::hub && (blocks_lot(given) || !blocks_lot(lot))) {
+    if (blocks_lot(given) && severity_of_lot(lot) == LotStatus::released &&
+        has_newer_result(view, key, results, stored))
+      uncounted.push_back(
+          "the lot was blocked manually, so its quality results do not release it. To lift the "
+          "block, set its status to unknown");
+    if (severity_of_lot(lot) > severity_of_lot(given)) given.set("status", *lot.find("status"));
+    if (given.find("item") == nullptr && !blocks_lot(given))
+      set_if_any(given, "item", text_of(lot, "item"));
+    // The field `derived` records who owns the status. It is absent if an external system does, and
+    // false for a manual status. It is not added to an unchanged record for which the hub has
+    // derived nothing.
+    if (owner == StatusOwner::adapter)
+      given.erase("derived");
+    else if (!is_stored || given.find("derived") != nullptr || lot.find("derived") != nullptr)
+      given.set("derived", Value::boolean(false));
+    lot = std::move(given);
+  }
+  return uncounted;
+}
+
+Uncounted settle_item(const record::StateReader& view, std::string_view key, const Facts& results,
+                      const LotNumber& number, Value& lot) {
+  const std::string item = text_of(lot, "item");
+  Uncounted uncounted = choose_status(view, key, results_for_item(results, item),
+                                      blocks_for_item(number.blocks, item), lot);
+  if (lot.find("status") == nullptr) forget_lot(lot);
+  set_lot_mark(lot, item_mark);
+  return uncounted;
+}
+
 }  // namespace
 
 bool blocks_lot(const Value& lot) {
@@ -254,54 +383,57 @@ bool is_calculated_status(const record::StateReader& view, std::string_view key,
          owner_of_status(view, key, results, *stored) == StatusOwner::hub;
 }
 
-// Chooses between the status that the lot's owner has set and the status that the quality results
-// imply. The steps are:
-//
-//   1. Determine the owner, and `given`, which is the record with the owner's status.
-//   2. Replace `lot` with the record that the quality results imply.
-//   3. Put `given` back, unless the hub is the owner or only the results block the lot.
-//   4. Extend the status to all items that share the lot number.
 Uncounted settle_lot_status(const record::StateReader& view, std::string_view key,
                             const Facts& results, Value& lot) {
+  const bool has_item_key = has_item_status_key(key, lot);
+  const LotNumber number =
+      read_lot_number(view, text_of(lot, "lot"), results, has_item_key ? text_of(lot, "item") : "");
+  if (has_item_key && (number.is_by_item || has_lot_mark(lot, item_mark)))
+    return settle_item(view, key, results, number, lot);
   const Value stored = find_value(view, "lot_status", key).value_or(Value::object());
-  StatusOwner owner = owner_of_status(view, key, results, stored);
-  // `given` is the record with the status that the lot's owner has set. A stored manual block stays
-  // in force. Without such a block, a status that differs from the stored one must come from a
-  // message.
-  Value given = lot;
-  if (owner == StatusOwner::other && blocks_lot(stored))
-    impose_status(stored, given);
-  else if (!agree_in(given, stored, {"status", "reason"}))
-    owner = severity_of_lot(given) == LotStatus::unknown ? StatusOwner::hub : StatusOwner::adapter;
-  const bool is_stored = lot == stored;
-  lot = calculated_lot(view, key, results, given);
-  Uncounted uncounted;
-  if (!results.empty() && blocks_lot(lot) && is_released_by_caller(view, key, results))
-    uncounted.push_back(
-        "the manual release was undone, because a quality result blocks the lot. To release it, "
-        "set that result's disposition to released");
-  // If an external system or a person has set the status (`given`), that status is kept, except
-  // when only the quality results block the lot. The results can still make a block more severe.
-  if (owner != StatusOwner::hub && (blocks_lot(given) || !blocks_lot(lot))) {
-    if (blocks_lot(given) && severity_of_lot(lot) == LotStatus::released &&
-        has_newer_result(view, key, results, stored))
-      uncounted.push_back(
-          "the lot was blocked manually, so its quality results do not release it. To lift the "
-          "block, set its status to unknown");
-    if (severity_of_lot(lot) > severity_of_lot(given)) given.set("status", *lot.find("status"));
-    if (given.find("item") == nullptr && !blocks_lot(given))
-      set_if_any(given, "item", text_of(lot, "item"));
-    // The field `derived` records who owns the status. It is absent if an external system does, and
-    // false for a manual status. It is not added to an unchanged record for which the hub has
-    // derived nothing.
-    if (owner == StatusOwner::adapter)
-      given.erase("derived");
-    else if (!is_stored || given.find("derived") != nullptr || lot.find("derived") != nullptr)
-      given.set("derived", Value::boolean(false));
-    lot = std::move(given);
+  // A message cannot change the item of a manual block.
+  const bool is_manual =
+      blocks_lot(stored) && owner_of_status(view, key, results, stored) == StatusOwner::other;
+  const std::string given_item = item_of_status(is_manual ? stored : lot);
+  Uncounted uncounted = choose_status(view, key, results, number.blocks, lot);
+  const bool is_given = blocks_lot(lot) && !json::flag_at(lot, "derived");
+  const bool is_general = (is_given && given_item.empty()) ||
+                          (blocks_lot(lot) && has_cause_without_item(view, key, results, number));
+  const bool was_general = follows_general_block(view, key, stored);
+  if (blocks_lot(lot) && LedgerLots{view}.items_of(text_of(lot, "lot")).empty())
+    check_lot_spelling(view, lot, uncounted);
+  remove_lot_marks(lot);
+  if (!number.is_by_item) {
+    cover_all_items(view, number.items, is_general, was_general, stored, lot, uncounted);
+    return uncounted;
   }
-  cover_all_items(view, results, stored, lot, uncounted);
+  lot.erase("item");
+  // Without results, the items have the statuses that messages or people have given them.
+  if (severity_of_lot(lot) == LotStatus::unknown) {
+    lot.set("status", Value::string(number.has_released_item ? "released" : "unknown"));
+    lot.set("derived", Value::boolean(true));
+  }
+  // The release that ends a block of all items is no summary, because the receivers need it.
+  if (!is_general && (!was_general || blocks_lot(lot))) set_lot_mark(lot, summary_mark);
+  if (is_given && !given_item.empty())
+    set_lot_mark(lot, blocked_item_mark, Value::string(given_item));
   return uncounted;
+}
+
+std::map<std::string, Value> outdated_item_statuses(const record::StateReader& view,
+                                                    const std::string& lot, const Facts& results) {
+  std::map<std::string, Value> outdated;
+  const LotNumber number = read_lot_number(view, lot, results);
+  if (!number.is_by_item) return outdated;
+  for (const std::string& item : number.items) {
+    const std::string key = item_status_key(lot, item);
+    const Value fresh = Value::object({{"lot", Value::string(lot)}, {"item", Value::string(item)}});
+    const Value stored = find_value(view, "lot_status", key).value_or(fresh);
+    Value settled = stored;
+    if (!settle_item(view, key, results, number, settled).empty() || settled != stored)
+      outdated.emplace(key, fresh);
+  }
+  return outdated;
 }
 
 // A message may always replace a disposition that an adapter has set. If the history does not show

@@ -10,6 +10,7 @@
 // value true unchanged, so true alone does not prove that the hub owns the status.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,6 +37,11 @@ bool is_calculated_status(const record::StateReader& view, std::string_view key,
 // Returns messages about disagreements that an operator must review.
 Uncounted settle_lot_status(const record::StateReader& view, std::string_view key,
                             const Facts& results, json::Value& lot);
+// If several items share the lot number, returns the keys of their records that must be created or
+// settled, each with the content of a new record.
+std::map<std::string, json::Value> outdated_item_statuses(const record::StateReader& view,
+                                                          const std::string& lot,
+                                                          const Facts& results);
 // When a message replaces a quality result, preserves a disposition that another writer has set.
 // The disposition is the decision about the tested goods, such as "released" or "rework".
 void keep_disposition(const record::StateReader& view, std::string_view key, json::Value& result);

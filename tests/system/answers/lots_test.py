@@ -195,6 +195,15 @@ class Trails(Plant):
         self.assertEqual(part(self.client.recall("L1"), "totals", "on_hand"), [("8",), ("1",)])
 
 
+class WithoutAdapters(Plant):
+    def test_each_item_of_a_lot_gets_its_status(self) -> None:
+        self.cluster.run_tool("collection", "declare", "quality_results", "--standard")
+        for item, verdict in (("A", "failed"), ("B", "passed")):
+            self.put("quality_results", item, result=item, lot="L", item=item, verdict=verdict)
+        until(lambda: [self.send("GET", f"collections/lot_status/records/{key}", statuses=(200, 404))["status"]
+                       for key in ("L", "L/A", "L/B")] == ["rejected", "rejected", "released"])
+
+
 class Ownership(ConnectedPlant):
     def settled(self, lot: str, *fields: str) -> list[Any]:
         """The export reads changes in order, so it has handled the lot when it has released a later one."""
@@ -247,10 +256,10 @@ class Ownership(ConnectedPlant):
         for item, moved, tested in (("JAR", "L", "L"), ("A", "007", "7")):
             self.move("PRODUCTION", "A", 1, item, moved)
             self.inspect(tested, verdict="failed")
-        self.assertEqual(self.settled("L", "item"), ["rejected", None])
+        self.assertEqual(self.settled("L", "item"), ["rejected", "A"])
         self.assertIn("cover the lot '007'", json.dumps(self.send("GET", "collections/hub-letters/records")))
         self.edit("quality_results", "LA", disposition="released")
-        self.assertEqual(self.settled("L", "item"), ["released", None])
+        self.assertEqual(self.settled("L", "item"), ["released", "A"])
 
     def connect_statuses(self) -> None:
         self.connect("mqtt/mes_quality", "lot_status", text=json.dumps({"mapping": "lots", "version": 1, "records": [

@@ -294,10 +294,11 @@ class Recalls(Plant):
         self.assertEqual([gaps(self.client.recall(lot)) for lot in ("L1", "L2")], [{"purged": ["production_reports"]}, {}])
 
     def test_a_missed_scan_affects_only_the_lots_of_its_time(self):
-        days = {"gone": "01-01", "left": "01-01", "booked late": "03-03", "later": "04-01"}
+        days = {"gone": "01-01", "left": "01-01", "written off": "01-01", "later": "03-03"}
         for lot, day in days.items():
             self.move("SUPPLIER", "A", 5, lot=lot, time=f"2020-{day}T10:00:00Z")
-        self.move("A", "LOSS", 5, lot="gone", time="2020-02-01T10:00:00Z")
+        self.move("A", "SUPPLIER", 5, lot="gone", reason="return", time="2020-02-28T10:00:00Z")
+        self.move("A", "LOSS", 5, lot="written off", time="2020-02-01T10:00:00Z")
         self.move("SUPPLIER", "A", 5, lot="undated")
         self.move("A", "PRODUCTION", 1, lot="-", production_order="J1", time="2020-03-01T10:00:00Z")
         self.ship("S1", "1", shipped_at="2020-03-01T10:00:00Z")
@@ -448,7 +449,7 @@ class Adapters(ConnectedPlant):
         self.put("production_orders", "J", order="J", status="firm", item="A", quantity="9", unit="EA")
         for step in "12":
             self.put("production_reports", step, report=step, order="J", good="4", unit="EA", segment=step)
-        until(lambda: "may count twice" in str(self.send("GET", "collections/hub-letters/records")))
+        until(lambda: "second machine or step" in str(self.send("GET", "collections/hub-letters/records")))
 
     def test_erasing_spares_the_document_of_a_longer_name(self):
         self.connect("postgres/wms_move", "orders")

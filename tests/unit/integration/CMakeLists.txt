@@ -34,7 +34,8 @@ mainstay_test(hub_exports_test
 
 mainstay_test(hub_safeguards_test
   SOURCES
-    canonical/related_order_test.cpp hub/inbound/update_doubts_test.cpp hub/manual_status_test.cpp hub/outbound/lane_calls_test.cpp
+    canonical/related_order_test.cpp hub/inbound/update_doubts_test.cpp hub/manual_status_test.cpp
+    hub/lot_upkeep_test.cpp hub/outbound/lane_calls_test.cpp
     hub/outbound/postings_test.cpp hub/outbound/undone_test.cpp hub/reconcile/pass_test.cpp
   DEPENDS mainstay_integration)
 

@@ -12,6 +12,7 @@
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/lane.hpp"
+#include "runtime/integration/hub/outbound/lot_export.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/sent_keys.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
@@ -159,7 +160,16 @@ void Exporter::plan(const record::StateReader& view, const Change& change,
         std::ranges::contains(held_, &exported) ||
         (change.only_added && !std::ranges::contains(added_, &exported)))
       continue;
-    plan_export(plan_of(view, actions, exported, version), exported, change, before);
+    const ExportPlan planned = plan_of(view, actions, exported, version);
+    const LotExport lot = lot_export_of(planned);
+    if (lot != LotExport::skipped) plan_export(planned, exported, change, before);
+    if (lot == LotExport::blocks_other_items)
+      park(planned,
+           {Errc::invalid_argument,
+            "the mapping does not tell the items with this lot number apart, so the block covers "
+            "them all. Put the item into the operation's key and document, and run `mainstay flow "
+            "remap`"},
+           change.may_be_known);
   }
 }
 

@@ -9,6 +9,7 @@
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
+#include "runtime/integration/hub/outbound/lot_export.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/sent_keys.hpp"
@@ -203,6 +204,7 @@ ExportRemap Exporter::remap(const record::StateReader& view, const RecordVersion
     if (exported.collection != version.collection) continue;
     ExportPlan plan = plan_of(view, actions, exported, version);
     plan.sent_keys = sent_keys_of(plan, exported);
+    if (lot_export_of(plan) == LotExport::skipped) continue;
     const ExportChange change{plan, definition_, exported, before, ExportCause::remap, false, send};
     RecordRemap one{change, result.differences};
     result.outcome = std::max(result.outcome, one.run());

@@ -79,20 +79,6 @@ bool gives_context(std::string_view collection) {
          collection == "shipments";
 }
 
-// Returns whether a client has written back a lot's calculated status "released" although the
-// quality results contradict it. That version is not exported, because the exporter corrects the
-// record next.
-bool is_outdated_release(const record::StateReader& view, const RecordVersion& version) {
-  if (version.collection != "lot_status") return false;
-  const auto author = record::decode_author(version.record.author.view());
-  Value lot = version.value();
-  if (!author || !author->is_caller() || !json::flag_at(lot, "derived") ||
-      text_of(lot, "status") != "released")
-    return false;
-  static_cast<void>(fill_derived(view, version.collection, version.key, lot));
-  return text_of(lot, "status") != "released";
-}
-
 }  // namespace
 
 Exporter::Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, cluster::Port& port,
@@ -221,8 +207,7 @@ Result<Step> Exporter::try_again() {
 
 void Exporter::take(const record::StateReader& view, const Change& change,
                     std::vector<Action>& actions, Followers& followers) {
-  if (exports(change.version.collection) && !is_outdated_release(view, change.version) &&
-      !corrects_finished_document(view, change.version))
+  if (exports(change.version.collection) && !corrects_finished_document(view, change.version))
     plan(view, change, actions);
   const RecordVersion& version = change.version;
   // A purge does not change derived fields. Only the record's rows in `hub-references` are removed.

@@ -302,6 +302,8 @@ class PurgePlanner {
       return true;
     }
     if (copy_of(version)) return true;
+    // The statuses of one lot number depend on each other, so they are purged together.
+    if (version.collection == "lot_status") return false;
     const auto as_fact = [](const RecordVersion& one) {
       return Fact{one.key, one.value(), {}, one.record.created_revision};
     };

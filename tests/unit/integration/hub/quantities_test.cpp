@@ -243,7 +243,39 @@ TEST_F(Quantities, AReportBelongsToTheStepOfItsMachine) {
   EXPECT_THAT(open_letters(), HasSubstr("3 reports good parts that a machine counter"));
   job("cutting", "pressing");
   make("3", R"("good":"0")");
-  EXPECT_THAT(open_letters(), HasSubstr("1 fits no single step"));
+  EXPECT_THAT(open_letters(), HasSubstr("1 fits no step"));
+}
+
+TEST_F(Quantities, ASecondMachinesOutputIsHeldUntilTheOrderExplainsIt) {
+  const auto store_order = [this](const std::string& more) {
+    put("production_orders", "erp/J",
+        merged(R"({"order":"J","item":"BOLT","quantity":"100","unit":"EA","status":"firm"})",
+               more));
+    export_all();
+    return cluster.text("production_orders", "erp/J", "/good");
+  };
+  store_order(R"("lot":"L")");
+  EXPECT_EQ(make("press", R"("machine":"press","good":"70")"), "70");
+  EXPECT_EQ(make("paint", R"("machine":"paint","good":"68","state":"finished")"), "70");
+  EXPECT_EQ(cluster.value("production_orders", "erp/J")->find("finished"), nullptr);
+  EXPECT_THAT(open_letters(), HasSubstr("paint reports good parts from a second machine"));
+  EXPECT_EQ(store_order(R"("lot":"L","extension":{"parallel":true})"), "138");
+  EXPECT_EQ(open_letters(), "");
+  EXPECT_EQ(store_order(R"("segments":[{"segment":"1"}])"), "138");
+  job("press", "paint");
+  EXPECT_EQ(make("end", R"("good":"0")"), "68");
+  EXPECT_EQ(open_letters(), "");
+  EXPECT_NE(cluster.value("production_orders", "erp/J")->find("finished"), nullptr);
+}
+
+TEST_F(Quantities, HeldOutputDoesNotLowerTheTotalOfAnEarlierRelease) {
+  put("production_orders", "erp/J", R"({"order":"J","item":"BOLT","quantity":"100","unit":"EA",
+      "status":"firm","good":"90","derived":true})");
+  put("production_reports", "1",
+      R"({"report":"1","order":"J","machine":"left","good":"50","unit":"EA"})");
+  EXPECT_EQ(make("2", R"("machine":"right","good":"45")"), "90");
+  EXPECT_EQ(make("2", R"("machine":"right","good":"45","extension":{"parallel":true})"), "95");
+  EXPECT_EQ(open_letters(), "");
 }
 
 TEST_F(Quantities, AShopOrderCountsAndIsPurgedAsItsCopy) {
