@@ -7,7 +7,7 @@ mainstay_library(actor_engine
   PRIVATE_DEPENDS mainstay_config mainstay_placement)
 
 # For the authors of actors. Their programs must survive upgrades, so they keep no shared library but those of the compiler.
-mainstay_library(actor SOURCES actor.cpp failure_line.cpp inspect.cpp json.cpp DEPENDS mainstay_base mainstay_backtrace)
+mainstay_library(actor SOURCES actor.cpp failure_line.cpp inspect.cpp json.cpp stored_form.cpp DEPENDS mainstay_base mainstay_backtrace)
 # A failure names its source line, which it reads from the debug information. failure_line.cpp defines the function that each `throw` calls,
 # so it cannot share a unit with code that throws.
 target_compile_options(mainstay_actor INTERFACE $<INSTALL_INTERFACE:-g>)
@@ -16,4 +16,9 @@ set_source_files_properties(failure_line.cpp PROPERTIES COMPILE_OPTIONS -idiraft
                                                         SKIP_PRECOMPILE_HEADERS ON)
 # The standard library comes early. Otherwise, its templates would be taken from any object file that has a copy, with all that it needs.
 target_link_options(mainstay_actor INTERFACE "LINKER:--as-needed,--whole-archive,-l:libboost_json.a,--no-whole-archive,-lstdc++")
-mainstay_library(actor_sandbox SOURCES sandbox.cpp DEPENDS mainstay_actor PRIVATE_DEPENDS mainstay_actor_engine)
+set(python_library_file ${CMAKE_SOURCE_DIR}/clients/actor/python/mainstay_actor.py)
+file(READ ${python_library_file} python_library)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${python_library_file})
+configure_file(python_library.cpp.in python_library.cpp @ONLY)
+mainstay_library(actor_sandbox SOURCES sandbox.cpp ${CMAKE_CURRENT_BINARY_DIR}/python_library.cpp
+  DEPENDS mainstay_actor PRIVATE_DEPENDS mainstay_actor_engine)

@@ -29,6 +29,8 @@ namespace {
 
 // The node starts this program with the connection open on this file descriptor.
 constexpr int node_descriptor = 3;
+// A node rejects a higher limit.
+constexpr std::size_t listed_records_max = 200;
 
 // Leaves the handler after refuse() or retry_later().
 struct TurnEnded : std::runtime_error {
@@ -46,36 +48,6 @@ std::map<std::string, Json> records_in(const Json& response) {
   for (const auto& [name, value] : response.find("value")->members())
     records[name] = Json::parse(value.text());
   return records;
-}
-
-// The order of fields is ignored, because a map may have another order than its stored form.
-// Equality also treats 2.4 and 2.40 as equal, but the lengths of the texts tell those apart.
-bool is_same_form(const json::Value& before, const json::Value& after) {
-  return before == after && json::to_text(before).size() == json::to_text(after).size();
-}
-
-// Returns `stored` with the changes that lead from `before` to `after`. These two are the forms of
-// a typed state, which lack the fields that its type does not describe. Such fields may belong to
-// newer code or to another program, so they stay.
-json::Value with_changes(const json::Value& stored, const json::Value& before,
-                         const json::Value& after) {
-  constexpr json::Type object = json::Type::object;
-  if (stored.is(json::Type::null)) return after;
-  if (!stored.is(object) || !before.is(object) || !after.is(object))
-    return is_same_form(before, after) ? stored : after;
-  // The fields are indexed, because a map of the state may have thousands of them.
-  std::map<std::string_view, const json::Value*> left, known;
-  for (const auto& [name, value] : stored.members()) left.emplace(name, &value);
-  for (const auto& [name, value] : before.members()) known.emplace(name, &value);
-  json::Object fields;
-  for (const auto& [name, value] : after.members()) {
-    const auto old = left.extract(name);
-    const bool has_both = old && known.contains(name);
-    fields.emplace_back(name, has_both ? with_changes(*old.mapped(), *known[name], value) : value);
-  }
-  for (const auto& [name, value] : left)
-    if (!known.contains(name)) fields.emplace_back(name, *value);
-  return json::Value::object(std::move(fields));
 }
 
 // The connection to the node. The program exits when the connection closes.
@@ -206,8 +178,8 @@ bool Turn::has_stored_state() const {
   return shared_.has_stored_state;
 }
 
-void Turn::change_state(const json::Value& before, const json::Value& after) {
-  state = with_changes(state, before, after);
+void Turn::store(json::Value new_state) {
+  state = std::move(new_state);
   // For a typed state, an empty object differs from a missing record.
   if (!shared_.has_stored_state) shared_.unchanged = "null";
 }
@@ -218,7 +190,7 @@ void Turn::check_own(std::string_view kind, std::string_view method) const {
                          "', which belongs to the kind '" + std::string{kind} + "'"};
 }
 
-void Turn::reply(const Json& value) {
+void Turn::reply(const Json& value) const {
   shared_.reply = value.dump();
 }
 
@@ -236,7 +208,7 @@ void Turn::retry_later(std::string reason) const {
   end_early("later", reason);
 }
 
-Json Turn::read(Json request, SourceLine line) {
+Json Turn::read(Json request, SourceLine line) const {
   // The pending effects are sent along, so that the read sees the turn's earlier writes.
   request.set("effects", Json::array(std::exchange(shared_.effects, {})));
   request.set("line", line.text());
@@ -246,40 +218,45 @@ Json Turn::read(Json request, SourceLine line) {
   end_early("failed", text_of(response, "error"));
 }
 
-void Turn::add(Json effect, SourceLine line) {
+void Turn::add(Json effect, SourceLine line) const {
   effect.set("line", line.text());
   shared_.effects.push_back(std::move(effect));
 }
 
-Json Turn::get(const std::string& collection, const std::string& record, SourceLine line) {
+Json Turn::get(const std::string& collection, const std::string& record, SourceLine line) const {
   return Json::parse(
       read({{"read", "get"}, {"collection", collection}, {"key", record}}, line).text("value"));
 }
 
 Turn::Page Turn::list(const std::string& collection, const std::string& prefix,
-                      const std::string& after, std::size_t limit, SourceLine line) {
+                      const std::string& after, std::optional<std::size_t> limit,
+                      SourceLine line) const {
+  const std::size_t wanted = limit.value_or(listed_records_max);
   const Json found = read({{"read", "list"},
                            {"collection", collection},
                            {"prefix", prefix},
                            {"after", after},
-                           {"limit", limit}},
+                           {"limit", wanted}},
                           line);
   Page page{records_in(found)};
   // A node of release 0.7.0 does not send the field "more". A full page then implies that more
   // records may follow.
-  page.more = found.flag("more", page.size() == limit);
+  page.more = found.flag("more", page.size() == wanted);
+  if (page.more && !limit)
+    end_early("failed", "more than 200 records of '" + collection +
+                            "' match. To read a page, give list a limit (at " + line.text() + ")");
   return page;
 }
 
 std::map<std::string, Json> Turn::find(const std::string& collection, const std::string& index,
-                                       const Json& value, SourceLine line) {
+                                       const Json& value, SourceLine line) const {
   return records_in(read(
       {{"read", "find"}, {"collection", collection}, {"index", index}, {"value", value.dump()}},
       line));
 }
 
 std::vector<Turn::Balance> Turn::balances(const std::string& ledger, const Position& at,
-                                          SourceLine line) {
+                                          SourceLine line) const {
   const Json found =
       read({{"read", "balances"}, {"collection", ledger}, {"at", object_of(at)}}, line);
   std::vector<Balance> rows;
@@ -291,36 +268,36 @@ std::vector<Turn::Balance> Turn::balances(const std::string& ledger, const Posit
   return rows;
 }
 
-Decimal Turn::balance(const std::string& ledger, const Position& at, SourceLine line) {
+Decimal Turn::balance(const std::string& ledger, const Position& at, SourceLine line) const {
   const Json found =
       read({{"read", "balance"}, {"collection", ledger}, {"at", object_of(at)}}, line);
   return found.decimal("value");
 }
 
 void Turn::put(const std::string& collection, const std::string& record, const Json& value,
-               SourceLine line) {
+               SourceLine line) const {
   add({{"do", "put"}, {"collection", collection}, {"key", record}, {"value", value.dump()}}, line);
 }
 
 void Turn::patch(const std::string& collection, const std::string& record, const Json& changes,
-                 SourceLine line) {
+                 SourceLine line) const {
   add({{"do", "patch"}, {"collection", collection}, {"key", record}, {"value", changes.dump()}},
       line);
 }
 
-void Turn::remove(const std::string& collection, const std::string& record, SourceLine line) {
+void Turn::remove(const std::string& collection, const std::string& record, SourceLine line) const {
   add({{"do", "remove"}, {"collection", collection}, {"key", record}}, line);
 }
 
 void Turn::post(const std::string& ledger, const Decimal& quantity, const Position& from,
-                const Position& to, const Json& data, SourceLine line) {
+                const Position& to, const Json& data, SourceLine line) const {
   Json entry{{"quantity", quantity}, {"from", object_of(from)}, {"to", object_of(to)}};
   if (!data.is_null()) entry.set("data", data);
   add({{"do", "post"}, {"collection", ledger}, {"value", entry.dump()}}, line);
 }
 
 void Turn::send(const std::string& kind, const std::string& receiver, const std::string& method,
-                const Json& message, const std::string& reply_to, SourceLine line) {
+                const Json& message, const std::string& reply_to, SourceLine line) const {
   Json effect{{"do", reply_to.empty() ? "send" : "request"},
               {"kind", kind},
               {"key", receiver},
@@ -330,20 +307,22 @@ void Turn::send(const std::string& kind, const std::string& receiver, const std:
   add(std::move(effect), line);
 }
 
-void Turn::set_timer(const std::string& name, WallTime due, const Json& message, SourceLine line) {
+void Turn::set_timer(const std::string& name, WallTime due, const Json& message,
+                     SourceLine line) const {
   set_timer(name, std::chrono::ceil<Millis>(due - now), message, line);
 }
 
-void Turn::set_timer(const std::string& name, Millis delay, const Json& message, SourceLine line) {
+void Turn::set_timer(const std::string& name, Millis delay, const Json& message,
+                     SourceLine line) const {
   const Millis due = std::chrono::floor<Millis>(now.time_since_epoch()) + delay;
   add({{"do", "set_timer"}, {"name", name}, {"due", due.count()}, {"value", message.dump()}}, line);
 }
 
-void Turn::cancel_timer(const std::string& name, SourceLine line) {
+void Turn::cancel_timer(const std::string& name, SourceLine line) const {
   add({{"do", "cancel_timer"}, {"name", name}}, line);
 }
 
-void Turn::count(const std::string& name, std::uint64_t more, SourceLine line) {
+void Turn::count(const std::string& name, std::uint64_t more, SourceLine line) const {
   add({{"do", "count"}, {"name", name}, {"by", more}}, line);
 }
 

@@ -50,7 +50,7 @@ using Position = std::map<std::string, std::string>;
 
 // A Turn is the handling of one message by one actor. The actor's state and all effects of the turn
 // are committed atomically after the handler returns. The object is valid only while the handler
-// runs. A copy of it refers to the same turn.
+// runs. It is a handle, so a copy or a constant refers to the same turn.
 class Turn {
  public:
   // Internal. It sends a request to the node and returns the response.
@@ -84,7 +84,7 @@ class Turn {
   // The actor's state. It starts as an empty object. Setting it to null deletes the actor's record.
   Json& state;
 
-  void reply(const Json& value);
+  void reply(const Json& value) const;
   // Rejects the message and ends the turn by throwing. All effects are discarded, even if the
   // handler catches the exception. A client that called the actor, or an actor that passed
   // `reply_to` to send(), gets the error conflict. Any other message becomes a dead letter, which
@@ -98,54 +98,56 @@ class Turn {
   // again.
   // Returns null if the record is missing.
   Json get(const std::string& collection, const std::string& record,
-           SourceLine line = SourceLine::here());
+           SourceLine line = SourceLine::here()) const;
+  // With a limit, returns one page. Without one, returns all matching records or fails the turn.
   Page list(const std::string& collection, const std::string& prefix = {},
-            const std::string& after = {}, std::size_t limit = 100,
-            SourceLine line = SourceLine::here());
+            const std::string& after = {}, std::optional<std::size_t> limit = {},
+            SourceLine line = SourceLine::here()) const;
   // Returns all records that have this value in the index.
   std::map<std::string, Json> find(const std::string& collection, const std::string& index,
-                                   const Json& value, SourceLine line = SourceLine::here());
+                                   const Json& value, SourceLine line = SourceLine::here()) const;
   // Returns the nonzero balances that match `at`, sorted by the ledger's dimensions.
   std::vector<Balance> balances(const std::string& ledger, const Position& at,
-                                SourceLine line = SourceLine::here());
+                                SourceLine line = SourceLine::here()) const;
   // Returns the sum of the balances that match `at`. An omitted dimension matches every value.
+  // The turn fails if the balances have different units.
   Decimal balance(const std::string& ledger, const Position& at,
-                  SourceLine line = SourceLine::here());
+                  SourceLine line = SourceLine::here()) const;
 
   void put(const std::string& collection, const std::string& record, const Json& value,
-           SourceLine line = SourceLine::here());
+           SourceLine line = SourceLine::here()) const;
   // Applies a JSON merge patch to an existing record.
   void patch(const std::string& collection, const std::string& record, const Json& changes,
-             SourceLine line = SourceLine::here());
+             SourceLine line = SourceLine::here()) const;
   void remove(const std::string& collection, const std::string& record,
-              SourceLine line = SourceLine::here());
+              SourceLine line = SourceLine::here()) const;
   // Posts a ledger entry that moves `quantity` from one position to another.
   void post(const std::string& ledger, const Decimal& quantity, const Position& from,
-            const Position& to, const Json& data = {}, SourceLine line = SourceLine::here());
+            const Position& to, const Json& data = {}, SourceLine line = SourceLine::here()) const;
   // Sends a message to the actor with the key `receiver`. If `reply_to` is given, this actor's
   // method of that name later receives {"reply": ...}. If the receiver rejects the message, the
   // method instead receives {"error": {"code": ..., "message": ...}, "request": {"method": ...,
   // "body": ...}}.
   void send(const std::string& kind, const std::string& receiver, const std::string& method,
             const Json& message = {}, const std::string& reply_to = {},
-            SourceLine line = SourceLine::here());
+            SourceLine line = SourceLine::here()) const;
   // Schedules a call to one of this actor's methods. `name` has the form METHOD or METHOD/SUFFIX.
   // The timer replaces the actor's timer of the same name.
   void set_timer(const std::string& name, WallTime due, const Json& message = {},
-                 SourceLine line = SourceLine::here());
+                 SourceLine line = SourceLine::here()) const;
   void set_timer(const std::string& name, Millis delay, const Json& message = {},
-                 SourceLine line = SourceLine::here());
-  void cancel_timer(const std::string& name, SourceLine line = SourceLine::here());
+                 SourceLine line = SourceLine::here()) const;
+  void cancel_timer(const std::string& name, SourceLine line = SourceLine::here()) const;
   // Adds to the metric mainstay_service_actor_custom_NAME_total when the turn commits.
-  void count(const std::string& name, std::uint64_t more = 1, SourceLine line = SourceLine::here());
+  void count(const std::string& name, std::uint64_t more = 1,
+             SourceLine line = SourceLine::here()) const;
   // Writes to the node's log immediately, even if the turn does not commit.
   void log(std::string_view text) const;
 
  protected:
   // These serve the typed interface.
   bool has_stored_state() const;
-  // Applies the difference between two JSON forms of a typed state to `state`.
-  void change_state(const json::Value& before, const json::Value& after);
+  void store(json::Value new_state);  // Stores even an empty object.
   // Throws unless the method belongs to this actor's kind.
   void check_own(std::string_view kind, std::string_view method) const;
 
@@ -155,8 +157,8 @@ class Turn {
 
   Turn(const json::Value& request, const Json& own_settings, Shared& shared);
   [[noreturn]] void end_early(const char* how, const std::string& reason) const;
-  Json read(Json request, SourceLine line);
-  void add(Json effect, SourceLine line);
+  Json read(Json request, SourceLine line) const;
+  void add(Json effect, SourceLine line) const;
 
   Shared& shared_;
 };

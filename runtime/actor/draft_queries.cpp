@@ -20,12 +20,15 @@
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "runtime/actor/draft.hpp"
 #include "runtime/actor/follow.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/record/index_key.hpp"
 #include "runtime/record/ledger.hpp"
+#include "runtime/record/unit_dimension.hpp"
 
 namespace mainstay::actor {
 
@@ -113,6 +116,17 @@ std::set<std::string> forms_in_index(const record::StateReader& view, const std:
                       });
   }
   return forms;
+}
+
+// Both positions have the ledger's dimensions in the same order.
+Result<void> check_same_unit(const record::Dimensions& one, const record::Dimensions& other) {
+  for (std::size_t at = 0; at < one.size(); ++at)
+    if (one[at] != other[at] && record::names_unit(one[at].first))
+      return fail(Errc::invalid_argument,
+                  fmt::format("the balance would add quantities in the units '{}' and '{}'. Give "
+                              "the dimension '{}', or use balances",
+                              one[at].second, other[at].second, one[at].first));
+  return {};
 }
 
 }  // namespace
@@ -270,6 +284,7 @@ Result<Decimal> Draft::balance(const std::string& ledger, const record::Dimensio
   TRY_ASSIGN(const Balances found, read_balances(ledger, at));
   Decimal sum{0, declared.scale};
   for (const auto& [dimensions, quantity] : found) {
+    TRY(check_same_unit(found.front().first, dimensions));
     TRY_ASSIGN(sum, sum.plus(quantity));
   }
   return sum;

@@ -147,12 +147,19 @@ void Reader::expected(const std::string& what) const {
   reject("must be " + what);
 }
 
+std::vector<std::string> Reader::path() const {
+  if (parent_ == nullptr) return {};
+  std::vector<std::string> steps = parent_->path();
+  steps.push_back(step_);
+  return steps;
+}
+
 void Reader::reject(const std::string& problem) const {
   if (parent_ == nullptr) throw FieldError{document_, subject_ + (" " + problem)};
-  std::string path = step_;
+  std::string field = step_;
   for (const Reader* outer = parent_; outer->parent_ != nullptr; outer = outer->parent_)
-    path.insert(0, outer->step_ + "/");
-  throw FieldError{document_, "the field '" + path + "' of " + subject_ + " " + problem};
+    field.insert(0, outer->step_ + "/");
+  throw FieldError{document_, "the field '" + field + "' of " + subject_ + " " + problem};
 }
 
 }  // namespace mainstay::actor::inspection

@@ -23,6 +23,7 @@
 #include <limits>
 #include <optional>
 #include <ranges>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -30,6 +31,7 @@
 #include <type_traits>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "runtime/actor/json.hpp"
 
@@ -223,16 +225,33 @@ class Writer : public Inspector<Writer> {
   json::Value written_;
 };
 
+// What a Reader has taken from a document.
+struct Taken {
+  // The fields that were read, in the form in which a Writer would write them. It does not show
+  // what the inspect functions then do with them, such as converting an old field to a new one.
+  json::Value form = json::Value::object();
+  // The paths of the objects that were read as maps, and not as structs.
+  std::set<std::vector<std::string>> maps;
+};
+
+// Returns the document that replaces `stored` when a value that was read from it has the form
+// `after`. The document has every field of `after`. Other fields may belong to newer code or to
+// another program. They stay at the top level and in unchanged parts. A changed struct or array
+// loses them, because it may now describe something else.
+json::Value stored_form(const json::Value& stored, const Taken& taken, const json::Value& after);
+
 // Reads one value within a document. It throws FieldError, with the value's path.
 class Reader : public Inspector<Reader> {
  public:
   static constexpr bool is_loading = true;
 
-  // `subject` names the document in errors, as in "the body". If `taken` is given, it receives the
-  // fields that are read, in the form in which a Writer would write them. It does not show what
-  // the inspect functions then do with them, such as converting an old field to a new one.
-  Reader(const Json& document, const char* subject, json::Value* taken = nullptr)
-      : document_{document}, subject_{subject}, value_{document}, taken_{taken} {}
+  // `subject` names the document in errors, as in "the body". `taken` may be null.
+  Reader(const Json& document, const char* subject, Taken* taken = nullptr)
+      : document_{document},
+        subject_{subject},
+        value_{document},
+        taken_{taken == nullptr ? nullptr : &taken->form},
+        whole_{taken} {}
 
   template <class T>
   void read(T& x) {
@@ -291,6 +310,7 @@ class Reader : public Inspector<Reader> {
         subject_{parent.subject_},
         value_{value},
         taken_{parent.taken_ == nullptr ? nullptr : taken},
+        whole_{parent.whole_},
         parent_{&parent},
         step_{std::move(step)} {}
 
@@ -332,6 +352,7 @@ class Reader : public Inspector<Reader> {
   void read_container(T& x) {
     if (taken_ != nullptr) *taken_ = Map<T> ? json::Value::object() : json::Value::array();
     if constexpr (Map<T>) {
+      if (taken_ != nullptr) whole_->maps.insert(path());
       x.clear();
       for (const auto& [name, value] : members()) {
         typename T::key_type key{};
@@ -393,6 +414,7 @@ class Reader : public Inspector<Reader> {
     return converted;
   }
 
+  std::vector<std::string> path() const;
   const json::Array& items() const;
   const json::Object& members() const;
   bool flag() const;
@@ -409,7 +431,8 @@ class Reader : public Inspector<Reader> {
   const Json& document_;
   const char* const subject_;
   const json::Value& value_;
-  json::Value* const taken_;
+  json::Value* const taken_;  // This value's part of `whole_`. It is null if nothing is noted.
+  Taken* const whole_;
   const Reader* const parent_ = nullptr;
   const std::string step_;  // The field or index that leads here from the parent.
 };

@@ -121,7 +121,7 @@ Json Json::copy_of(const json::Value& part) const {
   return copy;
 }
 
-const Json Json::at(std::string_view field) const {
+Json Json::at(std::string_view field) const {
   const json::Value* found = find(field);
   return found == nullptr ? copy_of({}) : copy_of(*found);
 }
@@ -131,13 +131,40 @@ void Json::set(std::string field, Json value) & {
   Value::set(std::move(field), std::move(value));
 }
 
-// Equal values share a copy, so that a loop needs no new one in each round. A copy that the program
-// has changed cannot be shared any more.
-json::Value& Json::kept() const {
-  const std::string own_text = dump();
-  std::list<json::Value>& copies = KeptValues::current().copies[own_text];
-  if (copies.empty() || json::to_text(copies.back()) != own_text) copies.push_back(*this);
-  return copies.back();
+// Equal values share a copy, so that a loop needs no new one in each round.
+const json::Value& Json::kept() const {
+  return KeptValues::current().copies.try_emplace(dump(), *this).first->second;
+}
+
+JsonField* Json::find(std::string_view field) & {
+  return KeptValues::current().roots.try_emplace(this, *this).first->second.find(field);
+}
+
+json::Value& JsonField::current() const {
+  if (parent_ == nullptr) return root_;
+  if (json::Value* found = parent_->current().find(name_)) return *found;
+  throw std::logic_error{"the field '" + name_ + "' was removed after find() had returned it"};
+}
+
+JsonField& JsonField::operator=(const Json& other) {
+  current() = json::Value(other);
+  return *this;
+}
+
+JsonField& JsonField::operator=(const JsonField& other) {
+  if (this != &other) current() = json::Value(other.value());
+  return *this;
+}
+
+JsonField* JsonField::find(std::string_view name) {
+  if (value().find(name) == nullptr) return nullptr;
+  std::unique_ptr<JsonField>& field = found_[std::string{name}];
+  if (!field) field.reset(new JsonField{*this, std::string{name}});
+  return field.get();
+}
+
+void JsonField::set(std::string name, const Json& field) {
+  current().set(std::move(name), field);
 }
 
 // The items of an array are json::Values, which have no origin. Such a value comes from the body if

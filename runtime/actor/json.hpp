@@ -11,18 +11,10 @@
 #include <string_view>
 #include <utility>
 
+#include "runtime/actor/json_field.hpp"
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/time.hpp"
-
-#define MAINSTAY_LOST_WRITE                                                      \
-  [[deprecated(                                                                  \
-      "this changes a temporary copy, so the write is lost. Use find(), or set " \
-      "the changed copy")]]
-#define MAINSTAY_WRITABLE_COPY                                                       \
-  [[deprecated(                                                                      \
-      "this refers to a temporary copy, so any write is lost. To write, use find() " \
-      "instead of at(). To read, give the copy a name first")]]
 
 namespace mainstay::actor {
 
@@ -36,6 +28,7 @@ class Json : public json::Value {
  public:
   Json() = default;
   Json(json::Value value) : json::Value{std::move(value)}, origin_{Origin::unknown} {}
+  Json(const JsonField& field) : Json(field.value()) {}
   Json(std::nullptr_t) {}
   Json(std::string value) : json::Value{string(std::move(value))} {}
   Json(const char* value) : json::Value{string(value)} {}
@@ -62,15 +55,17 @@ class Json : public json::Value {
   bool flag(std::string_view field, std::optional<bool> otherwise = {}) const;
   WallTime time(std::string_view field, std::optional<WallTime> otherwise = {}) const;
   // Returns a copy of the field, or null if the field is missing. To change the field, use find().
-  // The copy of a constant is a constant.
-  Json at(std::string_view field) { return std::as_const(*this).at(field); }
-  const Json at(std::string_view field) const;
+  Json at(std::string_view field) const;
   // Sets a field. If this value is null, it first becomes an empty object.
   void set(std::string field, Json value) &;
   bool erase(std::string_view field) & { return Value::erase(field); }
 
   bool is_null() const { return is(json::Type::null); }
   std::string dump() const { return json::to_text(*this); }
+
+  // Returns a field through which you can write, or nullptr if it is missing. The pointer is valid
+  // until the turn ends, as long as this object exists.
+  JsonField* find(std::string_view field) &;
 
   // The accessors of json::Value. As with a std::vector, adding or erasing a field invalidates the
   // pointers and references to that object's fields.
@@ -80,29 +75,19 @@ class Json : public json::Value {
   const json::Object& members() const& { return Value::members(); }
   json::Object& members() & { return Value::members(); }
   const json::Value* find(std::string_view field) const& { return Value::find(field); }
-  json::Value* find(std::string_view field) & { return Value::find(field); }
 
-  // The same for a temporary, such as the result of at(). The results refer to a copy that lasts
-  // until the turn ends, or outside a turn until the thread ends. The compiler cannot tell whether
-  // a program writes through them. It therefore always warns, except for a constant such as a part
-  // of the body, which no program expects to change.
+  // The same for a temporary, such as the result of at(). The results refer to a constant copy that
+  // lasts until the turn ends, or outside a turn until the thread ends.
   const std::string& text() const&& { return kept().text(); }
-  json::Array& items() const&& { return kept().items(); }
-  json::Object& members() const&& { return kept().members(); }
-  json::Value* find(std::string_view field) const&& { return kept().find(field); }
-  MAINSTAY_WRITABLE_COPY json::Array& items() && { return kept().items(); }
-  MAINSTAY_WRITABLE_COPY json::Object& members() && { return kept().members(); }
-  MAINSTAY_WRITABLE_COPY json::Value* find(std::string_view field) && { return kept().find(field); }
-  json::Value& kept() const;  // Internal. It returns that copy.
+  const json::Array& items() const&& { return kept().items(); }
+  const json::Object& members() const&& { return kept().members(); }
+  const json::Value* find(std::string_view field) const&& { return kept().find(field); }
+  const json::Value& kept() const;  // Internal. It returns that copy.
 
-  MAINSTAY_LOST_WRITE Json& operator=(Json other) && noexcept { return *this = std::move(other); }
-  MAINSTAY_LOST_WRITE void set(std::string field, Json value) && {
-    set(std::move(field), std::move(value));
-  }
-  MAINSTAY_LOST_WRITE bool erase(std::string_view field) && { return erase(field); }
-  MAINSTAY_LOST_WRITE void operator=(Json) const&& noexcept {}
-  MAINSTAY_LOST_WRITE void set(std::string, Json) const&& {}
-  MAINSTAY_LOST_WRITE bool erase(std::string_view field) const&& { return kept().erase(field); }
+  // A write to a temporary would be lost. Use find() instead of at(), or set the changed copy.
+  void operator=(Json) && = delete;
+  void set(std::string, Json) && = delete;
+  bool erase(std::string_view) && = delete;
 
  private:
   friend class Kind;
@@ -141,6 +126,3 @@ inline const Value* find(const actor::Json&& root, std::string_view pointer) {
 }
 
 }  // namespace mainstay::json
-
-#undef MAINSTAY_LOST_WRITE
-#undef MAINSTAY_WRITABLE_COPY

@@ -1,7 +1,6 @@
 // The parts of Json (json.hpp) that only the actor library itself uses.
 #pragma once
 
-#include <list>
 #include <map>
 #include <optional>
 #include <string>
@@ -16,8 +15,8 @@ std::optional<Decimal> decimal_in(const json::Value& value);
 // Reads the same forms, but only if the number has no fraction.
 std::optional<Decimal::Units> whole_number_in(const json::Value& value);
 
-// Owns the copies of temporaries to which Json's accessors have returned references. The thread's
-// newest KeptValues gets them, and each turn has its own.
+// Owns what the results of Json's accessors refer to. The thread's newest KeptValues gets these
+// objects, and each turn has its own.
 class KeptValues {
  public:
   KeptValues() : outer_{std::exchange(newest(), this)} {}
@@ -27,8 +26,8 @@ class KeptValues {
 
   static KeptValues& current();
 
-  // The keys are the JSON texts with which the copies began.
-  std::map<std::string, std::list<json::Value>> copies;
+  std::map<std::string, json::Value> copies;  // The copies of temporaries, by their JSON texts.
+  std::map<const Json*, JsonField> roots;     // The values on which find() was called.
 
  private:
   static KeptValues*& newest();

@@ -4,17 +4,22 @@
 #include "runtime/actor/sandbox.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
+#include <cstdlib>
+#include <filesystem>
 #include <map>
 #include <type_traits>
 #include <utility>
 
 #include "runtime/actor/in_memory.hpp"
+#include "runtime/actor/python_library.hpp"
 #include "runtime/actor/shard.hpp"
 #include "runtime/actor/worker.hpp"
 #include "runtime/record/author.hpp"
 #include "runtime/record/balances.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/sys/file.hpp"
 
 namespace mainstay::actor {
 
@@ -29,11 +34,38 @@ T accepted(Result<T> result) {
   if constexpr (!std::is_void_v<T>) return *std::move(result);
 }
 
+// A temporary directory with mainstay_actor.py, which a deployment would add to the program.
+class PythonLibrary {
+ public:
+  PythonLibrary() {
+    if (::mkdtemp(directory_.data()) == nullptr)
+      throw Sandbox::Refused{sys::system_error("create directory", directory_, errno)};
+    accepted(sys::write_file_durably(directory_ + "/mainstay_actor.py", python_library_text()));
+  }
+  ~PythonLibrary() {
+    std::error_code ignored;
+    std::filesystem::remove_all(directory_, ignored);
+  }
+  PythonLibrary(const PythonLibrary&) = delete;
+  PythonLibrary& operator=(const PythonLibrary&) = delete;
+
+  // Lets the program search this process's PYTHONPATH, and then the directory.
+  Settings offered_to(Settings settings) const {
+    const char* own = std::getenv("PYTHONPATH");
+    const std::string before = own == nullptr || *own == '\0' ? "" : own + std::string{":"};
+    settings.program.insert(settings.program.begin(), {"env", "PYTHONPATH=" + before + directory_});
+    return settings;
+  }
+
+ private:
+  std::string directory_ = std::filesystem::temp_directory_path() / "mainstay-sandbox-XXXXXX";
+};
+
 // Runs a kind's program in a worker process, which starts again after a crash.
 class SandboxWorker final : public Program {
  public:
   SandboxWorker(const std::string& kind, const Settings& settings)
-      : worker_{kind, settings, ".", [](LogLevel, std::string_view text) {
+      : worker_{kind, library_.offered_to(settings), ".", [](LogLevel, std::string_view text) {
                   std::fprintf(stderr, "%.*s\n", static_cast<int>(text.size()), text.data());
                 }} {
     start();
@@ -51,6 +83,7 @@ class SandboxWorker final : public Program {
     accepted(worker_.try_out([] { return true; }));
   }
 
+  PythonLibrary library_;
   Worker worker_;
 };
 

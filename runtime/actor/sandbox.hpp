@@ -39,7 +39,8 @@ class Sandbox {
   // such as `follow` and `values`. Starting a kind again replaces its code and keeps its data.
   void start(const Kind& kind, Json settings = {});
   // Starts a kind whose handlers are in another program, such as {"python3", "credit_actor.py"}.
-  // It runs as a worker process in the current directory, and prints to the standard error.
+  // It runs as a worker process in the current directory, and prints to the standard error. Python
+  // searches PYTHONPATH for modules, and always finds mainstay_actor.
   void start_program(const std::string& kind, const std::vector<std::string>& command,
                      Json settings = {});
   // call() returns the actor's reply, and send() sends an asynchronous message. Both also deliver

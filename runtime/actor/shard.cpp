@@ -202,7 +202,7 @@ void Shard::fill(Batch& batch, Draft& draft, Group& group, Box box) {
       ++own.submitted;
       ++batch.turns;
       first_timer_millis_ = std::min(first_timer_millis_, item.timer_millis);
-      if (!MUTANT(actor_mail_overtakes_new_timer)) yield_to_timer(own, item.timer_millis);
+      if (!MUTANT(actor_mail_overtakes_new_timer)) yield_to_timer(own, item.timer_millis, true);
     } else {
       batch.is_closed = true;
     }
@@ -421,7 +421,7 @@ void Shard::complete(Mailbox& box, const record::Outcome& outcome) {
   }
   // A scan that ran before this commit could not see the timer that the turns have set.
   first_timer_millis_ = std::min(first_timer_millis_, timer_millis);
-  if (!MUTANT(actor_scan_overtakes_new_timer)) yield_to_timer(box, timer_millis);
+  if (!MUTANT(actor_scan_overtakes_new_timer)) yield_to_timer(box, timer_millis, true);
 }
 
 // Handles a failed command by running its turns again. This is safe even if the command may still

@@ -268,8 +268,9 @@ class Shard {
   // Returns whether the item arrived after the time `due`.
   bool is_after(const Item& item, std::uint64_t due) const;
   // Removes the stored items from the mailbox that must run after a timer that was due at `due`. A
-  // later scan loads them again.
-  void yield_to_timer(Mailbox& box, std::uint64_t due);
+  // later scan loads them again. If a turn has just set that timer, it may also precede the loaded
+  // timers of the same time, so `is_new` removes those too.
+  void yield_to_timer(Mailbox& box, std::uint64_t due, bool is_new);
   // Puts the mailbox into `ready_` or `sleeping_`, or deletes it if it is empty.
   void schedule(Box box);
   // Ends the backoff of a blocked actor.

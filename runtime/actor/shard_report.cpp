@@ -92,6 +92,8 @@ Shard::Deferred Shard::deferred() const {
 }
 
 void Shard::warn(std::string text) {
+  // A handler's reason must not look like a further line of the log.
+  std::ranges::replace(text, '\n', ' ');
   if (report_.warnings.size() < warnings_max) report_.warnings.push_back(std::move(text));
 }
 

@@ -2,7 +2,8 @@
 //
 // An actor handles its inputs in time order. The time of a message or followed change is its
 // commit, that of a timer is its due time, and that of a call is its arrival. The sender makes no
-// difference. Calls overtake other inputs only if the actor is blocked.
+// difference. Calls overtake other inputs only if the actor is blocked. In this file, a timer's due
+// time is the time in its `queue`, which place_of_timer() in turn.cpp may have made later.
 //
 // Actors are hashed into slots, and each shard owns some of the slots. An index sorts the stored
 // rows by their `queue`, which consists of the row's type ("lane"), its slot and its time. The
@@ -382,7 +383,7 @@ void Shard::scan_timers(const record::StateReader& view, SlotScan& slot) {
     slot.left_out[std::string{key}] = due;
     const auto box = mailboxes_.find(key);
     if (box != mailboxes_.end() && !MUTANT(actor_mail_overtakes_timer))
-      yield_to_timer(box->second, due);
+      yield_to_timer(box->second, due, false);
     return true;
   };
   mail::scan(view, options_.kind, queue_prefix(mail::Lane::timer, slot.number), on_timer);
@@ -436,7 +437,7 @@ bool Shard::is_after(const Item& item, std::uint64_t due) const {
 
 // Unloads the stored items that must run after an overdue timer that is not in the mailbox yet. A
 // later scan loads them again together with the timer.
-void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
+void Shard::yield_to_timer(Mailbox& box, std::uint64_t due, bool is_new) {
   if (due == never_millis || due > now_millis()) return;
   // Messages are unloaded only from the end of the mailbox, with no gaps, so that they keep their
   // order even if the senders' clocks disagree.
@@ -444,8 +445,10 @@ void Shard::yield_to_timer(Mailbox& box, std::uint64_t due) {
   bool is_last = true;
   for (std::size_t at = first; at-- > box.submitted;) {
     if (box.items[at].call) continue;
-    is_last = is_last && is_after(box.items[at], due);
-    if (is_last || box.items[at].millis > due) first = at;
+    const Item& item = box.items[at];
+    const bool is_tied = is_new && item.millis == due && item.name.starts_with('t');
+    is_last = is_last && is_after(item, due);
+    if (is_last || is_tied || item.millis > due) first = at;
   }
   for (std::size_t at = box.items.size(); at-- > first;) {
     const auto item = box.items.begin() + static_cast<std::ptrdiff_t>(at);

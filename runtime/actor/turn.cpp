@@ -303,8 +303,9 @@ class Execution {
     row.sent_millis = number_at(effect, "due");
     if (row.sent_millis == 0 || row.sent_millis >= due_millis_max)
       return fail(Errc::invalid_argument, "a timer must be due between the years 1970 and 2200");
-    row.queue = mail::timer_queue(key_, row.sent_millis);
-    result_.timer_millis = std::min(result_.timer_millis.value_or(due_millis_max), row.sent_millis);
+    const std::uint64_t place = place_of_timer(row.sent_millis);
+    row.queue = fmt::format("{}-{:013}", mail::timer_queue(key_, place), row.sent_millis);
+    result_.timer_millis = std::min(result_.timer_millis.value_or(due_millis_max), place);
     if (row.sent_millis < context_.now_millis) {
       ++result_.overdue_timers;
       if (message_.name.starts_with('t') && row.sent_millis <= message_.sent_millis)
@@ -312,6 +313,17 @@ class Execution {
     }
     draft_.put(collection, mail::timer_name(key_, name), to_text(row));
     return {};
+  }
+
+  // Returns a new timer's time among the actor's inputs. Timers with the same place are sorted by
+  // their due times.
+  //
+  // A timer that was due before the input that sets it cannot have fired on time, as with the
+  // deadline of an imported order. A waiting input may have met that deadline, so the timer follows
+  // them all. If such a timer sets another one, that one does not precede its place either.
+  std::uint64_t place_of_timer(std::uint64_t due) const {
+    if (due < message_.sent_millis) return std::max(due, context_.now_millis);
+    return message_.is(mail::Lane::timer) ? std::max(due, mail::millis_of(message_.queue)) : due;
   }
 
   // Keeps a copy of a failed timer's dead letter when that timer is set again or cancelled, because

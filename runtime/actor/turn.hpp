@@ -76,7 +76,7 @@ struct TurnResult {
   Error error = {};
   std::string reply = "null";
   Counts counts = {};
-  // The due time of the earliest timer that the turn has set.
+  // The time in the queue of the earliest timer that the turn has set.
   std::optional<std::uint64_t> timer_millis = {};
   // The timers that the turn has set to a time that has passed, and those among them that a timer's
   // turn has set without advancing the due time.

@@ -22,6 +22,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <optional>
 #include <stdexcept>
@@ -104,8 +105,10 @@ struct Answer {
 template <class State>
 class TurnOf : public Turn {
  public:
-  // A new actor starts with State{}. The state is stored only if the handler changes it. To tell a
-  // new actor from others, use a std::optional, which is empty while no record exists.
+  // A new actor starts with State{}. The turn stores the state with all its fields, because an
+  // assigned value may equal its default. If the handler takes a `const TurnOf<State>&`, or after
+  // delete_state(), only a changed state is stored. To tell a new actor from others, use a
+  // std::optional, which is empty while no record exists.
   State& state;
 
   // Deletes the actor's record, and resets `state`.
@@ -123,18 +126,18 @@ class TurnOf : public Turn {
 
   template <class Body, class Reply>
   void send(Method<Body, Reply> method, const std::string& receiver, const Payload<Body>& message,
-            SourceLine line = SourceLine::here()) {
+            SourceLine line = SourceLine::here()) const {
     send(std::string{method.kind}, receiver, std::string{method.name}, to_json(message), {}, line);
   }
   template <class Reply>
   void send(Method<void, Reply> method, const std::string& receiver,
-            SourceLine line = SourceLine::here()) {
+            SourceLine line = SourceLine::here()) const {
     send(method, receiver, std::monostate{}, line);
   }
   // This actor's method `reply_to` later gets the reply or the rejection.
   template <class Body, class Reply>
   void send(Method<Body, Reply> method, const std::string& receiver, const Payload<Body>& message,
-            Method<Answer<Reply>> reply_to, SourceLine line = SourceLine::here()) {
+            Method<Answer<Reply>> reply_to, SourceLine line = SourceLine::here()) const {
     check_own(reply_to.kind, reply_to.name);
     send(std::string{method.kind}, receiver, std::string{method.name}, to_json(message),
          std::string{reply_to.name}, line);
@@ -143,17 +146,17 @@ class TurnOf : public Turn {
   // `timer` is a Method of this kind or a Timer. `when` is a time or a delay.
   template <class Name, class When>
   void set_timer(const Name& timer, When when, const typename Name::Body& message,
-                 SourceLine line = SourceLine::here()) {
+                 SourceLine line = SourceLine::here()) const {
     check_own(timer.kind, timer.name);
     set_timer(std::string{timer.name}, std::chrono::ceil<Millis>(when), to_json(message), line);
   }
   template <class Name, class When>
   requires std::same_as<typename Name::Body, std::monostate>
-  void set_timer(const Name& timer, When when, SourceLine line = SourceLine::here()) {
+  void set_timer(const Name& timer, When when, SourceLine line = SourceLine::here()) const {
     set_timer(timer, when, std::monostate{}, line);
   }
   template <class Name, class = typename Name::Body>
-  void cancel_timer(const Name& timer, SourceLine line = SourceLine::here()) {
+  void cancel_timer(const Name& timer, SourceLine line = SourceLine::here()) const {
     check_own(timer.kind, timer.name);
     cancel_timer(std::string{timer.name}, line);
   }
@@ -161,7 +164,7 @@ class TurnOf : public Turn {
   // These read and write records as structs. A record that does not match fails the turn.
   template <class Record>
   std::optional<Record> get(const std::string& collection, const std::string& record,
-                            SourceLine line = SourceLine::here()) {
+                            SourceLine line = SourceLine::here()) const {
     return from_json<std::optional<Record>>(get(collection, record, line), "the record");
   }
   template <class Record>
@@ -170,20 +173,21 @@ class TurnOf : public Turn {
   };
   template <class Record>
   PageOf<Record> list(const std::string& collection, const std::string& prefix = {},
-                      const std::string& after = {}, std::size_t limit = 100,
-                      SourceLine line = SourceLine::here()) {
+                      const std::string& after = {}, std::optional<std::size_t> limit = {},
+                      SourceLine line = SourceLine::here()) const {
     const Page page = list(collection, prefix, after, limit, line);
     return {records_as<Record>(page), page.more};
   }
   template <class Record>
   std::map<std::string, Record> find(const std::string& collection, const std::string& index,
-                                     const Json& value, SourceLine line = SourceLine::here()) {
+                                     const Json& value,
+                                     SourceLine line = SourceLine::here()) const {
     return records_as<Record>(find(collection, index, value, line));
   }
   template <class Record>
   requires(!std::convertible_to<const Record&, Json>) void put(
       const std::string& collection, const std::string& record, const Record& value,
-      SourceLine line = SourceLine::here()) {
+      SourceLine line = SourceLine::here()) const {
     put(collection, record, to_json(value), line);
   }
 
@@ -194,7 +198,8 @@ class TurnOf : public Turn {
   // The JSON forms of `state` from before the handler's changes. They differ if an inspect function
   // converts what it has read.
   struct Before {
-    Json loaded, taken;
+    Json loaded;
+    inspection::Taken taken;
   };
 
   TurnOf(const Turn& turn, State& own_state, Before& before)
@@ -202,7 +207,6 @@ class TurnOf : public Turn {
     if (has_stored_state())
       inspection::Reader{Turn::state, "the state", &before_.taken}.read(state);
     remember_state();
-    if (!has_stored_state()) before_.taken = before_.loaded;
   }
 
   // State{} need not be fit for storing, for example if it has a date that the handler sets.
@@ -210,18 +214,24 @@ class TurnOf : public Turn {
     std::string ignored;
     before_.loaded = inspection::Writer{ignored}.write(state);
   }
-  void store_state() {
+  void store_state(bool only_reads) {
     std::string problem;
     const json::Value after = inspection::Writer{problem}.write(state);
-    if (json::to_text(after) == before_.loaded.dump()) return;
-    if (!problem.empty()) throw std::domain_error{problem};
-    change_state(before_.taken, after);
+    const bool is_changed = json::to_text(after) != before_.loaded.dump();
+    const bool is_absent = Turn::state.is_null() || after.is(json::Type::null);
+    if (!is_changed && (only_reads || is_absent)) return;
+    const Json next = inspection::stored_form(Turn::state, before_.taken, after);
+    if (has_stored_state() && next.dump() == Turn::state.dump() && problem.empty()) return;
     // A state that breaks an invariant would fail every later turn, including one that repairs it.
     try {
-      from_json<State>(Turn::state, "the new state");
+      if (problem.empty()) from_json<State>(next, "the new state");
     } catch (const FieldError& error) {
-      throw std::domain_error{error.what()};
+      problem = error.what();
     }
+    if (problem.empty())
+      store(next);
+    else if (is_changed)
+      throw std::domain_error{problem};
   }
 
   template <class Record>
@@ -241,9 +251,10 @@ class KindOf : public Kind {
  public:
   using Kind::Kind, Kind::on;
 
-  // The handler takes a TurnOf<State>& and the method's body, if it has one. It returns the
-  // method's reply. A body that does not match its type rejects the message, and a state that does
-  // not match fails the turn. Throws std::invalid_argument if the method is of another kind.
+  // The handler takes a TurnOf<State>&, which is constant if it only reads the state, and the
+  // method's body, if it has one. It returns the method's reply. A body that does not match its
+  // type rejects the message, and a state that does not match fails the turn. Throws
+  // std::invalid_argument if the method is of another kind.
   template <class Body, class Reply, class Function>
   void on(Method<Body, Reply> method, Function handler, SourceLine line = SourceLine::here()) {
     if (method.kind != name())
@@ -261,12 +272,23 @@ class KindOf : public Kind {
         call<Body>(handler, turn, body);
       else
         plain.reply(to_json<Reply>(call<Body>(handler, turn, body)));
-      turn.store_state();
+      turn.store_state(declares_reading<Function>());
     };
     on(std::string{method.name}, std::move(untyped), line);
   }
 
  private:
+  template <class Reply, class... Body>
+  static std::true_type takes_constant(std::function<Reply(const TurnOf<State>&, Body...)>);
+
+  // A generic lambda has no signature, so it declares nothing.
+  template <class Function>
+  static constexpr bool declares_reading() {
+    return requires(Function handler) {
+      takes_constant(std::function(handler));
+    };
+  }
+
   template <class Body, class Function>
   static auto call(Function& handler, TurnOf<State>& turn, Payload<Body>& body) {
     if constexpr (std::is_void_v<Body>) {

@@ -1,5 +1,6 @@
 #include "runtime/base/log.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <cstdio>
 
@@ -99,6 +100,23 @@ std::string quoted(std::string_view text) {
   return boost::json::serialize(boost::json::value(boost::json::string(well_formed(text))));
 }
 
+// A line may quote foreign text, such as a worker's output. Its control characters could steer the
+// reader's terminal, so they are shown as \xNN. Tabs and line breaks stay.
+std::string with_visible_controls(std::string_view text) {
+  std::string shown;
+  for (std::size_t at = 0; at < text.size();) {
+    const CodePoint point = code_point_at(text, at);
+    const std::string_view part = text.substr(at, std::max<std::size_t>(point.bytes, 1));
+    at += part.size();
+    if (point.bytes != 0 && (!point.is_control() || part == "\t" || part == "\n"))
+      shown += part;
+    else
+      for (const char byte : part)
+        shown += fmt::format("\\x{:02x}", static_cast<unsigned char>(byte));
+  }
+  return shown;
+}
+
 }  // namespace
 
 void start_logging(const LogOptions& options) {
@@ -122,7 +140,7 @@ void log_line(LogLevel level, std::string_view component, std::string_view text)
     logger().log(level_of(level), R"("component":{},"message":{})", quoted(component),
                  quoted(text));
   else
-    logger().log(level_of(level), "{:<10} {}", component, text);
+    logger().log(level_of(level), "{:<10} {}", component, with_visible_controls(text));
 }
 
 }  // namespace mainstay

@@ -28,6 +28,7 @@ from urllib.parse import unquote
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 _MILLISECOND = timedelta(milliseconds=1)
 _NODE = 3  # The file descriptor of the connection to the node.
+_LISTED_MAX = 200  # A node rejects a higher limit.
 _IS_FOR_TOOL = "MAINSTAY_ACTOR_TOOL" in os.environ  # The tool `mainstay` has started the program, to deploy or run it.
 _encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
 
@@ -191,7 +192,7 @@ class Turn:
         return self._loads(self._read(read="get", collection=collection, key=key)["value"])
 
     def balance(self, ledger: str, at: Mapping[str, str]) -> Decimal:
-        """Returns the sum over the dimensions that `at` leaves out."""
+        """Returns the sum over the dimensions that `at` leaves out. The turn fails if the balances have different units."""
         return _Fraction(self._read(read="balance", collection=ledger, at=dict(at))["value"])
 
     def balances(self, ledger: str, at: Mapping[str, str]) -> list[Balance]:
@@ -203,11 +204,14 @@ class Turn:
         """Returns all records that have this value in the index, in the order of their keys."""
         return self._records(self._read(read="find", collection=collection, index=index, value=dumps(value)))
 
-    def list(self, collection: str, prefix: str = "", after: str = "", limit: int = 100) -> Page:
-        """Returns records in the order of their keys."""
-        response = self._read(read="list", collection=collection, prefix=prefix, after=after, limit=limit)
+    def list(self, collection: str, prefix: str = "", after: str = "", limit: int | None = None) -> Page:
+        """Returns records in the order of their keys. With a limit, it returns one page. Without one, it returns all or fails the turn."""
+        wanted = _LISTED_MAX if limit is None else limit
+        response = self._read(read="list", collection=collection, prefix=prefix, after=after, limit=wanted)
         page = Turn.Page(self._records(response))
-        page.more = response.get("more", len(page) == limit)  # Release 0.7.0 does not tell.
+        page.more = response.get("more", len(page) == wanted)  # Release 0.7.0 does not tell.
+        if page.more and limit is None:
+            self._end("failed", f"more than 200 records of '{collection}' match. To read a page, give list a limit (at {_calling_line()})")
         return page
 
     def put(self, collection: str, key: str, value: Any) -> None:

@@ -1,6 +1,6 @@
 """Runs Python actors in a unit test, without a cluster. It models state, records, indexes, balances, messages, timers and follow rules.
 
-It does not check schemas or size limits. The C++ sandbox does, and can also run a Python program.
+It does not check schemas or sizes in bytes. The C++ sandbox does, and can also run a Python program.
 """
 from __future__ import annotations
 
@@ -16,7 +16,9 @@ from typing import Any
 from mainstay_actor import Kind, Message, dumps, loads
 
 Position = frozenset[tuple[str, str]]
-_CODES = {"refused": "conflict", "invalid": "invalid_argument", "later": "not_ready"}
+_CODES = {"refused": "conflict", "invalid": "invalid_argument", "later": "not_ready", "failed": "conflict"}
+_TURN_ROWS_MAX = 200  # A turn has at most this many effects, and reads at most this many records.
+_UNIT_DIMENSIONS = "unit", "units", "uom", "unit_of_measure", "einheit", "meins"  # As on a node.
 _CAUSES_MAX = 16  # An unchanged write is recognized as an echo through this many messages.
 
 
@@ -75,6 +77,11 @@ def _value_at(document: Any, pointer: str) -> Any:
 
 def _has_value(document: Any, pointer: str, value: Any) -> bool:
     return bool(_comparable(_value_at(document, pointer)) == _comparable(value))
+
+
+def _place_of(message: Message) -> int:
+    """Returns the time by which the input is ordered."""
+    return int(message.get("place", message["sent"]))
 
 
 def _merged(target: Any, patch: Any) -> Any:
@@ -214,12 +221,12 @@ class Sandbox:
         end = self._now + round(1000 * (time.total_seconds() if isinstance(time, timedelta) else time))
         blocked: set[tuple[str, str]] = set()
         while True:
-            mail = self._data.messages + [timer for _, timer in sorted(self._data.timers.items())]
-            due = [one for one in mail if one["sent"] <= end and (one["kind"], one["key"]) not in blocked]
+            mail = self._data.messages + [timer for _, timer in sorted(self._data.timers.items(), key=lambda one: (one[1]["sent"], one[0]))]
+            due = [one for one in mail if _place_of(one) <= end and (one["kind"], one["key"]) not in blocked]
             if not due:
                 break
-            message = min(due, key=lambda one: int(one["sent"]))
-            self._now = max(self._now, message["sent"])
+            message = min(due, key=_place_of)
+            self._now = max(self._now, _place_of(message))
             if not self._deliver(message):
                 blocked.add((message["kind"], message["key"]))
         self._now = end
@@ -333,12 +340,24 @@ class Sandbox:
         before, letters, self._data = self._data, list(self.dead_letters), deepcopy(self._data)
         self._failed = {(one["kind"], one["key"], one["id"]): one for one in letters}
         errors: list[Refused | LookupError] = []
+        effects: list[Message] = []
+        read: set[tuple[str, str]] = {(kind, key)}
+
+        def apply(more: list[Message]) -> None:
+            effects.extend(more)
+            _require(len(effects) <= _TURN_ROWS_MAX, "a turn can have at most 200 effects")
+            self._apply(message, more)
 
         def ask(asked: Message) -> Message:
             try:
                 with _as_failure():
-                    self._apply(kind, key, asked["effects"])
-                    return self._read(asked)
+                    apply(asked["effects"])
+                    response = self._read(asked)
+                    keys = [asked["key"]] if asked["read"] == "get" else response["value"] if asked["read"] in ("list", "find") else []
+                    written = {(one["collection"], one["key"]) for one in effects if one["do"] in ("put", "patch", "remove")}
+                    read.update({(asked["collection"], one) for one in keys} - written)
+                    _require(len(read) - 1 <= _TURN_ROWS_MAX, "a turn can read at most 200 records")
+                    return response
             except (Refused, LookupError) as error:
                 errors.append(error)
                 return {"error": str(error)}
@@ -348,9 +367,9 @@ class Sandbox:
             request = message | {"now": self._now, "state": self._records(kind).get(key, "null")}
             last = self._kinds[kind].run(request, self._settings, ask)
             if last["end"] != "done":
-                raise errors[0] if errors else Refused(last["reason"], _CODES[last["end"]])
+                raise errors[0] if errors else Refused(last["reason"], _CODES[last["end"]], last["end"] == "failed")
             with _as_failure():
-                self._apply(kind, key, last["effects"])
+                apply(last["effects"])
             if "state" in last:
                 self._store(kind, key, None if last["state"] == "null" else last["state"])
             self._check_minimums(before)
@@ -378,6 +397,10 @@ class Sandbox:
             _check_key(asked["key"])
             return {"value": records.get(asked["key"], "null")}
         if verb == "balance":
+            rows = self._balances(collection, asked["at"])
+            for name in _UNIT_DIMENSIONS:
+                _require(len({row["at"].get(name) for row in rows}) <= 1,
+                         f"the balance would add quantities in different units. Give the dimension '{name}', or use balances")
             return {"value": str(self.balance(collection, asked["at"]))}
         if verb == "balances":
             return {"value": self._balances(collection, asked["at"])}
@@ -391,7 +414,8 @@ class Sandbox:
         keys = sorted(one for one in records if one.startswith(asked["prefix"] or "") and one > (asked["after"] or ""))
         return {"value": {one: records[one] for one in keys[:asked["limit"]]}, "more": len(keys) > asked["limit"]}
 
-    def _apply(self, kind: str, key: str, effects: list[Message]) -> None:
+    def _apply(self, message: Message, effects: list[Message]) -> None:
+        kind, key = message["kind"], message["key"]
         for effect in effects:
             if effect["do"] in ("put", "patch", "remove"):
                 _require((effect["collection"], effect["key"]) != (kind, key), "use turn.state to change the actor's own record")
@@ -401,7 +425,7 @@ class Sandbox:
             elif effect["do"] in ("send", "request"):
                 self._send(kind, key, effect)
             elif effect["do"] in ("set_timer", "cancel_timer"):
-                self._change_timer(kind, key, effect)
+                self._change_timer(message, effect)
 
     def _write(self, collection: str, key: str, effect: Message) -> None:
         _check_key(key)
@@ -422,8 +446,9 @@ class Sandbox:
             message["reply_to"] = effect["reply_to"]
         self._data.messages.append(message)
 
-    def _change_timer(self, kind: str, key: str, effect: Message) -> None:
+    def _change_timer(self, cause: Message, effect: Message) -> None:
         """If the timer has become a dead letter, its last failure stays without a method."""
+        kind, key = cause["kind"], cause["key"]
         address, method = (kind, key, effect["name"]), effect["name"].partition("/")[0]
         self._data.timers.pop(address, None)
         self.dead_letters[:] = [one for one in self.dead_letters if (one["kind"], one["key"], one["id"]) != address]
@@ -434,4 +459,6 @@ class Sandbox:
         if effect["do"] == "set_timer":
             self._check_method(kind, method)
             timer = self._message(kind, key, method, effect["value"], "", {"kind": "actor", "name": kind})
-            self._data.timers[address] = timer | {"id": effect["name"], "sent": effect["due"]}
+            # A timer that was due before its cause follows all waiting inputs, because one of them may have met that deadline.
+            place = max(effect["due"], self._now if effect["due"] < cause["sent"] else _place_of(cause))
+            self._data.timers[address] = timer | {"id": effect["name"], "sent": effect["due"], "place": place}

@@ -17,7 +17,7 @@ namespace Mainstay
             _key = key;
         }
 
-        /// <summary>Runs one turn, and returns its reply. A refusal has the kind "conflict", and a failure is a TurnFailedException.</summary>
+        /// <summary>Runs one turn, and returns its reply. A refusal is a "conflict", and a failure a TurnFailedException.</summary>
         public Task<Json> CallAsync(
             string method, object body = null, string idempotencyKey = null, CancellationToken cancellationToken = default) =>
             _client.RunAsync(RequestFor(method).Write(body, idempotencyKey), response => response.Json, cancellationToken);

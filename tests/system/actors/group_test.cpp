@@ -91,7 +91,10 @@ TEST_P(WorkerGroups, ASandboxRunsTheProgramBesideOwnHandlers) {
   asker.on(hear, [](TurnOf<int>& turn, const Answer<int>& answer) { turn.state = answer.reply; });
   Sandbox sandbox;
   sandbox.start(asker);
-  sandbox.start_program("probe", settings().program);
+  // The sandbox supplies the Python library.
+  std::vector<std::string> command = settings().program;
+  if (GetParam() == "python") command.erase(command.begin(), command.begin() + 2);
+  sandbox.start_program("probe", command);
   sandbox.call(ask, "X");
   EXPECT_THROW(sandbox.call("probe", "A", "misbehave", {{"how", "crash"}}), Sandbox::Refused);
   sandbox.call(ask, "X");

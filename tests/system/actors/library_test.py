@@ -11,11 +11,12 @@ import sys
 import tempfile
 import unittest
 import uuid
-from datetime import date, datetime, time
+from datetime import date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from unittest import mock
 
-sys.path.insert(0, "clients/actor/python")
+sys.path[:0] = ["clients/actor/python", "clients/python/src"]
+from mainstay import _json  # noqa: E402
 from mainstay_actor import Kind, _run_caught, dumps  # noqa: E402
 from mainstay_sandbox import Refused, Sandbox  # noqa: E402
 
@@ -105,6 +106,12 @@ class LibraryTest(unittest.TestCase):
         for wrong in (object(), Decimal("NaN"), b"bytes"):
             self.assertRaises(TypeError, dumps, [wrong])
 
+    def test_the_client_writes_values_as_an_actor_does(self):
+        values = [datetime(2030, 1, 1, tzinfo=timezone(timedelta(hours=8))), date(2030, 1, 1), time(6), timedelta(minutes=1),
+                  uuid.UUID(int=1), enum.Enum("Status", {"OPEN": "open"}).OPEN, {"b", 2, "a"}, ("件",),
+                  dataclasses.make_dataclass("Line", ["price"])(Decimal("1.50")), {1: Decimal("0.10"), None: 2, date(2030, 1, 1): 3}]
+        self.assertEqual(_json.dumps(values).decode(), dumps(values))
+
     def test_whole_numbers_stay_exact_on_request(self):
         def share(turn):
             return turn.state.setdefault("price", Decimal(3)) / 10 * turn.field("parts", int)
@@ -161,6 +168,60 @@ class LibraryTest(unittest.TestCase):
         self.assertEqual((sandbox.get("probe", "A"), len(sandbox.dead_letters)), (None, 1))
         sandbox.call("probe", "A", "ask", "refuse")
         self.assertEqual(sandbox.get("probe", "A")["request"], {"method": "refuse", "body": 7})
+
+    def test_a_list_without_a_limit_is_complete_or_fails_the_turn(self):
+        kind = Kind("probe")
+        kind.on(lambda turn: len(turn.list("things", "a/", limit=turn.body)), "count")
+        kind.on(lambda turn: len(turn.find("things", "n", 1)), "find")
+        sandbox = Sandbox(kind)
+        sandbox.declare("things", indexes={"n": "/n"})
+        for key in range(200):
+            sandbox.put("things", f"a/{key}", {"n": 1})
+        self.assertEqual([sandbox.call("probe", "A", method) for method in ("count", "find")], [200, 200])
+        sandbox.put("things", "a/more", {"n": 1})
+        self.assertEqual(sandbox.call("probe", "A", "count", 100), 100)
+        for method in ("count", "find"):
+            with self.assertRaisesRegex(Refused, "200 records") as raised:
+                sandbox.call("probe", "A", method)
+            self.assertTrue(raised.exception.failed)
+
+    def test_a_balance_across_units_fails_the_turn(self):
+        def total(turn):
+            for unit in turn.body:
+                turn.post("stock", 10, {"at": "A", "unit": unit}, {"at": "B", "unit": unit})
+            return turn.balance("stock", {"at": "B"})
+        kind = Kind("probe")
+        kind.on(total)
+        sandbox = Sandbox(kind)
+        sandbox.declare("stock", dimensions=["at", "unit"])
+        self.assertEqual(sandbox.call("probe", "A", "total", ["EA", "EA"]), 20)
+        self.assertRaisesRegex(Refused, "different units", sandbox.call, "probe", "A", "total", ["BX"])
+
+    def test_a_turn_has_at_most_200_effects(self):
+        def count(turn):
+            for _ in range(turn.body):
+                turn.count("n")
+                turn.get("probe", "B")
+        self.assertEqual(replies(count, 200), [None])
+        self.assertRaisesRegex(Refused, "200 effects", replies, count, 201)
+
+    def test_past_deadlines_follow_the_waiting_inputs_in_their_own_order(self):
+        kind, seen = Kind("probe"), []
+
+        @kind.on
+        def place(turn):
+            for name, delay in ("a", 0), ("b", -1), ("z", -3), ("paid", -9):
+                turn.set_timer(f"ring/{name}", delay)
+            turn.send("probe", "A", "pay")
+
+        @kind.on
+        def ring(turn):
+            seen.append((turn.now - turn.sent_at).seconds)
+            if turn.id == "ring/z":
+                turn.set_timer("ring/y", -2)
+        kind.on(lambda turn: turn.cancel_timer("ring/paid"), "pay")
+        Sandbox(kind).call("probe", "A", "place")
+        self.assertEqual(seen, [3, 2, 1, 0])
 
 
 class FollowTest(unittest.TestCase):

@@ -1,4 +1,4 @@
-"""The compiler rejects wrong uses of typed actors, and warns about each lost write of untyped ones. The argument names the compiler."""
+"""The compiler rejects wrong uses of typed actors, and each write of untyped ones that could be lost. The argument names the compiler."""
 import pathlib
 import re
 import subprocess
@@ -29,18 +29,30 @@ def compile_lines(lines):
 
 
 class CompilerTest(unittest.TestCase):
-    def test_a_lost_write_compiles_with_a_warning(self):
+    def test_a_write_that_could_be_lost_does_not_compile(self):
         lost = ['plain.state.at("a").set("b", 1);', 'plain.state.at("a").at("b") = 1;', 'plain.state.at("a").erase("b");',
                 'plain.state.at("a").items().push_back(Json(1));', 'plain.get("c", "k").set("b", 1);',
                 'for (auto& one : plain.state.at("a").items()) one.set("b", Json(1));', 'plain.state.at("a").items()[0] = Json(1);',
                 'for (Value& one : plain.get("c", "k").at("a").items()) one = {};', 'plain.state.at("a").find("b")->erase("c");',
                 'for (auto& [name, one] : plain.state.at("a").members()) one = {};', 'sort(plain.state.at("a").items());',
-                'plain.body.at("a").set("b", 1);', 'plain.body.at("a") = 1;', 'plain.settings.at("a").erase("b");']
-        right = ['for (auto& one : plain.body.at("a").at("b").items()) plain.reply(one);', 'plain.state.find("a")->set("b", Json(1));',
-                 'auto copy = plain.state.at("a"); copy.set("b", 1); copy = 2; sort(copy.items());', 'sort(plain.body.at("a").items());',
-                 'auto all = plain.body.at("a").items(); all = Array{};', 'Value* found = plain.body.at("a").find("b");',
-                 'plain.log(plain.state.at("a").text()); plain.state.at("a").integer("b");']
-        self.assertEqual(compile_lines(lost + right), (True, lost))
+                'plain.body.at("a").set("b", 1);', 'plain.body.at("a") = 1;', 'plain.settings.at("a").erase("b");',
+                'sort(plain.body.at("a").items());', 'Value* found = plain.body.at("a").find("b");',
+                'Value* found = plain.state.find("a");', 'Value& found = *plain.state.find("a")->find("b");',
+                'Array& all = plain.state.find("a")->items();', 'auto copy = *plain.state.find("a");',
+                'auto all = plain.state.find("a")->items();']
+        self.assertEqual(compile_lines(lost), (False, lost))
+
+    def test_reads_and_writes_that_take_effect_compile_without_a_warning(self):
+        right = ['for (auto& one : plain.state.at("a").at("b").items()) plain.reply(one);', 'plain.state.find("a")->set("b", Json(1));',
+                 'auto copy = plain.state.at("a"); copy.set("b", 1); copy = 2; sort(copy.items());',
+                 'auto all = plain.body.at("a").items(); all = Array{};', 'const Value* found = plain.body.at("a").find("b");',
+                 'plain.log(plain.state.at("a").text()); plain.state.at("a").integer("b");',
+                 'if (const auto* found = plain.state.find("a")) plain.reply(*found);', 'Json copy = *plain.state.find("a");',
+                 'Value copy = *plain.state.find("a"); Array all = plain.state.find("a")->items();',
+                 'for (auto& [name, one] : plain.state.find("a")->members()) one = Json(name);',
+                 '*plain.state.find("a") = {{"b", *plain.state.find("c")}}; *plain.state.find("a") = *plain.state.find("c");',
+                 'plain.reply(*plain.state.find("a") == plain.body && plain.body == *plain.state.find("b"));']
+        self.assertEqual(compile_lines(right), (True, []))
 
     def test_a_wrong_type_does_not_compile(self):
         wrong = ['turn.send(hold, "A", "text");', 'turn.send(hold, "A");', 'turn.send(hold, "A", {1}, hear);', "turn.set_timer(hold, 1s);",

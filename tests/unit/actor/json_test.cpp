@@ -28,12 +28,27 @@ TEST(ActorJson, ReferencesIntoATemporaryStayValid) {
 }
 #pragma GCC diagnostic pop
 
-TEST(ActorJson, AChangeToOneTemporaryDoesNotReachTheNext) {
-  const Json order = Json::parse(R"({"lines":[3,5]})");
-  EXPECT_EQ(&order.at("lines").items(), &order.at("lines").items());
-  const json::Array taken = std::move(order.at("lines").items());
-  EXPECT_EQ(order.at("lines").items(), taken);
-  EXPECT_EQ(taken.size(), 2U);
+TEST(ActorJson, AWriteThroughFindTakesEffectAfterOtherFieldsHaveMoved) {
+  Json state = Json::parse(R"({"first":1,"held":{"oil":{}},"lines":[3,5],"total":0})");
+  auto* held = state.find("held");
+  auto* oil = held->find("oil");
+  auto* total = state.find("total");
+  auto& lines = state.find("lines")->items();
+  state.erase("first");
+  for (int at = 0; at < 100; ++at) {
+    state.set(std::to_string(at), at);
+    held->set(std::to_string(at), at);
+  }
+  oil->set("litres", 4);
+  *total = *oil->find("litres");
+  lines.erase(lines.begin());
+  lines.push_back(Json(7));
+  EXPECT_EQ(state.at("held").at("oil").dump() + state.at("lines").dump(), R"({"litres":4}[5,7])");
+  EXPECT_EQ(state.integer("total"), 4);
+  EXPECT_EQ(state.find("held"), held);
+  EXPECT_EQ(held->find("absent"), nullptr);
+  state.erase("held");
+  EXPECT_THROW(*oil = 1, std::logic_error);
 }
 
 TEST(ActorJson, OnlyAWrongFieldOfTheBodyRejectsTheMessage) {

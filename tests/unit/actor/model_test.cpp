@@ -26,7 +26,7 @@ void require(bool holds, const char* property) {
 struct Attempt {
   std::string key, method, other;
   std::int64_t token = 0, amount = 0;
-  std::uint64_t now = 0;
+  std::uint64_t now = 0, sent = 0;
   std::int64_t total = 0, shared = 0, stored = 0, shipped = 0;  // The values that the turn read.
 };
 
@@ -39,14 +39,15 @@ struct Model {
   };
   struct Timer {
     std::int64_t token = 0;
-    std::uint64_t due = 0;
+    std::uint64_t due = 0;  // For a timer from before its input, this is when it was set.
+    bool is_past = false;
   };
 
   void replay(std::int64_t number, const Attempt& turn, std::uint64_t now) {
     const bool is_call = prompt_calls.contains(turn.token);
     if (turn.method != "ring" && !postponed.contains(turn.key) && timers.contains(turn.key) &&
-        timers[turn.key].token > alone_from)
-      require(timers[turn.key].due != 1, "a past timer fires next");
+        timers[turn.key].token > alone_from && timers[turn.key].is_past)
+      require(turn.sent <= timers[turn.key].due, "a past timer precedes later input");
     settle(turn.token, number);
     if (is_call && !postponed.contains(turn.key))
       for (const auto& [token, input] : waiting)
@@ -54,7 +55,8 @@ struct Model {
                     (input.is_change ? token > turn.token
                                      : input.committed >= prompt_calls[turn.token]),
                 "older changes and messages precede a call");
-    if (turn.method == "paid" && turn.token % 3 == 0) timers[turn.key] = {number, 1};
+    if (turn.method == "paid" && turn.token % 3 == 0) timers[turn.key] = {number, turn.sent, true};
+    if (turn.method == "paid" && turn.token % 3 == 1) timers[turn.key] = {number, turn.now, true};
     require(turn.total == totals[turn.key], "a turn sees the state of the previous turn");
     if (turn.method == "give") {
       totals[turn.key] -= turn.amount;
@@ -189,6 +191,7 @@ class World {
                                          turn.body.integer("token"),
                                          turn.body.integer("amount", 0),
                                          sys::millis_of(turn.now),
+                                         sys::millis_of(turn.sent_at),
                                          turn.state.integer("total", 0)};
     const Json next{{"token", number}, {"amount", method == "give" ? seen.amount : 0}};
     const Position store{{"at", "STORE"}}, dock{{"at", "DOCK"}};
@@ -216,7 +219,8 @@ class World {
       seen.shipped = static_cast<std::int64_t>(turn.balance("stock", dock).units());
     }
     if (method == "arm") turn.set_timer("ring", Millis{30 * seen.amount}, next);
-    if (method == "paid" && seen.token % 3 == 0) turn.set_timer("ring", WallTime{Millis{1}}, next);
+    if (method == "paid" && seen.token % 3 == 0) turn.set_timer("ring", turn.sent_at, next);
+    if (method == "paid" && seen.token % 3 == 1) turn.set_timer("ring", WallTime{Millis{1}}, next);
     if (method == "disarm") turn.cancel_timer("ring");
   }
 

@@ -460,19 +460,48 @@ TEST_F(ActorRulesTest, AReplacedRuleThatReturnsBesideItsHeirGetsOnlyWhatItHasMis
   EXPECT_THAT(notices(), HasSubstr("is back"));
 }
 
-TEST_F(ActorRulesTest, OnlyTheDueTimePlacesATimerInAHistory) {
+TEST_F(ActorRulesTest, ADeadlineFromBeforeItsInputFollowsAllWaitingInputs) {
   kind.on("renew", [](Turn& turn) {
-    turn.set_timer("count", turn.key == "now" ? turn.now : turn.sent_at - Millis{9'000});
+    turn.set_timer("count", turn.sent_at - Millis{turn.key == "on time" ? 0 : 9'000});
   });
   for (int key = 0; key < 604; ++key, sandbox.run(Millis{1}))
-    sandbox.put("things", std::to_string(key),
-                {{"to", key == 0  ? "once"
-                        : key < 4 ? "past"
-                                  : "now"}});
+    sandbox.put("things", std::to_string(key), {{"to", key < 3 ? "on time" : "past"}});
   follow("renew");
-  EXPECT_EQ(count("now"), 1);
-  EXPECT_EQ(count("past"), 3);
+  EXPECT_EQ(count("past"), 1);
+  EXPECT_EQ(count("on time"), 3);
   EXPECT_EQ(notices(), "");
+}
+
+TEST_F(ActorSandboxTest, PastDeadlinesKeepTheirDueTimesAndTheirOrder) {
+  kind.on("ring", [](Turn& turn) {
+    const auto hours = std::chrono::floor<std::chrono::hours>(turn.now - turn.sent_at).count();
+    turn.state.set("rung", turn.state.text("rung", "") + std::to_string(hours));
+    if (turn.id == "ring/z") turn.set_timer("ring/y", turn.sent_at + 1h);
+  });
+  start([](Turn& turn) {
+    turn.set_timer("ring/a", 0s);
+    turn.set_timer("ring/b", -1h);
+    turn.set_timer("ring/z", -3h);
+  });
+  call();
+  EXPECT_EQ(sandbox.get("probe", "A").text("rung"), "3210");
+}
+
+TEST_F(ActorSandboxTest, AListWithoutALimitIsCompleteOrFailsTheTurn) {
+  start([](Turn& turn) {
+    try {
+      turn.reply(turn.list("things", "a/").size());
+    } catch (const std::exception&) {
+      turn.reply("caught");
+    }
+  });
+  sandbox.put("things", "b", 1);
+  for (int key = 0; key < 200; ++key) sandbox.put("things", "a/" + std::to_string(key), 1);
+  EXPECT_EQ(call(), "200");
+  sandbox.put("things", "a/more", 1);
+  EXPECT_THAT(call(), HasSubstr("failed: more than 200 records of 'things' match"));
+  start([](Turn& turn) { turn.reply(turn.list("things", "a/", "", 200).more); });
+  EXPECT_EQ(call(), "true");
 }
 
 TEST_F(ActorRulesTest, ADeadLetterReachesTheRenamedMethodOfItsRule) {
@@ -499,6 +528,23 @@ TEST_F(ActorSandboxTest, ASumCoversMoreBalancesThanAListOfThem) {
   });
   EXPECT_EQ(call(), "true");
   EXPECT_THAT(call(1), HasSubstr("more than 1,000 balances"));
+}
+
+TEST_F(ActorSandboxTest, ABalanceAcrossUnitsFailsTheTurn) {
+  sandbox.declare(
+      "goods", Json::parse(R"({"kind":"ledger","ledger":{"dimensions":["at","unit"],"scale":0}})"));
+  const auto move = [this](const char* id, const char* unit, const char* from, const char* to) {
+    sandbox.post("goods", id,
+                 {{"quantity", 10},
+                  {"from", {{"at", from}, {"unit", unit}}},
+                  {"to", {{"at", to}, {"unit", unit}}}});
+  };
+  start([this](Turn& turn) { turn.reply(turn.balance("goods", there)); });
+  move("1", "EA", "A", "B");
+  move("2", "BX", "A", "B");
+  EXPECT_THAT(call(), HasSubstr("failed: the balance would add quantities in the units 'BX' and"));
+  move("3", "BX", "B", "A");
+  EXPECT_EQ(call(), "10");
 }
 
 TEST_F(ActorRulesTest, AFullNoticeChangesItsIdAndDropsCorrectedRecords) {

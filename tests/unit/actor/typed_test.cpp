@@ -103,10 +103,13 @@ TEST_F(TypedActorTest, AWrongBodyIsRejectedButAWrongStateFailsUntilItIsReadable)
   EXPECT_EQ(sandbox.get<std::string>("order", "1"), "95");
 }
 
-TEST_F(TypedActorTest, OnlyChangesAreStoredAndUnknownFieldsStay) {
+TEST_F(TypedActorTest, AReadingHandlerStoresNothingAndUnknownFieldsStay) {
   const char* old_form = R"({"newer":[1],"limit":"100","opened":"2029-12-31"})";
   sandbox.put("budget", "B", Json::parse(old_form));
-  for (const char* key : {"B", "new"}) EXPECT_EQ(run_with([](auto&) {}, key), "");
+  const auto look = [](const TurnOf<Budget>& turn) { turn.get<Budget>("budget", "other"); };
+  for (const char* key : {"B", "new"}) EXPECT_EQ(run_with(look, key), "");
+  // Budget{} has no valid date, so no handler can have meant to store it.
+  EXPECT_EQ(run_with([](auto&) {}, "new"), "");
   EXPECT_EQ(stored() + stored("new"), old_form + std::string{"null"});
   run_with([](TurnOf<Budget>& turn) {
     turn.state.held["x"] = 1_dec;
@@ -174,14 +177,79 @@ class TypedStateTest : public testing::Test {
   Sandbox sandbox;
 };
 
-TEST_F(TypedStateTest, AConversionWhileLoadingIsStoredWithTheFirstChange) {
+TEST_F(TypedStateTest, AConversionWhileLoadingIsStored) {
   sandbox.put("room", "A", Json::parse(R"({"version":1,"time":2,"alarm":5,"peak":-9,"newer":1,
       "doors":{"1.0":{},"2":{"newer":2}},"pallets":[{"bin":null,"newer":3}]})"));
-  EXPECT_EQ(sandbox.call(warm, "A", 10), 135);
-  EXPECT_EQ(sandbox.call(warm, "A", 10), 145);
+  EXPECT_EQ(sandbox.call(warm, "A", 0), 125);
+  EXPECT_EQ(sandbox.get("room", "A").integer("version"), 2);
+  EXPECT_EQ(sandbox.call(warm, "A", 20), 145);
   EXPECT_EQ(sandbox.get("room", "A").dump(),
             R"({"version":2,"peak":-9,"time":145,"doors":{"2":{"cases":1,"newer":2}},)"
-            R"("pallets":[{"bin":null,"newer":3}],"newer":1})");
+            R"("pallets":[{"cases":1,"bin":null,"newer":3}],"newer":1})");
+}
+
+struct Task {
+  int order = 0;
+  Pallet load;
+};
+bool inspect(auto& f, Task& x) {
+  return f.object(x).fields(f.field("order", x.order), f.field("load", x.load));
+}
+
+struct Vehicle {
+  int speed = 2;
+  std::optional<Task> task;
+  std::map<std::string, Task> queued;
+};
+bool inspect(auto& f, Vehicle& x) {
+  return f.object(x).fields(f.field("speed", x.speed).fallback(2), f.field("task", x.task),
+                            f.field("queued", x.queued).fallback({}));
+}
+
+// Runs one turn on the stored state `before`, and returns the state afterwards.
+template <class State = Vehicle, class Handler>
+std::string state_after(const char* before, Handler handler) {
+  constexpr Method<> drive{"vehicle", "drive"};
+  KindOf<State> kind{"vehicle"};
+  kind.on(drive, handler);
+  Sandbox sandbox;
+  sandbox.start(kind);
+  if (before != nullptr) sandbox.put("vehicle", "A", Json::parse(before));
+  sandbox.call(drive, "A");
+  return sandbox.get("vehicle", "A").dump();
+}
+
+TEST(TypedState, AnAssignedValueIsStoredEvenIfItEqualsItsDefault) {
+  const auto limit = [](auto& turn) { turn.state.speed = 2; };
+  for (const char* before : {static_cast<const char*>(nullptr), "{}", R"({"speed":null})"})
+    EXPECT_EQ(state_after(before, limit), R"({"speed":2,"queued":{}})");
+  EXPECT_EQ(state_after(R"({"speed":2,"task":{"order":1,"load":{}},"queued":{}})",
+                        [](TurnOf<Vehicle>& turn) { turn.state.task.value().load.cases = 1; }),
+            R"({"speed":2,"task":{"order":1,"load":{"cases":1}},"queued":{}})");
+  EXPECT_EQ(state_after<int>(nullptr, [](TurnOf<int>& turn) { turn.state = 0; }), "0");
+  const char* reordered = R"({"queued":{},"speed":"2"})";
+  EXPECT_EQ(state_after(reordered, limit), reordered);
+}
+
+TEST(TypedState, NoRecordAppearsThatTheHandlerCannotHaveAssigned) {
+  EXPECT_EQ(state_after(nullptr, [](const TurnOf<Vehicle>&) {}), "null");
+  EXPECT_EQ(state_after<std::optional<Vehicle>>(nullptr, [](auto&) {}), "null");
+  EXPECT_EQ(state_after("{}", [](auto& turn) { turn.delete_state(); }), "null");
+  EXPECT_EQ(state_after(nullptr, [](const TurnOf<Vehicle>& turn) { turn.state.speed = 1; }),
+            R"({"speed":1,"queued":{}})");
+}
+
+TEST(TypedState, AChangedStructInheritsNoUnknownField) {
+  const char* newer = R"({"speed":2,"task":{"order":1,"load":{"cases":1,"tote":7}},"newer":1,
+      "queued":{"a":{"order":2,"load":{"cases":1},"tote":8},
+                "b":{"order":3,"load":{"cases":1},"tote":9}}})";
+  const auto assign = [](TurnOf<Vehicle>& turn) {
+    turn.state.task = turn.state.queued["a"] = Task{4, {{}, 1}};
+  };
+  EXPECT_EQ(state_after(newer, assign),
+            R"({"speed":2,"task":{"order":4,"load":{"cases":1}},)"
+            R"("queued":{"a":{"order":4,"load":{"cases":1}},)"
+            R"("b":{"order":3,"load":{"cases":1},"tote":9}},"newer":1})");
 }
 
 TEST_F(TypedStateTest, AnUnchangedArrayKeepsNewerFieldsWhateverTheOrderOfItsMaps) {
@@ -193,7 +261,7 @@ TEST_F(TypedStateTest, AnUnchangedArrayKeepsNewerFieldsWhateverTheOrderOfItsMaps
   sandbox.put("store", "A", Json::parse(R"({"north":[{"10":{"newer":1},"9":{}}]})"));
   sandbox.call(add, "A");
   EXPECT_EQ(sandbox.get("store", "A").dump(),
-            R"({"north":[{"10":{"newer":1},"9":{}}],"south":[{}]})");
+            R"({"north":[{"9":{"cases":1},"10":{"cases":1,"newer":1}}],"south":[{}]})");
 }
 
 TEST_F(TypedStateTest, ANewStateMayStartWithAnInfinity) {

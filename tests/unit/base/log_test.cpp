@@ -30,6 +30,13 @@ TEST(Log, ShowsLevelComponentAndText) {
   EXPECT_NE(text.find("leads term 7 with 3 voters\n"), std::string::npos) << text;
 }
 
+TEST(Log, ShowsControlCharactersInsteadOfSendingThem) {
+  const std::string text = logged({LogLevel::info, false}, [] {
+    log_info("runner", "worker: {}", "\x1b[2J\r\xc2\x9b\xff\t件");
+  });
+  EXPECT_NE(text.find("worker: \\x1b[2J\\x0d\\xc2\\x9b\\xff\t件\n"), std::string::npos) << text;
+}
+
 TEST(Log, LeavesOutWhatIsBelowItsLevel) {
   const std::string text = logged({LogLevel::warn, false}, [] {
     EXPECT_FALSE(log_enabled(LogLevel::info));
