@@ -21,6 +21,19 @@ as_node() {
   if [ "$(id -u mainstay)" = "$(id -u)" ]; then "$@"; else setpriv --reuid mainstay --regid mainstay --init-groups "$@"; fi
 }
 
+# Root follows no link that another user can change, because it could lead to any file.
+refuse_foreign_links() {
+  for path; do
+    while [ "$path" != / ]; do
+      parent=$(dirname "$path")
+      if [ -L "${path%/}" ] && [ "$(stat -L -c %u "$parent")" != 0 ]; then
+        refuse "root does not follow the symbolic link $path, because another user can change it. Remove it, or change data.directory"
+      fi
+      path=$parent
+    done
+  done
+}
+
 # The identity is the last file to arrive. Until then, the other files are those of an interrupted transfer.
 has_data() {
   if [ -e "$data/identity.json" ] || [ -e "$aside" ]; then return; fi
@@ -90,6 +103,7 @@ receive() {
 }
 
 [ "${data#/}" != "$data" ] || refuse "data.directory is '$data', but it must be an absolute path"
+[ "$action" = check-share ] || refuse_foreign_links "$incoming" "$aside" "$data/lock" "$data/identity.json"
 if [ "$action" != survey ] && [ "$action" != locate ] && [ "$action" != check-share ]; then
   exec 9</etc/mainstay
   flock --wait 100 9 || refuse "another deployment is still running on this host. Wait until it has finished"

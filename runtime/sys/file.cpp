@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "runtime/base/utf8.hpp"
+#include "runtime/sys/links.hpp"
 
 namespace mainstay::sys {
 namespace {
@@ -53,6 +54,7 @@ Error system_error(std::string_view action, const Path& path, int error_number) 
 }
 
 Result<File> File::open(const Path& path, Mode mode) {
+  TRY(check_links(path));
   int descriptor = -1;
   do {
     descriptor = ::open(path.c_str(), open_flags(mode), 0640);
@@ -185,6 +187,7 @@ Result<void> sync_directory(const Path& directory) {
 }
 
 Result<void> make_directory(const Path& directory) {
+  TRY(check_links(directory));
   std::error_code error;
   if (std::filesystem::is_directory(directory, error)) return {};
   const Path parent = parent_of(directory);
@@ -195,6 +198,8 @@ Result<void> make_directory(const Path& directory) {
 }
 
 Result<void> rename_durably(const Path& from, const Path& to) {
+  TRY(check_links(parent_of(from)));
+  TRY(check_links(parent_of(to)));
   if (::rename(from.c_str(), to.c_str()) != 0) return system_failure("rename", from, errno);
   TRY(sync_directory(parent_of(to)));
   if (parent_of(from) != parent_of(to)) TRY(sync_directory(parent_of(from)));
@@ -202,6 +207,7 @@ Result<void> rename_durably(const Path& from, const Path& to) {
 }
 
 Result<void> remove_durably(const Path& path) {
+  TRY(check_links(parent_of(path)));
   std::error_code error;
   const auto removed = std::filesystem::remove_all(path, error);
   if (error) return system_failure("remove", path, error.value());

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "runtime/sys/links.hpp"
 #include "runtime/sys/random.hpp"
 
 namespace mainstay::sys {
@@ -55,6 +56,7 @@ int name_file(const Path& from, const Path& to) {
 }  // namespace
 
 Result<void> write_new_file(const Path& path, std::string_view content, ::mode_t mode) {
+  TRY(check_links(path.parent_path()));
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (fd < 0 && errno == EEXIST)
     return fail(Errc::already_exists,
@@ -71,6 +73,7 @@ Result<void> write_new_file(const Path& path, std::string_view content, ::mode_t
 }
 
 Result<void> publish_new_file(const Path& path, std::string_view content) {
+  TRY(check_links(path.parent_path()));
   Path part = path;
   part += "." + std::to_string(system_random().next()) + ".part";
   const int fd = ::open(part.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640);

@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include "runtime/sys/access.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/sys/new_file.hpp"
 
 namespace mainstay::backup {
@@ -116,6 +117,7 @@ Result<bool> DirectoryStorage::has_size(const std::string& name, std::size_t byt
 }
 
 Result<void> DirectoryStorage::remove(const std::string& name) {
+  TRY(sys::check_links((root_ / name).parent_path()));
   std::error_code error;
   fs::remove(root_ / name, error);
   if (error) return failure("remove", root_ / name, error);

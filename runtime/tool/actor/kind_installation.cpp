@@ -4,7 +4,11 @@
 #include <cerrno>
 
 #include <fmt/format.h>
+#include <grp.h>
+#include <pwd.h>
 #include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "actors/service_host/definition.hpp"
 #include "runtime/actor/deployed_program.hpp"
@@ -14,7 +18,9 @@
 #include "runtime/config/toml.hpp"
 #include "runtime/placement/shards.hpp"
 #include "runtime/sys/access.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/sys/new_file.hpp"
+#include "runtime/sys/service_unit.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/deploy/toml_edit.hpp"
 
@@ -49,8 +55,30 @@ Result<void> parse_prepared(PreparedKind& prepared) {
   return {};
 }
 
+// While this object exists, root works as the owner of a directory of actors. That user could put a
+// link there after sys::check_links(), but the link then leads only to the user's own files.
+class AsOwner {
+ public:
+  explicit AsOwner(const fs::path& actors) {
+    struct ::stat status {};
+    if (::geteuid() != 0 || ::stat(actors.c_str(), &status) != 0) return;
+    const ::passwd* owner = ::getpwuid(status.st_uid);
+    if (owner == nullptr) return;
+    sys::ServiceUnit unit;
+    unit.user = owner->pw_name;
+    if (const ::group* shared = ::getgrgid(status.st_gid)) unit.groups = {shared->gr_name};
+    user_.emplace(unit, actors);
+    // A user who cannot reach the directory cannot change it either.
+    if (::eaccess(actors.c_str(), X_OK) != 0) user_.reset();
+  }
+
+ private:
+  std::optional<sys::NodeUser> user_;
+};
+
 // New files and directories get the group of their directory, through which a node may read them.
 Result<void> make_installed_directory(const fs::path& directory) {
+  TRY(sys::check_links(directory));
   std::error_code error;
   if (fs::is_directory(directory, error)) return {};
   TRY(make_installed_directory(directory.parent_path()));
@@ -158,6 +186,9 @@ Result<std::vector<sys::File>> lock_actors(const std::set<sys::Path>& directorie
 
 Result<void> Installation::add(const PreparedKind& kind, const sys::Path& actors) {
   Change change{actors / (kind.kind + ".toml"), kind.definition, {}, actors / kind.version};
+  TRY(sys::check_links(change.file));
+  TRY(sys::check_links_below(change.version));
+  const AsOwner owner{actors};
   std::error_code ignored;
   change.is_new_version = !fs::exists(change.version, ignored);
   if (fs::exists(change.file, ignored)) {
@@ -170,6 +201,7 @@ Result<void> Installation::add(const PreparedKind& kind, const sys::Path& actors
 
 Result<void> Installation::restore_definitions() const {
   for (const Change& change : changes_) {
+    const AsOwner owner{change.file.parent_path()};
     if (sys::read_file(change.file, limits::mib).value_or("") != change.written) continue;
     TRY(change.previous ? install_definition(change.file, *change.previous)
                         : sys::remove_durably(change.file));
@@ -179,6 +211,8 @@ Result<void> Installation::restore_definitions() const {
 
 void Installation::remove_added_versions() const {
   for (const Change& change : changes_) {
+    const AsOwner owner{change.file.parent_path()};
+    if (!sys::check_links(change.version)) continue;
     std::error_code ignored;
     if (change.is_new_version) fs::remove_all(change.version, ignored);
     fs::remove(change.version.parent_path(), ignored);  // This removes only an empty directory.
@@ -188,7 +222,8 @@ void Installation::remove_added_versions() const {
 void Installation::remove_old_versions() const {
   for (const Change& change : changes_) {
     const fs::path previous = version_in_definition(change.file, change.previous.value_or(""));
-    if (previous == change.version) continue;
+    const AsOwner owner{change.file.parent_path()};
+    if (previous == change.version || !sys::check_links(change.version)) continue;
     std::error_code error;
     for (fs::directory_iterator at{change.version.parent_path(), error}, end; !error && at != end;
          at.increment(error))

@@ -16,6 +16,7 @@
 #include "runtime/placement/shards.hpp"
 #include "runtime/sys/access.hpp"
 #include "runtime/sys/directory_lock.hpp"
+#include "runtime/sys/links.hpp"
 
 namespace mainstay::tool {
 
@@ -107,12 +108,14 @@ Result<fs::path> services_directory_of(const fs::path& process) {
   const auto parsed = config::parse_command_line(words, environment_of_process(process), "");
   const std::string& configured = parsed.loaded.config.services_directory;
   fs::path services = fs::canonical(configured, error);
+  const auto is_safe = sys::check_links(fs::path{configured} / placement::actors_subdirectory);
   fs::current_path(own, ignored);
   if (!parsed.run) return fail(Errc::invalid_argument, std::string{trimmed(parsed.output, "\n")});
   if (configured.empty())
     return fail(Errc::invalid_argument,
                 "services.directory is not set. Restart the node with that setting, or with "
                 "--services-directory DIRECTORY");
+  TRY(is_safe);
   if (error) return Failure{sys::system_error("find", configured, error.value())};
   return services;
 }

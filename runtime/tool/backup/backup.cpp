@@ -17,6 +17,7 @@
 
 #include "runtime/backup/survey.hpp"
 #include "runtime/store/row_export.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/tool/backup/backup_context.hpp"
 #include "runtime/tool/backup/backup_log.hpp"
 #include "runtime/tool/backup/backup_sets.hpp"
@@ -84,6 +85,8 @@ Result<int> rescue(const Run& run, const BackupOptions& options) {
   for (const std::string& one : options.recipients) {
     TRY_ASSIGN(recipients.emplace_back(), backup::Recipient::parse(one));
   }
+  for (const char* part : {"log", "records", "records.next"})
+    TRY(sys::check_links_below(sys::Path{options.data} / part));
   if (run.plan) return plan_rescue(run, options);
   TRY_ASSIGN(const auto rows, store::RowExport::open(options.data));
   backup::Manifest about;

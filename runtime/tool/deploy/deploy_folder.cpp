@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/sys/new_file.hpp"
 #include "runtime/tls/certificates.hpp"
 #include "runtime/tls/digest.hpp"
@@ -126,6 +127,8 @@ Result<std::string> token_in(const fs::path& folder) {
 }
 
 Result<void> copy_file_to(const fs::path& from, const fs::path& to) {
+  TRY(sys::check_links(from));
+  TRY(sys::check_links(to));
   std::error_code error;
   fs::copy_file(from, to, fs::copy_options::overwrite_existing, error);
   if (error) return Failure{sys::system_error("copy to " + to.string(), from, error.value())};

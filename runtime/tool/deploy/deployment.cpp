@@ -14,6 +14,7 @@
 
 #include <unistd.h>
 
+#include "runtime/sys/links.hpp"
 #include "runtime/tool/cluster/safe_stop.hpp"
 #include "runtime/tool/deploy/deploy_backup.hpp"
 #include "runtime/tool/deploy/deploy_definitions.hpp"
@@ -69,6 +70,8 @@ Result<std::vector<fs::path>> packages_in(const std::string& folder) {
 Result<void> copy_files(const fs::path& from, const fs::path& to) {
   std::error_code error;
   if (!fs::exists(from)) return {};
+  for (fs::directory_iterator at{from, error}, end; !error && at != end; at.increment(error))
+    TRY(sys::check_links(at->path()));
   fs::copy(from, to, error);  // This copies only the top-level files.
   if (error) return Failure{sys::system_error("copy", from, error.value())};
   return gather_definitions(from, {}, to);
@@ -139,6 +142,11 @@ Result<Deployment> Deployment::prepare(const Run& run, const DeployedSite& site,
     TRY_ASSIGN(const config::Config configuration, configuration_in(made.folder_, host.node));
     made.name_ = configuration.cluster_name;
     made.hosts_.push_back({host, configuration, {}});
+    if (configuration.auth_bootstrap_token_hash !=
+        made.hosts_.front().configuration.auth_bootstrap_token_hash)
+      return fail(Errc::invalid_argument,
+                  "auth.bootstrap_token_hash differs between the files node-N.toml, so a node "
+                  "could accept a disabled admin token. Use the same value in all files, or none");
   }
   return made;
 }
@@ -184,11 +192,6 @@ void Deployment::print_warnings() const {
   }
   for (const std::string& warning : layout_warnings(configurations)) print_notice(*run_, warning);
   const HostSteps& first = hosts_.front();
-  if (std::ranges::count(configurations, first.configuration.auth_bootstrap_token_hash,
-                         &config::Config::auth_bootstrap_token_hash) != std::ssize(configurations))
-    print_notice(*run_,
-                 "warning: auth.bootstrap_token_hash differs between the files node-N.toml, so a "
-                 "node may accept a revoked admin token. Use the same value in all files, or none");
   // The files for one host are packed into a temporary directory, to find the paths that a
   // definition names but that a new host would not get.
   const fs::path parcel = scratch_->path() / "carried";

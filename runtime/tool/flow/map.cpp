@@ -22,6 +22,7 @@
 #include "runtime/integration/mapping/mapping.hpp"
 #include "runtime/integration/mapping/reads.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/text/decoder.hpp"
 #include "runtime/tool/commands.hpp"
 
@@ -240,6 +241,7 @@ Result<int> test_mapping(const Run& run, MapOptions options) {
 
 Result<std::string> read_sample(const Run& run, const std::string& file) {
   if (file == "-") return std::string{std::istreambuf_iterator<char>{run.world.in}, {}};
+  TRY(sys::check_links(file));
   errno = 0;
   std::ifstream stream{file, std::ios::binary};
   if (!stream) return Failure{sys::system_error("open", file, errno)};

@@ -6,6 +6,9 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "runtime/sys/links.hpp"
+#include "runtime/sys/new_file.hpp"
+
 namespace mainstay::sys {
 namespace {
 
@@ -19,6 +22,38 @@ class FileTest : public ::testing::Test {
 
   Path directory_;
 };
+
+// Any other user follows the links, because they give it no rights that it lacks.
+TEST_F(FileTest, RootFollowsNoLinkThatAnotherUserCanChange) {
+  namespace fs = std::filesystem;
+  const bool is_root = ::geteuid() == 0;
+  const Path papers = directory_ / "papers", theirs = directory_ / "theirs";
+  for (const Path& made : {papers, theirs}) ASSERT_TRUE(make_directory(made));
+  ASSERT_TRUE(write_file_durably(papers / "contract", "keep me"));
+  fs::create_directory_symlink("../papers", theirs / "link");
+  fs::create_directory_symlink("papers", directory_ / "own");
+  fs::create_directory_symlink("theirs/link", directory_ / "indirect");
+  fs::create_directory_symlink("papers", directory_ / "planted");
+  fs::create_symlink("../papers/contract", theirs / "draft.tmp");
+  for (const Path& given : {theirs, directory_ / "planted"})
+    ASSERT_TRUE(!is_root || ::lchown(given.c_str(), 54321, 54321) == 0);
+
+  EXPECT_TRUE(read_file(directory_ / "own/../own/./contract", 100));
+  EXPECT_TRUE(check_links(theirs / "missing/file"));
+  EXPECT_EQ(!check_links_below(theirs), is_root);
+  for (const Path& way : {theirs / "link", directory_ / "indirect", directory_ / "planted",
+                          directory_ / "own/../theirs/link/"}) {
+    for (const Result<void>& done :
+         {make_directory(way / "folder"), write_new_file(way / "new", "", 0600),
+          publish_new_file(way / "published", ""), rename_durably(way / "new", way / "published"),
+          remove_durably(way / "published")})
+      EXPECT_EQ(!done && done.error().code == Errc::forbidden, is_root) << way;
+    EXPECT_EQ(!read_file(way / "contract", 100), is_root) << way;
+  }
+  EXPECT_EQ(!write_file_durably(theirs / "draft", "keep me"), is_root);
+  EXPECT_TRUE(remove_durably(theirs / "link"));
+  EXPECT_EQ(read_file(papers / "contract", 100).value(), "keep me");
+}
 
 TEST_F(FileTest, ReadsBackWhatWasWrittenDurably) {
   const Path path = directory_ / "a";
