@@ -12,6 +12,7 @@ from tests.compat.transcript import parse
 from tests.system.lab.cases import run_tests
 
 OPTIONS = argparse.Namespace(build="build/check")
+REMOVED_OPTION = " --require-token"  # It has a step in the upgrade notes.
 
 
 def check_transcript(case, release, name, tool, nodes, before_step=lambda scene, step: None):
@@ -57,7 +58,7 @@ class CommandsTest(unittest.TestCase):
                     self.assertNotIn("--first-unknown", probe_options(scene, row)[1], f"this test would not notice: {row}")
                 for row in rows_of(RELEASED / release / "options.txt"):
                     with self.subTest(release=release, command=row):
-                        exit_code, message = probe_options(scene, row)
+                        exit_code, message = probe_options(scene, row.replace(REMOVED_OPTION, ""))
                         self.assertEqual(2, exit_code, message)
                         self.assertIn("--first-unknown", message)
 

@@ -148,6 +148,7 @@ class Flows(Scene):
 
     def open_backup(self):
         """Serves the newest backup at the address $UNUSED, and writes the output of that command to open.log."""
+        self.environment["MAINSTAY_TOKEN"] = "token-of-the-opened-backup"  # The upgrade notes require a token.
         command = 'exec mainstay restore open --from backups --identity recovery.key --listen "$UNUSED"'
         server = Process(["env", "-C", self.place, "bash", "-c", command], self.place / "open.log", env=self.environment)
         self.cleanups.callback(server.end)

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "runtime/api/api.hpp"
+#include "runtime/base/assert.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/http/problem.hpp"
 #include "runtime/http/server.hpp"
@@ -30,7 +31,6 @@ constexpr Millis end_poll_interval{200};
 struct OpenOptions {
   RestoreSource source;
   std::string listen = "127.0.0.1:0", scratch;
-  bool require_token = false;
 };
 
 // An API backend that serves the restored data. It acts as a single-node cluster that never
@@ -116,13 +116,13 @@ class PastNode final : public api::Backend {
   std::multimap<MonotonicTime, std::function<void(Result<Revision>)>> waiting_;
 };
 
-// Accepts only a loopback address, because the server has no TLS and by default no authentication.
+// Accepts only a loopback address, because the server has no TLS.
 Result<config::Endpoint> address_of(const std::string& text) {
   TRY_ASSIGN(config::Endpoint address, config::parse_endpoint(text));
   if (address.host == "127.0.0.1" || address.host == "::1") return address;
   return fail(Errc::invalid_argument,
               "'" + text +
-                  "' is not a loopback address. The backup is served without authentication, so "
+                  "' is not a loopback address. The backup is served without TLS, so "
                   "--listen must be 127.0.0.1:PORT or [::1]:PORT");
 }
 
@@ -134,19 +134,10 @@ Result<std::unique_ptr<http::Server>> listen_at(const config::Endpoint& address,
   return http::Server::start(options, clock, std::move(handler));
 }
 
-// Returns the token that clients must send, or "" if they need none.
-Result<std::string> required_token(const Run& run, const OpenOptions& options) {
-  if (!options.require_token) return std::string{};
-  TRY_ASSIGN(const Context context, find_context(run.flags, run.world.environment));
-  if (!context.token.empty()) return context.token;
-  return fail(Errc::invalid_argument,
-              "--require-token needs a token. Give it with --token-file or MAINSTAY_TOKEN_FILE");
-}
-
 // Wraps the router in a check for `token`. The API's own authentication is not used, because it
 // would accept the tokens in the backup, which may have been revoked since.
 http::Server::Handler with_token(const http::Router& router, const std::string& token) {
-  if (token.empty()) return std::ref(router);
+  ASSERT(!token.empty());
   return [&router, hash = tls::sha256_hex(token)](http::Request request,
                                                   const http::Responder& responder) {
     const std::string_view given = request.headers.find("Authorization").value_or("");
@@ -154,7 +145,8 @@ http::Server::Handler with_token(const http::Router& router, const std::string& 
     if (tls::sha256_hex(given.substr(given.rfind(' ') + 1)) == hash)
       return router(std::move(request), responder);
     responder.answer(http::problem(
-        {Errc::unauthorized, "send the token that `mainstay restore open` was started with"}));
+        {Errc::unauthorized,
+         "send the token that `mainstay restore open` was started with, or that it has printed"}));
   };
 }
 
@@ -181,14 +173,17 @@ Result<void> answer_reads(const Run& run, store::NodeStore& node, const config::
   return done;
 }
 
-Result<void> serve_until_ended(const Run& run, PastNode& past, const std::string& address,
-                               const record::Counters& moment) {
+// `made` is the token that this command has generated, or "" if the user has given one.
+Result<void> serve_until_ended(const Run& run, const std::string& made, PastNode& past,
+                               const std::string& address, const record::Counters& moment) {
   const std::string last_write = mainstay::time_text(backup::last_write_of(moment));
-  print(run,
-        json::Value::object({{"endpoint", text(address)},
-                             {"last_write", text(last_write)},
-                             {"records", number(moment.live_records)}}),
-        "the cluster as of " + last_write + ", " + std::to_string(moment.live_records) +
+  json::Value result = json::Value::object({{"endpoint", text(address)},
+                                            {"last_write", text(last_write)},
+                                            {"records", number(moment.live_records)}});
+  if (!made.empty()) result.set("token", text(made));
+  print(run, result,
+        (made.empty() ? "" : "requests need a token: export MAINSTAY_TOKEN=" + made + "\n") +
+            "the cluster as of " + last_write + ", " + std::to_string(moment.live_records) +
             " records, can be read until Ctrl-C: mainstay --endpoint " + address);
   run.world.out << std::flush;
   while (!is_ended()) {
@@ -200,7 +195,8 @@ Result<void> serve_until_ended(const Run& run, PastNode& past, const std::string
 
 Result<int> restore_open(const Run& run, const OpenOptions& options) {
   TRY_ASSIGN(const config::Endpoint listen, address_of(options.listen));
-  TRY_ASSIGN(const std::string token, required_token(run, options));
+  TRY_ASSIGN(const Context context, find_context(run.flags, run.world.environment));
+  const std::string made = context.token.empty() ? new_token(run) : "";
   // Tries the port first, so that a port in use is reported before the slow reading of all records.
   http::Router nothing;
   if (const auto tried = listen_at(listen, run.world.clock, std::ref(nothing)); !tried)
@@ -211,8 +207,8 @@ Result<int> restore_open(const Run& run, const OpenOptions& options) {
     return print_plan(run, "show " + work_text(source));
   }
   TRY(open_backup(run, options.source, options.scratch, [&](store::NodeStore& node) {
-    return answer_reads(run, node, listen, token,
-                        std::bind_front(serve_until_ended, std::cref(run)));
+    return answer_reads(run, node, listen, made.empty() ? context.token : made,
+                        std::bind_front(serve_until_ended, std::cref(run), made));
   }));
   return 0;
 }
@@ -232,10 +228,11 @@ Result<void> query_backup(const Run& run, const RestoreSource& source, const std
 
 void add_restore_open_command(CLI::App& restore, Run& run) {
   const auto options = std::make_shared<OpenOptions>();
-  CLI::App* open =
-      restore.add_subcommand("open",
-                             "Serve a backup as a read-only API until you press Ctrl-C. Use it to "
-                             "inspect the data of an earlier point in time.");
+  CLI::App* open = restore.add_subcommand(
+      "open",
+      "Serve a backup as a read-only API until you press Ctrl-C. Use it to "
+      "inspect the data of an earlier point in time. The API accepts only the token that this "
+      "command runs with. If there is none, the command prints a new one.");
   add_repository(open, "--from", options->source.selection);
   add_identity(open, options->source.selection);
   add_moment(open, options->source);
@@ -253,9 +250,6 @@ void add_restore_open_command(CLI::App& restore, Run& run) {
       "--scratch", options->scratch,
       "Directory in which to store the restored data temporarily. The directory needs space for "
       "all records in the backup. Default: the system's temporary directory.");
-  open->add_flag("--require-token", options->require_token,
-                 "Accept only requests with the token that this command runs with. Without this "
-                 "option, every user of the machine can read all records.");
   add_plan(run, open);
   on_backups(run, open, "--from", options->source.selection,
              [&run, options] { return restore_open(run, *options); });

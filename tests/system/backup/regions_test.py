@@ -229,8 +229,9 @@ class RegionsTest(unittest.TestCase):
         with subprocess.Popen([self.north.tool, "restore", "open", "--from", own.repository, "--identity", own.key, "--scratch", self.place,
                                "--json"], stdout=subprocess.PIPE, text=True) as opened:
             try:
-                endpoint = json.loads(opened.stdout.readline())["endpoint"]
-                lines = self.north.run_tool("region", "unsent", "--endpoint", f"http://{endpoint}", "--after",
+                served = json.loads(opened.stdout.readline())
+                lines = self.north.run_tool("region", "unsent", "--endpoint", f"http://{served['endpoint']}",
+                                            "--token", served["token"], "--after",
                                             self.north.status()["link"]["merged"]).splitlines()
             finally:
                 opened.terminate()

@@ -122,11 +122,12 @@ class RollbackTest(unittest.TestCase):
         key, repository, port = self.directory / "recovery.key", self.directory / "rescued", free_ports(1)[0]
         recipient = json.loads(self.cluster.run_tool("backup", "keygen", "--out", key, "--json"))["recipient"]
         self.cluster.run_tool("backup", "rescue", self.data(1), "--to", repository, "--recipient", recipient)
-        copy = Process([self.cluster.tool, "restore", "open", "--from", repository, "--identity", key, "--listen", f"127.0.0.1:{port}"],
+        tool = [self.cluster.tool, "--token", self.cluster.token]
+        copy = Process([*tool, "restore", "open", "--from", repository, "--identity", key, "--listen", f"127.0.0.1:{port}"],
                        self.directory / "open.log")
         self.addCleanup(copy.end)
         self.addCleanup(copy.signal, signal.SIGINT)
-        get = [self.cluster.tool, "--endpoint", f"http://127.0.0.1:{port}", "get", "orders", "lost"]
+        get = [*tool, "--endpoint", f"http://127.0.0.1:{port}", "get", "orders", "lost"]
         wait_until(lambda: subprocess.run(get, capture_output=True, check=False).returncode == 0, PATIENCE, copy.log_tail)
         shutil.rmtree(self.data(1))
         self.cluster.start_node(1)

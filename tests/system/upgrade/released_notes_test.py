@@ -114,10 +114,10 @@ class ReleasedNotesTest(unittest.TestCase):
         self.assertIn(SEVEN_YEARS, self.follow("history _collections"))
         address = f"127.0.0.1:{free_ports(1)[0]}"
         copy = Process([self.cluster.tool, "restore", "open", "--from", self.backups.repository, "--identity", self.backups.key,
-                        "--entry", str(intact), "--listen", address, "--scratch", self.place], self.place / "open.log")
+                        "--entry", str(intact), "--listen", address, "--scratch", self.place, "--token", "reader"], self.place / "open.log")
         self.addCleanup(copy.terminate, PATIENCE)
-        wait_until(lambda: SEVEN_YEARS in self.tool("--endpoint", f"http://{address}", "collection", "show", "orders", check=False).stdout,
-                   PATIENCE, copy.log_tail)
+        wait_until(lambda: SEVEN_YEARS in self.tool("--endpoint", f"http://{address}", "--token", "reader", "collection", "show", "orders",
+                                                    check=False).stdout, PATIENCE, copy.log_tail)
         self.follow("collection patch")
         self.assertRegex(self.follow("ledger balances"), r"BIN +EA +-5")
 

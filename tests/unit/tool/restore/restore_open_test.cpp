@@ -5,6 +5,7 @@
 
 #include "runtime/backup/format/keys.hpp"
 #include "runtime/http/client.hpp"
+#include "runtime/sys/random.hpp"
 #include "tests/unit/store/random_commands.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
@@ -52,15 +53,17 @@ class RestoreOpenTest : public store::StoreTest {
     const auto before = std::signal(SIGINT, [](int) {});
     Ran ran = run_tool({"restore", "open", "--from", path("backups"), "--identity", path("key"),
                         "--scratch", path("scratch"), "--listen", listen},
-                       {}, "", false, [&is_done](Millis) {
+                       {{"MAINSTAY_TOKEN", "right"}}, "", false, [&is_done](Millis) {
                          if (is_done()) std::raise(SIGINT);
                        });
     std::signal(SIGINT, before);
     return ran;
   }
   static std::string output_at(const std::string& address,
-                               const std::vector<std::string>& arguments) {
-    const Ran ran = run_tool(arguments, {{"MAINSTAY_ENDPOINTS", address}});
+                               const std::vector<std::string>& arguments,
+                               const std::string& token = "right") {
+    const Ran ran =
+        run_tool(arguments, {{"MAINSTAY_ENDPOINTS", address}, {"MAINSTAY_TOKEN", token}});
     return ran.out + ran.err;
   }
 
@@ -72,6 +75,8 @@ TEST_F(RestoreOpenTest, EverythingCanBeReadAndNothingWritten) {
   const Ran ran = open(address, [&address] {
     EXPECT_EQ(output_at(address, {"get", "orders", "A-1"}), "{\"a\":2}\n");
     EXPECT_THAT(output_at(address, {"history", "orders", "A-1"}), HasSubstr("{\"a\":1}"));
+    for (const char* wrong : {"", "wrong"})
+      EXPECT_THAT(output_at(address, {"get", "orders", "A-1"}, wrong), HasSubstr("unauthorized"));
     EXPECT_THAT(output_at(address, {"list", "orders"}), HasSubstr("A-1"));
     EXPECT_THAT(output_at(address, {"ledger", "balances", "stock"}), HasSubstr("bolt"));
     EXPECT_THAT(output_at(address, {"watch", "--after", "0", "--end"}), HasSubstr("E-1"));
@@ -84,29 +89,28 @@ TEST_F(RestoreOpenTest, EverythingCanBeReadAndNothingWritten) {
     return true;
   });
   EXPECT_EQ(ran.code, 0) << ran.err;
+  EXPECT_THAT(ran.out, testing::Not(HasSubstr("right")));
   EXPECT_THAT(ran.out, AllOf(HasSubstr("as of 2023-11-14T22:13:20.000Z"), HasSubstr(address)));
   EXPECT_TRUE(std::filesystem::is_empty(path("scratch")));
 }
 
-TEST_F(RestoreOpenTest, ATokenCanBeRequired) {
+TEST_F(RestoreOpenTest, AUserWithoutATokenGetsANewOne) {
   const std::string address = closed_address();
+  std::stringstream in, out, err;
+  const auto read_and_stop = [&](Millis) {
+    const std::string token = text_of(json::parse(out.str()).value(), "token");
+    EXPECT_THAT(output_at(address, {"get", "orders", "A-1"}, ""), HasSubstr("unauthorized"));
+    EXPECT_EQ(output_at(address, {"get", "orders", "A-1"}, token), "{\"a\":2}\n");
+    std::raise(SIGINT);
+  };
+  const World world{in,    out,   err,          {}, sys::system_clock(), sys::system_random(),
+                    false, false, read_and_stop};
+  const auto before = std::signal(SIGINT, [](int) {});
   const std::vector<std::string> command{"restore",       "open",       "--from",
                                          path("backups"), "--identity", path("key"),
-                                         "--listen",      address,      "--require-token"};
-  EXPECT_THAT(run_tool(command).err, HasSubstr("needs a token"));
-  const auto before = std::signal(SIGINT, [](int) {});
-  const Ran ran = run_tool(command, {{"MAINSTAY_TOKEN", "right"}}, "", false, [&address](Millis) {
-    EXPECT_THAT(output_at(address, {"get", "orders", "A-1"}), HasSubstr("unauthorized"));
-    const auto get_with = [&address](const char* token) {
-      return run_tool({"get", "orders", "A-1"},
-                      {{"MAINSTAY_ENDPOINTS", address}, {"MAINSTAY_TOKEN", token}});
-    };
-    EXPECT_THAT(get_with("wrong").err, HasSubstr("unauthorized"));
-    EXPECT_EQ(get_with("right").out, "{\"a\":2}\n");
-    std::raise(SIGINT);
-  });
+                                         "--listen",      address,      "--json"};
+  EXPECT_EQ(tool::run(command, world, "1.0.0"), 0) << err.str();
   std::signal(SIGINT, before);
-  EXPECT_EQ(ran.code, 0) << ran.err;
 }
 
 TEST_F(RestoreOpenTest, ThePlanReadsNothing) {
@@ -125,8 +129,9 @@ TEST_F(RestoreOpenTest, WhoWaitsForChangesIsToldThatThereAreNone) {
     if (!waits.joinable())
       waits = std::thread{[&] {
         http::Client client;
-        const auto reply = client.call(config::parse_endpoint(address).value(),
-                                       {http::Method::get, "/v1/changes?after=now&wait=30"},
+        http::Call call{http::Method::get, "/v1/changes?after=now&wait=30"};
+        call.headers.emplace_back("Authorization", "Bearer right");
+        const auto reply = client.call(config::parse_endpoint(address).value(), call,
                                        sys::system_clock().monotonic() + Millis{30'000});
         EXPECT_THAT(reply ? reply->body : "", HasSubstr("\"changes\":[]"));
         is_answered = true;
