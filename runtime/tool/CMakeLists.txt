@@ -21,7 +21,7 @@ mainstay_library(tool
           records/import_open.cpp records/import_source.cpp records/import_writer.cpp records/lists.cpp records/purge.cpp
           flow/flow_factors.cpp records/import_findings.cpp records/import_numbers.cpp
           records/purge_archive.cpp records/watch.cpp region/region_compare.cpp restore/restore_history.cpp restore/restore_records.cpp
-          restore/restore_rescue.cpp restore/restore_write_back.cpp restore/restore_period.cpp
+          restore/restore_rescue.cpp restore/restore_write_back.cpp restore/restore_period.cpp restore/restore_tokens.cpp
   UNOPTIMIZED ${CMAKE_CURRENT_BINARY_DIR}/deploy_files.cpp ${CMAKE_CURRENT_BINARY_DIR}/monitoring.cpp actor/actor_commands.cpp
               actor/actor_new.cpp backup/backup_kit.cpp backup/backup_prune.cpp backup/backup_retire.cpp backup/backup_run.cpp
               backup/kit_page.cpp cli/command_text.cpp cli/command_tree.cpp cli/completion.cpp cli/examples.cpp cli/help.cpp

@@ -44,9 +44,14 @@ std::optional<RestorePlan> restore_plan_in(const json::Value& document) {
   plan.offered = {json::number_at(document, "offered_entry"),
                   json::number_at(document, "offered_revision")};
   plan.format = json::number_at(document, "format");
+  plan.accepts_loss = flag_at(document, "accept_loss");
+  if (const json::Value* token = json::find(document, "token", json::Type::object);
+      token != nullptr && plan.format == 3)
+    plan.spare_token = {text_of(*token, "id"), text_of(*token, "row")};
+  const bool is_known = plan.format == 1 || plan.format == 2 || plan.spare_token;
   const bool has_point = plan.entry != 0 || !plan.at.empty() || !plan.before.empty();
-  if ((plan.format != 1 && plan.format != 2) || !plan.new_cluster || plan.cluster.empty() ||
-      plan.set.empty() || !has_point || plan.archive_end == 0)
+  if (!is_known || !plan.new_cluster || plan.cluster.empty() || plan.set.empty() || !has_point ||
+      plan.archive_end == 0)
     return std::nullopt;
   return plan;
 }
@@ -71,6 +76,12 @@ json::Value to_json(const RestorePlan& plan) {
   document.set("latest", json::Value::boolean(plan.is_latest));
   if (!plan.loss.empty()) document.set("loss", json::Value::string(plan.loss));
   if (!plan.region.empty()) document.set("region", json::Value::string(plan.region));
+  if (plan.spare_token) {
+    document.set("token",
+                 json::Value::object({{"id", json::Value::string(plan.spare_token->id)},
+                                      {"row", json::Value::string(plan.spare_token->row)}}));
+    document.set("accept_loss", json::Value::boolean(plan.accepts_loss));
+  }
   document.set("adapters", array_of_names(plan.defined.adapters));
   document.set("services", array_of_names(plan.defined.services));
   return document;

@@ -37,8 +37,16 @@ struct RestorePlan {
   DefinedNames defined;
   // The region name under which the new cluster joins its peer. Empty for an independent cluster.
   std::string region;
-  Position offered = {};     // The end of the archive at the time when the plan was written.
-  std::uint64_t format = 2;  // Format 1 must give the same state as in release 0.6.0.
+  Position offered = {};  // The end of the archive at the time when the plan was written.
+  // Formats 1 and 2 must give the same state as in releases 0.6.0 and 0.9.0. Format 3 is for a
+  // restore that may undo later writes. It repeats later revocations, and has the next two fields.
+  std::uint64_t format = 2;
+  // The admin token that the restore adds if it loses another one. The row holds only its hash.
+  struct SpareToken {
+    std::string id, row;
+  };
+  std::optional<SpareToken> spare_token = {};
+  bool accepts_loss = false;  // Whether the user gave --accept-loss.
 };
 
 json::Value to_json(const RestorePlan& plan);

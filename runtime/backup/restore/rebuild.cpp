@@ -21,6 +21,7 @@
 #include "runtime/backup/restore/log_time.hpp"
 #include "runtime/backup/survey.hpp"
 #include "runtime/base/mutant.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/record/regions/region_commands.hpp"
 #include "runtime/wire/codec.hpp"
 
@@ -50,21 +51,46 @@ bool is_part_of(std::string_view id, std::string_view operation) {
                           rest.find_first_not_of("0123456789", 1) == std::string_view::npos);
 }
 
+// Returns true if one of the writes stores the call to an actor that has this idempotency key, or
+// its result. The command around such a write has a key of its own.
+template <class Writes>
+bool stores_call(const Writes& writes, const std::string& operation) {
+  const std::string mail = cluster::mail::collection_of(""),
+                    call = cluster::mail::call_name("", operation);
+  return std::ranges::any_of(writes, [&](const auto& write) {
+    return write.collection.starts_with(mail) && write.key.starts_with(call) &&
+           !write.value.view().empty();
+  });
+}
+
+// Returns true if the state has a call to an actor with this idempotency key.
+bool has_call(const record::StateReader& view, const std::string& operation) {
+  bool is_found = false;
+  for (const std::string& kind : cluster::mail::stored_kinds(view))
+    view.scan_records(cluster::mail::collection_of(kind), cluster::mail::call_name("", operation),
+                      "", [&is_found](std::string_view, const record::Record& row) {
+                        is_found = is_found || !row.tombstone;
+                        return !is_found;
+                      });
+  return is_found;
+}
+
 // Returns true if the command applies a page (a batch of writes replicated from the other region)
 // that contains the operation. A replicated write keeps its idempotency key.
 bool merges_operation(const record::Command& command, const std::string& operation) {
   if (command.kind != record::CommandKind::region) return false;
   const auto page = record::page_of(command);
   return page && std::ranges::any_of(page->commits, [&operation](const record::PageCommit& commit) {
-           return is_part_of(commit.operation, operation);
+           return is_part_of(commit.operation, operation) || stores_call(commit.changes, operation);
          });
 }
 
-// Returns true if a command in the entry belongs to the operation. A command matches in three
+// Returns true if a command in the entry belongs to the operation. A command matches in four
 // cases:
 //
 //   - Its key is `operation`, or a part of it such as `operation`/0.
-//   - It applies writes from the other region, one of which has such a key.
+//   - It stores a call to an actor that has this key.
+//   - It applies writes from the other region, one of which matches in these ways.
 //   - It consists of several steps, and `operation` names one of them, as KEY/2 does for KEY.
 Result<bool> contains_operation(const Entry& entry, const std::string& operation) {
   if (entry.kind != consensus::EntryKind::batch) return false;
@@ -78,7 +104,8 @@ Result<bool> contains_operation(const Entry& entry, const std::string& operation
   TRY_ASSIGN(const record::LogBatch log_batch, wire::decode_log_batch(entry.payload));
   for (const record::Batch& batch : log_batch.batches)
     for (const record::Command& command : batch.commands)
-      if (is_part_of(command.operation, operation) || merges_operation(command, operation) ||
+      if (is_part_of(command.operation, operation) || stores_call(command.actions, operation) ||
+          merges_operation(command, operation) ||
           (!command.steps.empty() && is_part_of(operation, command.operation)))
         return true;
   return false;
@@ -334,6 +361,14 @@ Result<bool> Rebuild::read_rows(store::RowImport& import) {
   const auto ended = import.end_rows(manifest.counters, manifest.data_format);
   if (!ended && ended.error().code == Errc::corrupt) return not_these_rows(ended.error());
   if (!ended) return Failure{ended.error()};
+  // The same applies to a call to an actor, whose key is in the actor's mail instead.
+  if (!moment_.before.empty()) {
+    TRY_ASSIGN(const record::StateReader* imported, import.view());
+    if (has_call(*imported, moment_.before)) {
+      drop(plan_.set);
+      return false;
+    }
+  }
   counters_ = manifest.counters;
   return true;
 }

@@ -104,15 +104,27 @@ class LateArrivals {
   bool has_met_operation_ = false, was_delayed_ = false;
 };
 
-// Adds to `log` the token revocations, text erasures and outbound operations (`effects`) in one
+// A revoked new token stays in the list as null until the end of the log, so that a repeated
+// delivery of its creation does not bring it back.
+void add_token_write(const record::StateReader& restored, const std::string& id,
+                     std::string_view row, UndoneLog& log) {
+  if (record::find_value(restored, record::system_collection::tokens, id)) {
+    if (row.empty()) log.revoked_tokens.insert(id);
+  } else if (row.empty()) {
+    log.new_tokens[id] = {};
+  } else {
+    log.new_tokens.try_emplace(id, json::parse(row).value_or(json::Value{}));
+  }
+}
+
+// Adds to `log` the changes of tokens, text erasures and outbound operations (`effects`) in one
 // command. This includes the writes in a page from the other region. A write with an empty value is
 // a deletion.
 void add_undone_command(const record::StateReader& restored, const record::Command& command,
                         LateArrivals& late, UndoneLog& log) {
   const auto add = [&](const auto& write) {
-    if (write.collection == record::system_collection::tokens && write.value.view().empty() &&
-        record::find_value(restored, write.collection, write.key))
-      log.tokens.insert(write.key);
+    if (write.collection == record::system_collection::tokens)
+      add_token_write(restored, write.key, write.value.view(), log);
     if (write.collection == record::system_collection::audit &&
         text_of(json::parse(write.value.view()).value_or(json::Value{}), "what") == "erase text")
       log.has_erasure = true;
@@ -176,6 +188,7 @@ UndoneLog read_undone_log(Storage& storage, const std::vector<SecretKey>& keys, 
       log.error = ended.error();
     integration::mark_disputed(earlier, log.operations);
   }
+  std::erase_if(log.new_tokens, [](const auto& one) { return one.second.is(json::Type::null); });
   late.report(log);
   return log;
 }

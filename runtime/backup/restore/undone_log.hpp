@@ -8,6 +8,7 @@
 #include "runtime/backup/format/segment.hpp"
 #include "runtime/backup/lineage.hpp"
 #include "runtime/backup/restore/rebuild_plan.hpp"
+#include "runtime/base/json.hpp"
 #include "runtime/record/regions/pairing.hpp"
 #include "runtime/record/state.hpp"
 
@@ -18,7 +19,9 @@ struct UndoneLog {
   // discarded after the restore point. Each value is the action that stores one of them in the
   // restored cluster.
   std::map<std::string, record::Action> operations;
-  std::set<std::string> tokens;  // The IDs of restored tokens that were revoked later.
+  std::set<std::string> revoked_tokens;  // The IDs of restored tokens that were revoked later.
+  // The rows of the tokens that were created after the restore point and not revoked, by ID.
+  std::map<std::string, json::Value> new_tokens;
   // Whether text was erased after the restore point.
   bool has_erasure = false;
   // With two paired regions, the log holds the other region's writes in the order of their arrival

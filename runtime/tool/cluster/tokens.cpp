@@ -3,6 +3,7 @@
 // sign-in creates a "session", which is a token with the field `subject`. A token that such a
 // person creates has the field `creator_subject`.
 #include <algorithm>
+#include <map>
 #include <ostream>
 #include <set>
 
@@ -80,6 +81,48 @@ Result<int> list_tokens(Run& run) {
   return print_rows(run, tokens, columns);
 }
 
+// Returns the ID of the creating token by the ID of the created one, also for revoked tokens. The
+// audit target of a creation has the form "ID (NAME, ROLE)". The result lacks the entries that have
+// expired or cannot be read.
+std::map<std::string, std::string> creators_in_audit(Run& run) {
+  std::map<std::string, std::string> creators;
+  const auto note = [&creators](const json::Value& entry) {
+    if (text_of(entry, "what") == "make token")
+      creators[text_of(entry, "target").substr(0, id_size)] = text_of(entry, "token");
+    return true;
+  };
+  static_cast<void>(
+      each_item(run, "/v1/audit?limit=1000&search=make%20token", "entries", "", note));
+  return creators;
+}
+
+// Returns the tokens that `admin` has created, directly or through other tokens. If the audit log
+// does not name a token's creator, the name in `created_by` decides, which may not be unique.
+json::Array tokens_created_by(Run& run, const json::Value& admin, const json::Array& tokens) {
+  const auto creators = creators_in_audit(run);
+  std::set<std::string> ids{text_of(admin, "id")};
+  std::set<std::string> names{
+      text_of(admin, admin.find("subject") != nullptr ? "subject" : "name")};
+  json::Array created;
+  // Each round follows the chains of creators further, until it finds no new token.
+  for (std::size_t known = 0; known != ids.size() + names.size();) {
+    known = ids.size() + names.size();
+    for (const auto& [id, creator] : creators)
+      if (ids.contains(creator)) ids.insert(id);
+    created.clear();
+    for (const json::Value& token : tokens) {
+      const std::string id = text_of(token, "id");
+      const bool is_created =
+          creators.contains(id) ? ids.contains(id) : names.contains(text_of(token, "created_by"));
+      if (!is_created || id == text_of(admin, "id")) continue;
+      ids.insert(id);
+      names.insert(text_of(token, "name"));
+      created.push_back(token);
+    }
+  }
+  return created;
+}
+
 Result<int> remove(Run& run, const TokenOptions& options) {
   if (run.plan)
     return print_plan(run,
@@ -90,6 +133,26 @@ Result<int> remove(Run& run, const TokenOptions& options) {
                        "", options.operation}));
   TRY_ASSIGN(const json::Value result, object_of(reply));
   return print(run, result, "deleted token " + options.id);
+}
+
+// Revokes one token. The tokens that it has created stay valid, because applications may use them.
+// They are listed afterwards, when it can create no more. A token that revokes itself cannot read
+// them then, so they are also looked up before.
+Result<int> revoke_one(Run& run, const TokenOptions& options) {
+  const json::Array before = all_tokens(run).value_or(json::Array{});
+  const auto own = std::ranges::find(before, options.id,
+                                     [](const json::Value& token) { return text_of(token, "id"); });
+  if (own == before.end() || text_of(*own, "role") != "admin") return remove(run, options);
+  json::Array created = tokens_created_by(run, *own, before);
+  TRY_ASSIGN(const int code, remove(run, options));
+  if (const auto after = all_tokens(run)) created = tokens_created_by(run, *own, *after);
+  for (const json::Value& token : created)
+    print_notice(
+        run,
+        fmt::format("token {} has created the token {} ({}, {}) at {}, which stays valid",
+                    options.id, text_of(token, "id"), json::to_text(text(text_of(token, "name"))),
+                    text_of(token, "role"), text_of(token, "created")));
+  return code;
 }
 
 // Returns true if `name` is `user` or ends in " (<user>)", in any letter case.
@@ -160,7 +223,7 @@ void warn_of_named_tokens(Run& run, const json::Array& tokens, const std::string
 Result<int> revoke_tokens(Run& run, TokenOptions options) {
   if (options.user.empty() == options.id.empty())
     return fail(Errc::invalid_argument, "give either the ID of a token or --user");
-  if (options.user.empty()) return remove(run, options);
+  if (options.user.empty()) return revoke_one(run, options);
   if (!options.operation.empty())
     return fail(Errc::invalid_argument,
                 "--operation cannot be used with --user, because each token is one write");
@@ -326,7 +389,11 @@ void add_token_commands(CLI::App& app, Run& run) {
   on(run, token->add_subcommand("list", "List the tokens, without their secrets."),
      [&run] { return list_tokens(run); });
 
-  CLI::App* delete_command = token->add_subcommand("revoke", "Revoke a token.")->alias("delete");
+  CLI::App* delete_command = token
+                                 ->add_subcommand("revoke",
+                                                  "Revoke a token. For an admin token, the command "
+                                                  "also lists the tokens that it has created.")
+                                 ->alias("delete");
   delete_command->add_option("id", options->id, "ID of the token, as shown by `token list`.");
   delete_command->add_option("--user", options->user,
                              "Revoke all sessions of this person, and the tokens that they "

@@ -128,8 +128,10 @@ Result<void> add_site_restore(SiteRebuild& rebuild, const std::string& request) 
   rebuild.steps.emplace_back(
       fmt::format("restore the backup on this machine, {}, and send the data to node {}",
                   rebuild.stop_text(), site.hosts.front().node.value),
-      [&rebuild, source] {
-        return restore_to_host(rebuild.run, source, rebuild.hosts.front(),
+      [&rebuild, source]() -> Result<void> {
+        // The restore keeps the token that it runs with, which the later steps need.
+        TRY_ASSIGN(const SiteClient client, SiteClient::open(rebuild.run, rebuild.site.directory));
+        return restore_to_host(client.run(), source, rebuild.hosts.front(),
                                rebuild.draft->definitions(),
                                [&rebuild](const std::string& cluster) -> Result<void> {
                                  TRY(rebuild.stop_nodes());

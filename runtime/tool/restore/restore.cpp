@@ -11,6 +11,7 @@
 #include <optional>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "runtime/backup/lineage.hpp"
 #include "runtime/backup/restore/undone_log.hpp"
@@ -27,6 +28,7 @@
 #include "runtime/tool/restore/restore_directory.hpp"
 #include "runtime/tool/restore/restore_plan.hpp"
 #include "runtime/tool/restore/restore_take_over.hpp"
+#include "runtime/tool/restore/restore_tokens.hpp"
 
 namespace mainstay::tool {
 
@@ -104,15 +106,10 @@ Result<backup::Rebuilt> read_records(const Run& run, const config::Config& confi
 // Returns the writes that pause the adapters and services. `plan` is the plan file with which
 // several nodes restore the same state, or null. All these nodes must make the same writes, so the
 // plan's list of definitions is used instead of the files on this host.
-std::vector<record::Action> pause_actions(const Run& run, const config::Config& config,
+std::vector<record::Action> pause_actions(const config::Config& config,
                                           const record::StateReader& view,
                                           const RestorePlan* plan) {
   if (plan == nullptr) return rest_everything(view, defined_on_host(config));
-  for (const std::string& name : left_running(view, plan->defined, defined_on_host(config)))
-    print_notice(run, "'" + name +
-                          "' is not paused, because neither the backup nor the plan knows this "
-                          "adapter or service. Move its definition file away before you start the "
-                          "node, and put it back after `mainstay restore resume`");
   if (plan->format == 1) return backup::rest_known_kinds(view, plan->defined);
   return rest_everything(view, plan->defined);
 }
@@ -128,20 +125,29 @@ backup::Clusters successors_of(backup::Storage& repository, ClusterId origin) {
   return later;
 }
 
-// Reads the archived log after the restore point, up to entry `last`. Returns writes that list the
-// outbound operations sent in that period.
-//
-// Warns about revoked tokens that become valid again. It does not revoke them, because their
-// replacements are lost and the operator could be locked out.
+// Fails if this host defines an adapter or service that the plan would not pause.
+Result<void> check_plan_pauses_all(const config::Config& config, const record::StateReader& view,
+                                   const RestorePlan& plan) {
+  const auto names = left_running(view, plan.defined, defined_on_host(config));
+  if (names.empty()) return {};
+  return fail(Errc::precondition_failed,
+              fmt::format("neither the backup nor the plan knows these adapters or services, so "
+                          "they would not be paused: {}. "
+                          "Nothing was restored. Move their definition files away until `mainstay "
+                          "restore resume`, and run the command again",
+                          fmt::join(names, ", ")));
+}
+
+// Reads the archived log after the restore point, up to entry `last`.
 //
 // The other region may have made writes before the restore point that an outage delayed until after
 // it. A description of them is added to `loss`. They need no --accept-loss, because the state at
 // the restore point is intact and the backups still contain them.
-Result<std::vector<record::Action>> review_undone_log(const Run& run, const OpenedSource& source,
-                                                      const RestoreSource& options,
-                                                      const record::StateReader& restored,
-                                                      consensus::Index last, bool is_single_node,
-                                                      std::string& loss) {
+Result<backup::UndoneLog> review_undone_log(const Run& run, const OpenedSource& source,
+                                            const RestoreSource& options,
+                                            const record::StateReader& restored,
+                                            consensus::Index last, bool is_single_node,
+                                            std::string& loss) {
   TRY_ASSIGN(const auto keys, backup::read_key_file(options.selection.identity));
   const ClusterId origin = source.rebuild.plan().set.cluster;
   backup::Clusters later = successors_of(*source.repository, origin);
@@ -152,39 +158,42 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
     later.clear();
     print_notice(run,
                  "the hub cannot list what the adapters have sent since the earlier restore. "
-                 "Compare the external systems with the records yourself");
+                 "Compare the external systems with the records yourself, and repeat the "
+                 "revocations of tokens since then");
   }
   backup::UndoneLog log = backup::read_undone_log(*source.repository, keys, origin, restored,
                                                   source.moment, last, later);
   // All nodes that share a plan file must read the same log, so a temporary error fails the
   // restore.
   if (log.error && log.error->code == Errc::unavailable) return Failure{*log.error};
-  if (log.error)
+  if (log.error) {
+    const std::string gap =
+        "the log after the restore point was not read in full: " + log.error->message;
+    const auto tokens = restored.find_collection(record::system_collection::tokens);
+    if (log.error->code != Errc::too_large && tokens && tokens->live != 0 && !options.accept_loss)
+      return fail(
+          Errc::precondition_failed,
+          gap +
+              ". Tokens that were revoked since then could work again. Nothing was restored. To "
+              "restore anyway, add --accept-loss, or create a plan with that option");
     print_notice(
-        run, "the log after the restore point was not read in full: " + log.error->message +
-                 ". Check which tokens were revoked since then, and what the adapters have sent");
+        run, gap + ". Check which tokens were revoked since then, and what the adapters have sent");
+  }
   if (!log.peer_loss.empty()) loss += (loss.empty() ? "" : ". Also, ") + log.peer_loss;
   if (!log.peer_notice.empty()) print_notice(run, log.peer_notice);
   if (log.has_erasure)
     print_notice(run,
                  "personal data was erased after the restore point, and the restored records may "
                  "contain it. When the cluster has started, repeat those erasures");
-  // Expired tokens, such as those of ended sessions, need no warning. The cluster removes them.
-  std::erase_if(log.tokens, [&](const std::string& id) {
-    const auto token = record::find_value(restored, record::system_collection::tokens, id);
-    const auto expires = mainstay::time_of(text_of(token.value(), "expires"));
-    return expires && *expires <= run.world.clock.wall();
-  });
-  for (const std::string& id : log.tokens)
-    print_notice(
-        run, fmt::format(
-                 "token {0} was revoked after the restore point, and works again. When the cluster "
-                 "has started, run `mainstay token revoke {0}`",
-                 id));
+  return log;
+}
+
+// Returns the rows that list the outbound operations that were sent after the restore point. They
+// are left out for a backup from before cluster version 5, so that this release and release 0.7.0
+// restore the same state from such a backup.
+std::vector<record::Action> undone_operations(const Run& run, const OpenedSource& source,
+                                              backup::UndoneLog log) {
   std::vector<record::Action> rows;
-  // The returned rows list the outbound operations that were sent after the restore point. They are
-  // left out for a backup from before cluster version 5, so that this release and release 0.7.0
-  // restore the same state from such a backup.
   constexpr std::uint32_t data_format_of_version_5 = 6;
   if (source.rebuild.manifest().data_format >= data_format_of_version_5)
     for (auto& [key, row] : log.operations) rows.push_back(std::move(row));
@@ -200,7 +209,7 @@ Result<std::vector<record::Action>> review_undone_log(const Run& run, const Open
 //
 //   1. It imports the backup and replays the archived log up to the restore point.
 //   2. It checks that any loss was accepted, either in `options` or in the `plan`.
-//   3. It scans the log after the restore point, for example for sent outbound operations. This
+//   3. It scans the log after the restore point, for sent outbound operations and revocations. This
 //      is skipped for a drill, and for a cluster that joins as a second region.
 //   4. It makes the final writes, which pause the adapters, and stores the first membership.
 //
@@ -232,11 +241,16 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   if (!pairing.is_paired()) pairing = {};
   // With --as-region, the new cluster joins the backup's cluster as its second region.
   const bool joins = options != nullptr && !options->as_region.empty();
-  // The rows that list the outbound operations that were sent after the restore point.
-  std::vector<record::Action> undone;
+  if (plan != nullptr && !joins) TRY(check_plan_pauses_all(config, *saved, *plan));
+  // The rows that list the outbound operations that were sent after the restore point, and the
+  // writes that correct the tokens.
+  std::vector<record::Action> undone, tokens;
   if (options != nullptr && !joins) {
-    TRY_ASSIGN(undone, review_undone_log(run, source, *options, *saved, offered.entry,
-                                         plan == nullptr || plan->nodes.size() == 1, loss));
+    TRY_ASSIGN(backup::UndoneLog log,
+               review_undone_log(run, source, *options, *saved, offered.entry,
+                                 plan == nullptr || plan->nodes.size() == 1, loss));
+    TRY_ASSIGN(tokens, correct_tokens(run, config, *saved, log, plan));
+    undone = undone_operations(run, source, std::move(log));
   }
   if (joins) TRY(rebuilt.import->join_as(options->as_region, origin));
   std::uint64_t user_records = 0;
@@ -244,7 +258,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   const auto final_writes = [&](const record::StateReader& view) {
     user_records = user_records_in(view);
     if (joins) return forget_peer_state(view);
-    std::vector<record::Action> actions = pause_actions(run, config, view, plan);
+    std::vector<record::Action> actions = pause_actions(config, view, plan);
     // A plan file of format 1 gets only the writes that pause the adapters and services.
     if (plan != nullptr && plan->format == 1) return actions;
     // The rows in `undone` are added only if their collection exists, or if one of `actions`
@@ -255,6 +269,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
       std::ranges::move(undone, std::back_inserter(actions));
     std::ranges::move(backup::note_restore_point(view, origin, rebuilt.counters, offered),
                       std::back_inserter(actions));
+    std::ranges::move(tokens, std::back_inserter(actions));
     return actions;
   };
   const auto first_membership = [&config, plan, &formed](const record::Counters& last) {

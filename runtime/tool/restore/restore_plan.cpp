@@ -17,6 +17,7 @@
 #include "runtime/backup/lineage.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/tool/restore/restore_tokens.hpp"
 
 namespace mainstay::tool {
 
@@ -71,6 +72,12 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
                    (moment_text(source.moment).empty() || ends_before_time(source));
   plan.loss = std::move(loss);
   plan.defined = defined_on_host(config);
+  if (plan.region.empty() && (!plan.is_latest || !plan.loss.empty())) {
+    const record::Action token = issue_spare_token(run);
+    plan.format = 3;
+    plan.spare_token = {token.key, std::string{token.value.view()}};
+    plan.accepts_loss = options.accept_loss;
+  }
   return plan;
 }
 
@@ -98,7 +105,7 @@ RestoreSource as_planned(RestoreSource options, const RestorePlan& plan) {
   options.before = plan.before;
   options.history = plan.history;
   options.as_region = plan.region;
-  options.accept_loss = !plan.loss.empty();
+  options.accept_loss = plan.accepts_loss || !plan.loss.empty();
   return options;
 }
 

@@ -172,8 +172,8 @@ void add_moment(CLI::App* command, RestoreSource& source) {
           ->check(CLI::Range(std::uint64_t{1}, std::uint64_t(-1)));
   CLI::Option* before =
       command->add_option("--before", source.before,
-                          "Idempotency key of a write or batch. The command restores the data as "
-                          "it was just before that write or batch.");
+                          "Idempotency key of a write, a batch or a call to an actor. The command "
+                          "restores the data as it was just before that request.");
   at->excludes(entry)->excludes(before)->check(is_given);
   before->excludes(entry)->check(is_given);
 }

@@ -4,6 +4,7 @@
 
 #include "runtime/backup/restore/rehearsal.hpp"
 #include "runtime/backup/storage/directory_storage.hpp"
+#include "runtime/cluster/mail.hpp"
 #include "runtime/consensus/formation.hpp"
 #include "runtime/store/row_export.hpp"
 #include "runtime/sys/clock.hpp"
@@ -157,6 +158,25 @@ TEST_F(RebuildTest, BeforeAnOperationIsBeforeItWasCarriedOutFirst) {
   EXPECT_EQ(rebuild({{}, {}, "early"}).value(), counters_at(4));
   EXPECT_EQ(why_not({{}, {}, "mist"}), "the archived log in '" + storage_.text() +
                                            "' has no operation with the idempotency key 'mist'");
+}
+
+TEST_F(RebuildTest, BeforeACallToAnActorIsBeforeItsMessageWasStored) {
+  const auto store_call = [this](const char* command, const char* call) {
+    write_commands({store::command_of(
+        command, {{record::ActionKind::put, "hub-mail-wave", cluster::mail::call_name("W", call),
+                   Bytes{std::string{"{}"}}}})});
+  };
+  write_commands(
+      {store::command_of("declare", {store::RandomCommands::declare("hub-mail-wave", "{}")})});
+  save();
+  store_call("earlier", "bad-call-2");
+  store_call("message", "bad-call");
+  save();
+  store_call("receipt", "bad-call");
+  archive(2, 4);
+  archive(5, 5);
+  EXPECT_EQ(rebuild({{}, {}, "bad-call"}).value(), counters_at(3));
+  EXPECT_EQ(rebuild({{}, {}, "bad-call-2"}).value(), counters_at(2));
 }
 
 TEST_F(RebuildTest, BeforeAStepIsBeforeItsCommand) {

@@ -1,4 +1,9 @@
-// Tests the commands `restore plan` and `restore cluster --plan-file`.
+// Tests the commands `restore plan` and `restore cluster --plan-file`, and the tokens of a cluster
+// that is restored with or without a plan.
+#include <set>
+
+#include "runtime/api/access.hpp"
+#include "runtime/record/rows.hpp"
 #include "tests/unit/tool/restore_fixture.hpp"
 
 namespace mainstay::tool::restore_tests {
@@ -30,6 +35,95 @@ class RestorePlanTest : public RestoreTest {
     return json::parse(ok(arguments)).value_or(json::Value::object());
   }
 };
+
+// Entry 5 is the restore point. Afterwards, two admin tokens are created, and one is revoked.
+class RestoredTokensTest : public RestorePlanTest {
+ protected:
+  using Names = std::set<std::string>;
+
+  RestoredTokensTest() {
+    add({created("leaked00"), created("retained")});
+    add({created("backdoor"), created("operator")});
+    add({{record::ActionKind::remove, "_tokens", "leaked00", {}}});
+    archive(3, 6);
+    last_file_ = archive(7, 7);
+  }
+
+  static std::string secret_of(const std::string& id) {
+    return "mst_" + id + "_" + std::string(api::token_secret_size, 's');
+  }
+  static record::Action created(const std::string& id) {
+    const api::TokenRecord token{id, api::hash_of_token(secret_of(id)), api::Role::admin, {}, "",
+                                 {}};
+    return {record::ActionKind::put, "_tokens", id, Bytes{to_json(token)}};
+  }
+  // Returns the names of the tokens in a restored directory. The spare token counts only if
+  // `printed` has its secret.
+  Names tokens_in(const std::string& directory, const std::string& printed = {}) {
+    store::StoreOptions options = options_;
+    options.directory = path(directory + std::to_string(restored_));
+    SeededRandom random{1};
+    const auto node = store::NodeStore::open(options, random).value();
+    Names names;
+    record::scan_rows(node->records().read().value()->state(), "_tokens", "",
+                      [&](std::string_view id, const json::Value& row) {
+                        const std::size_t at = printed.find("mst_" + std::string{id});
+                        const std::string secret =
+                            at == printed.npos
+                                ? secret_of(std::string{id})
+                                : printed.substr(at, secret_of(std::string{id}).size());
+                        EXPECT_EQ(text_of(row, "hash"), api::hash_of_token(secret)) << id;
+                        return names.insert(text_of(row, "name")).second;
+                      });
+    return names;
+  }
+
+  std::string last_file_;
+};
+
+TEST_F(RestoredTokensTest, ARevokedTokenStaysRevokedAndTheOperatorGetsIn) {
+  ok(cluster({"--entry", "5", "--token", secret_of("operator")}));
+  EXPECT_EQ(tokens_in("new"), (Names{"operator", "retained"}));
+  ok(cluster({"--entry", "5", "--token", secret_of("retained")}));
+  EXPECT_EQ(tokens_in("new"), Names{"retained"});
+  for (const std::string& token :
+       {std::string{}, secret_of("leaked00"), secret_of("operator") + "x"}) {
+    std::vector<std::string> options{"--entry", "5"};
+    if (!token.empty()) options.insert(options.end(), {"--token", token});
+    const Ran ran = tool(cluster(options));
+    EXPECT_EQ(tokens_in("new", ran.err), (Names{"restore", "retained"})) << ran.err;
+  }
+  ok(cluster({"--entry", "6"}));
+  EXPECT_EQ(tokens_in("new"), (Names{"backdoor", "operator", "retained"}));
+}
+
+TEST_F(RestoredTokensTest, APlanHoldsTheSpareTokenWithoutItsSecret) {
+  const Ran planned = tool(plan({"--entry", "5"}));
+  ok(restore(node(1)));
+  EXPECT_EQ(tokens_in("planned", planned.err), (Names{"restore", "retained"}));
+  EXPECT_THAT(planned.out, testing::Not(HasSubstr("mst_")));
+  json::Value earlier = json::parse(planned.out).value();
+  earlier.set("format", json::Value::number(2));
+  store::write_whole(path("plan.json"), json::to_text(earlier));
+  expect_refused(restore(node(2)), Errc::precondition_failed, "would make it valid again");
+}
+
+TEST_F(RestoredTokensTest, RevocationsThatCannotBeReadAreALossToAccept) {
+  store::write_whole(last_file_, "damaged");
+  expect_refused(cluster({"--entry", "5"}), Errc::precondition_failed, "could work again");
+  EXPECT_EQ(entry_of({"--entry", "5", "--accept-loss"}), 5U);
+  ok(plan({"--entry", "5", "--accept-loss"}));
+  ok(restore(node(2)));
+}
+
+TEST_F(RestorePlanTest, AnAdapterThatThePlanWouldNotPauseIsRefused) {
+  ok(plan({}));
+  std::filesystem::create_directory(path("adapters"));
+  store::write_whole(path("adapters/wms.toml"), "");
+  const Ran ran = run_tool(restore(node(2)), {{"MAINSTAY_ADAPTERS_DIRECTORY", path("adapters")}});
+  EXPECT_EQ(ran.code, exit_code_of(Errc::precondition_failed));
+  EXPECT_THAT(ran.err, HasSubstr("would not be paused: wms"));
+}
 
 TEST_F(RestorePlanTest, AllNodesRestoreTheSameEntryAlthoughTheArchiveGrows) {
   archive(3, 3);
