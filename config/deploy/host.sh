@@ -239,7 +239,10 @@ check_changes() {
     -exec sed -i "s,\\([\"']\\)$settings\\([/\"']\\),\\1$stage\\2,g" {} +
   # The check starts the programs of actors. One that has not changed must not block, for example, new certificates.
   changes_actors || find "$stage" -path "$stage${actors#"$settings"}/*.toml" -delete
-  as_node env "PATH=$(unit_path)$PATH" mainstayd --config "$stage/mainstayd.toml" --check-config >"$work/output" 2>&1 || {
+  # During an upgrade, plain HTTP is declared in the unit, because the earlier release rejects the setting in its file.
+  plain=$(systemctl show --property Environment mainstayd | sed -n 's/.*[=" ]\(MAINSTAY_API_PLAIN_HTTP=[a-z]*\).*/\1/p')
+  as_node env "PATH=$(unit_path)$PATH" ${plain:+"$plain"} \
+    mainstayd --config "$stage/mainstayd.toml" --check-config >"$work/output" 2>&1 || {
     [ "$starts" != certificates ] || exit 0 # They may fit only the other new files, and then arrive with those.
     sed "s,$stage,$settings,g" "$work/output" >&2
     refuse "the new configuration is invalid on this host, so it was not installed. Correct node-$node.toml, services/ or adapters/"

@@ -20,6 +20,7 @@
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/config/loopback.hpp"
 #include "runtime/http/problem.hpp"
 #include "runtime/sys/file.hpp"
 
@@ -124,14 +125,27 @@ http::Call Session::complete(const config::Endpoint& endpoint, http::Call call, 
   return call;
 }
 
+Result<void> Session::check_endpoint(const config::Endpoint& endpoint) const {
+  if (!options_.guards_token || options_.tls || token().empty() ||
+      config::is_loopback_host(endpoint.host))
+    return {};
+  return fail(Errc::invalid_argument,
+              "the token would reach " + to_string(endpoint) +
+                  " unencrypted. To use TLS, give the CA with --ca, or write https:// before each "
+                  "endpoint. To send it anyway, write http://");
+}
+
 void Session::send(const config::Endpoint& endpoint, http::Call call, Millis wait,
                    http::Client::Done done) {
+  if (const auto allowed = check_endpoint(endpoint); !allowed)
+    return done(Failure{allowed.error()});
   client_.send(endpoint, complete(endpoint, std::move(call), wait),
                clock_.monotonic() + wait + options_.answer_slack, std::move(done));
 }
 
 Result<http::Reply> Session::attempt(const config::Endpoint& endpoint, http::Call call,
                                      Millis wait) {
+  TRY(check_endpoint(endpoint));
   return client_.call(endpoint, complete(endpoint, std::move(call), wait),
                       clock_.monotonic() + wait + options_.answer_slack);
 }

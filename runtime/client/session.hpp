@@ -46,6 +46,8 @@ struct Options {
   std::map<std::string, std::string> prefixes = {};
   // If a node rejects the token, seek() and ask() read a replacement from this file. May be empty.
   std::string token_file = {};
+  // If true, the token is sent as plain HTTP only to loopback addresses. See check_endpoint().
+  bool guards_token = false;
 };
 
 // Whether a request may be sent again when an earlier attempt may have been carried out.
@@ -95,6 +97,10 @@ class Session {
   // HTTP client's thread.
   void send(const config::Endpoint& endpoint, http::Call call, Millis wait,
             http::Client::Done done);
+
+  // Fails with `invalid_argument` if Options::guards_token forbids sending to this endpoint. Each
+  // attempt there then fails in the same way, without a connection. send() reports that at once.
+  Result<void> check_endpoint(const config::Endpoint& endpoint) const;
 
   const std::vector<config::Endpoint>& endpoints() const { return options_.endpoints; }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/base/limits.hpp"
+#include "runtime/config/loopback.hpp"
 #include "runtime/config/options.hpp"
 #include "runtime/config/toml.hpp"
 
@@ -113,9 +114,7 @@ void check_api(const Config& config, Findings& findings) {
 
 bool is_loopback(const std::string& address) {
   const auto endpoint = parse_endpoint(address);
-  if (!endpoint) return false;
-  const std::string& host = endpoint->host;
-  return host == "localhost" || host == "::1" || host.starts_with("127.");
+  return endpoint && is_loopback_host(endpoint->host);
 }
 
 std::string advertised(const std::string& advertise, const std::string& listed,
@@ -160,15 +159,9 @@ Result<void> Config::validate() const {
 }
 
 std::vector<std::string> Config::warnings() const {
-  std::vector<std::string> all;
-  if (is_loopback(api_listen)) return all;
-  if (!auth_enabled)
-    all.push_back("auth.enabled: authentication is off, so anyone who can reach " + api_listen +
-                  " has full access");
-  else if (api_tls_certificate.empty())
-    all.push_back("api.tls_certificate: no certificate is set, so tokens are sent to " +
-                  api_listen + " unencrypted");
-  return all;
+  if (auth_enabled || is_loopback(api_listen)) return {};
+  return {"auth.enabled: authentication is off, so anyone who can reach " + api_listen +
+          " has full access"};
 }
 
 std::string Config::peer_address() const {

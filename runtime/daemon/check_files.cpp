@@ -7,6 +7,7 @@
 
 #include "runtime/alerts/definition.hpp"
 #include "runtime/base/json.hpp"
+#include "runtime/config/loopback.hpp"
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/programs.hpp"
 #include "runtime/daemon/services.hpp"
@@ -105,11 +106,26 @@ std::vector<std::string> missing_declarations(const config::Config& config) {
   return adapters ? (*adapters)->incomplete() : std::vector<std::string>{};
 }
 
+Result<void> check_api_encryption(const config::Config& config) {
+  if (!config.api_tls_certificate.empty() || config.api_plain_http) return {};
+  TRY_ASSIGN(const config::Endpoint listen, config::parse_endpoint(config.api_listen));
+  if (config::is_loopback_host(listen.host)) return {};
+  return fail(Errc::invalid_argument,
+              "api.tls_certificate: required, because tokens and records would reach " +
+                  config.api_listen +
+                  " unencrypted. Create a certificate with `mainstay certs api`. To serve plain "
+                  "HTTP anyway, set api.plain_http = true. "
+                  "Until an upgrade from release 0.9.0 is finalized, set the variable "
+                  "MAINSTAY_API_PLAIN_HTTP=true instead, which that release ignores");
+}
+
 std::vector<std::string> check_as_node(const config::Config& config, const std::string& file) {
   const auto unit = sys::service_unit_of(file);
   // While `user` exists, a process that runs as root accesses files as the node's user.
   const sys::NodeUser user{unit, config.data_directory};
   std::vector<std::string> problems = check_files(config);
+  if (const auto encrypted = check_api_encryption(config); !encrypted)
+    problems.push_back(encrypted.error().message);
   const auto require = [&](const std::string& path, int access, const std::string& fix) {
     if (!user.name().empty() && access_is_denied(path, access))
       problems.push_back("the node's user " + user.name() + " cannot access '" + path +

@@ -16,9 +16,14 @@ std::vector<std::string> check_files(const config::Config& config);
 // Returns the errors of the adapter definitions that lack required settings.
 std::vector<std::string> missing_declarations(const config::Config& config);
 
-// Like check_files(), but uses the permissions of the node's user if root runs the check. It also
-// checks that the node can read the configuration file `file` ("" if there is none) and write to
-// its data directory.
+// Fails with `invalid_argument` if the API would be served as plain HTTP outside loopback, and
+// api.plain_http does not declare that. Config::validate() leaves this out, because the starter and
+// the tool also read the configurations of earlier releases.
+Result<void> check_api_encryption(const config::Config& config);
+
+// Like check_files() with check_api_encryption(), but uses the permissions of the node's user if
+// root runs the check. It also checks that the node can read the configuration file `file` ("" if
+// there is none) and write to its data directory.
 std::vector<std::string> check_as_node(const config::Config& config, const std::string& file);
 
 }  // namespace mainstay::daemon

@@ -407,6 +407,10 @@ int serve(const config::Config& config, const Surroundings& around, node::Node& 
 int run(const config::Config& config, const Surroundings& around) {
   log_info("mainstayd", "starting mainstayd {} as node {} with data directory {}", around.release,
            config.node_id, config.data_directory);
+  if (const auto encrypted = check_api_encryption(config); !encrypted) {
+    log_error("mainstayd", "{}", encrypted.error().message);
+    return exit_code_of(encrypted.error().code);
+  }
   return_freed_memory_in_background();
   watch_threads();
   // These objects record which adapter or service has crashed the process.

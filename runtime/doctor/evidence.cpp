@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/config/loopback.hpp"
+
 namespace mainstay::doctor {
 
 const ClusterView* newest_view(const Evidence& evidence) {
@@ -100,7 +102,7 @@ double growth(const NodeSeen& node, std::string_view name) {
 }
 
 bool is_loopback(std::string_view host) {
-  return host == "localhost" || host == "::1" || host.starts_with("127.");
+  return config::is_loopback_host(host);
 }
 
 }  // namespace mainstay::doctor

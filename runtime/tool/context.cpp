@@ -125,6 +125,7 @@ Result<void> add_endpoints(const std::string& list, Context& context) {
                 "--endpoint, MAINSTAY_ENDPOINTS or the context file. An "
                 "endpoint without a scheme counts as https:// when a CA certificate is set");
   context.tls = secure;
+  context.declares_plain = plain;
   return {};
 }
 

@@ -11,7 +11,8 @@
 //   endpoints = "https://10.1.0.1:7400"
 //
 // An endpoint is host:port or http(s)://host[:port][/prefix]. If `ca` is set, host:port means
-// HTTPS. If no endpoint is given anywhere, the tool uses the node on this host (local_node.hpp).
+// HTTPS. Otherwise, it gets a token only if it is a loopback address. If no endpoint is given
+// anywhere, the tool uses the node on this host (local_node.hpp).
 #pragma once
 
 #include <map>
@@ -33,6 +34,8 @@ struct Context {
   std::string token_file = {};  // The file from which `token` was read, or "".
   // A warning for the user if MAINSTAY_ENDPOINTS and --context have no address in common.
   std::string warning = {};
+  // True if an endpoint has the scheme http://, which allows sending the token unencrypted.
+  bool declares_plain = false;
 };
 
 // The context options from the command line. An empty value means that the option was not given.

@@ -31,7 +31,8 @@ int report(const Run& run, const Error& error) {
 void add_context_options(CLI::App& app, Run& run) {
   app.add_option("--endpoint", run.flags.endpoints,
                  "Address of the node to connect to, as `host:port` or "
-                 "`https://host[:port][/prefix]`. Repeat "
+                 "`https://host[:port][/prefix]`. To send a token without TLS to another host, "
+                 "write `http://` before the address. Repeat "
                  "the option to try several nodes in turn. By default, the tool looks in "
                  "`MAINSTAY_ENDPOINTS`, then in the context file, then in the configuration of a "
                  "node on this host. If it finds no address, it uses `127.0.0.1:7400`.")

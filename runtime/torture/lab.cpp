@@ -252,6 +252,9 @@ Result<void> Lab::start(std::uint32_t node, const fs::path& recording) {
     if (!recording.empty()) command.variables[record_variable] = recording.string();
     controls_.at(node - 1)->recorded = 0;
   }
+  // The nodes may have addresses in a private network namespace. The variable also suits an earlier
+  // release, which would reject the setting in its file.
+  command.variables["MAINSTAY_API_PLAIN_HTTP"] = "true";
   TRY_ASSIGN(Process process, Process::start(command));
   processes_.erase(node);
   processes_.emplace(node, std::move(process));

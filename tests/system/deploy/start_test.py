@@ -80,6 +80,7 @@ class StartTest(unittest.TestCase):
 
     def listen_as_in_the_image(self):
         image = pathlib.Path("release/Containerfile").read_text(encoding="utf-8")
+        self.environment["MAINSTAY_API_PLAIN_HTTP"] = "true"
         for name, port in (("MAINSTAY_API_LISTEN", self.api), ("MAINSTAY_PEER_LISTEN", self.peer)):
             self.environment[name] = re.search(name + r"=(\S+):\d+", image)[1] + f":{port}"
 

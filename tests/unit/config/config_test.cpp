@@ -201,11 +201,10 @@ TEST(Config, AnOpenApiOnTheNetworkIsAWarning) {
     EXPECT_THAT(warnings(local, ""), testing::IsEmpty()) << local;
     EXPECT_THAT(warnings(local, off), testing::IsEmpty()) << local;
   }
-  for (const char* open : {"0.0.0.0:1", "[::]:1", "10.0.0.1:1", "host:1"}) {
-    EXPECT_THAT(warnings(open, ""), testing::ElementsAre(HasSubstr("unencrypted"))) << open;
+  for (const char* open : {"0.0.0.0:1", "[::]:1", "10.0.0.1:1", "host:1", "127.example.org:1"}) {
+    EXPECT_THAT(warnings(open, ""), testing::IsEmpty()) << open;
     EXPECT_THAT(warnings(open, off), testing::ElementsAre(HasSubstr("anyone who can reach")))
         << open;
-    EXPECT_THAT(warnings(open, "tls_certificate = \"a\"\ntls_key = \"b\"\n"), testing::IsEmpty());
   }
 }
 

@@ -78,6 +78,23 @@ TEST(CheckFiles, OnlyAMissingDeclarationStopsTheRehearsal) {
   EXPECT_THAT(check_files(config), ElementsAre(HasSubstr("broken"), lacks_contract));
 }
 
+TEST(CheckFiles, PlainHttpOutsideLoopbackMustBeDeclared) {
+  config::Config config = config::default_config(NodeId{1});
+  for (const char* local : {"127.0.0.1:1", "127.1.2.3:1", "[::1]:1", "localhost:1"}) {
+    config.api_listen = local;
+    EXPECT_TRUE(check_api_encryption(config)) << local;
+  }
+  for (const char* open : {"0.0.0.0:1", "[::]:1", "192.0.2.1:1", "127.example.org:1"}) {
+    config::Config plain = config;
+    plain.api_listen = open;
+    EXPECT_THAT(check_as_node(plain, ""), testing::Contains(HasSubstr("api.plain_http"))) << open;
+    config::Config declared = plain, encrypted = plain;
+    declared.api_plain_http = true;
+    encrypted.api_tls_certificate = "api.pem";
+    EXPECT_TRUE(check_api_encryption(declared) && check_api_encryption(encrypted)) << open;
+  }
+}
+
 TEST(CheckFiles, AFileThatMayNotBeReadIsNotMissing) {
   const fixtures::TemporaryDirectory directory;
   const std::string file = (directory.path() / "api.pem").string();

@@ -1,5 +1,9 @@
 #include "runtime/tool/context.hpp"
 
+#include <sstream>
+
+#include "runtime/sys/random.hpp"
+#include "runtime/tool/commands.hpp"
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {
@@ -34,6 +38,28 @@ TEST_F(ContextTest, FlagsOverruleTheEnvironmentAndThatTheFile) {
   EXPECT_EQ(text_of(find_context(flags, environment).value()), "e:5 ");
   EXPECT_EQ(find_context(flags, environment)->token, "of the flag");
   EXPECT_FALSE(find_context(flags, environment)->tls);
+}
+
+// No request leaves this host, because opening a session makes no connection.
+TEST_F(ContextTest, ATokenLeavesTheHostUnencryptedOnlyIfTheEndpointSaysSo) {
+  const auto opens = [](const char* endpoints, const char* token) {
+    std::stringstream stream;
+    const World world{stream,
+                      stream,
+                      stream,
+                      {{"MAINSTAY_ENDPOINTS", endpoints}, {"MAINSTAY_TOKEN", token}},
+                      sys::system_clock(),
+                      sys::system_random()};
+    tool::Run run{world, "1.0.0"};
+    return run.session().has_value();
+  };
+  for (const char* endpoints :
+       {"127.0.0.1:1", "localhost:1", "http://192.0.2.1:1", "https://192.0.2.1:1"})
+    EXPECT_TRUE(opens(endpoints, "secret")) << endpoints;
+  for (const char* endpoints : {"192.0.2.1:1", "127.example.org:1", "127.0.0.1:1,192.0.2.1:1"}) {
+    EXPECT_FALSE(opens(endpoints, "secret")) << endpoints;
+    EXPECT_TRUE(opens(endpoints, "")) << endpoints;
+  }
 }
 
 TEST_F(ContextTest, NamedContexts) {
