@@ -149,7 +149,7 @@ class UndoneTest(unittest.TestCase):
         for file, key, amount in (("bad1", "A", 100), ("bad2", "A", 1000), ("bad3", "B", 7), ("typo", "C", 400), ("good", "D", 5)):
             self.pay(file, key, amount)
         self.expect(lambda: time.time() > end, True)
-        self.assertEqual([token], re.findall(r"token revoke (\w+)", self.go_back()))
+        self.assertEqual([token], re.findall(r"token (\w+) was revoked", self.go_back()))
         for path in list(self.place.glob("bank/archive/*bad*")):
             path.unlink()
         next(self.place.glob("bank/archive/*typo*")).write_text('{"id": "C", "amount": 4}', encoding="utf-8")

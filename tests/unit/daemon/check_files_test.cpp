@@ -51,7 +51,7 @@ TEST(CheckFiles, TypesOfFilesWithoutAMappingAreNamed) {
       << R"({"mapping":"m","version":1,"records":[{"collection":"c","key":"/a","value":"."}]})";
   const auto check = [&](const char* type) {
     std::ofstream{directory.path() / "shop.toml"}
-        << "kind = \"file\"\n[settings]\ndirectory = \"shop\"\n"
+        << "kind = \"file\"\n[settings]\ndirectory = \"shop\"\narrival = \"rename\"\n"
            "[[settings.in]]\ntype = \"order\"\npattern = \"*\"\nformat = \"json\"\n"
            "[source]\ntypes = {"
         << type << " = {mapping = \"m.json\", messages = \"events\"}}\n";
