@@ -11,6 +11,7 @@
 #include "runtime/daemon/adapters.hpp"
 #include "runtime/daemon/programs.hpp"
 #include "runtime/daemon/services.hpp"
+#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/oidc/settings.hpp"
 #include "runtime/sys/clock.hpp"
 #include "runtime/sys/service_unit.hpp"
@@ -35,6 +36,15 @@ void find_unmapped_types(const integration::AdapterDefinition& definition,
                          ".toml: a [[settings.in]] table reads messages of type '" + type +
                          "', but this type has no mapping. Add the type to the setting 'types' in "
                          "the [source] table");
+}
+
+void note_event_settings(const integration::AdapterDefinition& definition,
+                         std::vector<std::string>& notes) {
+  for (const integration::EventSetting& setting : integration::event_settings(definition))
+    if (!setting.is_declared)
+      notes.push_back(
+          definition.name + ".toml: if " + setting.event + ", the hub waits for " + setting.path +
+          ". Release 0.9 rejects that setting, so add it only after an upgrade is finalized");
 }
 
 bool access_is_denied(const std::string& path, int access) {
@@ -64,7 +74,8 @@ bool runs_alone(const config::Config& config, const std::string& kind) {
 
 }  // namespace
 
-std::vector<std::string> check_files(const config::Config& config) {
+std::vector<std::string> check_files(const config::Config& config,
+                                     std::vector<std::string>* notes) {
   std::vector<std::string> problems;
   const auto note = [&problems](const auto& read) {
     if (!read) problems.push_back(read.error().message);
@@ -82,7 +93,10 @@ std::vector<std::string> check_files(const config::Config& config) {
   if (adapters) {
     const integration::DefinitionsPtr definitions = (*adapters)->poll();
     for (const auto& [name, mistake] : definitions->mistakes) problems.push_back(mistake);
-    for (const auto& definition : definitions->usable) find_unmapped_types(*definition, problems);
+    for (const auto& definition : definitions->usable) {
+      find_unmapped_types(*definition, problems);
+      if (notes != nullptr) note_event_settings(*definition, *notes);
+    }
   }
   note(alerts::load_definition(config.services_directory));
   note(oidc::load_settings(config.services_directory));
@@ -119,11 +133,12 @@ Result<void> check_api_encryption(const config::Config& config) {
                   "MAINSTAY_API_PLAIN_HTTP=true instead, which that release ignores");
 }
 
-std::vector<std::string> check_as_node(const config::Config& config, const std::string& file) {
+std::vector<std::string> check_as_node(const config::Config& config, const std::string& file,
+                                       std::vector<std::string>* notes) {
   const auto unit = sys::service_unit_of(file);
   // While `user` exists, a process that runs as root accesses files as the node's user.
   const sys::NodeUser user{unit, config.data_directory};
-  std::vector<std::string> problems = check_files(config);
+  std::vector<std::string> problems = check_files(config, notes);
   if (const auto encrypted = check_api_encryption(config); !encrypted)
     problems.push_back(encrypted.error().message);
   const auto require = [&](const std::string& path, int access, const std::string& fix) {

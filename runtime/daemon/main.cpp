@@ -25,9 +25,11 @@ mainstay::LogLevel level_of(const std::string& name) {
 int check(const mainstay::config::Loaded& loaded, const std::string& file) {
   for (const std::string& warning : loaded.warnings)
     std::fprintf(stdout, "warning: %s\n", warning.c_str());
-  const auto problems = mainstay::daemon::check_as_node(loaded.config, file);
+  std::vector<std::string> notes;
+  const auto problems = mainstay::daemon::check_as_node(loaded.config, file, &notes);
   for (const std::string& problem : problems) std::fprintf(stderr, "%s\n", problem.c_str());
   if (!problems.empty()) return exit_code_of(mainstay::Errc::invalid_argument);
+  for (const std::string& note : notes) std::fprintf(stdout, "note: %s\n", note.c_str());
   std::fputs("the configuration is valid\n", stdout);
   return 0;
 }

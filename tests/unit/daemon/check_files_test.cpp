@@ -78,6 +78,21 @@ TEST(CheckFiles, OnlyAMissingDeclarationStopsTheRehearsal) {
   EXPECT_THAT(check_files(config), ElementsAre(HasSubstr("broken"), lacks_contract));
 }
 
+TEST(CheckFiles, ASettingThatOnlyAnEventNeedsIsANote) {
+  const fixtures::TemporaryDirectory directory;
+  config::Config config;
+  config.adapters_directory = directory.path().string();
+  std::ofstream{directory.path() / "m.json"}
+      << R"({"mapping":"m","version":1,"records":[{"collection":"c","key":"/a","value":"."}]})";
+  std::ofstream{directory.path() / "shop.toml"}
+      << "kind = 'file'\nsource.types.order = {mapping = 'm.json', messages = 'events'}\n"
+         "[settings]\ndirectory = 'shop'\narrival = 'settled'\n"
+         "in = [{type = 'order', pattern = '*', format = 'csv'}]\n";
+  std::vector<std::string> notes;
+  EXPECT_THAT(check_files(config, &notes), IsEmpty());
+  EXPECT_THAT(notes, ElementsAre(HasSubstr("settings.in.final_line_break")));
+}
+
 TEST(CheckFiles, PlainHttpOutsideLoopbackMustBeDeclared) {
   config::Config config = config::default_config(NodeId{1});
   for (const char* local : {"127.0.0.1:1", "127.1.2.3:1", "[::1]:1", "localhost:1"}) {
