@@ -143,7 +143,7 @@ stage_tidy() { step "clang-tidy of all files" tidy_all; }
 
 stage_integration() {
   step "release 0.7.0, on which the oracle must fail" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
-  step "the previous release" released_daemon 0.8.0 "$(<tests/compat/released/0.8.0/commit)"
+  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
   step "external systems" ensure_counterparts
   MAINSTAY_COUNTERPARTS=required step "integration tests" run_tests "$build" -L 'integration|counterpart' -j 1
 }
@@ -173,7 +173,7 @@ stage_tsan() {
 
 stage_coverage() {
   step "release 0.7.0, on which the oracle must fail" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
-  step "the previous release" released_daemon 0.8.0 "$(<tests/compat/released/0.8.0/commit)"
+  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
   step "packages of --all" ensure_packages all system
   step "external systems" ensure_counterparts
   step "clang with coverage: build" coverage_build
@@ -195,7 +195,7 @@ stage_packages() {
 
 stage_kubernetes() {
   step "Kubernetes" ensure_kubernetes
-  step "the previous release" released_daemon 0.8.0 "$(<tests/compat/released/0.8.0/commit)"
+  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
   step "the chart of release 0.7.0" released_source 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
   step "the release image" release/make --image
   step "real pods" real_pods
@@ -211,7 +211,7 @@ stage_platforms() {
 stage_old-linux() {
   step "packages of --all" ensure_packages all image
   step "external systems" ensure_counterparts
-  step "the previous release" released_daemon 0.8.0 "$(<tests/compat/released/0.8.0/commit)"
+  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
   [ -x build/tools/busybox ] || unpack_tool busybox-static busybox
   [ -d build/conda/glibc-2.28/x86_64-conda-linux-gnu ] ||
     step "glibc 2.28" from_conda glibc-2.28 sysroot_linux-64=2.28 "unpack that package in build/conda/glibc-2.28"
@@ -229,7 +229,7 @@ stage_upgrades() {
 }
 
 stage_lifetime() {
-  step "the previous release" released_daemon 0.8.0 "$(<tests/compat/released/0.8.0/commit)"
+  step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
   step "external systems" ensure_counterparts
   step "lifetime tests" run_group lifetime
 }

@@ -262,14 +262,17 @@ real_pods() {
     /usr/bin/python3 -B -m tests.system.kubernetes.pods_test --build build
 }
 
-# released_daemon RELEASE COMMIT: builds its mainstayd once, into build/released/RELEASE/build/check. These releases need
+# released_daemon RELEASE COMMIT: builds its mainstayd once, into build/released/RELEASE/build/check. Releases before 0.9.0 need
 # Debian's own compilers.
 released_daemon() {
-  local source
-  ensure_packages earlier || return 1
+  local source path=$PATH
+  if ! printf '%s\n' 0.9.0 "$1" | sort -CV; then
+    ensure_packages earlier || return 1
+    path=/usr/bin:$PATH
+  fi
   source=$(readlink -m "$top/build/released/$1") # Clones may share this directory through a link.
   released_source "$1" "$2" || return 1
-  (top=$source PATH=/usr/bin:$PATH && configure "$source/build/check" -DMAINSTAY_TESTS=OFF -DMAINSTAY_BENCH=OFF) &&
+  (top=$source PATH=$path && configure "$source/build/check" -DMAINSTAY_TESTS=OFF -DMAINSTAY_BENCH=OFF) &&
     build_in "$source/build/check" --target mainstayd mainstay
 }
 

@@ -16,7 +16,7 @@ target_compile_definitions(applied_test PRIVATE MAINSTAY_RELEASE="${PROJECT_VERS
 
 # What a release left behind, with the programs of today (README.md).
 # Each stored archive is a test of its own, such as released_plant_test.0.6.0.
-foreach(kind plant backup regions)
+foreach(kind plant backup regions versions)
   file(GLOB archives CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/released released/*/${kind}.tar.xz)
   foreach(archive IN LISTS archives)
     cmake_path(GET archive PARENT_PATH release)

@@ -27,7 +27,7 @@ from tests.system.lab.process import wait_until
 from tests.system.s3 import stand_in
 
 OPTIONS = argparse.Namespace(build="build")
-PREVIOUS = "0.8.0"
+PREVIOUS = "0.9.0"
 OLD_CHART = "0.7.0"  # The last release whose pods wait for each other when all of them stop.
 HOST, PORT = "mainstay.plant.svc", 7400
 SERVICE = f"https://{HOST}:{PORT}"

@@ -1,7 +1,7 @@
 # The lifetime test (docs/contributing/lifetime.md).
 mainstay_system_test(lifetime_sequence_test MODULE tests.system.lifetime.sequence_test LABELS system)
 set(run MODULE tests.system.lifetime)
-set(released --released ${PROJECT_SOURCE_DIR}/build/released/0.8.0/build/check)
+set(released --released ${PROJECT_SOURCE_DIR}/build/released/0.9.0/build/check)
 file(GLOB sequences CONFIGURE_DEPENDS sequences/*.txt)
 foreach(sequence IN LISTS sequences)
   get_filename_component(name ${sequence} NAME_WE)
