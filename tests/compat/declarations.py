@@ -40,8 +40,23 @@ def add_to_tables(text, names, setting, value):
     return re.sub(rf"(?m)^(\[\[settings\.(?:{names})]]\n)((?:[^\[\n].*\n|\n)*)", completed, text)
 
 
+def with_filters(text):
+    """Lets each export that must state `where` keep all of its records."""
+    definition = tomllib.loads(text)
+    selected = {pointer for one in definition.get("export", []) for pointer, value in one.get("where", {}).items() if value != "false"}
+    names = "purchase_orders"
+    if definition["kind"] == "edi" or selected & {"/party", "/customer", "/supplier", "/own_order"}:
+        names += "|orders|shipments|receipts|order_responses|stock_reports|parties"
+
+    def filtered(table):
+        lacks_filter = re.search(rf'(?m)^collection = "({names})"', table[2]) and not re.search(r"(?m)^where\b", table[2])
+        return table[1] + "where = {}\n" * bool(lacks_filter) + table[2]
+    return re.sub(r"(?m)^(\[\[export]].*\n)((?:[^\[\n].*\n?|\n)*)", filtered, text)
+
+
 def upgraded(text, read_mapping):
     """Returns a definition with all required settings. `read_mapping` returns the text of a mapping file."""
+    text = with_filters(text)
     return with_contracts(with_adapter_settings(text), read_mapping)
 
 

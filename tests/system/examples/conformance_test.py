@@ -200,10 +200,6 @@ class PartnerTest(ExamplePlant):
             self.expected |= {(f"{name}-order", f"erp/{party}"): codes
                               for name, (own, codes) in SUPPLIERS.items() if own == party or self.release}
         self.expect("purchases", self.expected, self.sent)
-        self.expect("orders that reached both suppliers",
-                    {f"purchase_orders/erp/{party}": "sent_to_two_partners" for party, _ in SUPPLIERS.values() if self.release},
-                    lambda: {one["document"]: one["kind"] for name in SUPPLIERS
-                             for one in self.hub.ask(f"/v1/adapters/{name}/notices")["notices"]})
 
     def ship(self, step, record, pieces, receivers=EVERY, reporters=()):
         key = f"wms/{record['shipment']}"
@@ -266,12 +262,15 @@ class MappingTest(unittest.TestCase):
         self.assertRegex(self.mapped(odoo, lines=[{}]), "^nothing")
         self.assertRegex(self.mapped(odoo, status="requested", lines=[{}]), "^nothing")
 
-    def test_a_closed_order_is_cancelled_only_if_the_erp_has_cut_it_short(self):
-        good, rejected = {"quantity": "5", "open": "2"}, {"quantity": "4", "cancelled": "4", "status": "cancelled"}
+    def test_a_closed_order_is_reduced_if_the_erp_has_cut_it_short(self):
+        good = {"quantity": "5", "open": "2"}
         for mapping in (EXAMPLES / "postgres/wms_order.json", EXAMPLES / "odbc/odbc_order.json"):
             for progress in ({}, {"derived": True}):
-                self.assertRegex(self.mapped(mapping, status="closed", lines=[good, rejected], **progress), "^(trace|nothing)")
-            self.assertIn('"cancel"', self.mapped(mapping, status="closed", lines=[{**good, "cancelled": "2"}]))
+                self.assertRegex(self.mapped(mapping, status="closed", lines=[good], **progress), "^(trace|nothing)")
+            reduced = self.mapped(mapping, status="closed", lines=[{**good, "cancelled": "2"}])
+            self.assertRegex(reduced, r'"quantity": ?"?3')
+            self.assertNotIn('"cancel"', reduced)
+            self.assertIn('"cancel"', self.mapped(mapping, status="closed", lines=[{**good, "cancelled": "5"}]))
 
 
 if __name__ == "__main__":

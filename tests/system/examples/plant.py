@@ -8,6 +8,7 @@ import tarfile
 import tomllib
 import unittest
 
+from tests.compat.declarations import upgraded
 from tests.compat.releases import RELEASED
 from tests.system.examples import vendors
 from tests.system.examples.erp_mocks_test import serve
@@ -22,8 +23,9 @@ def example_files(release=None):
     if not release:
         return {path.name: path.read_text(encoding="utf-8") for path in [*definitions(), *mappings()]}
     with tarfile.open(RELEASED / release / "source.tar.xz") as archive:
-        return {one.name.rsplit("/", 1)[1]: archive.extractfile(one).read().decode() for one in archive
-                if re.search(r"config/examples/adapters/[^/]+/[^/]+\.(json|toml)$", one.name)}
+        files = {one.name.rsplit("/", 1)[1]: archive.extractfile(one).read().decode() for one in archive
+                 if re.search(r"config/examples/adapters/[^/]+/[^/]+\.(json|toml)$", one.name)}
+    return {name: upgraded(text, files.__getitem__) if name.endswith(".toml") else text for name, text in files.items()}
 
 
 class ExamplePlant(unittest.TestCase):

@@ -78,7 +78,7 @@ class Retailers(unittest.TestCase):
         cls.addClassCleanup(server.server_close)
         cls.addClassCleanup(server.shutdown)
         (adapters / "web.toml").write_text(
-            'kind = "http"\nexport = [{collection = "purchase_orders"}]\neffects = {call_timeout = "2s", settle = "100ms"}\n'
+            'kind = "http"\nexport = [{collection = "purchase_orders", where = {}}]\neffects = {call_timeout = "2s", settle = "100ms"}\n'
             f'[settings]\nurl = "http://127.0.0.1:{server.server_port}"\n'
             'out = [{type = "purchase_orders", path = "/orders", lookup = "/orders/{/order}"}]\n')
         cluster = Cluster(cls.place / "cluster", nodes=1, build=OPTIONS.build, options={"adapters.directory": str(adapters)})

@@ -149,7 +149,7 @@ class DeliveryTest(unittest.TestCase):
         self.sell("A")
         self.wait_acknowledged(1)
         self.cluster.run_tool("delete", "sales", "A")
-        wait_until(lambda: self.noticed("doubtful_export"), 60, "the notice")
+        wait_until(lambda: self.hub.letters("carrier"), 60, "the dead letter")
         self.assertEqual((["A"], 1), (self.carrier.posts, self.hub.balance_of_effects("carrier")[0]))
 
     def test_a_reconciliation_under_another_name_does_not_pass(self):
