@@ -32,9 +32,13 @@ Result<std::string> take_declaration(const Request& request, record::Action& act
     action.value = Bytes{record::declaration_patch(body)};
     return json::to_text(body);
   }
-  TRY_ASSIGN(const record::Declaration declaration, record::parse_declaration(request.body.view()));
+  // The field `patch` would turn the action into a patch, so it is rejected as an unknown field.
+  if (body.find("patch") != nullptr) TRY(record::parse_declaration(request.body.view()));
+  TRY(record::changed_declaration(std::nullopt, request.body.view()));
   action.value = Bytes{json::to_text(body)};
-  return record::to_json(declaration);
+  // A declaration that removes settings with null has no normal form.
+  const auto plain = record::parse_declaration(request.body.view());
+  return plain ? record::to_json(*plain) : json::to_text(body);
 }
 
 Result<Write> write_of(const Call& call) {
@@ -63,29 +67,20 @@ Result<Write> write_of(const Call& call) {
   return write;
 }
 
-// Adapts the command to a cluster whose version is too old to merge declarations, and can only
-// replace them. The function merges the request with the stored declaration on this node, and puts
-// the complete result into the command. It also adds a condition, so that the write fails if the
-// stored settings that went into the result change before the commit.
+// Adapts the command to a cluster whose version is too old to keep the settings that a declaration
+// omits. The function merges the request with the stored declaration on this node, and puts the
+// complete result into the command. It also adds a condition, so that the write fails if the stored
+// declaration changes before the commit.
 Result<void> resolve_declaration(Backend& backend, record::Command& command) {
-  if (backend.cluster().cluster_version >= record::declaration_change_version) return {};
+  if (backend.cluster().cluster_version >= record::kept_settings_version) return {};
   record::Action& action = command.actions.front();
   TRY_ASSIGN(const record::Lookup stored, backend.look_up(action.collection, action.key));
   TRY_ASSIGN(const auto result, record::changed_declaration(stored.record, action.value.view()));
-  record::Condition unchanged;
-  if (record::is_declaration_patch(action.value.view())) {
+  if (stored.record && !stored.record->tombstone) {
+    record::Condition unchanged;
     unchanged.version_is = stored.record->version;
-  } else if (stored.record && !stored.record->tombstone) {
-    TRY_ASSIGN(const json::Value given, json::parse(action.value.view()));
-    TRY_ASSIGN(const json::Value before, json::parse(stored.record->value.view()));
-    // A declaration that omits the history retention or the conflict setting keeps the stored value
-    // of that setting.
-    for (const char* kept : {record::history_pointer, record::conflict_pointer})
-      if (json::find(given, kept) == nullptr)
-        unchanged.fields.push_back({kept, Bytes{json::to_text(*json::find(before, kept))}});
-  }
-  if (unchanged != record::Condition{})
     command.checks.push_back({action.collection, action.key, std::move(unchanged)});
+  }
   action.value = Bytes{record::to_json(result)};
   return {};
 }

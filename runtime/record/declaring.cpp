@@ -10,10 +10,25 @@
 #include "runtime/record/actions.hpp"
 #include "runtime/record/declaration_change.hpp"
 #include "runtime/record/indexing.hpp"
+#include "runtime/record/internal_collections.hpp"
 #include "runtime/record/regions/region_apply.hpp"
 #include "runtime/record/version_ranges.hpp"
 
 namespace mainstay::record {
+
+namespace {
+
+// Returns the collection's declaration after the action, by the rules of the cluster version.
+Result<Declaration> declaration_after(Draft& draft, const Action& action) {
+  const ClusterVersion version = draft.context().options.version;
+  if (version < declaration_change_version) return parse_declaration(action.value.view());
+  const auto& stored = draft.found(action.collection, action.key);
+  if (version < kept_settings_version || is_internal(action.key))
+    return replaced_declaration(stored, action.value.view());
+  return changed_declaration(stored, action.value.view());
+}
+
+}  // namespace
 
 Result<void> stage_declaration(Draft& draft, OpenCollection& collection, Declaration declaration) {
   Draft::StagedCollection change;
@@ -35,12 +50,7 @@ Result<ActionResult> declare(Draft& draft, const Action& action) {
     return fail(Errc::too_large, "a declaration has at most " +
                                      std::to_string(limits::declaration_bytes_max) + " bytes");
   ApplyContext& context = draft.context();
-  TRY_ASSIGN(Declaration declaration,
-             // In newer cluster versions, the value is merged with the stored declaration instead
-             // of replacing it.
-             context.options.version < declaration_change_version
-                 ? parse_declaration(action.value.view())
-                 : changed_declaration(draft.found(action.collection, name), action.value.view()));
+  TRY_ASSIGN(Declaration declaration, declaration_after(draft, action));
   Bytes text{to_json(declaration)};
   const auto& before = draft.found(action.collection, name);
   OpenCollection& collection = context.collections.find(name);

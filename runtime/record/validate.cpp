@@ -107,7 +107,7 @@ Result<void> check_declared(const Action& action) {
                                      size_text(action.value.size(), limits::declaration_bytes_max));
   // A patch of a declaration can be checked only against the stored declaration.
   if (is_declaration_patch(action.value.view())) return {};
-  const auto declaration = parse_declaration(action.value.view());
+  const auto declaration = changed_declaration(std::nullopt, action.value.view());
   if (!declaration) return Failure{declaration.error()};
   return {};
 }

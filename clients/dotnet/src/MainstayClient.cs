@@ -1,7 +1,6 @@
 #define TRACE // Without it, the compiler drops the warning.
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -61,37 +60,11 @@ namespace Mainstay
         public Feed Feed(params string[] collections) => new Feed(this, collections);
 
         /// <summary>
-        /// Creates a collection or ledger, or replaces its declaration, which has the fields of the HTTP API. A ledger keeps its minimum
-        /// balance unless the declaration sets another.
+        /// Creates a collection or ledger, or changes its declaration, which has the fields of the HTTP API. Stored settings and indexes
+        /// that it omits stay.
         /// </summary>
-        public async Task<Written> DeclareAsync(string name, object declaration, CancellationToken cancellationToken = default)
-        {
-            Json wanted = Json.From(declaration), ledger = wanted.Kind == JsonKind.Map ? wanted.Find("ledger") : null;
-            bool keepsMinimum = ledger?.Kind == JsonKind.Map && ledger.Find("never_below") == null;
-            Json stored;
-            try
-            {
-                stored = await FindAsync(new Request("GET", "collections", name), response => response.Json, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-            catch (RefusedException) when (!keepsMinimum)
-            {
-                stored = null; // Only a warning depends on it.
-            }
-            if (keepsMinimum)
-            {
-                foreach (string field in new[] { "never_below", "except" })
-                    if (ledger.Find(field) == null && stored?.Find("declaration")?.Find("ledger")?.Find(field) is Json kept)
-                        ledger = ledger.With(field, kept);
-                wanted = wanted.With("ledger", ledger);
-            }
-            var request = new Request("PUT", "collections", name).Write(wanted, null);
-            Written written = await RunAsync(request, Written.One, cancellationToken).ConfigureAwait(false);
-            Json schema = stored?.Find("declaration")?.Find("schema");
-            if (schema?.Kind == JsonKind.Map && wanted.Find("schema") == null)
-                Trace.TraceWarning($"Declaring '{name}' removed its schema. The schema was {schema}");
-            return written;
-        }
+        public Task<Written> DeclareAsync(string name, object declaration, CancellationToken cancellationToken = default) =>
+            RunAsync(new Request("PUT", "collections", name).Write(Json.From(declaration), null), Written.One, cancellationToken);
 
         /// <summary>Applies all operations or none, and returns one result for each.</summary>
         public Task<IReadOnlyList<Written>> CommitAsync(

@@ -135,23 +135,14 @@ class Deployment:
             outcomes = client.batch([Transaction().put("scans", key, 1) for key in "A?B"])
         self.assertEqual([True, False, True], [one.error is None for one in outcomes])
 
-    def test_declaring_a_ledger_reports_a_removed_minimum(self):
-        ledger = {"dimensions": ["bin"], "scale": 0, "never_below": "0", "except": [{"bin": "S"}]}
-        node = self.node(lambda asked: written() if asked.body else answer(200, {"version": 2, "declaration": {"ledger": ledger}}))
-        with self.make(node.address) as client, self.assertLogs("mainstay") as logged:
+    def test_a_declaration_sends_only_the_given_settings(self):
+        node = self.node(lambda _: written())
+        with self.make(node.address) as client:
             client.ledger("stock").declare(["bin"])
-        self.assertIn("'never_below': '0'", logged.output[0])
-        self.assertEqual({"dimensions": ["bin"], "scale": 0}, json.loads(node.asked[-1].body)["ledger"])
-
-    def test_declaring_reports_a_removed_schema(self):
-        stored = {"version": 2, "declaration": {"schema": {"type": "object"}}}
-        node = self.node(lambda asked: written() if asked.body else answer(200, stored))
-        with self.make(node.address) as client, self.assertLogs("mainstay") as logged:
-            client.collection("orders").declare(schema={})
-            client.collection("orders").declare()
-            client.collection("orders").declare(keep_indexes=True)
-            client.ledger("stock").declare(["bin"], never_below=0)
-        self.assertEqual([True] * 3, ['{"type":"object"}' in line for line in logged.output])
+            client.collection("orders").declare(indexes={"new": "/a", "old": None})
+        self.assertEqual([{"kind": "ledger", "ledger": {"dimensions": ["bin"]}},
+                          {"kind": "document", "indexes": [{"name": "new", "pointer": "/a"}, {"name": "old", "pointer": None}]}],
+                         [json.loads(asked.body) for asked in node.asked])
 
     def test_a_mistaken_patch_is_not_sent(self):
         node = self.node(lambda _: written())
@@ -163,18 +154,6 @@ class Deployment:
                 with self.assertLogs("mainstay"):
                     client.collection("orders").patch("A", patch)
         self.assertEqual([b"5", b'"{3F25-04E0}"', b'[{"op":10}]'], [asked.body for asked in node.asked])
-
-    def test_a_ledger_is_declared_without_the_right_to_read_it(self):
-        node = self.node(lambda asked: written() if asked.body else problem(403, "forbidden"))
-        with self.make(node.address) as client, self.assertLogs("mainstay") as logged:
-            client.ledger("stock").declare(["bin"])
-        self.assertIn("may have removed", logged.output[0])
-
-    def test_a_declaration_with_a_schema_reads_nothing(self):
-        node = self.node(lambda asked: written() if asked.body else problem(403, "forbidden"))
-        with self.make(node.address) as client:
-            client.collection("orders").declare(schema={"type": "object"})
-        self.assertEqual(["PUT"], [asked.method for asked in node.asked])
 
     def test_a_declaration_is_patched(self):
         node = self.node(lambda _: written())

@@ -43,7 +43,7 @@ namespace {
 constexpr Millis pair_ready_max{120'000};
 constexpr const char* link_token_file = "services/region.token";
 
-Result<void> print_default_conflict_rules(const SiteClient& peer) {
+Result<void> print_overwriting_collections(const SiteClient& peer) {
   std::vector<std::string> names;
   TRY(each_item(peer.run(), "/v1/collections?limit=1000", "collections", "",
                 [&names](const json::Value& collection) {
@@ -60,10 +60,10 @@ Result<void> print_default_conflict_rules(const SiteClient& peer) {
   if (!names.empty())
     print_notice(
         peer.run(),
-        fmt::format("these collections have the default conflict rule, so a later write in "
-                    "one region overwrites even a conditional write in the other: {}. To "
-                    "let only the primary write, run: mainstay collection patch NAME "
-                    "'{{\"conflict\": \"home_region\"}}'",
+        fmt::format("these collections have the conflict rule last_writer_wins, so a later write "
+                    "in one region overwrites even a conditional write in the other: {}. To "
+                    "review each losing write, run: mainstay collection patch NAME "
+                    "'{{\"conflict\": \"keep_both\"}}'",
                     fmt::join(names, ", ")));
   return {};
 }
@@ -275,7 +275,7 @@ class SiteJoin {
     source_.as_region = name_;
     // The backups are opened only to check, before any change, that they can be read.
     TRY(open_source(run_, source_));
-    return print_default_conflict_rules(client_);
+    return print_overwriting_collections(client_);
   }
 
   // Returns the ID of the region's cluster that this join replaces, or "" if there is none. If the

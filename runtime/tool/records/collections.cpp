@@ -2,7 +2,6 @@
 // collections and their declarations.
 #include "runtime/integration/canonical/collections.hpp"
 
-#include <algorithm>
 #include <ostream>
 
 #include <fmt/format.h>
@@ -35,28 +34,13 @@ Result<std::optional<record::Record>> stored_declaration(Run& run, const std::st
   return stored;
 }
 
-// Warns if `change` removes settings from the stored declaration. It prints nothing if the tool
-// cannot parse a declaration. Validation is left to the node, whose release may support more
-// fields.
-void print_dropped_settings(Run& run, const record::Record& stored, const std::string& change) {
-  const auto from = record::parse_declaration(stored.value.view());
-  const auto to = record::changed_declaration(stored, change);
-  if (!from || !to) return;
-  std::vector<std::string> dropped;
-  if (from->schema && !to->schema) dropped.emplace_back("the schema");
-  for (const record::IndexDeclaration& index : from->indexes)
-    if (std::ranges::count(to->indexes, index.name, &record::IndexDeclaration::name) == 0)
-      dropped.push_back("the index '" + index.name + "'");
-  if (from->records_max != 0 && to->records_max == 0) dropped.emplace_back("the record limit");
-  if (from->value_bytes_max != 0 && to->value_bytes_max == 0)
-    dropped.emplace_back("the size limit");
-  if (from->ledger && from->ledger->never_below && to->ledger && !to->ledger->never_below)
-    dropped.emplace_back("the minimum balance");
-  if (to->history_ms < from->history_ms) dropped.emplace_back("the older history");
-  if (dropped.empty()) return;
-  print_notice(run, fmt::format("this declaration removes {}. To change single fields, use "
-                                "`mainstay collection patch`. The previous declaration is {}",
-                                fmt::join(dropped, ", "), stored.value.view()));
+// Fails if the change shortens the history period without --accept-loss.
+Result<void> check_history_stays(const record::Record& stored, const record::Declaration& to,
+                                 const CollectionOptions& options) {
+  TRY_ASSIGN(const auto from, record::parse_declaration(stored.value.view()));
+  if (to.history_ms >= from.history_ms || options.accept_loss) return {};
+  return fail(Errc::conflict, "a shorter history period permanently deletes old versions of '" +
+                                  options.name + "'. To allow this, add --accept-loss");
 }
 
 int print_declared(Run& run, const std::string& what, const json::Value& result) {
@@ -112,13 +96,21 @@ Result<int> declare_if_absent(Run& run, const CollectionOptions& options) {
 Result<int> declare(Run& run, const CollectionOptions& options) {
   if (options.value.empty() && options.file.empty() && !options.standard)
     return declare_if_absent(run, options);
-  TRY_ASSIGN(const std::string declaration, options.standard
-                                                ? standard_declaration(options.name)
-                                                : json_text_of(run, options.value, options.file));
+  TRY_ASSIGN(std::string declaration, options.standard
+                                          ? standard_declaration(options.name)
+                                          : json_text_of(run, options.value, options.file));
   TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
+  if (stored && options.standard) {
+    // The standard names a conflict rule for new collections. An existing one keeps its own.
+    TRY_ASSIGN(json::Value settings, json::parse(declaration));
+    settings.erase("conflict");
+    declaration = json::to_text(settings);
+  }
+  // Validation is left to the node, whose release may support more fields.
+  if (const auto to = record::changed_declaration(stored, declaration); stored && to)
+    TRY(check_history_stays(*stored, *to, options));
   if (run.plan) {
     if (!stored) return print_plan(run, "declare " + options.name);
-    print_dropped_settings(run, *stored, declaration);
     return print_plan(run, fmt::format("change the declaration of {}, which is now {}",
                                        options.name, stored->value.view()));
   }
@@ -126,8 +118,6 @@ Result<int> declare(Run& run, const CollectionOptions& options) {
              send_write(run, {http::Method::put, collection_target(options.name), declaration,
                               "application/json", options.operation}));
   TRY_ASSIGN(const json::Value result, object_of(reply));
-  if (stored && number_at(result, "version") > stored->version)
-    print_dropped_settings(run, *stored, declaration);
   return print_declared(run, "declared " + options.name, result);
 }
 
@@ -136,10 +126,7 @@ Result<int> patch_declaration(Run& run, const CollectionOptions& options) {
   TRY_ASSIGN(const json::Value fields, json::parse(patch));
   TRY_ASSIGN(const auto stored, stored_declaration(run, options.name));
   TRY_ASSIGN(const auto to, record::changed_declaration(stored, record::declaration_patch(fields)));
-  TRY_ASSIGN(const auto from, record::parse_declaration(stored->value.view()));
-  if (to.history_ms < from.history_ms && !options.accept_loss)
-    return fail(Errc::conflict, "a shorter history period permanently deletes old versions of '" +
-                                    options.name + "'. To allow this, add --accept-loss");
+  TRY(check_history_stays(*stored, to, options));
   if (run.plan)
     return print_plan(run,
                       "change the declaration of " + options.name + " to " + record::to_json(to));
@@ -226,7 +213,9 @@ void add_collection_commands(CLI::App& app, Run& run) {
       add_group(app, "collection", "Declare, change, show, list and delete collections.");
 
   CLI::App* declare_command =
-      named(*collection, "declare", "Create a collection or replace its declaration.", options);
+      named(*collection, "declare",
+            "Create a collection, or change its declaration. Omitted settings and indexes stay.",
+            options);
   declare_command->add_option(
       "declaration", options->value,
       "Declaration of the collection as JSON text, or `-` to read it from standard input. If you "
@@ -247,9 +236,9 @@ void add_collection_commands(CLI::App& app, Run& run) {
       "JSON merge patch of the declaration, or `-` to read it from standard input. To add or "
       "remove single indexes, give `indexes` as an object that maps names to pointers or to null.");
   patch_command->add_option("--file", options->file, "Read the patch from this file.");
-  patch_command->add_flag(
-      "--accept-loss", options->accept_loss,
-      "Allow a shorter history period, which deletes older versions of records.");
+  for (CLI::App* command : {declare_command, patch_command})
+    command->add_flag("--accept-loss", options->accept_loss,
+                      "Allow a shorter history period, which deletes older versions of records.");
   add_operation(run, patch_command, options->operation);
   on(run, patch_command, [&run, options] { return patch_declaration(run, *options); });
 

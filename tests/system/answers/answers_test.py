@@ -416,14 +416,14 @@ class Answers(Plant):
 
     def test_declare_keeps_the_indexes_of_others(self):
         parts = self.client.collection("parts")
-        parts.declare(indexes={"mine": "/a"}, keep_indexes=True)
-        parts.declare(indexes={"theirs": "/b"}, keep_indexes=True)
+        parts.declare(indexes={"mine": "/a"})
+        parts.declare(indexes={"theirs": "/b"})
         for _ in range(2):
-            parts.declare(indexes={"mine": "/c"}, operation="start-1", keep_indexes=True)
-        self.assertEqual(parts.declare(keep_indexes=True).revision, 0)
+            parts.declare(indexes={"mine": "/c"}, operation="start-1")
+        self.assertEqual(parts.declare().revision, 0)
         self.assertEqual({one["name"]: one["pointer"] for one in parts.declaration()["declaration"]["indexes"]},
                          {"mine": "/c", "theirs": "/b"})
-        parts.declare()
+        parts.declare(indexes={"mine": None, "theirs": None})
         self.assertEqual(parts.declaration()["declaration"]["indexes"], [])
 
 

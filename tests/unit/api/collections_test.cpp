@@ -122,17 +122,40 @@ class DeclarationChangeTest : public CollectionsTest,
     };
   }
 };
-INSTANTIATE_TEST_SUITE_P(Versions, DeclarationChangeTest, testing::Values(3U, 4U));
+INSTANTIATE_TEST_SUITE_P(Versions, DeclarationChangeTest, testing::Values(3U, 4U, 5U, 6U));
 
-TEST_P(DeclarationChangeTest, AnOmittedHistoryPeriodAndConflictRuleStay) {
+TEST_P(DeclarationChangeTest, OmittedSettingsStay) {
   EXPECT_EQ(put("orders", R"({"retention":{}})").status, 200);
-  EXPECT_EQ(declared().at("description"), "");
+  EXPECT_EQ(declared().at("description"), "mine");
   EXPECT_EQ(declared().at("conflict"), "home_region");
   EXPECT_EQ(declared().at("retention").at("history_hours"), 999);
   EXPECT_EQ(body_of(put("orders", "{}")).at("revision"), 0);
   put("orders", R"({"conflict":"last_writer_wins","retention":{"history_hours":48}})");
   EXPECT_EQ(declared().at("conflict"), "last_writer_wins");
   EXPECT_EQ(declared().at("retention").at("history_hours"), 48);
+}
+
+TEST_P(DeclarationChangeTest, AMinimumStaysUntilNullRemovesIt) {
+  const auto declare = [this](const std::string& more) {
+    return put("stock", R"({"kind":"ledger","ledger":{"dimensions":["bin"])" + more + "}}").status;
+  };
+  const auto ship = [this] {
+    return ask(Method::post, "/v1/collections/stock/entries",
+               R"({"id":"1","quantity":"6","from":{"bin":"A"},"to":{"bin":"B"}})");
+  };
+  EXPECT_EQ(declare(R"(,"never_below":"0")"), 201);
+  EXPECT_EQ(declare(""), 200);
+  EXPECT_EQ(problem_of(ship()), "conflict");
+  EXPECT_EQ(declare(R"(,"never_below":null)"), 200);
+  EXPECT_LT(ship().status, 300);
+}
+
+TEST_P(DeclarationChangeTest, TheDefaultConflictRuleIsKeepBoth) {
+  put("machines", "{}");
+  EXPECT_EQ(body_of(ask(Method::get, "/v1/collections/machines")).at("declaration").at("conflict"),
+            "keep_both");
+  patch(R"({"conflict":null})");
+  EXPECT_EQ(declared().at("conflict"), "keep_both");
 }
 
 TEST_P(DeclarationChangeTest, APatchChangesOnlyItsFieldsAndOnlyOnce) {
@@ -152,7 +175,7 @@ TEST_P(DeclarationChangeTest, APatchChangesOnlyItsFieldsAndOnlyOnce) {
 }
 
 TEST_P(DeclarationChangeTest, AConcurrentChangeIsNeverOverwritten) {
-  const int status = GetParam() == 4 ? 200 : 412;
+  const int status = GetParam() == 6 ? 200 : 412;
   change_before_next_commit(R"({"description":"theirs"})");
   EXPECT_EQ(patch(R"({"conflict":"keep_both"})").status, status);
   EXPECT_EQ(declared().at("description"), "theirs");

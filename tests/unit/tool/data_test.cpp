@@ -49,9 +49,14 @@ TEST_F(DataTest, NoCommandDropsASettingSilently) {
   EXPECT_THAT(ok({"collection", "patch", "c", shorter, "--accept-loss", "--dry-run"}),
               HasSubstr(R"("history_hours":48)"));
   EXPECT_EQ(ok({"collection", "patch", "c", shorter, "--accept-loss"}), "patched c: version 3\n");
-  const Ran replaced = tool({"collection", "declare", "c", R"({"conflict":"home_region"})"});
-  EXPECT_EQ(replaced.out, "declared c: version 4\n");
-  EXPECT_THAT(replaced.err, HasSubstr("removes the index 'x'."));
+  ok({"collection", "declare", "c", R"({"retention":{"history_hours":99}})"});
+  EXPECT_EQ(tool({"collection", "declare", "c", shorter}).code, 4);
+  EXPECT_EQ(ok({"collection", "declare", "c", shorter, "--accept-loss"}),
+            "declared c: version 5\n");
+  EXPECT_THAT(ok({"collection", "show", "c"}), HasSubstr(R"({"name":"x","pointer":"/x"})"));
+  ok({"collection", "declare", "items", R"({"conflict":"home_region"})"});
+  ok({"collection", "declare", "items", "--standard"});
+  EXPECT_THAT(ok({"collection", "show", "items"}), HasSubstr(R"("conflict":"home_region")"));
   EXPECT_EQ(tool({"collection", "patch", "none", "{}"}).code, 3);
 }
 

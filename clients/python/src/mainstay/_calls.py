@@ -346,11 +346,8 @@ def known(before: model.BatchOutcome | None, outcome: model.BatchOutcome) -> mod
 # --- collections, operations ---
 
 
-def declare(name: str, declaration: Mapping[str, JSON],
-            operation: str | None, version: int | None = None) -> Call[model.Written]:
-    """`version` is that of the stored declaration, or 0 if there must be none."""
-    headers = _conditions(version or None, False if version == 0 else None)
-    return Call(Request("PUT", path("collections", name), _json.dumps(dict(declaration)), headers,
+def declare(name: str, declaration: Mapping[str, JSON], operation: str | None) -> Call[model.Written]:
+    return Call(Request("PUT", path("collections", name), _json.dumps(dict(declaration)),
                         operation=checked_operation(operation)), _written)
 
 

@@ -1,29 +1,15 @@
 """The client for threads. Made from _async_admin.py by make_sync.py: change that one."""
 from __future__ import annotations
 
-import logging
-import time
 from typing import Mapping, Sequence, TypeVar
 
-from . import _calls, _json, errors
-from .model import JSON, Level, Written
+from . import _calls
+from .model import JSON
 
 T = TypeVar("T")
 
 
-def _warn_of_removed_checks(name: str, before: Mapping[str, JSON], after: Mapping[str, JSON]) -> None:
-    log = logging.getLogger("mainstay")
-    if before.get("schema") is not None and after.get("schema") is None:
-        log.warning("declaring %r removed its schema. To change single settings, use patch_declaration(). The schema was %s",
-                    name, _json.dumps(before["schema"]).decode())
-    if "never_below" in (before.get("ledger") or {}) and "never_below" not in after.get("ledger", {}):
-        log.warning("declaring the ledger %r removed the minimum balance of %s. To restore it, declare the ledger with never_below "
-                    "and unguarded", name, before["ledger"])
-
-
 class AdminCalls:
-    _timeout: float
-
     def _run(self, call: _calls.Call[T], timeout: float | None, *, least: float = 0.0) -> T:
         raise NotImplementedError
 
@@ -47,45 +33,3 @@ class AdminCalls:
 
     def _administer(self, method: str, segments: Sequence[str], body: Mapping[str, JSON] | None, timeout: float | None) -> str:
         return self._run(_calls.administer(method, segments, body), timeout)
-
-    def _declare(self, name: str, declaration: dict[str, JSON], operation: str | None, timeout: float | None) -> Written:
-        call = _calls.declare(name, declaration, operation)
-        if declaration.get("schema") is not None and declaration["kind"] == "document":  # It removes no check.
-            return self._run(call, timeout)
-        until = time.monotonic() + (self._timeout if timeout is None else timeout)
-        stored: dict[str, JSON] = {}
-        failure = None
-        try:
-            stored = self._run(_calls.declaration(name, Level.LINEARIZABLE), (until - time.monotonic()) / 2)
-        except errors.NotFound:
-            pass
-        except errors.MainstayError as error:
-            failure = error
-        written = self._run(call, until - time.monotonic())
-        if failure and written.revision:
-            logging.getLogger("mainstay").warning(
-                "declaring %r may have removed a schema or a minimum balance (the check failed: %s)", name, failure)
-        _warn_of_removed_checks(name, stored.get("declaration", {}), declaration)
-        return written
-
-    def _declare_keeping_indexes(
-        self, name: str, declaration: dict[str, JSON], operation: str | None, timeout: float | None
-    ) -> Written:
-        """A declaration replaces all indexes, so this adds those that others have declared."""
-        until = time.monotonic() + (self._timeout if timeout is None else timeout)
-        while True:
-            try:
-                stored = self._run(_calls.declaration(name, Level.LINEARIZABLE), until - time.monotonic())
-            except errors.NotFound:
-                stored = {"version": 0, "declaration": {}}
-            indexes = {one["name"]: one for part in (stored["declaration"], declaration) for one in part.get("indexes", ())}
-            merged = {**declaration, "indexes": list(indexes.values())} if indexes else declaration
-            # A retry under the caller's key must be the same request, so it cannot name a version.
-            call = _calls.declare(name, merged, operation, None if operation else stored["version"])
-            try:
-                written = self._run(call, until - time.monotonic())
-                _warn_of_removed_checks(name, stored["declaration"], declaration)
-                return written
-            except errors.PreconditionFailed:
-                if operation or time.monotonic() >= until:
-                    raise

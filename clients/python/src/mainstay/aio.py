@@ -389,13 +389,13 @@ class AsyncCollection:
     def __init__(self, client: AsyncClient, name: str):
         self.client, self.name = client, name
 
-    async def declare(self, *, schema: JSON = None, indexes: Mapping[str, str] | None = None,
+    async def declare(self, *, schema: JSON = None, indexes: Mapping[str, str | None] | None = None,
                       description: str | None = None, operation: str | None = None,
-                      timeout: float | None = None, keep_indexes: bool = False, **more: JSON) -> Written:
+                      timeout: float | None = None, **more: JSON) -> Written:
         """Makes the collection, or changes how it is declared; the same again changes nothing.
         `indexes`: name -> JSON pointer. `more`: other members of a declaration, as the API has them
-        (limits, retention, conflict). With `keep_indexes`, the indexes that you do not name stay.
-        Without `schema`, a stored schema is removed, and a warning is logged."""
+        (limits, retention, conflict). Stored settings and indexes that you omit stay. The pointer None
+        removes an index, and patch_declaration() removes any other setting."""
         declaration: dict[str, JSON] = {"kind": "document", **more}
         if schema is not None:
             declaration["schema"] = schema
@@ -404,8 +404,7 @@ class AsyncCollection:
                                       for name, pointer in indexes.items()]
         if description is not None:
             declaration["description"] = description
-        declare = self.client._declare_keeping_indexes if keep_indexes else self.client._declare
-        return await declare(self.name, declaration, operation, timeout)
+        return await self.client._run(_calls.declare(self.name, declaration, operation), timeout)
 
     async def patch_declaration(self, patch: Mapping[str, JSON], *, version: int | None = None,
                                 operation: str | None = None, timeout: float | None = None) -> Written:
@@ -515,19 +514,21 @@ class AsyncLedger:
     def __init__(self, client: AsyncClient, name: str):
         self.client, self.name = client, name
 
-    async def declare(self, dimensions: Sequence[str], *, scale: int = 0,
+    async def declare(self, dimensions: Sequence[str], *, scale: int | None = None,
                       never_below: Quantity | None = None, unguarded: Iterable[Where] = (),
                       operation: str | None = None, timeout: float | None = None,
                       **more: JSON) -> Written:
         """`never_below`: no entry may bring a balance below this, but for those with all the values
-        of one of `unguarded`. Without it, a stored minimum is removed, and a warning is logged."""
-        ledger: dict[str, JSON] = {"dimensions": list(dimensions), "scale": scale}
+        of one of `unguarded`. Stored settings that you omit stay. A new ledger has the `scale` 0."""
+        ledger: dict[str, JSON] = {"dimensions": list(dimensions)}
+        if scale is not None:
+            ledger["scale"] = scale
         if never_below is not None:
             ledger["never_below"] = decimal_text(never_below)
         if excepted := [dict(one) for one in unguarded]:
             ledger["except"] = excepted
         declaration: dict[str, JSON] = {"kind": "ledger", "ledger": ledger, **more}
-        return await self.client._declare(self.name, declaration, operation, timeout)
+        return await self.client._run(_calls.declare(self.name, declaration, operation), timeout)
 
     async def patch_declaration(self, patch: Mapping[str, JSON], *, version: int | None = None,
                                 operation: str | None = None, timeout: float | None = None) -> Written:

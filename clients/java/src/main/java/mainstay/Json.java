@@ -68,19 +68,6 @@ public final class Json {
         return object.get(name) instanceof JsonPrimitive ? object.get(name).getAsString() : fallback;
     }
 
-    /** Follows a JSON pointer that is not empty. Returns null if a field is missing. */
-    static JsonElement at(JsonElement root, String pointer) {
-        JsonElement value = root;
-        for (String step : pointer.substring(1).split("/", -1)) {
-            if (value instanceof JsonArray) {
-                value = value.getAsJsonArray().get(Integer.parseInt(step));
-            } else {
-                value = value instanceof JsonObject ? value.getAsJsonObject().get(step.replace("~1", "/").replace("~0", "~")) : null;
-            }
-        }
-        return value;
-    }
-
     static JsonElement copy(Object value) { return parse(text(value)); }
 
     static <T> List<T> list(JsonElement array, Function<JsonObject, T> reader) {

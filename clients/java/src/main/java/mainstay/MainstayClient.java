@@ -1,7 +1,5 @@
 package mainstay;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -53,35 +50,11 @@ public final class MainstayClient implements AutoCloseable {
     public Actor actor(String kind, String key) { return new Actor(this, kind, key); }
 
     /**
-     * Creates a collection or ledger, or replaces its declaration. The declaration has the fields of the HTTP API. A ledger keeps its
-     * minimum balance unless the declaration sets another.
+     * Creates a collection or ledger, or changes its declaration. The declaration has the fields of the HTTP API. Stored settings and
+     * indexes that it omits stay.
      */
     public Written declare(String name, Object declaration) {
-        JsonElement wanted = Json.copy(declaration);
-        JsonElement ledger = Json.at(wanted, "/ledger");
-        boolean keepsMinimum = ledger instanceof JsonObject && Json.at(ledger, "/never_below") == null;
-        JsonObject stored = null;
-        try {
-            stored = find(new Request("GET", "collections", name), Response::object).orElse(null);
-        } catch (RefusedException refused) {
-            if (keepsMinimum) { // Otherwise, only a warning depends on it.
-                throw refused;
-            }
-        }
-        if (keepsMinimum) {
-            for (String field : new String[] {"never_below", "except"}) {
-                JsonElement kept = Json.at(stored, "/declaration/ledger/" + field);
-                if (kept != null && !ledger.getAsJsonObject().has(field)) {
-                    ledger.getAsJsonObject().add(field, kept);
-                }
-            }
-        }
-        Written written = run(new Request("PUT", "collections", name).write(wanted, null), Written::single);
-        JsonElement schema = Json.at(stored, "/declaration/schema");
-        if (schema instanceof JsonObject && Json.at(wanted, "/schema") == null) {
-            Logger.getLogger("mainstay").warning("declaring '" + name + "' removed its schema. The schema was " + schema);
-        }
-        return written;
+        return run(new Request("PUT", "collections", name).write(Json.copy(declaration), null), Written::single);
     }
 
     public List<Written> commit(Transaction transaction) { return commit(transaction, null); }
