@@ -60,8 +60,7 @@ region::Status region_status_of(api::Backend& cluster, std::uint64_t now_millis)
 // Updates the region metrics. They are removed if the cluster is not paired with another region, or
 // if its records cannot be read.
 void NodeBackend::measure_region() {
-  const WallTime now = parts_.clock->wall() - Millis{parts_.view->get()->clock.difference_ms};
-  const region::Status status = region_status_of(*this, sys::millis_of(now));
+  const region::Status status = region_status_of(*this, sys::millis_of(parts_.clock->wall()));
   metrics::Registry& registry = parts_.metrics->registry;
   const std::string peer = status.pairing.is_paired() ? status.pairing.peer_name : "";
   const std::lock_guard lock{region_mutex_};

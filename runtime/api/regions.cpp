@@ -294,11 +294,8 @@ record::RegionFacts region_facts_of(const Call& call) {
   record::ClusterVersion newest = record::newest_version();
   for (const MemberView& member : cluster.members)
     if (member.id != cluster.self) newest = std::min(newest, member.cluster_version_max);
-  // The published cluster time is a few ticks old, so the current time is computed from this node's
-  // clock and its stable offset from the cluster time.
-  const WallTime now = call.context->clock.wall() - Millis{cluster.clock.difference_ms};
   return {to_string(cluster.cluster), cluster.cluster_version,
-          std::max(newest, cluster.cluster_version), sys::millis_of(now)};
+          std::max(newest, cluster.cluster_version), sys::millis_of(call.context->clock.wall())};
 }
 
 Result<json::Value> optional_body_of(const http::Request& request) {

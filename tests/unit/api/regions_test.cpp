@@ -64,6 +64,17 @@ TEST_F(RegionsTest, AnOperationThatWasSentToTheWrongRegionSaysSo) {
   EXPECT_EQ(text_of(ask(Method::get, "/v1/operations/op-1"), "error"), "wrong_region");
 }
 
+// The API's clock already shows the cluster time, so the error of the system clock must not count.
+TEST_F(RegionsTest, AWrongSystemClockChangesNeitherTheLeaseNorTheSilence) {
+  backend.cluster_view.clock.difference_ms = -60'000;
+  EXPECT_EQ(ask(Method::get, "/primaryz").status, 200);
+  const auto plan = body_of(ask(Method::post, "/v1/region/take-over?dry_run=true"));
+  EXPECT_EQ(plan.at("refusal").at("reason"), "peer_not_silent");
+  backend.cluster_view.clock.difference_ms = 60'000;
+  pair.pass(Millis{16'000});
+  EXPECT_EQ(ask(Method::get, "/primaryz").status, 503);
+}
+
 TEST_F(RegionsTest, OnlyAPrimaryWithALeasePassesThePrimaryCheck) {
   EXPECT_EQ(ApiFixture{}.ask(Method::get, "/primaryz").status, 200);
   EXPECT_EQ(ask(Method::get, "/primaryz").status, 200);
