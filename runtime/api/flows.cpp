@@ -21,7 +21,8 @@ namespace {
 // or else the description of the change.
 http::Response dry_run_response(const Call& call, const record::StateReader& view,
                                 const Write& write, const DescribeChange& describe) {
-  const record::Outcome outcome = record::dry_run(view, write.command);
+  const record::Outcome outcome =
+      record::dry_run(view, write.command, call.backend().cluster().cluster_version);
   if (outcome.refused) return refusal_response(outcome, {}, call.instance(), {});
   const auto plan = describe(view);
   return plan ? plan->response() : failure_response(plan.error(), {}, call.instance());

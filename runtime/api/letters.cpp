@@ -312,7 +312,8 @@ void preview_letter(const CallPtr& call) {
          const auto definitions = adapter_definitions(*call->context);
          TRY_ASSIGN(const integration::ReplayPreview preview,
                     integration::preview_replay(view, *definitions, name, edit,
-                                                call->context->clock.wall()));
+                                                call->context->clock.wall(),
+                                                call->backend().cluster().cluster_version));
          for (const std::string& collection : preview.collections)
            TRY(call->principal.need_collection(collection));
          return http::json_response(200, json::to_text(replay_preview_value(preview)));

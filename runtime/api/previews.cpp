@@ -56,8 +56,9 @@ void preview_record_change(const CallPtr& call) {
   read(call, {ReadLevel::linearizable, 0},
        [call, action = *asked](const record::StateReader& view) -> Result<http::Response> {
          const Context& context = *call->context;
-         ReplayPreview preview = integration::preview_change(view, *adapter_definitions(context),
-                                                             action, context.clock.wall());
+         ReplayPreview preview = integration::preview_change(
+             view, *adapter_definitions(context), action, context.clock.wall(),
+             call->backend().cluster().cluster_version);
          for (const char* rows : {hub::adapters, hub::effects, hub::letters})
            if (!call->principal.may_see(rows)) hide_exports(preview);
          for (integration::EffectRow& sent : preview.sends)

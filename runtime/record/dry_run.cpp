@@ -125,13 +125,12 @@ Outcome try_on_draft(Draft& draft, Command& command) {
 
 // Runs the commands in order on one draft, so that balances and record counts include the earlier
 // commands. The draft is never committed.
-Outcome try_in_turn(const StateReader& view, std::vector<Command> commands, bool checks_homes) {
+Outcome try_in_turn(const StateReader& view, std::vector<Command> commands, ClusterVersion version,
+                    bool checks_homes) {
   ReadOnlyTables tables{view};
   Declarations declarations;
   declarations.begin(tables, view.counters().applied_index + 1);
-  ApplyOptions options{.window_ms = limits::retention_window_ms};
-  // The system collections for regions are visible only from this cluster version on.
-  if (view.find_record(system_collection::regions, pairing_key)) options.version = regions_version;
+  const ApplyOptions options{.window_ms = limits::retention_window_ms, .version = version};
   ApplyContext context{tables, declarations, options};
   if (checks_homes && options.version >= regions_version)
     context.regions = declarations.regions(tables);
@@ -149,15 +148,16 @@ Outcome try_in_turn(const StateReader& view, std::vector<Command> commands, bool
 
 }  // namespace
 
-Outcome dry_run(const StateReader& view, Command command) {
-  return try_in_turn(view, {std::move(command)}, true);
+Outcome dry_run(const StateReader& view, Command command, ClusterVersion version) {
+  return try_in_turn(view, {std::move(command)}, version, true);
 }
 
-Outcome dry_run_in_turn(const StateReader& view, const std::vector<std::vector<Action>>& commits) {
+Outcome dry_run_in_turn(const StateReader& view, const std::vector<std::vector<Action>>& commits,
+                        ClusterVersion version) {
   std::vector<Command> commands;
   for (const std::vector<Action>& actions : commits)
     if (!actions.empty()) commands.emplace_back().actions = actions;
-  return try_in_turn(view, std::move(commands), false);
+  return try_in_turn(view, std::move(commands), version, false);
 }
 
 }  // namespace mainstay::record

@@ -115,6 +115,33 @@ TEST(DryRunTest, ItJudgesAPostingByTheStoredBalanceAndLeavesThatAlone) {
   EXPECT_FALSE(replica.one(2, taking("4")).refused);
 }
 
+TEST(DryRun, GivesTheOutcomeOfTheClusterVersion) {
+  using record::ActionKind;
+  const auto writing = [](ActionKind kind, const char* key, const char* value) {
+    return record::single(record::action(kind, "orders", key, value));
+  };
+  for (unsigned version = 1; version <= record::newest_version(); ++version) {
+    ApiFixture node;
+    node.backend.cluster_view.cluster_version = version;
+    node.backend.declare("orders", R"({"schema":{"type":"object"},"limits":{"records":1}})");
+    int count = 0;
+    for (record::Command command :
+         {writing(ActionKind::put, "a", "{}"), writing(ActionKind::put, "a", "1"),
+          writing(ActionKind::put, "b", "{}"), writing(ActionKind::patch, "b", "{}"),
+          writing(ActionKind::remove, "a", ""), record::declaration("", "orders"),
+          record::declaration("", "orders", R"({"patch":{"description":"d"}})")}) {
+      const record::Outcome tried = dry_run(*node.backend.state, command, version);
+      if (command.actions.front().kind != ActionKind::declare) {
+        EXPECT_EQ(dry_run(*node.backend.state, command).refused, tried.refused);
+      }
+      command.operation = std::to_string(++count);
+      const record::Outcome real = node.backend.apply(command);
+      EXPECT_EQ(tried.refused, real.refused) << version << " " << count;
+      EXPECT_EQ(tried.results, real.results) << version << " " << count;
+    }
+  }
+}
+
 class PairedDryRunTest : public FlowFixture {};
 
 TEST_F(PairedDryRunTest, OnlyTheRegionWithTheHomeMayWrite) {

@@ -62,8 +62,9 @@ class PreviewPort final : public cluster::Port {
 
 class Previewer {
  public:
-  Previewer(const record::StateReader& view, const Definitions& definitions, WallTime now)
-      : view_{view}, definitions_{definitions}, port_{now} {}
+  Previewer(const record::StateReader& view, const Definitions& definitions, WallTime now,
+            record::ClusterVersion version)
+      : view_{view}, definitions_{definitions}, version_{version}, port_{now} {}
 
   // Previews the replay of a dead letter.
   Result<ReplayPreview> run(const LetterName& name, const LetterRow& letter, bool is_edited) && {
@@ -175,7 +176,7 @@ class Previewer {
   void try_actions(const Intake::Preview& planned) {
     ActionGroups commits = planned.leading;
     commits.push_back(planned.actions);
-    const record::Outcome outcome = record::dry_run_in_turn(view_, commits);
+    const record::Outcome outcome = record::dry_run_in_turn(view_, commits, version_);
     if (outcome.refused)
       return fails(to_string(outcome.refused == Errc::conflict ? LetterClass::conflict
                                                                : LetterClass::refused),
@@ -340,6 +341,7 @@ class Previewer {
 
   const record::StateReader& view_;
   const Definitions& definitions_;
+  const record::ClusterVersion version_;
   PreviewPort port_;
   ReplayPreview preview_;
 };
@@ -348,7 +350,8 @@ class Previewer {
 
 Result<ReplayPreview> preview_replay(const record::StateReader& view,
                                      const Definitions& definitions, const LetterName& name,
-                                     const std::optional<LetterEdit>& edit, WallTime now) {
+                                     const std::optional<LetterEdit>& edit, WallTime now,
+                                     record::ClusterVersion version) {
   // The commands are built but not committed, so that the preview fails whenever the real edit or
   // replay would.
   TRY(edit ? edit_letter(view, name, *edit) : replay_letter(view, name));
@@ -363,12 +366,13 @@ Result<ReplayPreview> preview_replay(const record::StateReader& view,
     letter.content_type = edit->content_type.value_or(letter.content_type);
     letter.edited = is_edited;
   }
-  return Previewer{view, definitions, now}.run(name, letter, is_edited);
+  return Previewer{view, definitions, now, version}.run(name, letter, is_edited);
 }
 
 ReplayPreview preview_change(const record::StateReader& view, const Definitions& definitions,
-                             const record::Action& action, WallTime now) {
-  return Previewer{view, definitions, now}.run(action);
+                             const record::Action& action, WallTime now,
+                             record::ClusterVersion version) {
+  return Previewer{view, definitions, now, version}.run(action);
 }
 
 }  // namespace mainstay::integration

@@ -13,6 +13,7 @@
 #include "runtime/integration/hub/letters/letter_changes.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/record/versions/version.hpp"
 
 namespace mainstay::integration {
 
@@ -45,10 +46,12 @@ struct ReplayPreview {
 // those of edit_letter(), and conflict if this node has no definition of the adapter.
 Result<ReplayPreview> preview_replay(const record::StateReader& view,
                                      const Definitions& definitions, const LetterName& name,
-                                     const std::optional<LetterEdit>& edit, WallTime now);
+                                     const std::optional<LetterEdit>& edit, WallTime now,
+                                     record::ClusterVersion version);
 
 // Previews a client's write or deletion. If the outcome is unknown, the warnings explain why.
 ReplayPreview preview_change(const record::StateReader& view, const Definitions& definitions,
-                             const record::Action& action, WallTime now);
+                             const record::Action& action, WallTime now,
+                             record::ClusterVersion version);
 
 }  // namespace mainstay::integration
