@@ -560,10 +560,11 @@ void NodeBackend::metrics(MonotonicTime deadline, std::function<void(Result<std:
 // Generates an idempotency key. The key is unique, because the boot ID is chosen at random at every
 // start and the counter only increases.
 std::string NodeBackend::make_operation_id() {
-  // The last part is random. Otherwise a client that has seen one ID could predict the next ID and
-  // block that operation with a fence command.
-  return fmt::format("~{}-{:x}-{:x}-{:016x}", parts_.node.value, parts_.boot.value,
-                     next_operation_.fetch_add(1), sys::system_random().next());
+  // The time lets a fence prove that the outcome has not expired. The last part is random.
+  // Otherwise a client that has seen one ID could predict the next ID and block that operation with
+  // a fence command.
+  return fmt::format("~t{:012x}{:08x}{:016x}", sys::millis_of(parts_.clock->wall()),
+                     next_operation_.fetch_add(1) & 0xffff'ffff, sys::system_random().next());
 }
 
 // Works like may_serve(), with one exception. A node that is out of service because it holds writes

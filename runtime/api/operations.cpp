@@ -13,6 +13,7 @@
 #include "runtime/api/audit.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
+#include "runtime/api/times.hpp"
 #include "runtime/cluster/dead_letters.hpp"
 #include "runtime/cluster/mail.hpp"
 #include "runtime/record/expired_changes.hpp"
@@ -151,27 +152,43 @@ std::optional<record::Operation> operation_for_caller(const Principal& principal
   return row;
 }
 
-// Fails if the key was fenced too late to prove that the write never happened. Outcomes expire
-// after the retention window, so an old write may have been applied and forgotten before the fence.
-//
-// The write's age is taken from its key. The client libraries and the command-line tool generate
-// keys from a prefix and at least 32 hexadecimal digits, of which the first 12 are the Unix time in
-// milliseconds.
+// Returns the Unix time in milliseconds that an idempotency key holds, or 0 if it holds none. In
+// the forms below, 'T' is a hexadecimal digit of the time, and 'x' is any hexadecimal digit. They
+// are the beginnings of a UUID of version 7, and of the keys that Mainstay's own programs generate.
+std::uint64_t time_in_operation(std::string_view id) {
+  constexpr std::string_view forms[] = {
+      "TTTTTTTT-TTTT-7xxx-xxxx-xxxxxxxxxxxx",     "~tTTTTTTTTTTTTxxxxxxxxxxxxxxxxxxxx",
+      "tool-TTTTTTTTTTTTxxxxxxxxxxxxxxxxxxxx",    "py-TTTTTTTTTTTTxxxxxxxxxxxxxxxxxxxx",
+      "java-TTTTTTTTTTTTxxxxxxxxxxxxxxxxxxxx",    "net-TTTTTTTTTTTTxxxxxxxxxxxxxxxxxxxx",
+      "TTTTTTTTTTTT-xxxxxxxxxxxxxxxxxxxx-console"};
+  for (const std::string_view form : forms) {
+    std::uint64_t millis = 0;
+    const auto fits = [&millis](char wanted, const char& found) {
+      if (wanted != 'T' && wanted != 'x') return wanted == found;
+      unsigned digit = 0;
+      if (std::from_chars(&found, &found + 1, digit, 16).ec != std::errc{}) return false;
+      if (wanted == 'T') millis = millis * 16 + digit;
+      return true;
+    };
+    if (std::ranges::mismatch(form, id, fits).in1 == form.end()) return millis;
+  }
+  return 0;
+}
+
+// Fails unless the fence proves that the write never happened. Outcomes expire after the retention
+// window, so an old write may have been applied and forgotten before the fence. That is ruled out
+// if no outcome has expired yet, or if the key's time is later than that of all expired ones.
 Result<void> check_fence_in_time(const record::StateReader& view, std::string_view id,
                                  const record::Outcome& outcome) {
   if (outcome.refused != Errc::operation_fenced) return {};
-  for (const std::string_view prefix : {"py-", "java-", "net-", "tool-"}) {
-    if (!id.starts_with(prefix) || id.size() < prefix.size() + 32) continue;
-    const char* time = id.data() + prefix.size();
-    std::uint64_t millis = 0;
-    if (std::from_chars(time, time + 12, millis, 16).ptr == time + 12 && millis != 0 &&
-        millis <= record::expired_until_millis(view))
-      return fail(
-          Errc::conflict,
-          "the write is fenced from now on, but it may have been applied earlier, because its key "
-          "is older than the retention window. Read the records before you write again");
-  }
-  return {};
+  const std::uint64_t expired_until = record::expired_until_millis(view);
+  if (expired_until == 0 || time_in_operation(id) > expired_until) return {};
+  return fail(Errc::conflict,
+              "the outcome is unknown. The write is fenced from now on, but the outcomes until " +
+                  time_text(expired_until) +
+                  " have expired, and the key does not prove that the write is newer. If you first "
+                  "sent it after that time, it was not applied. Otherwise, read the records before "
+                  "you write again");
 }
 
 // Returns the response whose body is the JSON text `object`. With paired regions, a rejected or

@@ -237,16 +237,20 @@ class World(contextlib.ExitStack):
 
     # --- procedures that several events share ---
 
+    def new_key(self):
+        """Returns an idempotency key that holds the plant's time, like those of the client, so that a fence can be certain."""
+        return f"py-{int(self.clock.now() * 1000):012x}{secrets.token_hex(10)}"
+
     def request(self, method, path, body=None, headers=None, site=None, also=()):
         """Retries as a client should. Returns a successful response, or one whose status is in `also`."""
-        key = secrets.token_hex(12)
+        key = self.new_key()
 
         def attempt():
             nonlocal key
             identity = {} if method == "GET" else {"Idempotency-Key": key}
             answer = (site or self.site).call(method, path, body, {**identity, **(headers or {})})
             if answer.status == 409 and answer.json()["type"] == "/errors/wrong_region":
-                key = secrets.token_hex(12)
+                key = self.new_key()
                 raise Unavailable(answer.json()["detail"])
             return answer
         answer = self.wait(attempt, f"{method} {path} gets a response")

@@ -77,5 +77,32 @@ TEST_F(OperationsTest, ALateFenceDoesNotDenyAnAppliedWrite) {
   }
 }
 
+TEST_F(OperationsTest, AFenceIsCertainOnlyIfTheOutcomeCannotHaveExpired) {
+  backend.cluster_view.cluster_version = record::newest_version();
+  const auto keys = [this] {
+    const std::string time = fmt::format("{:012x}", sys::millis_of(clock.wall()));
+    const std::string rest(20, 'a');
+    std::vector<std::string> all{
+        time.substr(0, 8) + "-" + time.substr(8) + "-7ABC-8DEF-0123456789AB",
+        fmt::format("{}-{}-console", time, rest)};
+    for (const char* prefix : {"~t", "tool-", "py-", "java-", "net-"})
+      all.push_back(fmt::format("{}{}{}", prefix, time, rest));
+    return all;
+  };
+  const std::vector<std::string> old = keys();
+  ask(Method::put, a1, "1", {{"Idempotency-Key", "ship-1"}});
+  EXPECT_EQ(text_of(fence("unused"), "state"), "fenced") << "nothing has expired yet";
+  while (backend.state->find_operation("ship-1")) {
+    clock.passed += Millis{3'600'000};
+    ask(Method::put, a1, "2");
+  }
+  for (const char* timeless : {"ship-1", "ffffffff-ffff-4abc-8def-0123456789ab", "py-ffffffffffff"})
+    EXPECT_THAT(text_of(fence(timeless), "detail"), testing::HasSubstr("the outcome is unknown"));
+  EXPECT_EQ(problem_of(ask(Method::put, a1, "3", {{"Idempotency-Key", "ship-1"}})),
+            "operation_fenced");
+  for (const std::string& key : old) EXPECT_EQ(problem_of(fence(key)), "conflict") << key;
+  for (const std::string& key : keys()) EXPECT_EQ(text_of(fence(key), "state"), "fenced") << key;
+}
+
 }  // namespace
 }  // namespace mainstay::api

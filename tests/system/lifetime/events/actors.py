@@ -124,7 +124,7 @@ def worker_crashes(world, dice):
 @event("actors")
 def fence_calls(world, dice):
     """A client has missed the responses to two calls. One has run, and the other is still on its way."""
-    applied, delayed = reserve(world, dice, DAY), f"LATE-{next(world.numbers)}"
+    applied, delayed = reserve(world, dice, DAY), world.new_key()
     if (state := world.fence(applied)) != "committed":
         world.violation(TRUE, f"fence of {applied}", f"the call has run, but the fence says {state}")
     if fence_unused(world, delayed) and call(world, delayed, world.model.reservations[applied].request, also=[409]).status != 409:

@@ -186,7 +186,7 @@ def fence_unused(world, operation):
 
 @event(weight=2)
 def fence_delayed_write(world, _):
-    operation = f"delayed-{next(world.numbers)}"
+    operation = world.new_key()
 
     def fence():
         world.model.fenced[operation] = fence_unused(world, operation)
