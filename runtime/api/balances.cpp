@@ -13,7 +13,6 @@
 #include <map>
 
 #include "runtime/answers/moves.hpp"
-#include "runtime/api/index_bounds.hpp"
 #include "runtime/api/long_read.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
@@ -216,25 +215,35 @@ void append_group(std::string& out, const Plan& plan, std::string_view group, co
          "\",\"revision\":" + std::to_string(sum.revision) + "}";
 }
 
-// Returns the balance's unit of measure, or "" unless the result sums over the unit dimension. Only
+// A balance's unit of measure, and the dimension that holds it.
+struct BalanceUnit {
+  std::string_view dimension;
+  std::string value;
+};
+
+// Returns the balance's unit, which is empty unless the result sums over the unit dimension. Only
 // such a result can mix units, such as boxes and pieces, in one total.
-std::string_view unit_of(const Plan& plan, std::string_view position) {
+BalanceUnit unit_of(const Plan& plan, std::string_view position) {
   for (const Plan::Dimension& dimension : plan.dimensions) {
     const std::size_t end = position.find('\0');
-    if (!dimension.kept && answers::names_unit(dimension.name)) return position.substr(0, end);
+    if (!dimension.kept && answers::names_unit(dimension.name))
+      return {dimension.name, std::string{position.substr(0, end)}};
     position.remove_prefix(end + 1);
   }
   return {};
 }
 
 struct GroupTotal : Balance {
-  std::string unit;  // The unit of the group's first balance.
+  std::string unit;  // The unit of all its balances.
 };
 
-// Adds the balance to the total, and sets `mixes_units` if their units differ.
-Result<void> add(GroupTotal& sum, const Balance& balance, std::string_view unit,
-                 bool& mixes_units) {
-  mixes_units = mixes_units || unit != sum.unit;
+// Adds the balance to the total. Fails if their units differ.
+Result<void> add(GroupTotal& sum, const Balance& balance, const BalanceUnit& unit) {
+  if (unit.value != sum.unit)
+    return fail(Errc::invalid_argument, "the total would add quantities in the units '" + sum.unit +
+                                            "' and '" + unit.value +
+                                            "'. Group or filter by the dimension '" +
+                                            std::string{unit.dimension} + "'");
   TRY_ASSIGN(sum.quantity, sum.quantity.plus(balance.quantity));
   sum.revision = std::max(sum.revision, balance.revision);
   return {};
@@ -269,8 +278,7 @@ bool is_own_cursor(const Plan& plan, std::string_view cursor) {
 // of its own groups.
 class OrderedGroups {
  public:
-  OrderedGroups(const Plan& plan, Page& page, bool& mixes_units)
-      : plan_{plan}, page_{page}, mixes_units_{mixes_units} {}
+  OrderedGroups(const Plan& plan, Page& page) : plan_{plan}, page_{page} {}
 
   // Adds one balance. Returns false if the scan must stop. A page ends only between two groups.
   bool take(std::string_view position, const Balance& balance) {
@@ -289,9 +297,9 @@ class OrderedGroups {
     // The scan stops on an error, and continues past a balance that does not match.
     if (!scan_result_ || !matches) return scan_result_.has_value();
     if (sum_)
-      scan_result_ = add(*sum_, balance, unit_of(plan_, position), mixes_units_);
+      scan_result_ = add(*sum_, balance, unit_of(plan_, position));
     else if (page_.take_row())
-      sum_ = GroupTotal{balance, std::string{unit_of(plan_, position)}};
+      sum_ = GroupTotal{balance, unit_of(plan_, position).value};
     return scan_result_ && !page_.full();
   }
   // Ends the current group, and appends its total to the page if any of its balances matched.
@@ -307,7 +315,6 @@ class OrderedGroups {
  private:
   const Plan& plan_;
   Page& page_;
-  bool& mixes_units_;
   std::string group_, finished_;
   std::optional<GroupTotal> sum_;
   SumBudget budget_;
@@ -318,8 +325,8 @@ class OrderedGroups {
 // Fills the page with groups that are stored consecutively. Returns the last group that was read,
 // which is the cursor for the next page.
 Result<std::string> ordered_page(const record::StateReader& view, const BalanceRequest& request,
-                                 const Plan& plan, Page& page, bool& mixes_units) {
-  OrderedGroups groups{plan, page, mixes_units};
+                                 const Plan& plan, Page& page) {
+  OrderedGroups groups{plan, page};
   // No dimension value contains the byte 0xff, so this key sorts after the keys of all balances in
   // the cursor's group.
   const std::string after = request.after.empty() ? "" : request.after + '\xff';
@@ -335,7 +342,7 @@ Result<std::string> ordered_page(const record::StateReader& view, const BalanceR
 // Fills the page with groups that are not stored consecutively, and returns the page's last group.
 // Each such page costs a pass over all balances, so it holds as many groups as the request allows.
 Result<std::string> summed_page(const record::StateReader& view, const BalanceRequest& request,
-                                const Plan& plan, Page& page, bool& mixes_units) {
+                                const Plan& plan, Page& page) {
   std::map<std::string, GroupTotal> sums;
   SumBudget budget;
   Result<void> failed;
@@ -347,9 +354,9 @@ Result<std::string> summed_page(const record::StateReader& view, const BalanceRe
         // The scan stops on an error. It skips balances that do not match, and the groups of
         // earlier pages.
         if (!failed || !group || *group <= request.after) return failed.has_value();
-        const std::string unit{unit_of(plan, position)};
-        const auto [at, inserted] = sums.try_emplace(*group, GroupTotal{balance, unit});
-        if (!inserted) failed = add(at->second, balance, unit, mixes_units);
+        const BalanceUnit unit = unit_of(plan, position);
+        const auto [at, inserted] = sums.try_emplace(*group, GroupTotal{balance, unit.value});
+        if (!inserted) failed = add(at->second, balance, unit);
         return failed.has_value();
       });
   TRY(failed);
@@ -375,15 +382,9 @@ Result<Response> balances_response(const record::StateReader& view, const Balanc
   TRY_ASSIGN(const Plan plan, plan_of(ledger, request));
   if (!request.after.empty() && !is_own_cursor(plan, request.after)) return foreign_cursor();
   Page page{"balances", request.limit};
-  bool mixes_units = false;
-  TRY_ASSIGN(const std::string last, plan.in_order
-                                         ? ordered_page(view, request, plan, page, mixes_units)
-                                         : summed_page(view, request, plan, page, mixes_units));
+  TRY_ASSIGN(const std::string last, plan.in_order ? ordered_page(view, request, plan, page)
+                                                   : summed_page(view, request, plan, page));
   Response response = std::move(page).finish(json_string(token_of_position(last)));
-  if (mixes_units)
-    response.headers.emplace_back(
-        warning_header,
-        "doubt: a total adds quantities in different units. Group or filter by the unit");
   response.headers.emplace_back(revision_header, std::to_string(view.counters().revision));
   return response;
 }

@@ -94,6 +94,54 @@ json::Value indexed_value(const std::optional<record::Record>& record, const std
   return found != nullptr && record::index_key(*found) ? *found : json::Value{};
 }
 
+// The entries between two inclusive bounds. Either may be missing.
+struct IndexRange {
+  std::optional<IndexBound> from, to;
+
+  std::string first_key() const {
+    return from ? from->first_key() : to ? to->first_key_of_kind() : "";
+  }
+  std::string last_key() const {
+    return to ? to->last_key() : from ? from->last_key_of_kind() : "\xff";
+  }
+};
+
+bool asks_for_value(const IndexQuery& query) {
+  return query.from && query.from == query.to;
+}
+
+// Returns the ranges of the query in index order. A number or a boolean is also looked up as the
+// text that spells it, because a URL or a command line does not show which of the two is meant.
+std::vector<IndexRange> ranges_of(const IndexQuery& query, const SeekIndex& seek) {
+  std::vector<IndexRange> ranges(1);
+  if (query.from) ranges[0].from.emplace(*query.from, seek);
+  if (query.to) ranges[0].to.emplace(*query.to, seek);
+  if (asks_for_value(query) &&
+      (query.from->is(json::Type::number) || query.from->is(json::Type::boolean))) {
+    const IndexBound as_text{json::Value::string(json::to_text(*query.from)), seek};
+    ranges.push_back({as_text, as_text});
+  }
+  return ranges;
+}
+
+// Returns why the bounds of the range do not fit the stored values, or "". `first_keys` returns the
+// first keys of the range.
+std::string range_mismatch(const IndexRange& range, const SeekIndex& seek,
+                           const std::function<std::vector<std::string>()>& first_keys) {
+  const auto& [from, to] = range;
+  for (const auto* bound : {&from, &to})
+    if (auto why = *bound ? (*bound)->mismatch_in_range(seek, bound == &to) : ""; !why.empty())
+      return why;
+  if (from && to && from->is_plain_text() && to->is_plain_text() &&
+      from->first_key() > to->last_key())
+    return "the lower bound sorts after the upper bound. As text, SN998 sorts after SN1001";
+  if ((!from && !to) || (from && !from->is_digits()) || (to && !to->is_digits())) return {};
+  const std::vector<std::string> keys = first_keys();
+  for (const auto* bound : {&from, &to})
+    if (auto why = *bound ? (*bound)->digits_mismatch(seek, keys) : ""; !why.empty()) return why;
+  return {};
+}
+
 }  // namespace
 
 void append_record(std::string& out, std::string_view key, const record::Record& record,
@@ -147,73 +195,55 @@ Result<void> scan_query(const record::StateReader& view, const std::string& coll
                         Page& page, std::string& next, const AddRecord& add) {
   TRY_ASSIGN(const IndexState* index, index_in(collection, row, query.index));
   TRY_ASSIGN(const std::string pointer, pointer_of(view, collection, query.index));
-  const std::optional<IndexBound> from{query.from}, to{query.to};
-  const std::string end = to ? to->last_key() : "\xff";
-  std::pair<std::string, std::string> begin{from ? from->first_key() : "", ""};
-  if (!query.after.empty()) {
-    TRY_ASSIGN(const auto position, split_index_position(query.after));
+  const auto keys_from = [&](const std::string& from, std::size_t count) {
+    std::vector<std::string> keys;
+    view.scan_index(row->id, index->id, from, "", [&](std::string_view value, std::string_view) {
+      keys.emplace_back(value);
+      return keys.size() < count;
+    });
+    return keys;
+  };
+  const SeekIndex seek = [&keys_from](const std::string& from) {
+    std::vector<std::string> keys = keys_from(from, 1);
+    return keys.empty() ? std::string{} : std::move(keys.front());
+  };
+  const std::vector<IndexRange> ranges = ranges_of(query, seek);
+  std::pair<std::string, std::string> position;
+  if (query.after.empty()) {
+    const IndexRange& asked = ranges.front();
+    const auto first_keys = [&] { return keys_from(asked.first_key(), limits::list_records_max); };
+    const std::string why = asks_for_value(query) ? asked.from->mismatch_as_value(seek)
+                                                  : range_mismatch(asked, seek, first_keys);
+    if (!why.empty()) return fail(Errc::invalid_argument, why);
+  } else {
+    TRY_ASSIGN(position, split_index_position(query.after));
     // A cursor beyond the range is rejected, because an empty last page would wrongly suggest that
     // the query has no results.
-    if (position.first > end) return foreign_cursor();
-    begin = std::max(begin, position);
+    if (position.first > ranges.back().last_key()) return foreign_cursor();
   }
   std::string last;
-  view.scan_index(row->id, index->id, begin.first, begin.second,
-                  [&](std::string_view value, std::string_view key) {
-                    if (value > end || page.full() || !page.take_row()) return false;
-                    last = index_position_of(value, key);
-                    // The index truncates long values. order_of() calls this function if it needs
-                    // the complete value.
-                    const auto whole = [&] {
-                      return indexed_value(view.find_record(collection, key), pointer);
-                    };
-                    if (from && from->order_of(value, std::ref(whole)) < 0) return true;
-                    if (to && to->order_of(value, std::ref(whole)) > 0) return true;
-                    const auto record = view.find_record(collection, key);
-                    if (record && !record->tombstone) add(key, *record);
-                    return true;
-                  });
+  for (const IndexRange& range : ranges) {
+    const auto begin = std::max(position, {range.first_key(), ""});
+    const std::string end = range.last_key();
+    view.scan_index(row->id, index->id, begin.first, begin.second,
+                    [&](std::string_view value, std::string_view key) {
+                      if (value > end || page.full() || !page.take_row()) return false;
+                      last = index_position_of(value, key);
+                      // The index truncates long values. order_of() calls this function if it needs
+                      // the complete value.
+                      const auto whole = [&] {
+                        return indexed_value(view.find_record(collection, key), pointer);
+                      };
+                      if (range.from && range.from->order_of(value, std::ref(whole)) < 0)
+                        return true;
+                      if (range.to && range.to->order_of(value, std::ref(whole)) > 0) return true;
+                      const auto record = view.find_record(collection, key);
+                      if (record && !record->tombstone) add(key, *record);
+                      return true;
+                    });
+  }
   next = json_string(token_of_position(last));
   return {};
-}
-
-std::string warning_about(const record::StateReader& view, const record::Collection& row,
-                          const IndexQuery& query) {
-  const auto index = std::ranges::find(row.indexes, query.index, &IndexState::name);
-  if (index == row.indexes.end() || !query.after.empty()) return {};
-  const SeekIndex seek = [&](const std::string& from) {
-    std::string found;
-    view.scan_index(row.id, index->id, from, "",
-                    [&found](std::string_view value, std::string_view) {
-                      found = value;
-                      return false;
-                    });
-    return found;
-  };
-  const bool is_equality = query.from == query.to;
-  std::string upper = query.to ? IndexBound{*query.to}.warning(seek, is_equality, true) : "";
-  if (is_equality) return upper;
-  const IndexBound from{query.from.value_or(json::Value{})}, to{query.to.value_or(json::Value{})};
-  // Each end of the range is checked. A missing lower bound has its own warning, because the range
-  // then includes null and "". The upper bound's warning is preferred, unless the lower one is a
-  // "mismatch", which is more severe than a "doubt".
-  const std::string lower = query.from ? from.warning(seek, false, false) : to.blank_warning(seek);
-  std::string warning = upper.empty() || lower.starts_with("mismatch") ? lower : upper;
-  const std::string end = query.to ? to.last_key() : "\xff";
-  if (warning.empty() && from.first_key() > end)
-    return "doubt: the range is empty, because its lower bound sorts after its upper bound. As "
-           "text, SN998 sorts after SN1001";
-  if (!warning.empty() || !(from.is_digits() || to.is_digits())) return warning;
-  // A bound is a number in a string, such as "10", and sampling the index gave no warning. The
-  // first entries of the range itself are therefore also checked for digits that sort differently
-  // as text. std::max() picks a warning that is not empty.
-  std::size_t rows = 0;
-  view.scan_index(row.id, index->id, from.first_key(), "",
-                  [&](std::string_view value, std::string_view) {
-                    warning = std::max(from.order_warning(value), to.order_warning(value));
-                    return warning.empty() && value <= end && ++rows < limits::list_records_max;
-                  });
-  return warning;
 }
 
 }  // namespace mainstay::api

@@ -25,15 +25,11 @@ using AddRecord = std::function<void(std::string_view key, const record::Record&
 
 // Fills the page in the order of the indexed values, and sets `next` to the cursor of the last
 // entry, as JSON. `row` is the collection's metadata, which lists its indexes. Errors:
-// invalid_argument if there is no such index, or not_ready if it is still being built.
+// invalid_argument if there is no such index or the bounds do not fit its values, or not_ready if
+// it is still being built.
 Result<void> scan_query(const record::StateReader& view, const std::string& collection,
                         const std::optional<record::Collection>& row, const IndexQuery& query,
                         Page& page, std::string& next, const AddRecord& add);
-
-// Returns a warning if the query's bounds do not fit the stored values, and otherwise "". Only the
-// first page gets a warning.
-std::string warning_about(const record::StateReader& view, const record::Collection& row,
-                          const IndexQuery& query);
 
 // Appends the record as {"key":…,"version":…,"revision":…,"value":…}.
 void append_record(std::string& out, std::string_view key, const record::Record& record,

@@ -10,7 +10,6 @@
 
 #include "runtime/answers/raw.hpp"
 #include "runtime/api/flows.hpp"
-#include "runtime/api/index_bounds.hpp"
 #include "runtime/api/reading.hpp"
 
 namespace mainstay::api {
@@ -34,8 +33,6 @@ class WholeList final : public answers::Question {
     then([this] { return take_page(); });
   }
 
-  const std::string& warning() const { return warning_; }
-
   std::string body() const override {
     return asker().wants_csv
                ? Question::body()
@@ -50,8 +47,6 @@ class WholeList final : public answers::Question {
       give_up(response.error());
       return true;
     }
-    for (const auto& [name, value] : response->headers)
-      if (name == warning_header) warning_ = value;
     // Spending the slice's whole budget ends the slice after this page.
     spend(answers::slice_cost);
     const answers::Raw page{response->body.view()};
@@ -76,7 +71,6 @@ class WholeList final : public answers::Question {
 
   http::Request request_;
   const PagedList list_;
-  std::string warning_;
   std::size_t total_ = 0;
 };
 
@@ -139,9 +133,6 @@ class LongRead : public std::enable_shared_from_this<LongRead> {
       made.content_type = "text/csv; charset=utf-8";
       made.headers.emplace_back("Mainstay-Complete", question_->is_complete() ? "true" : "false");
     }
-    const auto* list = dynamic_cast<const WholeList*>(question_.get());
-    if (list != nullptr && !list->warning().empty())
-      made.headers.emplace_back(warning_header, list->warning());
     return made;
   }
 

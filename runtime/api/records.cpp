@@ -20,7 +20,6 @@
 #include "runtime/answers/filter.hpp"
 #include "runtime/api/author.hpp"
 #include "runtime/api/foreign_session.hpp"
-#include "runtime/api/index_bounds.hpp"
 #include "runtime/api/index_query.hpp"
 #include "runtime/api/long_read.hpp"
 #include "runtime/api/reading.hpp"
@@ -257,15 +256,12 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
   // The size of the records that were read but are not in the response. The page also ends if this
   // grows too large, which bounds the work of a count or a selective filter.
   std::size_t unlisted_bytes = 0;
-  std::string next, warning;
-  // Adds a live record to the page if it passes the filter. A "doubtful" record differs from the
-  // filter only in trailing zeros. It is left out, and the response gets a warning.
+  std::string next;
+  std::optional<std::string> doubtful;  // The key of a record that the filter cannot judge.
+  // Adds a live record to the page if it passes the filter.
   const auto add = [&](std::string_view key, const record::Record& record) {
     const auto match = list.filter.match(record.value.view());
-    if (match == answers::Filter::Match::doubtful)
-      warning =
-          "doubt: the filter leaves out text that differs only in trailing zeros. Ask for each "
-          "spelling in quotes";
+    if (match == answers::Filter::Match::doubtful) doubtful = key;
     const bool matches = match == answers::Filter::Match::yes;
     if (matches && !list.only_count)
       return append_record(page.begin_item(), key, list.authors ? with_name(view, record) : record,
@@ -276,8 +272,6 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
   };
   if (list.query) {
     TRY(scan_query(view, list.collection, row, *list.query, page, next, add));
-    if (auto bounds = row ? warning_about(view, *row, *list.query) : ""; !bounds.empty())
-      warning = std::move(bounds);
   } else if (!list.deleted || !row || row->tombstones != 0) {
     // Without an index, the records are scanned in key order. The scan is not needed if deleted
     // records are wanted and the collection has none.
@@ -296,8 +290,12 @@ Result<Response> records_response(const record::StateReader& view, const RecordL
                       });
     next = json_string(last);
   }
+  if (doubtful)
+    return fail(Errc::invalid_argument,
+                "the record '" + *doubtful +
+                    "' has a text that differs from the filter only in trailing zeros, so it may "
+                    "be the same amount or another code. Give the wanted text in quotes");
   Response response = std::move(page).finish(next);
-  if (!warning.empty()) response.headers.emplace_back(warning_header, warning);
   response.headers.emplace_back(revision_header, std::to_string(view.counters().revision));
   return response;
 }

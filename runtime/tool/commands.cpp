@@ -17,7 +17,6 @@
 #include "runtime/sys/file.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/print.hpp"
-#include "runtime/tool/records/answers.hpp"
 
 namespace mainstay::tool {
 
@@ -152,14 +151,12 @@ Result<bool> each_item(Run& run, const std::string& target, const std::string& m
                        const std::string& after,
                        const std::function<bool(const json::Value&)>& take) {
   const char first = target.find('?') == std::string::npos ? '?' : '&';
-  std::string cursor = after, warning;
+  std::string cursor = after;
   while (true) {
     TRY_ASSIGN(const http::Reply reply,
                run.ask({http::Method::get, cursor.empty() ? target
                                                           : target + first + "after=" +
                                                                 http::percent_encode(cursor)}));
-    // The previous page's warning is passed in, so that it is not printed again.
-    warning = print_page_warning(run, reply, warning);
     TRY_ASSIGN(const json::Value page, object_of(reply));
     const json::Array& items = items_at(page, member);
     cursor = text_of(page, "next");

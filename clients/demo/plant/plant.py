@@ -23,7 +23,7 @@ def hub_balances(api: Api) -> Balances:
         found: dict[str, int] = {}
         after = ""
         with contextlib.suppress(DemoError):
-            while page := api.get(f"/v1/collections/stock_moves/balances?by=item,location&limit=1000&after={after}", seconds=0):
+            while page := api.get(f"/v1/collections/stock_moves/balances?by=item,location,unit&limit=1000&after={after}", seconds=0):
                 for row in page["balances"]:
                     if row["location"].startswith(SELLABLE):
                         found[row["item"]] = found.get(row["item"], 0) + int(float(row["quantity"]))

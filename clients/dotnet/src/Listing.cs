@@ -1,7 +1,5 @@
-#define TRACE // Without it, the compiler drops the warning about bounds.
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -16,17 +14,7 @@ namespace Mainstay
         internal Listing(MainstayClient client, Request request, Func<Json, IEnumerable<T>> read, CancellationToken cancellationToken)
         {
             request.Query("limit", 1000);
-            _fetchAfter = async after =>
-            {
-                var page = request.Copy().Query("after", after);
-                var answer = await client.RunAsync(page, response => new { response.Json, Warning = response.Header("Mainstay-Warning") },
-                    cancellationToken).ConfigureAwait(false);
-                if (answer.Warning?.StartsWith("mismatch", StringComparison.Ordinal) == true)
-                    throw new ArgumentException(answer.Warning);
-                if (answer.Warning != null)
-                    Trace.TraceWarning(answer.Warning);
-                return answer.Json;
-            };
+            _fetchAfter = after => client.RunAsync(request.Copy().Query("after", after), response => response.Json, cancellationToken);
             _read = read;
         }
 

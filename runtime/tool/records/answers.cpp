@@ -266,22 +266,12 @@ void print_decimal_point_notice(const Run& run) {
                "the file with the language English, or 22.455 becomes 22455.");
 }
 
-std::string print_page_warning(const Run& run, const http::Reply& reply,
-                               const std::string& printed) {
-  std::string warning = header_of(reply, "Mainstay-Warning");
-  if (warning.empty() || warning == printed) return printed;
-  // The header is a code, a space and the text. Only the text is printed.
-  print_notice(run, warning.substr(warning.find(' ') + 1));
-  return warning;
-}
-
 Result<int> print_csv(Run& run, const std::string& target) {
   TRY_ASSIGN(const http::Reply reply, ask_patiently(run, target + "&format=csv"));
   const std::string complete = header_of(reply, "Mainstay-Complete");
   if (complete.empty())
     return fail(Errc::unsupported, "the node cannot write this list as CSV. Use --json");
   run.world.out << reply.body;
-  print_page_warning(run, reply);
   if (has_decimal_cell(reply.body)) print_decimal_point_notice(run);
   if (complete == "true") return 0;
   print_notice(run, "The answer is incomplete. Its last rows give the reasons.");

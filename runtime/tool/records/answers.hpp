@@ -16,11 +16,6 @@ CLI::Option* add_csv_flag(CLI::App* command, bool& csv);
 // code, which is 1 if the list is incomplete.
 Result<int> print_csv(Run& run, const std::string& target);
 
-// Prints the warning in the Mainstay-Warning header of `reply`, unless it equals `printed`, the
-// warning printed before. Returns the most recently printed warning.
-std::string print_page_warning(const Run& run, const http::Reply& reply,
-                               const std::string& printed = "");
-
 void add_answer_commands(CLI::App& app, Run& run);
 
 // Returns true if a cell is a number with a decimal point. Such a file needs a warning, because CSV

@@ -53,7 +53,7 @@ Result<json::Array> collect(Run& run, const std::string& member, const std::stri
                             const LedgerOptions& options) {
   const std::uint64_t wanted = options.all ? UINT64_MAX : options.limit;
   json::Array items;
-  std::string next = options.after, warning;
+  std::string next = options.after;
   std::uint64_t page_max = limits::list_records_max;
   for (bool has_more = true; has_more && items.size() < wanted;) {
     std::string target =
@@ -61,7 +61,6 @@ Result<json::Array> collect(Run& run, const std::string& member, const std::stri
                     std::min<std::uint64_t>(wanted - items.size(), page_max), filters);
     if (!next.empty()) target += "&after=" + http::percent_encode(next);
     TRY_ASSIGN(const http::Reply reply, run.ask({http::Method::get, target}));
-    warning = print_page_warning(run, reply, warning);
     TRY_ASSIGN(const json::Value page, object_of(reply));
     const json::Array& more = items_at(page, member);
     // If `limit` is exactly `list_records_max`, a node may ignore it and return all totals of a

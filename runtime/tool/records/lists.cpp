@@ -84,43 +84,11 @@ class RecordLines {
   std::vector<Row> rows_;
 };
 
-// Sends a trial request with the index bounds (--value, --from and --to). Returns the node's
-// warning about these bounds, or "".
-Result<std::string> bounds_warning(Run& run, ListOptions options) {
-  if (options.value.empty() && options.from.empty() && options.to.empty()) return std::string{};
-  options.where.clear();
-  TRY_ASSIGN(const std::string target, list_target(options));
-  TRY_ASSIGN(const http::Reply reply, run.ask({http::Method::get, target + "&limit=1"}));
-  return header_of(reply, "Mainstay-Warning");
-}
-
-// Returns the URL of the list. An index distinguishes the number 100234 from the text "100234", but
-// a command line does not. If the node warns that the index has values of another type, the bounds
-// (--value, --from and --to) are quoted and tried as text.
-Result<std::string> matching_target(Run& run, ListOptions options) {
-  TRY_ASSIGN(const std::string warning, bounds_warning(run, options));
-  if (warning.starts_with("mismatch")) {
-    ListOptions quoted = options;
-    for (std::string* bound : {&quoted.value, &quoted.from, &quoted.to})
-      if (json::is_number(*bound) || *bound == "true" || *bound == "false")
-        *bound = json::to_text(text(*bound));
-    TRY_ASSIGN(const std::string other, bounds_warning(run, quoted));
-    if (!other.starts_with("mismatch")) {
-      options = quoted;
-      if (options.value.empty())
-        print_notice(
-            run, "the index has no numbers, so the range compares text, in which 9 sorts after 10");
-    }
-  }
-  return list_target(options);
-}
-
 Result<int> list(Run& run, const ListOptions& options) {
-  TRY_ASSIGN(const std::string target, matching_target(run, options));
+  TRY_ASSIGN(const std::string target, list_target(options));
   if (options.csv) return print_csv(run, target);
   if (options.count) {
     TRY_ASSIGN(const http::Reply reply, ask_patiently(run, target + "&count=true"));
-    print_page_warning(run, reply);
     TRY_ASSIGN(const json::Value counted, object_of(reply));
     return print(run, counted, cell_of(counted.find("count")));
   }

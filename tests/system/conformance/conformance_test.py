@@ -165,12 +165,12 @@ class ConformanceTest(SiteTest):
         def check(driver):
             driver("put", "Z", {"n": "2030-01-02T08:00:00"})
             self.assertEqual(1, driver("at", "local"))
-            self.fails("invalid", driver, "at", "moment")
+            self.fails("refused invalid_argument", driver, "at", "moment")
             for end in ("Z", ".0000000Z", ".000000000Z", "+00:00", ".5Z"):
                 driver("put", end, {"n": "2030-01-02T08:00:00" + end})
             self.assertEqual(4, driver("at", "moment"))
-            self.fails("invalid", driver, "at", "local")
-            self.fails("invalid", driver, "range", "by-n", 50)
+            self.fails("refused invalid_argument", driver, "at", "local")
+            self.fails("refused invalid_argument", driver, "range", "by-n", 50)
             driver("put", "migrated", {"n": "2030-01-02"})
             self.assertEqual(4, driver("at", "moment"))
             self.connect(driver, token=self.cluster.token)

@@ -206,5 +206,28 @@ TEST_F(BalancesTest, ACursorOfAnotherQueryGivesNoWrongTotal) {
   EXPECT_THAT(balances("item=C" + after), ElementsAre("C/L1/OUT/ -5.0", "C/L1/R1/ 5.0"));
 }
 
+TEST_F(BalancesTest, ATotalAcrossUnitsFails) {
+  backend.declare("mixed", R"({"kind":"ledger","ledger":{"dimensions":["item","at","unit"]}})");
+  const auto post = [this](const std::string& item, const std::string& unit) {
+    ask(Method::post, "/v1/collections/mixed/entries",
+        R"({"id":")" + item + unit + R"(","item":")" + item + R"(","unit":")" + unit +
+            R"(","quantity":"10","from":{"at":"S"},"to":{"at":"R"}})");
+  };
+  const auto totals = [this](const std::string& parameters) {
+    return ask(Method::get, "/v1/collections/mixed/balances?" + parameters);
+  };
+  post("A", "BX");
+  post("A", "EA");
+  post("B", "KG");
+  for (const char* mixing : {"by=item", "by=at", "by=item,at", "by=item&format=csv"}) {
+    EXPECT_EQ(totals(mixing).status, 400) << mixing;
+    EXPECT_EQ(text_of(totals(mixing), "detail"),
+              "the total would add quantities in the units 'BX' and 'EA'. Group or filter by the "
+              "dimension 'unit'");
+  }
+  for (const char* plain : {"by=item,unit", "by=at,unit", "by=at&unit=EA", "by=at&item=B", "at=R"})
+    EXPECT_EQ(totals(plain).status, 200) << plain;
+}
+
 }  // namespace
 }  // namespace mainstay::api

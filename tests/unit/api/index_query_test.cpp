@@ -5,7 +5,6 @@
 #include <gmock/gmock.h>
 #include <rapidcheck.h>
 
-#include "runtime/api/index_bounds.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/record/index_key.hpp"
 #include "tests/unit/api/fake_backend.hpp"
@@ -53,19 +52,43 @@ TEST_F(IndexQueryTest, FindsByValueAndByRange) {
   put("a", R"({"item":"ACME","n":10})");
   put("b", R"({"item":"ACME","n":9})");
   put("c", R"({"item":"BOLT","n":-1})");
-  put("d", R"({"item":10,"n":"10"})");
+  put("d", R"({"item":10,"n":"n/a"})");
   put("e", R"({"item":{"x":1}})");
   EXPECT_THAT(keys("index=by-item&value=ACME"), ElementsAre("a", "b"));
   EXPECT_THAT(keys("index=by-item&value=%22ACME%22"), ElementsAre("a", "b"));
   EXPECT_THAT(keys("index=by-item&value=10"), ElementsAre("d"));
-  EXPECT_THAT(keys("index=by-item&value=%2210%22"), ElementsAre());
   EXPECT_THAT(keys("index=by-item"), ElementsAre("d", "a", "b", "c"));
   EXPECT_THAT(keys("index=by-n"), ElementsAre("c", "b", "a", "d"));
   EXPECT_THAT(keys("index=by-n&from=9&to=10.0"), ElementsAre("b", "a"));
-  EXPECT_THAT(keys("index=by-n&from=9.5"), ElementsAre("a", "d"));
+  EXPECT_THAT(keys("index=by-n&from=9.5"), ElementsAre("a"));
   EXPECT_THAT(keys("index=by-n&to=9"), ElementsAre("c", "b"));
   EXPECT_THAT(keys("index=by-n&from=11&to=9"), ElementsAre());
   EXPECT_THAT(keys("index=by-n&limit=1"), ElementsAre("c", "b", "a", "d"));
+}
+
+TEST_F(IndexQueryTest, AValueWithoutQuotesIsFoundInBothTypes) {
+  int count = 0;
+  for (const char* value :
+       {"\"4711\"", "4711", "4711.0", "\"4711\"", "4712", "\"0\"", "\"47110\"", "\"true\"", "true"})
+    put(std::to_string(++count), std::string{R"({"n":)"} + value + "}");
+  for (const std::string limit : {"1", "2", "3", "100"})
+    EXPECT_THAT(keys("index=by-n&value=4711&limit=" + limit), ElementsAre("2", "3", "1", "4"));
+  EXPECT_EQ(body_of(query("index=by-n&value=4711&count=true")).at("count"), 4);
+  EXPECT_THAT(keys("index=by-n&value=%224711%22"), ElementsAre("1", "4"));
+  EXPECT_THAT(keys("index=by-n&value=true"), ElementsAre("9", "8"));
+  EXPECT_THAT(keys("index=by-n&value=5"), ElementsAre());
+}
+
+TEST_F(IndexQueryTest, ARangeWithOneBoundStaysWithinItsKind) {
+  int count = 0;
+  for (const char* value : {"null", "true", "5", R"("")", R"("-")", R"("2026-11-30")", R"("TBD")"})
+    put(std::to_string(++count), std::string{R"({"n":)"} + value + "}");
+  for (const std::string bound : {"from=1", "to=9"})
+    EXPECT_THAT(keys("index=by-n&" + bound), ElementsAre("3"));
+  for (const std::string bound : {"from=2026-01-01", "to=2026-12-31"})
+    EXPECT_THAT(keys("index=by-n&" + bound), ElementsAre("6"));
+  EXPECT_THAT(keys("index=by-n&to=Z"), ElementsAre("5", "6", "7"));
+  EXPECT_EQ(keys("index=by-n&from=null&to=Z").size(), 7U);
 }
 
 TEST_F(IndexQueryTest, LongStringsAreComparedWhole) {
@@ -118,9 +141,12 @@ TEST_F(IndexQueryTest, AgreesWithAPlainSearch) {
     declare_ready();
     const auto scalar = rc::gen::element<std::string>("null", "false", "true", "-2", "0", "0.0",
                                                       "1.5", "15e-1", "\"\"", "\"a\"", "\"ab\"");
-    const auto values = *rc::gen::container<std::vector<std::string>>(scalar);
+    auto values = *rc::gen::container<std::vector<std::string>>(scalar);
+    // An index without values of a bound's type would reject the query.
+    values.insert(values.end(), {"false", "true", "7", "\"b\""});
     std::vector<std::pair<json::Value, std::string>> expected;
     const auto from = json::parse(*scalar).value(), to = json::parse(*scalar).value();
+    RC_PRE(record::compare_scalars(from, to) <= 0);
     for (std::size_t i = 0; i < values.size(); ++i) {
       const std::string key = "k" + std::to_string(100 + i);
       put(key, "{\"n\":" + values[i] + "}");
@@ -154,14 +180,15 @@ TEST_F(IndexQueryTest, EachSpellingOfATimeGivesTheSameRange) {
   // Each inner list spells one time in several ways. The times are in ascending order.
   using Spellings = std::vector<std::vector<std::string>>;
   const Spellings zoned{
-      {"2026-12-31T23:59:59+01:00", "2026-12-31T22:59:59.000Z"},
+      {"2026-12-31T23:59:59+01:00", "2026-12-31T22:59:59.000Z", "2027-01-01T06:59:59+08:00"},
       {"2027-01-01T00:00:00+01:00", "2026-12-31T23:00Z", "2026-12-31T23:00:00+00:00"},
       {"2027-01-01T00:00:00.0000001+01:00", "2026-12-31T23:00:00.000000100Z"}};
   const Spellings west{{"2026-12-31T19:00-05:00", "2027-01-01T00:00:00Z"},
                        {"9999-12-31T23:59:59-05:00"}};
   const Spellings local{{"0001-01-01T00:00:00"},
                         {"2026-12-31T00:00:00.0000000", "2026-12-31", "2026-12-31T00:00:00"},
-                        {"2026-12-31T06:00:00", "2026-12-31T06:00"}};
+                        {"2026-12-31T06:00:00", "2026-12-31T06:00", "2026-12-31 06:00:00"},
+                        {"2026-12-31 07:00", "2026-12-31T07:00:00"}};
   for (const Spellings& times : {zoned, west, local})
     for (std::size_t stored = 0; stored < times.size(); ++stored)
       for (const std::string& value : times[stored]) {
@@ -170,61 +197,75 @@ TEST_F(IndexQueryTest, EachSpellingOfATimeGivesTheSameRange) {
           const std::string text = http::percent_encode(times[bound].front());
           EXPECT_EQ(keys("index=by-n&from=" + text).empty(), stored < bound) << value << text;
           EXPECT_EQ(keys("index=by-n&to=" + text).empty(), stored > bound) << value << text;
-          EXPECT_EQ(header(query("index=by-n&value=" + text), warning_header), "");
+          EXPECT_EQ(keys("index=by-n&value=" + text).empty(), stored != bound) << value << text;
         }
       }
 }
 
-TEST_F(IndexQueryTest, BoundsOfAnotherFormGetAWarning) {
+TEST_F(IndexQueryTest, BoundsOfAnotherFormAreRejected) {
+  // Each case has a stored value, a query, and the number of records or a part of the error.
   const std::vector<std::vector<std::string>> cases{
-      {R"("800")", "from=1000", "mismatch"},
-      {R"("800")", "value=800&count=true", "mismatch"},
-      {R"("800")", "from=%221000%22", "doubt"},
-      {R"("800")", "from=%22700%22", ""},
-      {"12", "to=1,5&format=csv", "mismatch"},
-      {"12", "to=1.5", ""},
-      {"null", "from=1", ""},
-      {"null", "to=1", "doubt"},
-      {R"("")", "to=2026-12-31", "doubt"},
-      {R"("")", "from=2026-01-01&to=2026-12-31", ""},
-      {R"("30/11/2026")", "from=2026-11", "doubt"},
-      {R"("30/11/2026")", "to=01/12/2026", "doubt"},
-      {R"("2026/9/5 8:30")", "from=2026/10/1%200:00", "doubt"},
-      {R"("2026-9-5")", "to=2026-11-30", "doubt"},
-      {R"("SN1000")", "from=SN998&to=SN1001", "doubt"},
-      {R"("SN1000")", "from=SN0998&to=SN1001", ""},
-      {R"("30/11/2026")", "value=30/11/2026", ""},
-      {R"("2026-12-31T08:00:00Z")", "to=2026-12-31T09:00:00", "mismatch"},
-      {R"("2026-12-31T08:00:00+02:00")", "to=2026-12-31T07:00:00Z", "doubt"},
-      {R"("2026-12-31 08:00:00")", "to=2026-12-31T07:00:00", "doubt"},
-      {R"("2026-12-31T08:00:00")", "to=2026-12-31", "doubt"},
-      {R"("2026-12-31T08:00:00")", "from=2026-12-31", ""},
-      {R"("2026-12-31")", "from=2026-12-31T00:00:00Z", "doubt"},
-      {R"("2026-12-31")", "from=2026-01-01T00:00:00Z", ""}};
+      {R"("800")", "from=1000", "put the bound in quotes"},
+      {"800", "value=%22800%22", "without quotes"},
+      {R"("800")", "from=%221000%22", "sort differently"},
+      {R"("800")", "from=%22700%22", "1"},
+      {"12", "to=1,5", "with a decimal point"},
+      {"12", "to=1.5", "0"},
+      {"null", "from=1", "0"},
+      {"null", "to=1", "0"},
+      {R"("")", "to=2026-12-31", "0"},
+      {R"("")", "from=1", "0"},
+      {R"("30/11/2026")", "from=2026-11", "form 2026-11-30"},
+      {R"("30/11/2026")", "to=01/12/2026", "form 2026-11-30"},
+      {R"("2026/9/5 8:30")", "from=2026/10/1%200:00", "form 2026-11-30"},
+      {R"("2026-9-5")", "to=2026-11-30", "form 2026-11-30"},
+      {R"("SN1000")", "from=SN998&to=SN1001", "sorts after"},
+      {R"("SN1000")", "from=SN0998&to=SN1001", "1"},
+      {R"("30/11/2026")", "value=30/11/2026", "1"},
+      {R"("30/11/2026")", "value=2026-11-30", "0"},
+      {R"("2026-12-31T08:00:00Z")", "to=2026-12-31T09:00:00", "form of the stored times"},
+      {R"("2026-12-31T08:00:00+02:00")", "to=2026-12-31T07:00:00Z", "1"},
+      {R"("2026-12-31 08:00:00")", "to=2026-12-31T07:00:00", "0"},
+      {R"("2026-12-31T08:00:00")", "to=2026-12-31", "form of the stored times"},
+      {R"("2026-12-31T08:00:00")", "from=2026-12-31", "1"},
+      {R"("2026-12-31")", "from=2026-12-31T00:00:00Z", "1"},
+      {R"("2026-12-31")", "from=2026-12-31T00:00:00-05:00", "1"},
+      {R"("2026-12-31")", "from=2026-01-01T00:00:00Z", "1"}};
   for (const auto& one : cases) {
     put("a", "{\"n\":" + one[0] + "}");
-    const std::string warning = header(query("index=by-n&" + one[1]), warning_header);
-    EXPECT_EQ(warning.substr(0, warning.find(':')), one[2]) << one[0] << one[1];
+    const auto page = query("index=by-n&" + one[1]);
+    SCOPED_TRACE(one[0] + " " + one[1]);
+    EXPECT_EQ(query("index=by-n&count=true&" + one[1]).status, page.status);
+    if (one[2].size() == 1) {
+      ASSERT_EQ(page.status, 200) << page.body.view();
+      EXPECT_EQ(std::to_string(items_of(page, "records").size()), one[2]);
+    } else {
+      EXPECT_EQ(page.status, 400);
+      EXPECT_THAT(text_of(page, "detail"), testing::HasSubstr(one[2]));
+    }
   }
+  put("a", R"({"n":9})");
+  put("b", R"({"n":"10"})");
+  EXPECT_THAT(text_of(query("index=by-n&from=5"), "detail"), testing::HasSubstr("both numbers"));
 }
 
-TEST_F(IndexQueryTest, OneOddValueAmongRegularOnesGetsAWarning) {
-  const auto warns = [this](const std::string& range) {
-    return !header(query("index=by-n&" + range), warning_header).empty();
+TEST_F(IndexQueryTest, OneOddValueAmongRegularOnesRejectsARange) {
+  const auto rejects = [this](const std::string& range) {
+    return query("index=by-n&" + range).status == 400;
   };
   for (const char* day : {"2025-01-01", "2026-11-30"})
     put(day, std::string{R"({"n":")"}.append(day).append("\"}"));
   for (const char* odd : {"25.11.26", "2026/11/02", "2026-9-5", "2026-1-5", "Nov 2, 2026"}) {
     put("odd", "{}");
-    EXPECT_FALSE(warns("to=2026-12-31"));
+    EXPECT_FALSE(rejects("to=2026-12-31"));
     put("odd", std::string{R"({"n":")"}.append(odd).append("\"}"));
-    EXPECT_TRUE(warns("to=2026-12-31")) << odd;
+    EXPECT_TRUE(rejects("to=2026-12-31")) << odd;
   }
   for (int i = 100; i < 150; ++i)
     put(std::to_string(i), std::string{R"({"n":")"}.append(std::to_string(i)).append("\"}"));
-  EXPECT_FALSE(warns("from=%22100%22&to=%22500%22"));
+  EXPECT_FALSE(rejects("from=%22100%22&to=%22500%22"));
   put("odd", R"({"n":"1400"})");
-  EXPECT_TRUE(warns("from=%22100%22&to=%22500%22"));
+  EXPECT_TRUE(rejects("from=%22100%22&to=%22500%22"));
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 """Each call of the API: what is asked, and how the answer is read. No input or output."""
 from __future__ import annotations
 
-import logging
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Any, Callable, Generic, Iterable, Mapping, Sequence, TypeVar
@@ -108,15 +107,11 @@ def records(collection: str, *, prefix: str | None, index: str | None, value: JS
             level: Level, where: Mapping[str, JSON] | None = None) -> Call[Page[model.Record]]:
     def read(response: Response) -> Page[model.Record]:
         said = _object(response)
-        if warning := response.headers.get("mainstay-warning"):
-            logging.getLogger("mainstay").warning("%s of %r: %s", f"index {index!r}" if index else "list", collection, warning)
         return Page(tuple(model.Record(collection, record["key"], record["value"],
                                        record["version"], record["revision"])
                           for record in said["records"]), said["next"])
-    if high is None and low is not None and low is not UNSET:  # Null sorts first, so it cannot end such a range.
+    if high is None:  # Null sorts first, so it cannot end a range.
         high = UNSET
-    elif high is None and after is None:
-        logging.getLogger("mainstay").warning("high=None selects only the records whose field is null. For an open end, omit it")
     target = path("collections", collection, "records") + query({
         "prefix": prefix or None, "index": index, "value": _scalar(value), "from": _scalar(low),
         "to": _scalar(high), "after": after, "limit": limit, "level": _level(level), **filters(where)})
@@ -200,8 +195,6 @@ def balances(ledger: str, where: Mapping[str, str], *, by: Iterable[str] | None,
              after: str | None, limit: int | None, level: Level) -> Call[Page[model.Balance]]:
     def read(response: Response) -> Page[model.Balance]:
         said = _object(response)
-        if warning := response.headers.get("mainstay-warning"):
-            logging.getLogger("mainstay").warning("balances of %r: %s", ledger, warning)
         return Page(tuple(map(_balance, said["balances"])), said["next"])
     for name, value in where.items():
         if value is None:

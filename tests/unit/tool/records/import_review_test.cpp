@@ -118,11 +118,13 @@ TEST_F(ImportReviewTest, AnIndexFindsImportedText) {
   load(
       "key,v\nA,1901\nB,2610\nC,\nD,2026-11-30T16:00:00Z\nE,2026-11-30T16:00:00.000Z\nF,2026-11-"
       "30T16:00:00.5Z\n");
-  EXPECT_EQ(count("--from", "2501"), "1\n");
+  EXPECT_EQ(count("--value", "2610"), "1\n");
+  EXPECT_EQ(count("--from", "\"2501\""), "1\n");
+  EXPECT_EQ(tool({"list", name_, "--index", "v", "--from", "2501"}).code, 2);
   EXPECT_EQ(count("--value", ""), "1\n");
   EXPECT_EQ(count("--value", "2026-11-30T16:00:00.000000000Z"), "2\n");
   EXPECT_EQ(count("--from", "2026-11-30T16:00:00Z"), "4\n");
-  EXPECT_EQ(count("--to", "2026-11-30T16:00:00Z"), "4\n");
+  EXPECT_EQ(count("--to", "2026-11-30T16:00:00Z"), "3\n");
 }
 
 TEST_F(ImportReviewTest, AnExportProtectsExponentsAndNamesUnknownColumns) {
@@ -212,16 +214,18 @@ TEST_F(ImportReviewTest, IndexesAndFiltersMeetImportedCells) {
     EXPECT_THAT(tool({"list", name_, form, "--where", "wet=1.1"}).err, HasSubstr("trailing zeros"));
 }
 
-TEST_F(ImportReviewTest, ATotalAcrossUnitsIsNamed) {
+TEST_F(ImportReviewTest, ATotalAcrossUnitsFails) {
   use(R"({"kind":"ledger","ledger":{"dimensions":["item","at","unit"],"scale":0}})");
   const std::string ends = ";5;{\"at\":\"S\"};{\"at\":\"R\"}\n";
   load("id;item;unit;quantity;from;to\n1;A;TNE" + ends + "2;B;KGM" + ends);
   EXPECT_EQ(tool({"ledger", "balances", name_, "--by", "item"}).err, "");
   load("id;item;unit;quantity;from;to\n3;A;KGM" + ends, {"--restart"});
   for (const char* by : {"item", "at"})
-    for (const char* form : {"--all", "--csv"})
-      EXPECT_THAT(tool({"ledger", "balances", name_, form, "--by", by}).err,
-                  HasSubstr("different units"));
+    for (const char* form : {"--all", "--csv"}) {
+      const Ran ran = tool({"ledger", "balances", name_, form, "--by", by});
+      EXPECT_EQ(ran.code, 2);
+      EXPECT_THAT(ran.err, HasSubstr("would add quantities in the units"));
+    }
 }
 
 TEST_F(ImportReviewTest, ALongValueIsShownWhereItChanges) {

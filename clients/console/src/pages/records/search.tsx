@@ -1,6 +1,6 @@
 // The lookup of records by key or by index.
 import { useEffect, useMemo, useState } from 'react';
-import { Button, Form, SelectField, TextField, jsonError, query, serializeJson, setQuery, useRoute } from '../../kit';
+import { ApiError, Button, Form, SelectField, TextField, jsonError, query, serializeJson, setQuery, useRoute } from '../../kit';
 import type { Collection, Read } from './api';
 import type { Authored } from './author';
 import { useTexts } from './texts';
@@ -36,15 +36,20 @@ const isQuoted = (text: string) => text.trim().startsWith('"') && jsonError(text
 const isLiteral = (text: string) => !/^\s*["[{]/.test(text) && jsonError(text) === undefined;
 const asText = (text: string) => (text === '' || isQuoted(text) ? text : serializeJson(text));
 
-/** An index tells the number 4711 from the text "4711", and people do not. The text is tried if the index has no such number. */
+/** A range tells the number 4711 from the text "4711", and people do not. The text is tried if the node rejects the number. */
 async function typedSearch(list: (parameters: Search & { limit: number }) => Promise<RecordPage>, search: Search): Promise<Search> {
   const { value, from, to } = search;
   const bounds = [value, from, to].filter((bound) => bound !== '');
-  const mayBeLiteral = bounds.length > 0 && bounds.every(isLiteral);
-  // In an index, all text follows the numbers, including the empty text of an imported cell.
-  const probe = value === '' ? { ...search, to: to || '1e308' } : search;
-  const isLiteralThere = mayBeLiteral && (await list({ ...probe, limit: 1 })).records.length > 0;
-  return isLiteralThere ? search : { ...search, value: asText(value), from: asText(from), to: asText(to) };
+  const quoted = { ...search, value: asText(value), from: asText(from), to: asText(to) };
+  if (bounds.length === 0 || !bounds.every(isLiteral)) return quoted;
+  if (value !== '') return search;
+  try {
+    await list({ ...search, limit: 1 });
+    return search;
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 400) return quoted;
+    throw error;
+  }
 }
 
 /** Returns a full page, and the parameters that select the whole list. The node ends a page early when it has examined many rows. */

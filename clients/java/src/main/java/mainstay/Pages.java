@@ -7,7 +7,6 @@ import java.util.Iterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -17,7 +16,6 @@ final class Pages extends Spliterators.AbstractSpliterator<JsonObject> {
     private final Request request;
     private final String field;
     private Iterator<JsonElement> rows = Collections.emptyIterator();
-    private String warning = ""; // What the node says about the bounds of an index query.
     private boolean hasMorePages = true;
 
     private Pages(MainstayClient client, Request request, String field) {
@@ -31,24 +29,13 @@ final class Pages extends Spliterators.AbstractSpliterator<JsonObject> {
         return StreamSupport.stream(new Pages(client, request, field), false).map(reader);
     }
 
-    private JsonObject read(Response response) {
-        warning = response.header("Mainstay-Warning");
-        return response.object();
-    }
-
     @Override
     public boolean tryAdvance(Consumer<? super JsonObject> action) {
         while (!rows.hasNext()) {
             if (!hasMorePages) {
                 return false;
             }
-            JsonObject page = client.run(request, this::read);
-            if (warning.startsWith("mismatch")) {
-                throw new IllegalArgumentException(warning);
-            }
-            if (!warning.isEmpty()) {
-                Logger.getLogger("mainstay").warning(warning);
-            }
+            JsonObject page = client.run(request, Response::object);
             rows = page.getAsJsonArray(field).iterator();
             hasMorePages = !page.get("next").isJsonNull();
             request.query("after", Json.string(page, "next", null));
