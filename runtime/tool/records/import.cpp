@@ -9,7 +9,7 @@
 //
 // The file is read once. Every item is checked and waits in the writer, the findings are printed,
 // and only then does the writing begin. A dry run ends before that step. A pipe may never end, so
-// its items are written while it is read.
+// its items are written while it is read, up to the first that needs the check of a ledger.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -55,7 +55,7 @@ class Import {
         position_file_{position_file},
         from_{from},
         newest_{newest},
-        review_{run, options, collection, newest, source_.free_key_parts()} {}
+        review_{run, options, collection, newest} {}
 
   Result<int> all() {
     TRY(pass_imported_lines());
@@ -64,7 +64,8 @@ class Import {
     if (read && from_.ended != 0 && source_.position().items == from_.items) return repeat();
     for (const std::string& notice : source_.notices()) print_notice(run_, notice);
     // The lines of a pipe may be written already, so the review cannot reject them.
-    review_.print_notices(streams_ ? nullptr : &rejections_);
+    if (!streams_) TRY(review_.check_ledger(rejections_, held_from_));
+    review_.print_notices();
     if (!streams_) invalid_ = rejections_.rejected;
     if (options_.keep_going) print_rejections();
     if (!read) return Failure{read.error()};
@@ -79,9 +80,13 @@ class Import {
     if (!item.fault.empty()) return std::optional{Error{Errc::invalid_argument, item.fault}};
     // The ledger itself compares a new line with the entry that has its ID.
     if (!options_.ledger || was_imported) TRY(review_.look_up(item));
-    if (!options_.ledger) source_.fit_to_stored(item);
+    if (!options_.ledger) {
+      item.content = xxh3_128(json::canonical_text(item.value))[0];
+      source_.fit_to_stored(item);
+    }
     if (options_.merge) merge_into_stored(item, source_.is_table());
     Result<void> checked = check_import_item(item, options_.declaration);
+    if (checked && !options_.ledger && !was_imported) checked = source_.check_stored_types(item);
     if (!checked && options_.ledger && !item.stored) {
       // The ledger may have accepted this entry before its schema became stricter.
       TRY(review_.look_up(item));
@@ -125,8 +130,13 @@ class Import {
       TRY_ASSIGN(auto item, source_.next());
       if (!item) break;
       if (item->is_zero) TRY(review_.add_zero(*item));
+      std::optional<Error> rejection;
+      if (!item->is_skipped) {
+        TRY_ASSIGN(rejection, prepare(*item, false));
+      }
+      // From here on, a pipe is treated like a file.
+      if (review_.needs_ledger_check() && std::exchange(streams_, false)) held_from_ = item->line;
       if (item->is_skipped) continue;
-      TRY_ASSIGN(const auto rejection, prepare(*item, false));
       if (rejection && streams_ && !options_.keep_going) {
         TRY(writer_.finish());
         return stop_import(item->line, item->key, *rejection);
@@ -164,9 +174,11 @@ class Import {
     if (!is_alone) print_rejections();
     return fail(
         first.code,
-        fmt::format("{}. Nothing was written. Fix the file, or use --keep-going to import its {}",
-                    is_alone ? first.summary() : fmt::format("{} lines are refused", invalid_),
-                    count_text(ready, "valid record")));
+        fmt::format(
+            "{}. Nothing was written{}. Fix the file, or use --keep-going to import its {}",
+            is_alone ? first.summary() : fmt::format("{} lines are refused", invalid_),
+            review_.count(Fate::written) == 0 ? "" : fmt::format(" from line {} on", held_from_),
+            count_text(ready, "valid record")));
   }
 
   Result<int> write() {
@@ -267,7 +279,8 @@ class Import {
   const std::uint64_t newest_;
   // The cluster's revision when the import began. An interrupted import keeps its value.
   const std::uint64_t began_ = from_.began == 0 || from_.ended != 0 ? newest_ : from_.began;
-  const bool streams_ = !run_.plan && is_import_stream(options_.file);
+  bool streams_ = !run_.plan && is_import_stream(options_.file);
+  std::uint64_t held_from_ = 0;  // The first line of a pipe that waits for the check, or 0.
   ImportReview review_;
   // With --keep-going, every rejected line is named, because the user must import it later.
   ImportFindings rejections_{options_.keep_going ? UINT64_MAX : import_lines_named_max};
@@ -361,6 +374,10 @@ void add_table_options(CLI::App* command, const std::shared_ptr<ImportCommand>& 
   command->add_flag(
       "--no-quotes", options->no_quotes,
       "Read quotes as ordinary characters, for a CSV file that never quotes a field.");
+  command
+      ->add_flag("--quotes", source.trusts_quotes,
+                 "Accept a quoted CSV field that looks like several rows as one value.")
+      ->excludes("--no-quotes");
   command->add_flag(
       "--fill-short", source.table.fill_short,
       "Accept CSV lines that have too few fields, and treat the missing fields as empty.");

@@ -29,6 +29,12 @@ Failure bad_cell(const std::string& column, const std::string& cell, const std::
               fmt::format("column '{}' has '{}', which {}", column, on_one_line(cell), why));
 }
 
+// Returns true if the field starts with an apostrophe that protects it from a spreadsheet.
+bool is_protected_cell(const std::string& field) {
+  return field.starts_with('\'') && !field.ends_with('\'') &&
+         (is_digit(field[1]) || text::as_text_cell(field.substr(1)) == field);
+}
+
 bool lists_column(const std::vector<std::size_t>& columns, std::size_t at) {
   return std::ranges::count(columns, at) != 0;
 }
@@ -100,7 +106,7 @@ Result<json::Value> ImportSource::json_of_cell(std::size_t at, const std::string
   if (small == "wahr" || small == "falsch") return json::Value::boolean(small == "wahr");
   auto value = json::parse(small == "true" || small == "false" || small == "null" ? small : cell);
   if (value && (!value->is(json::Type::number) || all_digits(cell))) return value;
-  const auto digits = marks_.number_of(columns_[at].title, cell, row_.line, false);
+  const auto digits = marks_.number_of(columns_[at].title, cell, false);
   if (!digits) return bad_cell(columns_[at].title, cell, digits.error().message);
   return json::Value::number(*digits);
 }
@@ -112,11 +118,7 @@ Result<json::Value> ImportSource::quantity_of_cell(std::size_t at, const json::V
   std::string digits = sheet_number(row_, at);
   if (digits.empty()) {
     if (column.is_json) return text(cell.text());
-    if (text::is_cut_number(cell.text()) && Decimal::parse(cell.text())) {
-      note_cell(column.title, cell.text(), "may have lost digits. It is imported as written");
-      return cell;
-    }
-    const auto read = marks_.number_of(column.title, cell.text(), row_.line, true);
+    const auto read = marks_.number_of(column.title, cell.text(), true);
     if (!read) return bad_cell(column.title, cell.text(), read.error().message);
     return text(*read);
   }
@@ -158,10 +160,32 @@ Result<json::Value> ImportSource::object_of_row() {
   return object;
 }
 
+// Fails if the cell of a key or a dimension is not the code that its author saw. It would name
+// another record or balance.
+Result<void> ImportSource::check_code_cell(std::size_t at, const std::string& cell) const {
+  const std::string& title = columns_[at].title;
+  if (text::is_cut_number(cell))
+    return bad_cell(title, cell,
+                    "is a code that a spreadsheet has shortened. Format the column as text and "
+                    "save the file again");
+  if (!has_text_cells_ && is_protected_cell(cell))
+    return bad_cell(title, cell,
+                    "starts with an apostrophe. To remove the first apostrophe of each cell, put "
+                    "one before the name of the first column");
+  if (!is_sheet()) return {};
+  if (row_.displays[at].has_label)
+    return bad_cell(title, cell,
+                    "lacks the text that the cell's format adds. Enter codes in full, as text");
+  if (row_.is_number[at] && cell.contains('.'))
+    return bad_cell(
+        title, cell,
+        "is a number with a fraction, so 2.1 and 2.10 are the same. Enter codes as text");
+  return {};
+}
+
 // Warns about a cell that stays text, if it has lost digits or is a date that does not sort.
 void ImportSource::check_text(std::size_t at, const std::string& cell) {
   Column& column = columns_[at];
-  // check_code() reports a shortened key or dimension.
   const bool is_code = column.is_key || column.is_dimension;
   if (!is_code && is_digit(cell.front()) && cell.find("E+") != cell.npos &&
       !text::damage_of(cell).empty())
@@ -188,23 +212,14 @@ void ImportSource::check_text(std::size_t at, const std::string& cell) {
     note_cell(column.title, cell, what);
 }
 
-// Warns about a cell of a sheet that loses a part of its content, or of the code that it shows.
+// Warns about a date cell of a sheet that hides its time of day, or that may have been a code.
 void ImportSource::check_sheet_cell(std::size_t at, const std::string& cell) {
   const Column& column = columns_[at];
   if (lists_column(row_.hidden_times, at))
     note_cell(
         column.title, cell,
         "comes from a date cell. To keep its time of day, choose a format that shows the time");
-  if (!column.is_key && !column.is_dimension) return;
-  if (row_.displays[at].has_label)
-    note_cell(column.title, cell,
-              "lacks the text that the cell's format adds. Enter codes in full, as text");
-  else if (row_.is_number[at] && cell.find('.') != cell.npos)
-    note_cell(
-        column.title, cell,
-        "is a number with a fraction, so it lacks any outer zeros that the sheet shows. Enter "
-        "codes as text");
-  else if (column.is_dimension && lists_column(row_.dates, at))
+  if (column.is_dimension && lists_column(row_.dates, at))
     note_cell(column.title, cell,
               "comes from a date cell. If the spreadsheet has converted a code, enter it as text");
 }
@@ -226,9 +241,9 @@ Result<json::Value> ImportSource::converted_cell(std::size_t at, json::Value cel
   if (column.kind == ColumnKind::moment) return moment_of_cell(column.title, cell);
   if (is_data && content.starts_with('{')) {
     auto data = json::parse(content);
-    if (!data) note_cell(column.title, content, "is not valid JSON, so it is imported as text");
+    if (!data) return bad_cell(column.title, content, "is not valid JSON");
     // The cell stays text only if the schema rejects the parsed value but accepts the text.
-    if (data && (schema == nullptr || schema->check(cell) || !schema->check(*data)))
+    if (schema == nullptr || schema->check(cell) || !schema->check(*data))
       return with_utc_time(*std::move(data), schema);
     return cell;
   }
@@ -253,16 +268,18 @@ Result<json::Value> ImportSource::converted(json::Value object) {
     json::Value& cell = (member++)->second;
     if (!column.is_used || lists_column(row_.ignored, at)) continue;
     if (has_own_key && !column.is_key && lists_column(row_.merged, at)) {
-      if (options_.ledger && column.field == "quantity")
+      if (column.kind == ColumnKind::quantity || (options_.ledger && column.field == "quantity"))
         return fail(Errc::invalid_argument,
-                    "the quantity is merged with the row above, so it would be posted twice. "
+                    "the quantity is merged with the row above, so it would count twice. "
                     "Delete this row, or unmerge the cell and give this row its own quantity");
-      if (!options_.ledger &&
-          (json::is_number(row_.fields[at]) || column.kind == ColumnKind::quantity))
+      if (!options_.ledger && json::is_number(row_.fields[at]))
         note_cell(column.title, row_.fields[at],
                   "is merged with the row above, so each row gets the whole number. If it is an "
                   "amount, unmerge the cell");
     }
+    if ((column.is_key || column.is_dimension) && column.kind == ColumnKind::text &&
+        !column.is_json)
+      TRY(check_code_cell(at, cell.text()));
     auto value = converted_cell(at, cell);
     // A single key column need not be in the record, so it stays text if it has another form.
     if (!value && column.field != options_.key) return value;
@@ -320,6 +337,28 @@ void ImportSource::fit_to_stored(ImportItem& item) {
   // value is only a part of the record, so the schema does not apply to it.
   const record::Schema* schema = options_.declaration.schema.get();
   if (options_.merge || schema == nullptr || !schema->check(value)) item.value = std::move(value);
+}
+
+Result<void> ImportSource::check_stored_types(const ImportItem& item) const {
+  if (!item.stored) return {};
+  // If the stored record violates the schema, the schema may be what asks for text.
+  const record::Schema* schema = options_.declaration.schema.get();
+  for (const Column& column : columns_) {
+    if (column.is_json || column.kind != ColumnKind::text) continue;
+    const auto field_in = [&column](const json::Value& value) {
+      const bool is_whole = column.field == "value" && !value.is(json::Type::object);
+      return is_whole ? &value : value.find(column.field);
+    };
+    const json::Value *before = field_in(*item.stored), *after = field_in(item.value);
+    if (before == nullptr || after == nullptr || !after->is(json::Type::string) ||
+        before->is(json::Type::string) || before->is(json::Type::null))
+      continue;
+    if (schema != nullptr && schema->check(*item.stored)) return {};
+    return bad_cell(column.title, after->text(),
+                    "would replace a stored value of another type with text. To keep the type, "
+                    "name the column in --as-json");
+  }
+  return {};
 }
 
 }  // namespace mainstay::tool

@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "runtime/base/decimal.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 #include "runtime/integration/mapping/signs.hpp"
@@ -33,14 +32,13 @@ void DecimalMarks::learn(const std::string& column, const std::string& cell) {
 }
 
 Result<std::string> DecimalMarks::number_of(const std::string& column, const std::string& cell,
-                                            std::uint64_t line, bool is_quantity) {
+                                            bool is_quantity) {
   auto point = number_with_mark(cell, '.'), comma = number_with_mark(cell, ',');
   // Programs write a measured value as 1.5e+06. A spreadsheet writes 1.5E+06 when it drops digits.
   if (!point && json::is_number(cell) && declared_ != "comma")
     return text::is_cut_number(cell) ? point : Result<std::string>{cell};
   if (!declared_.empty()) {
     if (const auto& number = declared_ == "comma" ? comma : point) return number;
-    if (is_quantity && Decimal::parse(cell)) return assume_point(column, cell, line);
     return fail(Errc::invalid_argument, "is not a number with a decimal " + declared_);
   }
   if (!point && !comma)
@@ -48,29 +46,25 @@ Result<std::string> DecimalMarks::number_of(const std::string& column, const std
                 is_quantity ? "is not a valid number" : "is not a valid number or JSON value");
   if (point && comma && *point == *comma) return point;
   if (!point || !comma) {
+    // Only a pipe gets here with another mark, because the survey has seen just its first rows.
+    if (const auto chosen = chosen_.find(column);
+        chosen != chosen_.end() && chosen->second != (point ? '.' : ','))
+      return fail(Errc::invalid_argument,
+                  "shows that earlier numbers of the column were read with the wrong decimal "
+                  "mark. Import all lines again with --decimal point or --decimal comma");
     (point ? shown_[column].point : shown_[column].comma) = true;
     return point ? point : comma;
   }
   if (survey_) std::exchange(survey_, nullptr)(*this);
   const Shown shown = shown_[column];
-  if (shown.point != shown.comma) return shown.point ? point : comma;
-  // If the column shows no mark or both, a point is taken as a decimal point. Sheets and files with
-  // semicolons often have decimal commas, so there this holds only for quantities.
-  const bool allows_point = is_quantity || (separator_ != ';' && separator_ != '\0');
-  if (cell.find(',') == cell.npos && (allows_point || has_only_points()))
-    return assume_point(column, *point, line);
-  return fail(
-      Errc::invalid_argument,
-      fmt::format("may be {} or {}. Use --decimal point or --decimal comma", *point, *comma));
-}
-
-std::string DecimalMarks::assume_point(const std::string& column, const std::string& cell,
-                                       std::uint64_t line) {
-  const std::string notice = fmt::format(
-      "line {}: column '{}' has '{}', which is read with a decimal point{}", line, column, cell,
-      declared_.empty() ? ". If the point separates thousands, use --decimal comma" : "");
-  assumed_.add(column, notice, line);
-  return cell;
+  const bool has_point =
+      shown.point != shown.comma ? shown.point : !cell.contains(',') && has_only_points();
+  if (!has_point && shown.point == shown.comma)
+    return fail(
+        Errc::invalid_argument,
+        fmt::format("may be {} or {}. Use --decimal point or --decimal comma", *point, *comma));
+  chosen_[column] = has_point ? '.' : ',';
+  return has_point ? point : comma;
 }
 
 bool DecimalMarks::has_only_points() const {
@@ -80,13 +74,6 @@ bool DecimalMarks::has_only_points() const {
     has_point = has_point || shown.point;
   }
   return has_point;
-}
-
-std::vector<std::string> DecimalMarks::notices() const {
-  std::vector<std::string> all;
-  if (declared_.empty() && has_only_points()) return all;
-  for (const auto& column : assumed_.groups) all.push_back(column.summary());
-  return all;
 }
 
 }  // namespace mainstay::tool

@@ -4,8 +4,9 @@
 
 #include <functional>
 #include <map>
+#include <string>
 
-#include "runtime/tool/records/import_findings.hpp"
+#include "runtime/base/result.hpp"
 
 namespace mainstay::tool {
 
@@ -24,9 +25,7 @@ class DecimalMarks {
   void learn(const std::string& column, const std::string& cell);
   // Returns the cell as a JSON number. The message of an error follows the words "…, which".
   Result<std::string> number_of(const std::string& column, const std::string& cell,
-                                std::uint64_t line, bool is_quantity);
-  // Returns a warning for each column whose numbers were read with a point that nothing confirms.
-  std::vector<std::string> notices() const;
+                                bool is_quantity);
 
  private:
   struct Shown {
@@ -34,13 +33,12 @@ class DecimalMarks {
   };
   // Returns true if the file as a whole has decimal points, so that 1.200 raises no doubt.
   bool has_only_points() const;
-  std::string assume_point(const std::string& column, const std::string& cell, std::uint64_t line);
 
   std::string declared_;
   char separator_ = ',';
   Survey survey_;
   std::map<std::string, Shown> shown_;  // The marks that each column has shown.
-  ImportFindings assumed_;              // The lines with an unconfirmed point, by column.
+  std::map<std::string, char> chosen_;  // The mark of each column's numbers with two meanings.
 };
 
 }  // namespace mainstay::tool

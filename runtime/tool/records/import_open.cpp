@@ -129,20 +129,19 @@ text::TableForm imported_table_form(const ImportOptions& options, const auto& pr
   return is_single ? single : several;
 }
 
-// Checks the beginning of the file for text in another encoding that happens to be valid UTF-8.
-// Returns a warning, or "". If another line there is invalid UTF-8, it fails at once. Otherwise, a
-// pipe or --keep-going would write the garbled lines.
-Result<std::string> check_encoding(const ImportOptions& options, std::string_view beginning) {
-  if (!options.encoding.empty()) return std::string{};
+// Fails if the beginning of the file may be text in another encoding that happens to be valid
+// UTF-8. A pipe or --keep-going would otherwise write the garbled lines.
+Result<void> check_encoding(const ImportOptions& options, std::string_view beginning) {
+  if (!options.encoding.empty()) return {};
   const text::ChanceUtf8 found = text::chance_utf8_in(beginning);
-  if (found.line == 0) return std::string{};
-  std::string doubt = "line " + std::to_string(found.line) +
-                      " may be valid UTF-8 only by chance. Name the file's encoding with "
-                      "--encoding, such as gbk or utf-8";
-  if (found.invalid_line == 0) return doubt;
-  return fail(Errc::invalid_argument, "nothing was imported, because line " +
-                                          std::to_string(found.invalid_line) +
-                                          " is not UTF-8, and " + doubt);
+  if (found.line == 0) return {};
+  std::string message = "nothing was imported, because ";
+  if (found.invalid_line != 0)
+    message += "line " + std::to_string(found.invalid_line) + " is not UTF-8, and ";
+  return fail(Errc::invalid_argument,
+              message + "line " + std::to_string(found.line) +
+                  " may be valid UTF-8 only by chance. Name the file's encoding with "
+                  "--encoding, such as gbk or utf-8");
 }
 
 }  // namespace
@@ -181,11 +180,7 @@ Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in)
   const std::size_t whole =
       beginning.size() < import_piece_bytes ? import_piece_bytes : beginning.rfind('\n') + 1;
   const std::string first_lines = beginning.substr(0, whole);
-  TRY_ASSIGN(const std::string doubt, check_encoding(options, first_lines));
-  const auto noted = [&doubt](Result<ImportSource> opened) {
-    if (opened && !doubt.empty()) opened->notes_.add("encoding", doubt);
-    return opened;
-  };
+  TRY(check_encoding(options, first_lines));
   const bool has_table = contains_table(options, beginning);
   text::Source source{[read, beginning]() mutable -> Result<std::string> {
                         return beginning.empty() ? read() : std::exchange(beginning, {});
@@ -201,18 +196,18 @@ Result<ImportSource> ImportSource::open(ImportOptions options, std::istream& in)
       return text::Table::open(text::Source{pieces_of(again, file), hints}, form);
     };
     const text::TableForm form = imported_table_form(options, preview);
-    return noted(of_table(options, form, text::Table::open(std::move(source), form), preview));
+    return of_table(options, form, text::Table::open(std::move(source), form), preview);
   }
   if (!options.table.expected.empty() || !options.table.columns.empty())
     return fail(Errc::invalid_argument,
                 options.file + " is not a table, so --columns and --column-names cannot be used");
+  if (!options.json_columns.empty() || !options.decimal.empty())
+    return fail(Errc::invalid_argument,
+                options.file + " is not a table, so --as-json and --decimal cannot be used");
   TRY_ASSIGN(auto documents, text::Documents::open(std::move(source), document_bytes_max));
   ImportSource result{std::move(options), std::move(documents)};
   result.key_fields_ = key_names_in(result.options_.key);
-  if (!result.options_.json_columns.empty() || !result.options_.decimal.empty())
-    result.notes_.add("options",
-                      "the file is not a table, so --as-json and --decimal have no effect");
-  return noted(std::move(result));
+  return result;
 }
 
 // Opens one sheet of an Excel workbook as a table.

@@ -4,7 +4,6 @@
 #include "runtime/tool/records/import_review.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include <fmt/format.h>
 
@@ -19,36 +18,24 @@ namespace {
 
 // One request for a single record costs about as much as listing this many records.
 constexpr std::uint64_t records_per_read = 100;
-// search_ledger() may skip a large ledger, but never one with at most this many entries.
+// The search for reversed lines may skip a large ledger, but never one of at most this size.
 constexpr std::uint64_t entries_searched_min = 200'000;
-// Each notice about a field needs one bit of Known::seen, and the last is for all further fields.
+// One more notice is for all further fields.
 constexpr std::size_t reviewed_fields_max = 63;
 
 std::uint64_t review_hash(std::string_view key) {
   return xxh3_128(key)[0];
 }
 
-// Returns a hash of the ID without the text of its free parts. If one --key has made the IDs of two
-// openings with the same position and time, they have the same form.
-std::uint32_t form_of_id(std::string_view id, std::uint64_t free_parts) {
-  std::string form;
-  for (const char one : id) {
-    if (one == '/') free_parts >>= 1;
-    if (one == '/' || (free_parts & 1) == 0) form += one;
-  }
-  return static_cast<std::uint32_t>(review_hash(form));
-}
-
 }  // namespace
 
 ImportReview::ImportReview(Run& run, const ImportOptions& options, const json::Value& collection,
-                           std::uint64_t newest, std::uint64_t free_key_parts)
+                           std::uint64_t newest)
     : run_{run},
       options_{options},
       records_{number_at(collection, "records")},
       tombstones_{options.ledger ? 0 : number_at(collection, "tombstones")},
-      newest_{newest},
-      free_key_parts_{free_key_parts} {}
+      newest_{newest} {}
 
 // Copies the stored records to the spool, and notes the deleted ones. With a prefix, it reads only
 // the first record that has this prefix.
@@ -92,17 +79,7 @@ Result<void> ImportReview::look_up(ImportItem& item) {
 // Records that the item's line is the last one with its key so far.
 ImportReview::Known& ImportReview::see(const ImportItem& item) {
   Known& known = known_[review_hash(item.key)];
-  if (known.line != 0) {
-    ++repeated_;
-    findings_.add("repeated",
-                  fmt::format("line {} has a duplicate key, '{}', and {}. If the key has "
-                              "several columns, name them all, as in --key item,bin",
-                              item.line, item.key,
-                              options_.ledger  ? "only the first line is posted"
-                              : options_.merge ? "its lines are merged"
-                                               : "only the last line counts"),
-                  item.line);
-  }
+  if (known.line != 0) ++repeated_;
   known.line = static_cast<std::uint32_t>(item.line);
   if (options_.declaration.ledger) note_entry(item);
   return known;
@@ -110,22 +87,28 @@ ImportReview::Known& ImportReview::see(const ImportItem& item) {
 
 Result<void> ImportReview::add(ImportItem& item) {
   const Known before = known_[review_hash(item.key)];
-  if (options_.ledger && before.seen != 0 && before.seen != review_hash(item.text))
-    return fail(Errc::conflict, fmt::format("another entry has the same ID, on line {}. Give each "
-                                            "its own ID, or name more columns in --key",
-                                            before.line));
+  const std::uint64_t content = options_.ledger ? review_hash(item.text) : item.content;
+  const bool is_repeated = before.content != 0;
+  // Equal entries with an ID from several columns may be two pallets, and not one entry twice.
+  if (is_repeated && (before.content != content || (options_.ledger && item.has_composite_key)))
+    return fail(Errc::conflict,
+                fmt::format("another {}, on line {}. Delete one of them, or name more columns in "
+                            "--key, as in --key item,bin",
+                            options_.ledger ? "entry has the same ID" : "record has the same key",
+                            before.line));
   Known& known = see(item);
-  if (before.fate < Fate::planned) known.fate = item.is_unchanged ? Fate::unchanged : Fate::planned;
-  if (options_.ledger) item.is_unchanged = std::exchange(known.seen, review_hash(item.text)) != 0;
+  known.content = content;
+  if (is_repeated) {
+    item.is_unchanged = true;
+    return {};
+  }
+  known.fate = item.is_unchanged ? Fate::unchanged : Fate::planned;
   if (options_.ledger || item.is_unchanged) return {};
   if (known.is_stored) compare(item);
-  if (known.is_deleted && before.fate < Fate::planned)
+  if (known.is_deleted)
     findings_.add("deleted",
                   at_import_line(item.line, item.key, "the file brings back a deleted record"),
                   item.line);
-  // A later line with this key is compared with this one. A new record can do without that.
-  if (item.stored || options_.merge)
-    known.value = spool_.add({std::to_string(item.stored_revision), item.text});
   return {};
 }
 
@@ -143,7 +126,11 @@ void ImportReview::pass(const ImportItem& item, std::uint64_t ended) {
       item.stored == item.value ||
       (item.stored && options_.ledger &&
        (!options_.declaration.ledger || json::canonical_text(*item.stored) == item.text));
-  Fate& fate = see(item).fate = is_equal ? Fate::matches : Fate::differs;
+  Known& known = see(item);
+  // Of several lines with this key, the earlier run has written only one.
+  if (known.fate == Fate::matches) return;
+  if (!options_.ledger) known.content = item.content;
+  Fate& fate = known.fate = is_equal ? Fate::matches : Fate::differs;
   if (is_equal || options_.ledger) return;
   if (item.stored_revision == 0) fate = Fate::absent;
   if (item.stored_revision > ended) fate = Fate::edited;
@@ -177,22 +164,15 @@ void ImportReview::compare_field(const ImportItem& item, const std::string& name
   const auto add = [&](std::string change) {
     if (replaced_.size() >= reviewed_fields_max && !replaced_.contains(change))
       change = "changes or erases other fields";
-    const Replacements first{std::uint64_t{1} << std::min(replaced_.size(), reviewed_fields_max)};
-    auto& [bit, count, newest] = replaced_.try_emplace(change, first).first->second;
-    std::uint64_t& seen = known_[review_hash(item.key)].seen;
-    if ((std::exchange(seen, seen | bit) & bit) == 0) ++count;
+    auto& [count, last_line, newest] = replaced_[change];
+    if (std::exchange(last_line, item.line) != item.line) ++count;
     const std::string was = before == nullptr ? "nothing" : json::to_text(*before);
     const std::string is = after == nullptr ? "nothing" : json::to_text(*after);
     const auto both = shortened_at_difference(was, is) + " -> " + shortened_at_difference(is, was);
     newest.emplace(item.stored_revision, at_import_line(item.line, item.key, both));
     if (newest.size() > import_lines_named_max) newest.erase(std::prev(newest.end()));
   };
-  const bool becomes_text = has_both && after->is(json::Type::string) &&
-                            !before->is(json::Type::string) && !before->is(json::Type::null);
-  if (becomes_text) add("turns " + field + " into text");
-  // A text that spells the old value, as "12" does for 12, is no further change.
-  if (!becomes_text || after->text() != json::to_text(*before))
-    add((after == nullptr ? "erases " : has_both ? "changes " : "adds ") + field);
+  add((after == nullptr ? "erases " : has_both ? "changes " : "adds ") + field);
 }
 
 void ImportReview::compare(const ImportItem& item) {
@@ -207,9 +187,10 @@ void ImportReview::compare(const ImportItem& item) {
 }
 
 bool ImportReview::note_entry(const ImportItem& item) {
+  // The entries of an export have counted together before, so they all get the same time.
   return note_entry(
       item.key, item.value,
-      {.line = item.line, .is_zero = item.is_zero, .has_composite_key = item.has_composite_key});
+      {.line = item.line, .time = item.revision != 0 ? 1U : 0U, .is_zero = item.is_zero});
 }
 
 // Remembers the entry if it is a reversal or an opening, and returns true for an opening. The
@@ -226,22 +207,18 @@ bool ImportReview::note_entry(const std::string& id, const json::Value& entry, O
     position += text_of(to->find(name) == nullptr ? entry : *to, name) + '\n';
   opening.position = review_hash(position);
   opening.id = review_hash(id);
-  opening.form = form_of_id(id, free_key_parts_);
-  opening.time = review_hash(text_of(*data, "time"));
+  if (opening.time == 0) opening.time = review_hash(text_of(*data, "time"));
   openings_.push_back(opening);
   return true;
 }
 
-// Rejects the line, or else adds a notice. `id` may be empty, and `known` is null for a line that
-// posts nothing.
+// Rejects the line during check_ledger(). Otherwise, the ledger itself rejects it. `id` may be
+// empty, and `known` is null for a line that posts nothing.
 void ImportReview::note_conflict(std::uint64_t line, const std::string& id, const std::string& why,
                                  Known* known) {
+  if (rejections_ == nullptr || line < first_line_) return;
   const std::string message =
       id.empty() ? fmt::format("line {}: {}", line, why) : at_import_line(line, id, why);
-  if (rejections_ == nullptr) {
-    findings_.add(why, message, line);
-    return;
-  }
   rejections_->reject(line, "", {Errc::conflict, message});
   if (known != nullptr) known->fate = Fate::refused;
 }
@@ -259,7 +236,7 @@ Result<bool> ImportReview::read_entries(const std::string& query) {
     const std::string id = text_of(stored, "key"), original = text_of(*entry, "reverses");
     if (Known* known = in_file(id)) {
       known->is_stored = true;
-      const std::uint64_t seen = std::exchange(known->seen, 0);  // A line is compared only once.
+      const std::uint64_t seen = std::exchange(known->content, 0);  // A line is compared only once.
       if (seen != 0 && seen != review_hash(json::canonical_text(*entry)))
         note_conflict(known->line, id,
                       "another stored entry has this ID. To replace it, reverse it, and import "
@@ -275,22 +252,32 @@ Result<bool> ImportReview::read_entries(const std::string& query) {
   });
 }
 
-// Reads the stored openings and reversals that concern the file. An entry does not refer to its
-// reversal, so only a scan finds that. The index of the reasons shows whether a scan is needed.
-Result<bool> ImportReview::search_ledger() {
+// Returns true if some lines are stored already, and a scan for their reversals is affordable.
+bool ImportReview::may_search_reversals() const {
+  return options_.declaration.ledger && !has_searched_ &&
+         count(Fate::matches) + count(Fate::unchanged) != 0 &&
+         records_ <= entries_searched_min + known_.size() * records_per_read;
+}
+
+// An entry does not refer to its reversal, so only a scan finds that. The index of the reasons
+// shows whether a scan is needed.
+Result<void> ImportReview::check_ledger(ImportFindings& rejections, std::uint64_t first_line) {
+  if (!options_.declaration.ledger) return {};
+  rejections_ = &rejections;
+  first_line_ = first_line;
   const auto& indexes = options_.declaration.indexes;
   const auto index = std::ranges::find(indexes, "/data/reason", &record::IndexDeclaration::pointer);
   const bool has_no_second_opening =
       openings_.empty() ||
       (index != indexes.end() && read_entries("&value=opening&index=" + index->name) &&
        second_openings().empty());
-  const bool has_stored_lines =
-      !stored_zeros_.empty() || count(Fate::matches) + count(Fate::unchanged) != 0;
-  if (has_no_second_opening && !has_stored_lines) return false;
-  has_searched_ = true;
-  if (records_ > entries_searched_min + known_.size() * records_per_read)
-    return fail(Errc::too_large, "the ledger is too large to search");
-  return read_entries("");
+  if (!has_no_second_opening || !stored_zeros_.empty() || may_search_reversals()) {
+    has_searched_ = true;
+    TRY(read_entries(""));
+  }
+  note_contradictions();
+  rejections_ = nullptr;
+  return {};
 }
 
 // Returns the new lines whose position already has an opening that is not reversed. The lines of
@@ -300,8 +287,7 @@ std::vector<ImportReview::Opening> ImportReview::second_openings() {
   // The stored openings of a position come first, because their line is 0.
   std::sort(openings_.begin(), openings_.end());
   std::vector<Opening> seconds;
-  // The forms of the current position's stored openings, by their times.
-  std::map<std::uint64_t, std::set<std::uint32_t>> stored;
+  bool has_stored = false;  // True if the current position has an opening that the file lacks.
   // A line of an earlier run posts nothing now, even if that run has rejected it.
   const auto is_new = [](const Known& known) {
     return !known.is_stored && known.fate >= Fate::planned;
@@ -310,64 +296,43 @@ std::vector<ImportReview::Opening> ImportReview::second_openings() {
   for (Opening& one : openings_) {
     const bool is_first = first == nullptr || first->position != one.position;
     if (is_first && !one.is_zero) first = &one;
-    if (is_first) stored.clear();
-    if (one.line == 0) stored[one.time].insert(one.form);
+    has_stored = one.line == 0 || (has_stored && !is_first);
     if (is_first || one.line == 0) continue;
-    if (const auto forms = stored.find(one.time); forms != stored.end())
-      one.repeats_stored = forms->second != std::set{one.form};
-    const bool is_other_count = !stored.empty() || first->time != one.time;
-    if (one.is_zero ? !stored.empty() : is_other_count && is_new(known_[one.id]))
-      seconds.push_back(one);
+    const bool is_other_count = has_stored || first->time != one.time;
+    if (one.is_zero ? has_stored : is_other_count && is_new(known_[one.id])) seconds.push_back(one);
   }
   std::ranges::sort(seconds, {}, &Opening::line);
   return seconds;
 }
 
-// Reports the lines that would leave a stock other than the one that they state. The stock names a
-// position whose openings have different times, so that case needs only a notice. Without
-// `knows_reversals`, the stored entries may have been reversed, so no line is rejected.
-void ImportReview::note_contradictions(bool knows_reversals) {
+// Rejects the lines that would leave a stock other than the one that they state.
+void ImportReview::note_contradictions() {
   const char* zero =
       "the quantity is 0, but a stored entry for this line still counts. If that entry is wrong, "
       "reverse it. Otherwise, delete this line";
+  const char* second =
+      "its stock position already has an opening, and both would count. To replace that opening, "
+      "reverse its entry. To add to it, give this line another reason";
   for (const auto& [line, id] : std::exchange(stored_zeros_, {}))
-    if (knows_reversals && !reversed_.contains(id) && known_[id].line == 0)
-      note_conflict(line, "", zero, nullptr);
-  for (const Opening& one : second_openings()) {
-    if (one.is_zero) {
-      if (knows_reversals) note_conflict(one.line, "", zero, nullptr);
-    } else if (knows_reversals && one.repeats_stored && one.has_composite_key) {
-      note_conflict(
-          one.line, "",
-          "its position has an opening of this time under another ID. Use the --key of "
-          "the earlier import. To add to that opening, give the line an ID in a single column",
-          &known_[one.id]);
-    } else {
-      findings_.add("opening",
-                    fmt::format("line {} adds a second opening to its stock position, and both "
-                                "count. To replace an opening, reverse its entry",
-                                one.line),
-                    one.line);
-    }
-  }
+    if (!reversed_.contains(id) && known_[id].line == 0) note_conflict(line, "", zero, nullptr);
+  for (const Opening& one : second_openings())
+    note_conflict(one.line, "", one.is_zero ? zero : second,
+                  one.is_zero ? nullptr : &known_[one.id]);
   openings_.clear();
 }
 
-void ImportReview::print_notices(ImportFindings* rejections) {
-  rejections_ = rejections;
-  const bool may_search = options_.declaration.ledger && !has_searched_;
-  const Result<bool> read = may_search ? search_ledger() : false;
-  if (!read)
-    findings_.add("search", "the lines were not checked for earlier openings and reversals: " +
-                                read.error().message);
-  note_contradictions(read.has_value());
+void ImportReview::print_notices() {
+  if (may_search_reversals()) {
+    has_searched_ = true;
+    if (const auto read = read_entries(""); !read)
+      findings_.add("search", "the lines were not checked for reversals: " + read.error().message);
+  }
   for (const auto& group : std::exchange(findings_.groups, {})) print_notice(run_, group.summary());
   for (const auto& [change, found] : std::exchange(replaced_, {})) {
     std::string notice = fmt::format("the file {} in {}, most recently written first:", change,
                                      count_text(found.count, "stored record"));
     for (const auto& example : found.newest) notice += "\n  " + example.second;
     if (found.count > found.newest.size()) notice += "\n  and more";
-    if (change.starts_with("turns")) notice += "\n  To keep the type, name the column in --as-json";
     if (change.starts_with("erases") && !options_.merge) notice += "\n  To keep it, use --merge";
     print_notice(run_, notice);
   }

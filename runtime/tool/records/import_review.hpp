@@ -33,15 +33,14 @@ class ImportReview {
   };
 
   // `collection` is the API's description of the collection, and `newest` the cluster's revision
-  // before this run writes. `free_key_parts` comes from the ImportSource. `run` and `options` must
-  // outlive this object.
+  // before this run writes. `run` and `options` must outlive this object.
   ImportReview(Run& run, const ImportOptions& options, const json::Value& collection,
-               std::uint64_t newest, std::uint64_t free_key_parts);
+               std::uint64_t newest);
 
-  // Sets `item.stored`, either from the collection or from an earlier line with the same key.
+  // Sets `item.stored` from the collection.
   Result<void> look_up(ImportItem& item);
-  // Records a valid line of this run. Fails with `conflict` if an earlier line has another ledger
-  // entry with the same ID.
+  // Records a valid line of this run. A line that repeats an earlier one is marked as unchanged.
+  // Fails with `conflict` if an earlier line has the same key and another content.
   Result<void> add(ImportItem& item);
   // Records a ledger's line with the quantity 0. It posts nothing, but may contradict an entry.
   Result<void> add_zero(ImportItem& item);
@@ -54,28 +53,30 @@ class ImportReview {
   std::vector<std::uint32_t> lines_with(Fate first, Fate last) const;
   std::uint64_t count(Fate fate) const { return lines_with(fate, fate).size(); }
   std::uint64_t repeated() const { return repeated_; }  // The lines that repeat a key.
-  bool is_refused(const std::string& key) const;  // True if print_notices() has rejected its line.
-  // Prints the findings since the last call as notices. Call it before and after the writing. If
-  // `rejections` is given, the lines that conflict with stored entries are added there instead.
-  void print_notices(ImportFindings* rejections = nullptr);
+  bool is_refused(const std::string& key) const;  // True if check_ledger() has rejected its line.
+  // True if some lines may contradict the ledger's entries, so that they must not be written before
+  // check_ledger().
+  bool needs_ledger_check() const { return !openings_.empty() || !stored_zeros_.empty(); }
+  // Adds the lines from `first_line` on that contradict the ledger's entries to `rejections`. Call
+  // it once, after the last line.
+  Result<void> check_ledger(ImportFindings& rejections, std::uint64_t first_line);
+  // Prints the findings since the last call as notices. Call it before and after the writing.
+  void print_notices();
   // Prints a notice if the records of an earlier run differ from the file.
   void print_differing() const;
 
  private:
   // The state of one key. There may be millions, so it is kept small.
   struct Known {
-    // The offset in `spool_` of the key's value, which a line of the file may have replaced.
-    std::uint64_t value = UINT64_MAX;
-    // For a record, one bit for each notice in `replaced_` that has counted it. For a ledger, the
-    // hash of the file's entry.
-    std::uint64_t seen = 0;
-    std::uint32_t line = 0;  // The last line with this key, or 0 if there is none.
+    std::uint64_t value = UINT64_MAX;  // The offset in `spool_` of the key's stored value.
+    std::uint64_t content = 0;  // The hash of the file's record or entry, or 0 if it is unknown.
+    std::uint32_t line = 0;     // The last line with this key, or 0 if there is none.
     Fate fate = Fate::none;
     bool is_stored = false, is_deleted = false;  // The state before this run.
   };
   // One kind of change to one field.
   struct Replacements {
-    std::uint64_t bit = 0, count = 0;
+    std::uint64_t count = 0, last_line = 0;
     // Examples for the notice, keyed by the revision of the old value. The newest are kept, because
     // an outdated file undoes the most recent writes.
     std::multimap<std::uint64_t, std::string, std::greater<>> newest = {};
@@ -84,10 +85,7 @@ class ImportReview {
   // for an entry that the file does not have. `position` is the balance to which the entry adds.
   struct Opening {
     std::uint64_t position = 0, line = 0, id = 0, time = 0;
-    std::uint32_t form = 0;                           // See form_of_id().
-    bool is_zero = false, has_composite_key = false;  // See ImportItem.
-    // True if a stored opening has the same position and time, and an ID of another form.
-    bool repeats_stored = false;
+    bool is_zero = false;
 
     auto operator<=>(const Opening&) const = default;
   };
@@ -102,15 +100,14 @@ class ImportReview {
   void note_conflict(std::uint64_t line, const std::string& id, const std::string& why,
                      Known* known);
   Result<bool> read_entries(const std::string& query);
-  Result<bool> search_ledger();
+  bool may_search_reversals() const;
   std::vector<Opening> second_openings();
-  void note_contradictions(bool knows_reversals);
+  void note_contradictions();
 
   Run& run_;
   const ImportOptions& options_;
   // The collection's numbers of records and of deleted records, and the revision, before this run.
   const std::uint64_t records_, tombstones_, newest_;
-  const std::uint64_t free_key_parts_;
   std::uint64_t reads_ = 0, repeated_ = 0;
   // `has_all_` is true once all stored records are in the spool, and `has_searched_` once the
   // ledger has been searched for reversals.
@@ -118,7 +115,9 @@ class ImportReview {
   ImportSpool spool_;                               // Holds lists of a revision and a value.
   std::unordered_map<std::uint64_t, Known> known_;  // By the hash of the key.
   ImportFindings findings_;
-  ImportFindings* rejections_ = nullptr;  // The argument of the current call of print_notices().
+  // The arguments of check_ledger(), while it runs.
+  ImportFindings* rejections_ = nullptr;
+  std::uint64_t first_line_ = 0;
   std::map<std::string, Replacements> replaced_;  // By the words of the notice.
   std::deque<Opening> openings_;
   // For each other line with the quantity 0 whose ID is stored, the hash of that ID.

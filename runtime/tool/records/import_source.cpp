@@ -37,12 +37,6 @@ std::string scalar_text(const json::Value* value) {
   return has_text ? value->text() : "";
 }
 
-// Returns true if the field starts with an apostrophe that protects it from a spreadsheet.
-bool is_protected_cell(const std::string& field) {
-  return field.starts_with('\'') && !field.ends_with('\'') &&
-         (is_digit(field[1]) || text::as_text_cell(field.substr(1)) == field);
-}
-
 bool has_zero_quantity(const json::Value& entry) {
   const auto quantity = Decimal::parse(scalar_text(entry.find("quantity")));
   return quantity && quantity->is_zero();
@@ -90,7 +84,8 @@ void ImportSource::note_cell(const std::string& column, const std::string& cell,
 }
 
 std::vector<std::string> ImportSource::notices() const {
-  std::vector<std::string> all = marks_.notices();
+  std::vector<std::string> all;
+  all.reserve(notes_.groups.size());
   for (const auto& group : notes_.groups) all.push_back(group.summary());
   return all;
 }
@@ -100,31 +95,30 @@ void ImportSource::check_code(const std::string& name, const json::Value& code) 
   if (!code.is(json::Type::string)) return;
   if (const std::string_view damage = text::damage_of_code(code.text()); !damage.empty())
     note_cell(name, code.text(), std::string{damage} + ". It is imported as written");
-  else if (is_table() && !has_text_cells_ && is_protected_cell(code.text()))
-    note_cell(name, code.text(),
-              "keeps its apostrophe. To remove the first apostrophe of each cell, put one before "
-              "the name of the first column");
 }
 
-// Warns about a row whose values may be in the wrong place. Some programs end every line with a
-// separator, so extra fields are reported only if their number differs between rows.
-void ImportSource::check_row_form() {
-  if (!row_.fault.empty() || row_.is_note) return;
-  // `doubt` is the table parser's warning that a stray quote may enclose other rows.
-  if (!row_.doubt.empty()) notes_.add("quote", row_.doubt, row_.line);
-  if (!first_surplus_) first_surplus_ = row_.surplus;
-  if (row_.surplus != first_surplus_)
-    notes_.add("width",
-               at_line(row_.line) +
-                   "this row and the first differ in their number of fields, so a separator "
-                   "without quotes may have shifted values",
-               row_.line);
+// Fails for a row whose values may be in the wrong place. Some programs end every line with a
+// separator, so extra fields count only if their number differs between rows.
+Result<void> ImportSource::check_row_form() {
+  if (!row_.fault.empty() || row_.is_note) return {};
   if (options_.table.expected.empty() && !(row_.ignored.empty() && row_.ignored_fault.empty()))
     notes_.add("beside",
                at_line(row_.line) +
                    "a note beside the table is ignored. If it is data, name its column and list it "
                    "in --columns",
                row_.line);
+  // `doubt` is the table parser's finding that a stray quote may enclose other rows.
+  if (!row_.doubt.empty() && !options_.trusts_quotes)
+    return fail(Errc::invalid_argument,
+                at_line(row_.line) +
+                    "a quoted field looks like several rows. If it is one value, use --quotes. If "
+                    "the file does not quote its fields, use --no-quotes");
+  if (!first_surplus_) first_surplus_ = row_.surplus;
+  if (row_.surplus == first_surplus_) return {};
+  return fail(Errc::invalid_argument,
+              at_line(row_.line) +
+                  "this row and the first differ in their number of fields, so a separator "
+                  "without quotes may have shifted values");
 }
 
 ImportItem ImportSource::begin_item(std::uint64_t line, const std::string& content) {
@@ -135,18 +129,6 @@ ImportItem ImportSource::begin_item(std::uint64_t line, const std::string& conte
   const std::string identity =
       fmt::format("{}\n{}\n{}\n{}", options_.collection, name, line, content);
   return {.line = line, .operation = "import-" + hex_of(xxh3_128(identity))};
-}
-
-std::uint64_t ImportSource::free_key_parts() const {
-  std::uint64_t parts = 0, bit = 1;
-  for (const std::string& name : key_fields_) {
-    const auto column = std::ranges::find(columns_, name, &Column::title);
-    const std::string& field = column == columns_.end() ? name : column->field;
-    const bool is_position = is_dimension_column(options_, field) && !field.starts_with("from.");
-    if (field != "data.time" && !is_position) parts |= bit;
-    bit <<= 1;
-  }
-  return parts;
 }
 
 // Sets the item's key, which stays empty if all its fields are empty.
@@ -230,7 +212,7 @@ Result<std::optional<ImportItem>> ImportSource::next_row() {
   TRY_ASSIGN(auto row, std::get<text::Table>(reader_).next());
   if (!row) return std::optional<ImportItem>{};
   row_ = *std::move(row);
-  check_row_form();
+  const Result<void> form = check_row_form();
   const text::RowVerdict verdict = report_ ? report_->judge(row_) : text::RowVerdict{row_.is_note};
   auto object = object_of_row();
   ImportItem item = begin_item(row_.line, object ? json::to_text(*object) : "");
@@ -245,6 +227,8 @@ Result<std::optional<ImportItem>> ImportSource::next_row() {
     item.fault = row_.fault + ". If you do not need this column, list the others with --columns";
   else if (!row_.fault.empty())
     item.fault = with_reading_option(row_.fault);
+  else if (!form)
+    item.fault = form.error().message;
   else if (!object)
     item.fault = at_line(item.line) + object.error().message;
   else if (const auto taken = take_row(item, *std::move(object), verdict); !taken)

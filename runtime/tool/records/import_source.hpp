@@ -10,6 +10,7 @@
 #include "runtime/text/documents.hpp"
 #include "runtime/text/report_rows.hpp"
 #include "runtime/text/table.hpp"
+#include "runtime/tool/records/import_findings.hpp"
 #include "runtime/tool/records/import_numbers.hpp"
 #include "runtime/tool/records/import_position.hpp"
 
@@ -28,8 +29,9 @@ struct ImportOptions {
   text::TableForm table;
   // The columns whose cells are parsed as JSON, such as numbers, true or null.
   std::vector<std::string> json_columns;
-  std::string decimal;       // "point" or "comma". If empty, each column shows its decimal mark.
-  bool keep_totals = false;  // Import a row such as "Total,6" as a record.
+  std::string decimal;         // "point" or "comma". If empty, each column shows its decimal mark.
+  bool keep_totals = false;    // Import a row such as "Total,6" as a record.
+  bool trusts_quotes = false;  // Accept a quoted field that looks like several rows.
   // Options for Excel workbooks.
   // The sheet's name or position. If empty, the only sheet with the key column is used.
   std::string sheet;
@@ -72,6 +74,7 @@ struct ImportItem {
   std::optional<json::Value> stored = {};  // The key's value before this line is written.
   std::uint64_t stored_revision = 0;       // The revision of that value, or of its deletion.
   std::string text = {};                   // `value` as JSON text, in its stored form.
+  std::uint64_t content = 0;               // The hash of the line's own value, before a merge.
   std::string patch = {};                  // With --merge, it turns `stored` into `value`.
   bool is_unchanged = false;               // True if writing the item would change nothing.
 };
@@ -100,14 +103,13 @@ class ImportSource {
   // Returns warnings for the user about the lines read so far.
   std::vector<std::string> notices() const;
   std::uint64_t zeros() const { return zeros_; }  // The entries with the quantity 0.
-  // Returns one bit for each field of the key, starting with the lowest. It is set unless the field
-  // is `data.time` or a dimension of `to`. For example, it is set for a pallet's number.
-  std::uint64_t free_key_parts() const;
   bool is_table() const { return std::holds_alternative<text::Table>(reader_); }
   // Restores information that a table cannot carry, using `item.stored`. It restores the key field,
   // and also the field types if the file comes from `export --spreadsheet`. `item` must be the item
   // that was read last.
   void fit_to_stored(ImportItem& item);
+  // Fails if a cell without a declared type would replace a stored value of another type with text.
+  Result<void> check_stored_types(const ImportItem& item) const;
 
  private:
   struct Column {
@@ -143,7 +145,7 @@ class ImportSource {
   Result<void> take_object(ImportItem& item, json::Value object);
   void take_key(ImportItem& item, json::Value& object);
   void check_code(const std::string& name, const json::Value& code);
-  void check_row_form();
+  Result<void> check_row_form();
   void note_cell(const std::string& column, const std::string& cell, const std::string& what);
 
   // These functions are in import_cells.cpp. `at` is the index of a column.
@@ -154,6 +156,7 @@ class ImportSource {
   Result<json::Value> converted_cell(std::size_t at, json::Value cell);
   Result<json::Value> json_of_cell(std::size_t at, const std::string& cell);
   Result<json::Value> quantity_of_cell(std::size_t at, const json::Value& cell);
+  Result<void> check_code_cell(std::size_t at, const std::string& cell) const;
   void check_text(std::size_t at, const std::string& cell);
   void check_sheet_cell(std::size_t at, const std::string& cell);
   bool keep_type(const std::string& field, json::Value& cell, const json::Value* stored);

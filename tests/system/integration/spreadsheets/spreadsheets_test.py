@@ -131,7 +131,7 @@ class SpreadsheetsTest(unittest.TestCase):
         self.assertEqual(records, {"A": {"due": "3.1.2025"}})
         self.assertIn("column 'due' has '3.1.2025', which stays text", run.stderr)
 
-    def test_a_calculated_quantity_is_posted_and_a_merged_count_is_reported(self):
+    def test_a_calculated_quantity_is_posted_and_a_merged_count_is_refused(self):
         tool, file = self.node.cluster.run_tool, self.directory / "counts.xlsx"
         tool("collection", "declare", "moves", '{"kind":"ledger","ledger":{"dimensions":["at"],"scale":3}}')
         book_of([["id", "quantity", "from", "to", "time"], ["M1", 100.3 - 100.1, '{"at":"S"}', '{"at":"R"}', "3.1.2025"]]).save(file)
@@ -143,7 +143,7 @@ class SpreadsheetsTest(unittest.TestCase):
         book.active.merge_cells("D2:D3")
         book.save(file)
         self.assertIn("merged", tool("import", "stock_observations", file, "--key", "observation", "--restart", check=False).stderr)
-        self.assertEqual(2, len(tool("export", "stock_observations").splitlines()))
+        self.assertEqual("", tool("export", "stock_observations"))
 
     def test_hidden_digits_are_rounded(self):
         tool, file = self.node.cluster.run_tool, self.directory / "weights.xlsx"

@@ -78,23 +78,22 @@ TEST_F(ImportCheckTest, APipeNamesItsRefusedLinesWhileItRuns) {
 TEST_F(ImportCheckTest, TheNoticesComeBeforeTheFirstWrite) {
   ok({"put", name_, "A", R"({"n":"1","name":"Bolt"})"});
   node_.backend.is_full = true;
-  const Ran ran = load("key,n\nA,2\nA,3\nB,1\nA,4\n");
+  const std::string file = "key,n\nA,2\nA,2\nB,1\nA,2\n";
+  const Ran ran = load(file);
   EXPECT_EQ(ran.code, 5);
-  EXPECT_THAT(ran.err, AllOf(HasSubstr("duplicate key, 'A'"), HasSubstr("2 lines: 3, 5"),
-                             HasSubstr("changes the field 'n' in 1 stored record,"),
+  EXPECT_THAT(ran.err, AllOf(HasSubstr("changes the field 'n' in 1 stored record,"),
                              HasSubstr("erases the field 'name' in 1 stored record,"),
                              HasSubstr("--merge")));
   node_.backend.is_full = false;
-  EXPECT_EQ(load("key,n\nA,2\nA,3\nB,1\nA,4\n", {"--dry-run"}).out,
-            "would write 2 records into orders\n");
-  EXPECT_THAT(load("key,n\nA,2\nA,3\nB,1\nA,4\n", {"--json"}).out,
+  EXPECT_EQ(load(file, {"--dry-run"}).out, "would write 2 records into orders\n");
+  EXPECT_THAT(load(file, {"--json"}).out,
               HasSubstr(R"("written":2,"unchanged":0,"refused":0,"repeated":2)"));
-  EXPECT_EQ(stored(), "key,n\nA,4\nB,1\n");
+  EXPECT_EQ(stored(), "key,n\nA,2\nB,1\n");
 }
 
 TEST_F(ImportCheckTest, DuplicateKeysAreFoundAtAnyDistance) {
   std::string csv = "key,qty\n";
-  for (int i = 0; i < 1502; ++i) csv += std::to_string(i % 1500) + ",1\n";
+  for (int i = 0; i < 1502; ++i) csv += std::to_string(i % 1500) + "," + std::to_string(i) + "\n";
   EXPECT_THAT(load(csv, {"--dry-run"}).err, HasSubstr("2 lines: 1502, 1503"));
 }
 
@@ -127,7 +126,7 @@ TEST_F(ImportCheckTest, AMergeKeepsTheOtherFieldsAndIsCheckedAsAWhole) {
   EXPECT_EQ(ran.out, "imported 1 into parts, 2 were there already, 0 refused\n");
   EXPECT_THAT(ran.err, AllOf(HasSubstr("(A): 1 -> 5"), Not(HasSubstr("erases"))));
   ok({"import", name_, "-", "--merge"},
-     "{\"key\":\"D\",\"name\":\"Cap\"}\n{\"key\":\"D\",\"price\":4}\n{\"key\":\"C\",\"price\":"
+     "{\"key\":\"D\",\"name\":\"Cap\",\"price\":4}\n{\"key\":\"C\",\"price\":"
      "null}");
   EXPECT_EQ(stored(), "key,name,price\nA,Bolt,5\nB,Nut,2\nC,Pin,\nD,Cap,4\n");
 }
@@ -143,9 +142,10 @@ TEST_F(ImportCheckTest, EachColumnHasOneDecimalMark) {
   EXPECT_EQ(ok({"get", "c", "A"}), "{\"a\":1200}\n");
   EXPECT_THAT(load("key;a;b\nA;1.200;\nB;1,5;\nC;1.5;\n", numbers).err,
               HasSubstr("line 2: column 'a' has '1.200', which may be"));
-  const Ran mixed = load("key,a,b\nA,1.200,\nB,\"1,5\",\nC,1.5,\n", numbers);
-  EXPECT_THAT(mixed.err, HasSubstr("'1.200', which is read with a decimal point"));
-  EXPECT_EQ(stored(), "key,a\nA,1.200\nB,1.5\nC,1.5\n");
+  for (const char* doubtful : {"key,a,b\nA,1.200,\nB,\"1,5\",\nC,1.5,\n", "key\ta\tb\nA\t1.200\t\n",
+                               "key,a,b\nA,1.200,\"1,5\"\n"})
+    EXPECT_THAT(load(doubtful, numbers).err, HasSubstr("'1.200', which may be"));
+  EXPECT_EQ(stored(), "key,a,b\nA,1200,1200\nB,350.5,0.5\n");
 }
 
 TEST_F(ImportCheckTest, TheLastLineOfALongFileCanShowTheDecimalMark) {
@@ -155,6 +155,9 @@ TEST_F(ImportCheckTest, TheLastLineOfALongFileCanShowTheDecimalMark) {
   load_quietly(file, {"--as-json", "n"});
   EXPECT_THAT(ok({"get", name_, "A"}), HasSubstr(":1200,"));
   EXPECT_THAT(tool({"import", "c", "-", "--as-json", "n"}, file).err, HasSubstr("--decimal comma"));
+  file.insert(file.find("A\t"), "B\t0.5\t\n");
+  EXPECT_THAT(tool({"import", "c", "-", "--as-json", "n"}, file).err,
+              HasSubstr("read with the wrong decimal mark"));
 }
 
 TEST_F(ImportCheckTest, NumbersOfDatabasesHaveOneMeaning) {

@@ -77,20 +77,67 @@ TEST_F(StockListTest, TwoEntriesWithOneIdStopTheImportBeforeItWrites) {
   EXPECT_EQ(load(row("1", "A", "5"), {"--merge"}).code, 2);
 }
 
-TEST_F(StockListTest, ASecondOpeningIsAnnounced) {
+TEST_F(StockListTest, ASecondOpeningIsRefusedUntilTheFirstIsReversed) {
   const std::string rehearsal = row("T1", "A", "40") + row("T2", "A", "60") + row("T3", "B", "7");
   EXPECT_EQ(load(rehearsal).err, "") << "the pallets of one count add up";
   EXPECT_EQ(load(rehearsal).err, "");
   const std::string count =
       row("L1", "A", "98", "02") + row("L2", "C", "1", "02") + row("L3", "B", "7", "02");
-  const std::string planned = load(count, {"--dry-run"}).err;
-  EXPECT_THAT(planned, AllOf(HasSubstr("second opening"), HasSubstr("2 lines: 2, 4")));
+  for (const Ran& ran : {load(count, {"--dry-run"}), load(count),
+                         tool({"import", "stock_moves", "-", "--batch", "1"}, header_ + count)}) {
+    EXPECT_EQ(ran.code, 4);
+    EXPECT_THAT(ran.err, AllOf(HasSubstr("already has an opening"), HasSubstr("2 lines: 2, 4"),
+                               HasSubstr("Nothing was written.")));
+  }
+  EXPECT_EQ(stock_at("C"), "");
   reverse("T3", "B", "7");
-  EXPECT_THAT(load(count).err,
-              AllOf(HasSubstr("line 2 adds a second opening"), Not(HasSubstr("lines"))));
-  EXPECT_EQ(stock_at("A"), "198.000000");
+  EXPECT_EQ(load(count, {"--keep-going"}).out,
+            "imported 2 into stock_moves, 0 were there already, 1 refused\n");
+  EXPECT_EQ(stock_at("A"), "100.000000");
+  EXPECT_EQ(stock_at("B"), "7.000000");
   EXPECT_THAT(load(row("X1", "D", "1") + row("X2", "D", "1", "02")).err,
-              HasSubstr("line 3 adds a second opening"));
+              HasSubstr("its stock position already has an opening"));
+  EXPECT_EQ(stock_at("D"), "");
+}
+
+TEST_F(StockListTest, APipeWritesNothingFromItsFirstOpeningOn) {
+  load(row("1", "A", "75"));
+  const std::string found = "2;SALT;-;KGM;3;SUPPLIER;B;count;\n3;SALT;-;KGM;3;SUPPLIER;C;count;\n";
+  const Ran ran = tool({"import", "stock_moves", "-", "--batch", "1"},
+                       header_ + found + row("4", "A", "76", "02"));
+  EXPECT_EQ(ran.code, 4);
+  EXPECT_THAT(ran.err, HasSubstr("Nothing was written from line 4 on"));
+  EXPECT_EQ(stock_at("A"), "75.000000");
+  EXPECT_EQ(stock_at("B"), "3.000000");
+}
+
+TEST_F(StockListTest, AnExportWithTwoOpeningsCanBeCopied) {
+  for (const std::string day : {"1", "2"})
+    ok({"ledger", "post", "stock_moves",
+        R"({"id":")" + day +
+            R"(","item":"SALT","lot":"-","unit":"KGM","quantity":"5",)"
+            R"("from":{"location":"SUPPLIER"},"to":{"location":"A"},)"
+            R"("data":{"reason":"opening","time":"2023-11-0)" +
+            day + R"(T00:00:00Z"}})"});
+  ok({"collection", "declare", "copy",
+      R"({"kind":"ledger","ledger":{"dimensions":["item","lot","location","unit"],"scale":6}})"});
+  EXPECT_THAT(ok({"import", "copy", "-"}, ok({"export", "stock_moves"})), HasSubstr("imported 2"));
+}
+
+TEST_F(StockListTest, TwoEqualPalletsWithOneKeyAreRefused) {
+  const std::string pallets = row("", "A", "40") + row("", "A", "40");
+  EXPECT_EQ(load(pallets, {"--key", "item,to.location"}).code, 4);
+  EXPECT_EQ(stock_at("A"), "");
+}
+
+TEST_F(StockListTest, AQuantityWithTwoReadingsIsRefused) {
+  const std::string rows = row("1", "A", "1.200") + row("2", "B", "2.500");
+  EXPECT_THAT(load(rows).err, HasSubstr("may be 1.200 or 1200"));
+  EXPECT_THAT(load(rows + row("3", "C", "0.5"), {"--decimal", "comma"}).err,
+              HasSubstr("is not a number with a decimal comma"));
+  EXPECT_EQ(stock_at("A"), "");
+  EXPECT_EQ(load(rows, {"--decimal", "comma"}).err, "");
+  EXPECT_EQ(stock_at("A"), "1200.000000");
 }
 
 TEST_F(StockListTest, ACountWithTheIdsOfTheRehearsalWritesNothing) {
@@ -148,32 +195,12 @@ TEST_F(StockListTest, OtherKeyColumnsDoNotPostTheListAgain) {
   const Ran again =
       load(rows + row("2", "B", "1"), {"--key", "id,to.location,unit", "--keep-going"});
   EXPECT_EQ(again.out, "imported 1 into stock_moves, 0 were there already, 1 refused\n");
-  EXPECT_THAT(again.err, HasSubstr("line 2: its position has an opening of this time"));
+  EXPECT_THAT(again.err, HasSubstr("line 2: its stock position already has an opening"));
   EXPECT_EQ(stock_at("A"), "4.000000");
+  EXPECT_EQ(load(row("4", "A", "1")).code, 4) << "another ID of the same time";
   EXPECT_EQ(load(rows + row("3", "A", "2"), {"--key", "id,to.location"}).code, 0)
-      << "another pallet";
-  EXPECT_EQ(load(row("4", "A", "1")).code, 0) << "an explicit ID";
-  EXPECT_EQ(stock_at("A"), "7.000000");
-}
-
-TEST_F(StockListTest, AFurtherListWithTheSameKeyMayHaveAnotherPalletOfAPosition) {
-  const std::string key = "id,item,to.location,data.time";
-  EXPECT_EQ(load(row("P1", "A", "4"), {"--key", key}).code, 0);
-  const Ran further = load(row("P2", "A", "4"), {"--key", key});
-  EXPECT_EQ(further.code, 0);
-  EXPECT_THAT(further.err, HasSubstr("line 2 adds a second opening"));
-  EXPECT_EQ(load(row("P1", "A", "4"), {"--key", "id,unit,to.location,data.time"}).code, 4);
-  EXPECT_EQ(load("P1;SALT;-;KGM;4;SUPPLIER;A;opening;2023-11-01T00:00:00Z\n", {"--key", key}).code,
-            4)
-      << "the same time in another zone";
-  EXPECT_EQ(stock_at("A"), "8.000000");
-}
-
-TEST_F(StockListTest, AFurtherPalletMayHaveAnotherSourceInItsKey) {
-  const std::vector<std::string> key{"--key", "id,from.location,to.location"};
-  load(row("P1", "A", "4"), key);
-  EXPECT_EQ(load("P2;SALT;-;KGM;4;PRODUCTION;A;opening;2023-11-01T08:00+08:00\n", key).code, 0);
-  EXPECT_EQ(stock_at("A"), "8.000000");
+      << "another pallet in the same list";
+  EXPECT_EQ(stock_at("A"), "6.000000");
 }
 
 TEST_F(StockListTest, ALineThatAnEarlierRunRefusedDoesNotStopAppendedLines) {
@@ -183,7 +210,7 @@ TEST_F(StockListTest, ALineThatAnEarlierRunRefusedDoesNotStopAppendedLines) {
   const std::string file = write_file("a.csv", header_ + first + row("2", "B", "1"));
   const Ran ran = tool({"import", "stock_moves", file, "--key", "id,unit"});
   EXPECT_EQ(ran.out, "imported 1 into stock_moves, 0 were there already, 0 refused\n");
-  EXPECT_THAT(ran.err, Not(HasSubstr("second opening")));
+  EXPECT_THAT(ran.err, Not(HasSubstr("opening")));
 }
 
 TEST_F(StockListTest, ARepeatWithAnotherKeyAdvisesToReverseTheEntries) {
@@ -193,9 +220,9 @@ TEST_F(StockListTest, ARepeatWithAnotherKeyAdvisesToReverseTheEntries) {
   EXPECT_THAT(ran.err, HasSubstr("To import it again, reverse those entries"));
 }
 
-TEST_F(StockListTest, AQuantityWithAnExponentIsPostedWithAWarning) {
-  EXPECT_THAT(load(row("1", "A", "1.5E+06")).err, HasSubstr("may have lost digits"));
-  EXPECT_EQ(stock_at("A"), "1500000.000000");
+TEST_F(StockListTest, AQuantityThatASpreadsheetHasShortenedIsRefused) {
+  EXPECT_THAT(load(row("1", "A", "1.5E+06")).err, HasSubstr("digits are lost"));
+  EXPECT_EQ(stock_at("A"), "");
 }
 
 TEST_F(StockListTest, AStricterSchemaRefusesOnlyNewEntries) {

@@ -25,13 +25,13 @@ struct ImportReviewTest : ToolTest {
   // Imports the rows as an Excel workbook, with the key in column "k". Cells with the style
   // attribute s='2' get the number format `format`.
   std::string load_sheet(const std::vector<std::vector<std::string>>& rows,
-                         const std::string& format = "0", bool hides_last = false) {
+                         const std::string& format = "0", bool hides_last = false, int code = 0) {
     auto parts = workbook::TestBook{{{rows}}}.parts();
     std::string& styles = parts.at("xl/styles.xml");
     styles.replace(styles.find("00000"), 5, format);
     std::string& sheet = parts.at("xl/sheet3.xml");
     if (hides_last) sheet.replace(sheet.rfind("<row>"), 5, "<row hidden='1'>");
-    return load(workbook::zip_of(parts), {"--key", "k", "--restart"});
+    return load(workbook::zip_of(parts), {"--key", "k", "--restart"}, code);
   }
   std::string name_ = "orders";
 };
@@ -66,24 +66,28 @@ TEST_F(ImportReviewTest, EarlierLinesAreComparedButNotRewritten) {
 
 TEST_F(ImportReviewTest, AReversedEntryIsNamed) {
   use(R"({"kind":"ledger","ledger":{"dimensions":["lot","at"],"scale":3}})");
-  const std::string rows = "id;lot;quantity;from;to\n1;2.1E+11;5;{\"at\":\"S\"};{\"at\":\"R\"}\n";
-  EXPECT_THAT(load(rows), HasSubstr("shortened"));
+  const std::string header = "id;lot;quantity;from;to\n", ends = R"(;5;{"at":"S"};{"at":"R"})";
+  EXPECT_THAT(load(header + "1;2.1E+11" + ends, {}, 2), HasSubstr("shortened"));
+  const std::string rows = header + "1;L" + ends + "\n";
+  EXPECT_EQ(load(rows), "");
   EXPECT_THAT(load(rows), Not(HasSubstr("line 2 (1)")));
   ok({"ledger", "post", name_,
-      R"({"id":"2","reverses":"1","lot":"2.1E+11","quantity":"5",)"
+      R"({"id":"2","reverses":"1","lot":"L","quantity":"5",)"
       R"("from":{"at":"R"},"to":{"at":"S"}})"});
   EXPECT_THAT(load(rows), HasSubstr("line 2 (1): a reversal has undone"));
   EXPECT_THAT(load(rows, {"--restart"}), HasSubstr("line 2 (1): a reversal has undone"));
   EXPECT_THAT(tool({"import", name_, "-"}, ok({"export", name_})).err, Not(HasSubstr("reversal")));
 }
 
-TEST_F(ImportReviewTest, AStoredTypeDoesNotReinterpretText) {
-  for (const auto& [title, cell] : {std::pair{"key", "2401"}, {"key", "3,4"}, {"'key", "3,4"}}) {
-    ok({"put", name_, "A", R"({"n":2401})"});
-    EXPECT_THAT(load(std::string{title}.append(";n\nA;").append(cell), {"--restart"}),
-                HasSubstr("'n' into text"));
-    EXPECT_THAT(ok({"get", name_, "A"}), HasSubstr(std::string{cell} + '"'));
+TEST_F(ImportReviewTest, ACellDoesNotTurnAStoredNumberIntoText) {
+  ok({"put", name_, "A", R"({"n":2401})"});
+  for (const char* file : {"key;n\nA;2401", "key;n\nA;3,4", "'key;n\nA;3,4", "key;n\nA;"}) {
+    EXPECT_THAT(load(file, {}, 2), HasSubstr("name the column in --as-json"));
+    EXPECT_EQ(ok({"get", name_, "A"}), "{\"n\":2401}\n");
   }
+  use(R"({"schema":{"properties":{"n":{"type":"string"}}}})", name_);
+  load("key;n\nA;2401");
+  EXPECT_EQ(ok({"get", name_, "A"}), "{\"n\":\"2401\"}\n");
 }
 
 TEST_F(ImportReviewTest, TheSchemaGivesNullsNumbersAndMoments) {
@@ -135,12 +139,12 @@ TEST_F(ImportReviewTest, AnExportProtectsExponentsAndNamesUnknownColumns) {
   EXPECT_THAT(ran.err, HasSubstr("'x' is empty"));
 }
 
-TEST_F(ImportReviewTest, ARepeatedRowMakesNoVersionUnlessTheFileHasChangedItsRecord) {
+TEST_F(ImportReviewTest, ARepeatedRowMakesNoVersion) {
   load("key,n\nA,1\nB,1\n");
-  EXPECT_THAT(tool({"import", "orders", write_file("b.csv", "key,n\nB,2\nA,1\nB,1\n")}).out,
+  EXPECT_THAT(tool({"import", "orders", write_file("b.csv", "key,n\nB,2\nA,1\nB,2\n")}).out,
               HasSubstr("imported 1 into orders, 1 were there already"));
   EXPECT_THAT(ok({"history", "orders", "A", "--json"}), Not(HasSubstr("\"version\":2")));
-  EXPECT_EQ(ok({"get", "orders", "B"}), "{\"n\":\"1\"}\n");
+  EXPECT_THAT(ok({"history", "orders", "B", "--json"}), Not(HasSubstr("\"version\":3")));
 }
 
 TEST_F(ImportReviewTest, AWatchNamesWhatItLeavesOut) {
@@ -170,7 +174,7 @@ TEST_F(ImportReviewTest, AGermanListIsTypedOrNamed) {
       R"("additionalProperties":{"type":"number"}}})");
   EXPECT_EQ(load("nr\tok\tkg\n7\tWAHR\t0.125\n", {"--key", "nr"}), "");
   EXPECT_EQ(ok({"get", name_, "7"}), "{\"nr\":7,\"ok\":true,\"kg\":0.125}\n");
-  EXPECT_THAT(load("key\tkg\nA\t22.450\n", {"--restart"}), HasSubstr("--decimal comma"));
+  EXPECT_THAT(load("key\tkg\nA\t22.450\n", {"--restart"}, 2), HasSubstr("--decimal comma"));
 }
 
 TEST_F(ImportReviewTest, CodesAreCheckedInEachFormat) {
@@ -192,14 +196,15 @@ TEST_F(ImportReviewTest, AnExportNamesItsDecimalPointAndItsOldPart) {
 }
 
 TEST_F(ImportReviewTest, ARowIsComparedWithTheOthersInEitherOrder) {
-  const auto plan = [this](const std::string& rows) {
-    return load("key,name,kg,wet\n" + rows, {"--dry-run", "--as-json", "kg"});
+  const auto plan = [this](const std::string& rows, int code, const char* option = "--restart") {
+    return load("key,name,kg,wet\n" + rows, {"--dry-run", "--as-json", "kg", option}, code);
   };
-  EXPECT_THAT(plan("1,a,5,\n2,b,1,200,\n"), HasSubstr("line 3: this row and the first differ"));
-  EXPECT_THAT(plan("2,b,1,200,\n1,a,5,\n"), HasSubstr("line 3: this row and the first differ"));
-  EXPECT_THAT(plan("A,\"a,5,1\nB,58\",7,2\n"),
-              HasSubstr("line 2 starts a quoted field that looks"));
-  EXPECT_EQ(plan("1,a,22.450,9,\n2,b,7,8,\n3,,4,6,\n"), "");
+  EXPECT_THAT(plan("1,a,5,\n2,b,1,200,\n", 2), HasSubstr("line 3: this row and the first differ"));
+  EXPECT_THAT(plan("2,b,1,200,\n1,a,5,\n", 2), HasSubstr("line 3: this row and the first differ"));
+  const std::string quoted = "A,\"a,5,1\nB,58\",7,2\n";
+  EXPECT_THAT(plan(quoted, 2), HasSubstr("line 2: a quoted field looks like several rows"));
+  EXPECT_EQ(plan(quoted, 0, "--quotes"), "");
+  EXPECT_EQ(plan("1,a,22.450,9,\n2,b,7,8,\n3,,4,6,\n", 0), "");
 }
 
 TEST_F(ImportReviewTest, IndexesAndFiltersMeetImportedCells) {
@@ -260,7 +265,7 @@ TEST_F(ImportReviewTest, LookalikesAndCutSerialsAreNamed) {
 TEST_F(ImportReviewTest, OnlyConvertedKeysAndDimensionsAreNamed) {
   const std::string date = "<c s='1'><v>36925</v></c>", share = "<c s='2'><v>0</v></c>";
   EXPECT_EQ(load_sheet({{"k", "lot", "b", "c"}, {date, date, "2.1", share}}, "0%"), "");
-  EXPECT_THAT(load_sheet({{"k", "n"}, {"2.1", "x"}}), HasSubstr("fraction"));
+  EXPECT_THAT(load_sheet({{"k", "n"}, {"2.1", "x"}}, "0", false, 2), HasSubstr("fraction"));
   use(R"({"kind":"ledger","ledger":{"dimensions":["at"],"scale":0}})");
   EXPECT_THAT(load_sheet({{"k", "quantity", "from.at", "to.at"}, {"A", "1", "S", date}}),
               HasSubstr("date cell"));
@@ -269,9 +274,9 @@ TEST_F(ImportReviewTest, OnlyConvertedKeysAndDimensionsAreNamed) {
 TEST_F(ImportReviewTest, WhatASheetShowsDifferentlyIsNamed) {
   const std::string number = "<c s='2'><v>1001</v></c>";
   for (const char* format : {"\"SN\"0", "\"SN\"General", "\"SN\"@"})
-    EXPECT_THAT(load_sheet({{"k", "n"}, {number, "x"}}, format), HasSubstr("format adds"))
+    EXPECT_THAT(load_sheet({{"k", "n"}, {number, "x"}}, format, false, 2), HasSubstr("format adds"))
         << format;
-  EXPECT_THAT(load_sheet({{"k", "n"}, {"<c s='2' t='str'><v>7</v></c>", "x"}}, "\"SN\"@"),
+  EXPECT_THAT(load_sheet({{"k", "n"}, {"<c s='2' t='str'><v>7</v></c>", "x"}}, "\"SN\"@", false, 2),
               HasSubstr("format adds"));
   EXPECT_EQ(load_sheet({{"k", "n"}, {number, "x"}}, "\"SN\"0000"), "");
   EXPECT_THAT(load_sheet({{"k", "n"}, {"A", "1"}, {"B", "2"}}, "0", true),
@@ -287,7 +292,7 @@ TEST_F(ImportReviewTest, GbkThatIsValidUtf8IsNamedOrStopsTheImport) {
   const std::string rows = "key,unit\nA,\xD6\xBB\nB,\xCC\xA8\n";
   EXPECT_THAT(load(rows + "C,\xB8\xF6\n", {}, 2), HasSubstr("line 4 is not UTF-8"));
   EXPECT_EQ(tool({"get", name_, "A"}).code, 3);
-  EXPECT_THAT(load(rows, {"--dry-run"}), HasSubstr("by chance"));
+  EXPECT_THAT(load(rows, {"--dry-run"}, 2), HasSubstr("by chance"));
   EXPECT_EQ(load(rows, {"--dry-run", "--encoding", "utf-8"}), "");
   for (const std::string unit : {"只", "kΩ", "шт", "µF", "10μF", "10 Ω", "Φ10"})
     EXPECT_EQ(load("key,unit\nA," + unit, {"--dry-run"}), "") << unit;

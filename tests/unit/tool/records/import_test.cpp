@@ -192,7 +192,7 @@ TEST_F(ImportTest, ARefusalIsNotRememberedForTheLine) {
   ok({"collection", "declare", "strict", R"({"schema":{"type":"object","required":["n"]}})"});
   const std::string file = write_file("a.ndjson", "{\"key\":\"A\"}\n");
   EXPECT_EQ(tool({"import", "strict", file}).code, 2);
-  ok({"collection", "declare", "strict", "{}"});
+  ok({"collection", "declare", "strict", R"({"schema":null})"});
   ok({"import", "strict", file});
   EXPECT_EQ(ok({"get", "strict", "A"}), "{}\n");
 }
@@ -211,14 +211,29 @@ TEST_F(ImportTest, APlaceInAnotherClusterIsNone) {
   EXPECT_THAT(other.err, HasSubstr("another cluster"));
 }
 
-TEST_F(ImportTest, TheLastLineOfAKeyCounts) {
+TEST_F(ImportTest, DifferentLinesWithOneKeyAreRefused) {
   const std::string file = write_file("a.csv", "key,n\nA,1\nB,1\nA,2\n");
-  for (int i = 0; i < 2; ++i) {
-    EXPECT_THAT(tool({"import", "orders", file, "--restart"}).err,
-                HasSubstr("line 4 has a duplicate key, 'A', and only the last line counts"));
-    EXPECT_EQ(ok({"get", "orders", "A"}), "{\"n\":\"2\"}\n");
-    ok({"delete", "orders", "A"});
+  for (const char* stored : {"", R"({"n":"1"})", R"({"n":"2"})"}) {
+    if (*stored != '\0') ok({"put", "orders", "A", stored});
+    for (const char* option : {"--restart", "--merge", "--dry-run"}) {
+      const Ran ran = tool({"import", "orders", file, option});
+      EXPECT_EQ(ran.code, 4);
+      EXPECT_THAT(ran.err, HasSubstr("line 4 (A): another record has the same key, on line 2"));
+      EXPECT_EQ(tool({"get", "orders", "B"}).code, 3);
+    }
   }
+  EXPECT_EQ(tool({"import", "orders", file, "--keep-going"}).code, 4);
+  EXPECT_EQ(ok({"get", "orders", "A"}), "{\"n\":\"1\"}\n");
+  write_file("a.csv", "key,n\nA,1\nB,1\nA,2\nB,2\n");
+  EXPECT_THAT(tool({"import", "orders", file}).err, HasSubstr("line 5 (B): another record"));
+}
+
+TEST_F(ImportTest, EqualLinesWithOneKeyAreOneRecord) {
+  const Ran ran = tool({"import", "orders", "-"}, R"({"key":"A","a":1,"b":2})"
+                                                  "\n"
+                                                  R"({"b":2,"a":1,"key":"A"})");
+  EXPECT_EQ(ran.err, "");
+  EXPECT_EQ(ran.out, "imported 1 into orders, 0 were there already, 0 refused\n");
 }
 
 TEST_F(ImportTest, KeepGoingLeavesNoLineOutForWantOfTheCluster) {
@@ -460,7 +475,7 @@ TEST_F(ImportTest, APipeNamesTheChangesThatItOverwrites) {
   const auto pipe = [this](const std::string& rows) {
     return tool({"import", "orders", "-", "--batch", "1"}, "key,value\nK,k\n" + rows);
   };
-  for (const char* rows : {"B,b\nA,last\n", "A,first\nA,last\n", "A,first\nA,last\n"}) {
+  for (const char* rows : {"B,b\nA,last\n", "A,last\nA,last\n"}) {
     EXPECT_EQ(pipe(rows).code, 0);
     EXPECT_EQ(ok({"get", "orders", "A"}), "\"last\"\n");
   }
@@ -507,8 +522,8 @@ TEST_F(ImportTest, ACountSheetGivesPlainCodesAndQuantities) {
   ok({"collection", "declare", name, "--standard"});
   const std::string sheet = "item;observation;location;quantity;unit\n'4711;C;R;12,5;KGM\n";
   const std::vector<std::string> words{"import", name, "-", "--key", "observation"};
-  EXPECT_THAT(notices_of(tool({"import", "c", "-", "--key", "item"}, sheet)),
-              HasSubstr("apostrophe"));
+  EXPECT_THAT(tool({"import", "c", "-", "--key", "item"}, sheet).err, HasSubstr("apostrophe"));
+  EXPECT_EQ(ok({"export", "c"}), "");
   ok(words, sheet);
   EXPECT_THAT(ok({"get", name, "C"}), HasSubstr("'4711"));
   EXPECT_EQ(tool(words, "'" + sheet).code, 0);
@@ -536,8 +551,8 @@ TEST_F(LedgerImportTest, DoubtfulLinesAreNamed) {
   declare_guarded("a");
   EXPECT_EQ(load(row("1;L;-1") + row("2;L;1")).code, 2);
   EXPECT_EQ(ok({"export", "a"}), "");
-  EXPECT_THAT(load(row("1;L;1.200") + row("1;L;1.200"), {"--decimal", "comma"}).err,
-              HasSubstr("duplicate"));
+  EXPECT_THAT(load(row("1;L;1.200") + row("1;L;1.200"), {"--decimal", "comma", "--json"}).out,
+              HasSubstr(R"("repeated":1)"));
   EXPECT_THAT(ok({"export", "a"}), AllOf(HasSubstr("1200.000"), HasSubstr(R"("data":{"n":1})")));
   EXPECT_THAT(load(row("2;M;1", "R", "T") + row("3;L;1")).err,
               HasSubstr("1 of the later lines up to line 3"));
@@ -545,9 +560,8 @@ TEST_F(LedgerImportTest, DoubtfulLinesAreNamed) {
 
 TEST_F(LedgerImportTest, DoubtfulCellsArePostedAsWrittenAndNamed) {
   declare_guarded("a");
-  EXPECT_THAT(
-      notices_of(load(row("1\u00A0;\u3000L;1.200"))),
-      AllOf(HasSubstr("use --decimal comma"), HasSubstr("column 'id'"), HasSubstr("column 'lot'")));
+  EXPECT_THAT(notices_of(load(row("1\u00A0;\u3000L;1.200"), {"--decimal", "point"})),
+              AllOf(HasSubstr("column 'id'"), HasSubstr("column 'lot'")));
   EXPECT_THAT(ok({"export", "a"}),
               AllOf(HasSubstr("\"1\u00A0\""), HasSubstr("\"\u3000L\""), HasSubstr("\"1.200\"")));
 }
