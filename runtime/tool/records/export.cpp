@@ -203,17 +203,16 @@ class Export {
       TRY(write_header());
     }
     columns_.insert(options_.columns.begin(), options_.columns.end());
-    bool good = true;
+    Result<void> written;
     TRY(each(held.last_key, [&](const json::Value& record) {
-      write(record);
-      good = out_.good();
+      written = write(record);
       if (!options_.file.empty()) progress_.show(count_, count_, run_.world.clock.monotonic());
-      return good;
+      return written.has_value();
     }));
+    TRY(written);
+    errno = 0;
     out_.flush();
-    if (!good || !out_.good())
-      return fail(Errc::io_error,
-                  "cannot write the export. Fix the cause, then continue with --resume");
+    TRY(check_output());
     progress_.finish(count_);
     if (has_decimals_) print_decimal_point_notice(run_);
     if (!options_.csv && !options_.columns.empty())
@@ -228,10 +227,6 @@ class Export {
           fmt::format("the file keeps {} from an earlier run, and lacks all later changes to keys "
                       "up to '{}'. For a current export, use --replace instead of --resume",
                       count_text(held.records, "record"), on_one_line(held.last_key)));
-    for (const auto& [member, key] : left_out_)
-      print_notice(run_, fmt::format("the field '{}' was not exported, because the CSV file has no "
-                                     "column for it. It first appears in record {}",
-                                     member, key));
     for (const std::string& column : options_.columns)
       if (chosen_ && count_ != 0 && !found_.contains(column) && column != options_.time_column)
         print_notice(
@@ -300,29 +295,56 @@ class Export {
     return {};
   }
 
-  void write(const json::Value& record) {
+  // Fails if the last operation on the stream has failed. `errno` must have been 0 before it.
+  Result<void> check_output() const {
+    if (out_.good()) return {};
+    const std::string cause = errno == 0 ? "" : ": " + std::generic_category().message(errno);
+    return fail(Errc::io_error,
+                "cannot write the export" + cause + ". Fix the cause, then continue with --resume");
+  }
+
+  Result<void> write(const json::Value& record) {
+    TRY_ASSIGN(const std::string line,
+               options_.csv ? csv_line(record) : ndjson_line(record) + "\n");
     ++count_;
-    if (!options_.csv) {
-      out_ << ndjson_line(record) << "\n";
-      return;
-    }
+    errno = 0;
+    out_ << line;
+    return check_output();
+  }
+
+  // Fails if the value has a field without a column. That happens if its record was written after
+  // the columns were determined.
+  Result<void> check_columns(const std::string& key, const json::Value& value) const {
+    const auto check = [&](const std::string& field) -> Result<void> {
+      if (columns_.contains(field)) return {};
+      return fail(Errc::conflict,
+                  fmt::format("the export is incomplete, because the record '{}' has the new field "
+                              "'{}', for which the CSV file has no column. Export all records "
+                              "again, with --replace instead of --resume",
+                              on_one_line(key), on_one_line(field)));
+    };
+    if (!value.is(json::Type::object)) return check("value");
+    for (const auto& [name, member] : value.members()) TRY(check(name));
+    return {};
+  }
+
+  Result<std::string> csv_line(const json::Value& record) {
     const std::string key = text_of(record, options_.id_member());
     const json::Value* value = options_.content_of(record);
+    if (!chosen_ && value != nullptr) TRY(check_columns(key, *value));
     std::vector<std::string> row{options_.spreadsheet ? keys_.cell(text(key)) : key};
     for (const std::string& column : options_.columns)
       row.push_back(options_.ledger && column == options_.time_column ? field_of(&record, "time")
                                                                       : field_of(value, column));
     if (options_.spreadsheet && !has_decimals_)
       has_decimals_ = std::ranges::any_of(row, has_decimal_cell);
-    out_ << options_.line_of(row);
-    if (chosen_ || value == nullptr) return;
-    // Notes the fields that have no column. They occur in records that were written after the
-    // columns were determined.
-    if (!value->is(json::Type::object) && !columns_.contains("value"))
-      left_out_.emplace("value", key);
-    if (value->is(json::Type::object))
-      for (const auto& [name, member] : value->members())
-        if (!columns_.contains(name)) left_out_.emplace(name, key);
+    std::string line = options_.line_of(row);
+    if (!line.contains('\0')) return line;
+    return fail(Errc::invalid_argument,
+                fmt::format("the export is incomplete, because the record '{}' has the character "
+                            "U+0000, which CSV cannot hold. Export NDJSON, or leave the field out "
+                            "with --columns",
+                            on_one_line(key)));
   }
 
   // Returns the CSV cell for one column of a record. A value that is not an object goes into the
@@ -357,8 +379,6 @@ class Export {
   // other columns, by column name.
   answers::SheetColumn keys_{"key"};
   std::map<std::string, answers::SheetColumn> kinds_;
-  // The fields that have no column, each with the key of its first record.
-  std::map<std::string, std::string> left_out_;
 };
 
 Result<bool> is_csv(const ExportOptions& options) {

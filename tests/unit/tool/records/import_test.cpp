@@ -400,9 +400,9 @@ TEST_F(ImportTest, AnExportHasAColumnForEveryMember) {
   ok({"export", "orders", file});
   EXPECT_EQ(read_file(file), "key,name,lot,value\nA,Bolt,,\nB,Nut,L-7,\nC,,,12\n");
   ok({"put", "orders", "D", R"({"name":"Nail","bin":"A4"})"});
-  EXPECT_THAT(tool({"export", "orders", file, "--resume"}).err,
-              HasSubstr("'bin' was not exported, because the CSV file has no column for it. It "
-                        "first appears in record D"));
+  const Ran resumed = tool({"export", "orders", file, "--resume"});
+  EXPECT_EQ(resumed.code, 4);
+  EXPECT_THAT(resumed.err, HasSubstr("the record 'D' has the new field 'bin'"));
   ok({"put", "orders", "D", R"({"key":"x"})"});
   EXPECT_EQ(tool({"export", "orders", file, "--replace"}).code, 4);
   EXPECT_THAT(ok({"export", "orders", "--format", "csv", "--key", "no"}),
@@ -589,6 +589,25 @@ TEST_F(ImportTest, ALedgersTableCanHoldTheTimeAndIsImportedAgain) {
     const Ran again = tool({"import", name, file, "--as-json", "from,to"});
     EXPECT_THAT(again.out, HasSubstr("1 were there already"));
     EXPECT_THAT(again.err, HasSubstr("'" + column + "' is not imported"));
+  }
+}
+
+TEST_F(ImportTest, AZeroCharacterIsExportedOnlyAsJson) {
+  ok({"put", "orders", "A", R"({"n":"a\u0000b"})"});
+  for (const char* option : {"--spreadsheet", "--flatten"}) {
+    const Ran ran = tool({"export", "orders", "--format", "csv", option});
+    EXPECT_EQ(ran.code, 2);
+    EXPECT_THAT(ran.err, HasSubstr("the record 'A' has the character U+0000"));
+  }
+  ok({"import", "c", "-"}, ok({"export", "orders"}));
+  EXPECT_EQ(ok({"get", "c", "A"}), ok({"get", "orders", "A"}));
+}
+
+TEST_F(ImportTest, AnExportNamesAFullDisk) {
+  for (const std::size_t bytes : {1U, 100'000U}) {
+    ok({"put", "orders", "A", '"' + std::string(bytes, 'x') + '"'});
+    EXPECT_THAT(tool({"export", "orders", "/dev/full", "--replace"}).err,
+                HasSubstr("cannot write the export: No space left on device"));
   }
 }
 
