@@ -359,9 +359,11 @@ void Snapshots::on_snapshot_tick() {
   if (now >= next_space_check_) {
     next_space_check_ = now + space_check_every;
     watch_space();
-    // Remove partly fetched snapshots that the applied index has overtaken.
+    // Remove partly fetched snapshots that the applied index has overtaken. Nothing depends on
+    // them, so a failure, for example for lack of file descriptors, is left to the next check.
     if (const auto dropped = store_.records().drop_staged(shared_->applied); !dropped)
-      return fatal_(dropped.error());
+      log_warn("snapshots", "cannot remove an outdated part of a snapshot: {}",
+               to_string(dropped.error()));
   }
   if (delayed_ && now >= next_pull_) return begin_pull(*std::exchange(delayed_, std::nullopt));
   if (rows_) return wake_rows();

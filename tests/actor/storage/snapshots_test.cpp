@@ -92,6 +92,20 @@ TEST_F(SnapshotsTest, FetchesStagesAndVerifies) {
   EXPECT_TRUE(other->records().scrub());
 }
 
+TEST_F(SnapshotsTest, AFailedListingDoesNotStopTheNode) {
+  const std::filesystem::path directory = store.snapshots().at(0).parent_path();
+  const std::filesystem::path aside = directory.string() + ".aside";
+  std::filesystem::rename(directory, aside);
+  EXPECT_FALSE(store->records().drop_staged(0));
+  run_for(3s);
+  std::filesystem::rename(aside, directory);
+  EXPECT_EQ(failures, std::vector<std::string>{});
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
+  settle();
+  ASSERT_EQ(pulled.size(), 1u);
+  EXPECT_TRUE(pulled[0].ok);
+}
+
 // If two old snapshots left no disk space for the incoming one, the transfer could never succeed.
 TEST_F(SnapshotsTest, OldOnesMakeRoomForTheOneThatIsFetched) {
   for (consensus::Index i = 1; i <= 3; ++i) {
