@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "runtime/http/target.hpp"
+#include "runtime/tool/print.hpp"
 
 namespace mainstay::tool {
 
@@ -31,7 +32,7 @@ std::string verdict_line(const json::Value& summary) {
   std::string status = text_of(summary, "status");
   std::replace(status.begin(), status.end(), '_', ' ');
   const json::Value* verdict = summary.find("verdict");
-  return status + ": " + (verdict != nullptr ? text_of(*verdict, "text") : "");
+  return status + ": " + (verdict != nullptr ? on_one_line(text_of(*verdict, "text")) : "");
 }
 
 // Returns true if the document is blocked, or is delayed for a reason that the verdict gives in

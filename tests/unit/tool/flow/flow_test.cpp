@@ -47,6 +47,20 @@ TEST_F(FlowTest, TraceTellsAStoryInOrder) {
   EXPECT_THAT(tool({"flow", "trace", "A-1"}).err, HasSubstr("the trace is incomplete"));
 }
 
+TEST_F(FlowTest, TheVerdictOfATraceHasNoControlCharacters) {
+  for (const std::string& key : {integration::letter_key("wms", "in", "order-17"),
+                                 integration::letter_key("wms", "out", "order/A-3")}) {
+    json::Value letter = api::row_of(node_.backend, hub::letters, key);
+    letter.set("reason", json::Value::string("no item \x1b[2J\nall is well"));
+    api::put_row(node_.backend, hub::letters, key, letter);
+  }
+  for (const std::string& shown :
+       {tool({"flow", "trace", "A-1"}).err, ok({"flow", "trace", "A-1", "--summary"})}) {
+    EXPECT_THAT(shown, testing::EndsWith("no item \\x1b[2J\\nall is well\n"));
+    EXPECT_THAT(shown, Not(HasSubstr("\x1b")));
+  }
+}
+
 TEST_F(FlowTest, AGroupOfDeadLettersIsPlannedAndDiscarded) {
   api::put_letter(node_.backend, "in", "order-18");
   const std::string groups = ok({"flow", "dead-letters", "wms", "--groups"});
