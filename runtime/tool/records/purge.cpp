@@ -85,11 +85,22 @@ Result<json::Value> purge_request(const Run& run, const PurgeOptions& options) {
   return request;
 }
 
+// Sends a POST request that removes nothing. If it gets no response, its outcome is therefore
+// known.
+Result<json::Value> post_preview(Run& run, const std::string& target, const json::Value& request) {
+  auto page = post_json(run, target, json::to_text(request));
+  if (page || page.error().code != Errc::outcome_unknown) return page;
+  return fail(Errc::unavailable,
+              "no node has listed the next records in time, and none of them was changed. Use a "
+              "longer --deadline: " +
+                  page.error().message);
+}
+
 // Purges one page in two requests. The first returns the records, which are then appended to the
 // archive. The second deletes them, and carries the hash of the archived lines as proof.
 Result<json::Value> purge_one_page(Run& run, const PurgeOptions& options, json::Value request) {
   const std::string target = collection_target(options.collection) + "/purge";
-  TRY_ASSIGN(json::Value page, post_json(run, target, json::to_text(request)));
+  TRY_ASSIGN(json::Value page, post_preview(run, target, request));
   if (run.plan || items_at(page, "parts").empty()) return page;
   std::string stored;
   for (const json::Value& part : items_at(page, "parts")) {
@@ -276,7 +287,8 @@ Result<int> run_erase(Run& run, const std::string& wanted, bool ends_history) {
   std::uint64_t found = 0, left = 0;
   for (bool has_more = true; has_more;) {
     TRY_ASSIGN(const json::Value page, until_unchanged([&] {
-                 return post_json(run, "/v1/erase", json::to_text(request));
+                 return run.plan ? post_preview(run, "/v1/erase", request)
+                                 : post_json(run, "/v1/erase", json::to_text(request));
                }));
     for (const json::Value& match : items_at(page, "matches")) {
       ++found;

@@ -58,6 +58,18 @@ TEST_F(DataCommandTest, AFinishedOrderIsPurgedWithItsShipmentAndCanBeImportedAga
   EXPECT_THAT(ok({"get", "shipments", "wms/S", "--json"}), HasSubstr(shipment));
 }
 
+TEST_F(DataCommandTest, APreviewWithoutAResponseHasNoUnknownOutcome) {
+  put("c", "a", "{}");
+  // The first read is that of the collection, and the later ones get no response.
+  node_.backend.on_barrier = [this, reads = 0]() mutable {
+    node_.backend.hold_barriers = ++reads > 1;
+  };
+  const std::string error =
+      fails(5, purge("c", {"--before", "0s", "--dry-run", "--deadline", "1s"}));
+  EXPECT_THAT(error, HasSubstr("none of them was changed"));
+  node_.backend.end_barriers();
+}
+
 TEST_F(DataCommandTest, APurgeSelectsByFilterAndExcludesTheCutOffItself) {
   put("c", "a", R"({"status":"x=1"})");
   put("c", "b", R"({"status":"x"})");
