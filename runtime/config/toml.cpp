@@ -198,7 +198,8 @@ json::Value value_of(const toml::node& node) {
   using json::Value;
   if (const toml::table* table = node.as_table()) {
     Value object = Value::object();
-    for (auto&& [key, inner] : *table) object.set(std::string{key.str()}, value_of(inner));
+    // The keys of a table are unique. set() would compare each with all earlier ones.
+    for (auto&& [key, inner] : *table) object.members().emplace_back(key.str(), value_of(inner));
     return object;
   }
   if (const toml::array* list = node.as_array()) {
