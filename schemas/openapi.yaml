@@ -68,9 +68,9 @@ paths:
       summary: Declare a collection, or change its declaration
       description: >-
         Repeating the same declaration succeeds and changes nothing. The kind, dimensions and scale cannot change after the collection has
-        records. A new schema applies only to later writes. A new index is built in the background. The declaration
-        replaces the stored one, except that an omitted `retention.history_hours` or `conflict` keeps its stored value. A writer may send
-        a declaration or patch that changes nothing.
+        records. A new schema applies only to later writes. A new index is built in the background. Stored settings and indexes that
+        the declaration omits stay. A setting is removed only by `null`, here or in a patch, and an index by the pointer `null`. A
+        writer may send a declaration or patch that changes nothing.
       tags: [collections]
       x-role: operator
       parameters:
@@ -120,7 +120,7 @@ paths:
       description: >-
         The body is a JSON merge patch (RFC 7396) of the declaration, in which `null` restores a default. `indexes` is either an array that
         replaces all indexes, or an object that maps index names to pointers, or to `null` to remove an index. A concurrent change is never
-        overwritten. Before cluster version 4, it can make the patch fail with 412.
+        overwritten. Before cluster version 6, it can make the patch fail with 412.
       tags: [collections]
       x-role: operator
       parameters:
@@ -190,7 +190,8 @@ paths:
         Without `index`, lists the records whose key starts with `prefix`, sorted by key. With `index`, lists the records whose indexed
         value equals `value` or lies between `from` and `to` (both inclusive). These records are sorted by value and then by key. The order
         of values is null, false, true, numbers, and strings by code point. Each page is a consistent snapshot, but the data can change
-        between pages. While the index is being built, the request fails with `not_ready`.
+        between pages. While the index is being built, the request fails with `not_ready`. A range with one bound stays within the bound's
+        type. Bounds that do not fit the stored values get status 400.
       tags: [records]
       x-role: reader
       parameters:
@@ -203,8 +204,8 @@ paths:
             plain text, for example 10, true, \"10\" or ACME. Requires `index`."}
         - {name: to, in: query, schema: {type: string}, description: "The highest indexed value to return (inclusive), in the same format as
             `from`. Requires `index`."}
-        - {name: value, in: query, schema: {type: string}, description: "Return only records with exactly this indexed value. Requires
-            `index`."}
+        - {name: value, in: query, schema: {type: string}, description: "Return only records with this indexed value. A number or a
+            boolean also finds the text that spells it. Requires `index`."}
         - {name: authors, in: query, schema: {type: boolean}, description: Include the author of each record.}
         - {name: deleted, in: query, schema: {type: boolean}, description: "List the deleted records that are still in the history, instead
             of the live records. A page can be empty and still have a next page."}
@@ -224,8 +225,6 @@ paths:
             Mainstay-Revision: {$ref: "#/components/headers/Mainstay-Revision"}
             Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
             Mainstay-Complete: {$ref: "#/components/headers/Mainstay-Complete"}
-            Mainstay-Warning: {schema: {type: string}, description: "Starts with `mismatch:` if the index needs a bound of another
-              form, or with `doubt:` if the query may misjudge some values. A warning about bounds is only on the first page."}
           content:
             application/json: {schema: {$ref: "#/components/schemas/RecordPage"}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
@@ -511,7 +510,7 @@ paths:
         To filter the balances, use ?dimensions[item]=A&dimensions[location]=R1. The short form ?item=A&location=R1 works for every
         dimension that is not named by, after, limit or level. Zero balances are not stored or returned. A page can be empty and still
         have a `next` value. If `by` names other dimensions than the ledger's first ones, and `limit` is absent or 1000, the page holds all
-        totals that fit into 4 MiB.
+        totals that fit into 4 MiB. A total that would add different units gets status 400.
       tags: [ledgers]
       x-role: reader
       parameters:
@@ -536,7 +535,6 @@ paths:
             Mainstay-Revision: {$ref: "#/components/headers/Mainstay-Revision"}
             Mainstay-Session: {$ref: "#/components/headers/Mainstay-Session"}
             Mainstay-Complete: {$ref: "#/components/headers/Mainstay-Complete"}
-            Mainstay-Warning: {schema: {type: string}, description: "Starts with `doubt:` if a total adds different units."}
           content:
             application/json: {schema: {$ref: "#/components/schemas/BalancePage"}}
         "400": {$ref: "#/components/responses/InvalidArgument"}
@@ -1014,7 +1012,8 @@ paths:
       summary: Fence a write so that it cannot be applied later
       description: >-
         The response gives the final outcome: `fenced` (the write will never be applied), `committed` or `refused`. You can safely repeat
-        this request. It also covers calls of actors. A restricted token fences only its own collections and calls.
+        this request. It also covers calls of actors. A restricted token fences only its own collections and calls. If the write's
+        outcome may have expired, the write is fenced, but the response is 409, because the outcome is unknown.
       tags: [operations]
       x-role: writer
       parameters:
@@ -4446,7 +4445,7 @@ components:
                 description: "How long old versions are kept at least. The default,
                 48, stands for the cluster's retention window, even if that is shorter."}
         conflict: {type: [string, "null"], not: {type: "null"}, enum: [last_writer_wins, home_region, keep_both],
-            description: The default is `last_writer_wins`.}
+            description: The default is `keep_both`.}
         ledger:
           type: object
           additionalProperties: false

@@ -239,10 +239,9 @@ class WordsTest(unittest.TestCase):
         call = _calls.records("orders", prefix="", index="by-item", value=_calls.UNSET, low="10", high=None, after=None, limit=5,
                               level=Level.LINEARIZABLE)
         self.assertEqual("/v1/collections/orders/records?index=by-item&from=%2210%22&limit=5", call.request.target)
-        with self.assertLogs("mainstay"):
-            call = _calls.records("orders", prefix="", index="i", value=_calls.UNSET, low=None, high=None, after=None, limit=5,
-                                  level=Level.LINEARIZABLE)
-        self.assertIn("from=null&to=null", call.request.target)
+        call = _calls.records("orders", prefix="", index="i", value=_calls.UNSET, low=_calls.UNSET, high=None, after=None, limit=5,
+                              level=Level.LINEARIZABLE)
+        self.assertEqual("/v1/collections/orders/records?index=i&limit=5", call.request.target)
 
     def test_operation_ids_are_checked(self):
         self.assertNotEqual(_core.checked_operation(None), _core.checked_operation(None))
@@ -260,11 +259,6 @@ class WordsTest(unittest.TestCase):
         for token in ("r5", None, "r12", "r9"):
             session.saw(token)
         self.assertEqual("r12", session.token)
-
-    def test_a_warning_about_bounds_is_logged(self):
-        call = _calls.records("c", prefix="", index="mm", value=_calls.UNSET, low=1, high=2, after=None, limit=1, level=Level.LOCAL)
-        with self.assertLogs("mainstay", "WARNING"):
-            call.read(replace(response(mainstay_warning="mismatch: text"), body=b'{"records":[],"next":null}'))
 
     def test_values_are_taken_when_they_are_passed(self):
         value, place = {"kg": [1]}, {"bin": "A"}

@@ -176,9 +176,10 @@ void add_ledger_commands(CLI::App& app, Run& run) {
   balances_command->add_option(
       "where", options->where,
       "Filters of the form `DIMENSION=VALUE`. Only matching balances are shown.");
-  balances_command->add_option("--by", options->by,
-                               "Dimensions to group the balances by, such as `item,unit`. The "
-                               "command shows one total for each group.");
+  balances_command->add_option(
+      "--by", options->by,
+      "Dimensions to group the balances by, such as `item,unit`. The "
+      "command shows one total for each group, and fails if a total would add different units.");
   add_paging(balances_command, options);
   on(run, balances_command, [&run, options] { return balances(run, *options); });
 }

@@ -153,9 +153,9 @@ void add_list_commands(CLI::App& app, Run& run) {
                            "Include only keys that start with this prefix.");
   list_command->add_option("--after", options->after, "Start the list after this key.");
   list_command->add_option("--index", options->index, "Name of the index to sort the records by.");
-  list_command->add_option(
-      "--from", options->from,
-      "List only records whose indexed field is at least the given value. Requires --index.");
+  list_command->add_option("--from", options->from,
+                           "List only records whose indexed field is at least the given value. Put "
+                           "a text of digits in quotes, as in '\"4711\"'. Requires --index.");
   list_command->add_option(
       "--to", options->to,
       "List only records whose indexed field is at most the given value. Requires --index.");
