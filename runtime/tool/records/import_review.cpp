@@ -284,22 +284,22 @@ Result<void> ImportReview::check_ledger(ImportFindings& rejections, std::uint64_
 // the file that state the same time are one count, for example of several pallets.
 std::vector<ImportReview::Opening> ImportReview::second_openings() {
   std::erase_if(openings_, [this](const Opening& one) { return reversed_.contains(one.id); });
-  // The stored openings of a position come first, because their line is 0.
+  // A line of an earlier run posts nothing now, even if that run has rejected it.
+  for (Opening& one : openings_)
+    if (one.line != 0 && !one.is_zero)
+      one.is_new = !known_[one.id].is_stored && known_[one.id].fate >= Fate::planned;
+  // The openings of a position that the file lacks come first, and the new ones last.
   std::sort(openings_.begin(), openings_.end());
   std::vector<Opening> seconds;
   bool has_stored = false;  // True if the current position has an opening that the file lacks.
-  // A line of an earlier run posts nothing now, even if that run has rejected it.
-  const auto is_new = [](const Known& known) {
-    return !known.is_stored && known.fate >= Fate::planned;
-  };
   const Opening* first = nullptr;
-  for (Opening& one : openings_) {
+  for (const Opening& one : openings_) {
     const bool is_first = first == nullptr || first->position != one.position;
     if (is_first && !one.is_zero) first = &one;
     has_stored = one.line == 0 || (has_stored && !is_first);
     if (is_first || one.line == 0) continue;
     const bool is_other_count = has_stored || first->time != one.time;
-    if (one.is_zero ? has_stored : is_other_count && is_new(known_[one.id])) seconds.push_back(one);
+    if (one.is_zero ? has_stored : is_other_count && one.is_new) seconds.push_back(one);
   }
   std::ranges::sort(seconds, {}, &Opening::line);
   return seconds;

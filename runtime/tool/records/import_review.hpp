@@ -84,7 +84,9 @@ class ImportReview {
   // A ledger entry with the reason "opening". All numbers are hashes, except for `line`, which is 0
   // for an entry that the file does not have. `position` is the balance to which the entry adds.
   struct Opening {
-    std::uint64_t position = 0, line = 0, id = 0, time = 0;
+    std::uint64_t position = 0;
+    bool is_new = false;  // True if this run would post the entry.
+    std::uint64_t line = 0, id = 0, time = 0;
     bool is_zero = false;
 
     auto operator<=>(const Opening&) const = default;

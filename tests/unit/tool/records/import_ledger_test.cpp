@@ -98,6 +98,7 @@ TEST_F(StockListTest, ASecondOpeningIsRefusedUntilTheFirstIsReversed) {
   EXPECT_THAT(load(row("X1", "D", "1") + row("X2", "D", "1", "02")).err,
               HasSubstr("its stock position already has an opening"));
   EXPECT_EQ(stock_at("D"), "");
+  EXPECT_EQ(load(row("X3", "A", "1", "02") + rehearsal).code, 4) << "before the stored lines";
 }
 
 TEST_F(StockListTest, APipeWritesNothingFromItsFirstOpeningOn) {
