@@ -15,9 +15,13 @@ OPTIONS = argparse.Namespace(build="build/check")
 REMOVED_OPTION = " --require-token"  # It has a step in the upgrade notes.
 
 
-def check_transcript(case, release, name, tool, nodes, before_step=lambda scene, step: None):
+def check_transcript(case, release, name, tool, nodes, before_step=lambda scene, step: None, is_released_node=False):
     path = RELEASED / release / "commands" / f"{name}.txt"
-    steps = parse(path.read_text(encoding="utf-8"))
+    text = path.read_text(encoding="utf-8")
+    if not is_released_node:
+        # Current nodes give a new collection another default conflict rule.
+        text = text.replace('"conflict":"last_writer_wins"', '"conflict":"keep_both"')
+    steps = parse(text)
     case.assertTrue(steps, path)
     with contextlib.ExitStack() as cleanups:
         scene = SCENES[name](release, tool, nodes, cleanups)

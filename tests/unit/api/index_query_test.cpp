@@ -146,7 +146,7 @@ TEST_F(IndexQueryTest, AgreesWithAPlainSearch) {
     values.insert(values.end(), {"false", "true", "7", "\"b\""});
     std::vector<std::pair<json::Value, std::string>> expected;
     const auto from = json::parse(*scalar).value(), to = json::parse(*scalar).value();
-    RC_PRE(record::compare_scalars(from, to) <= 0);
+    RC_PRE(std::is_lteq(record::compare_scalars(from, to)));
     for (std::size_t i = 0; i < values.size(); ++i) {
       const std::string key = "k" + std::to_string(100 + i);
       put(key, "{\"n\":" + values[i] + "}");
