@@ -34,7 +34,7 @@ Intake::Preview Intake::preview(const record::StateReader& view, Incoming incomi
   is_preview_ = true;
   // Other dead letters matter only with strict ordering, where this one may have to wait for them.
   if (definition_.source->order == SubjectOrder::strict) letters_.follow(view);
-  Plan planned = plan(view, incoming, {});
+  Plan planned = plan(view, incoming);
   Preview result{std::move(planned.inbox), std::move(planned.actions), std::nullopt};
   for (record::Command& part : planned.parts) result.leading.push_back(std::move(part.actions));
   if (planned.end == Plan::End::parked) result.letter = std::move(planned.letters.front().second);
