@@ -180,7 +180,7 @@ class ReleasedToolTest(unittest.TestCase):
     def test_the_transcripts_are_true_of_the_release(self):
         for release, name in self.transcripts():
             if release in CHOSEN and name != "upgrade":  # It needs the lab daemon, which a release does not include.
-                check_transcript(self, release, name, build_of(release), build_of(release))
+                check_transcript(self, release, name, build_of(release), build_of(release), is_released_node=True)
 
     def test_the_released_tool_works_with_current_nodes(self):
         for release, name in self.transcripts():
