@@ -238,7 +238,6 @@ class Intake {
   // The maximum number of messages per commit. It shrinks after a rejection, because all messages
   // of a rejected commit must be planned again.
   std::size_t group_max_ = SIZE_MAX;
-  bool is_preview_ = false;
   bool awaits_peer_ = false;  // This region has taken over, and the other has not returned.
 };
 

@@ -31,7 +31,6 @@
 namespace mainstay::integration {
 
 Intake::Preview Intake::preview(const record::StateReader& view, Incoming incoming) {
-  is_preview_ = true;
   // Other dead letters matter only with strict ordering, where this one may have to wait for them.
   if (definition_.source->order == SubjectOrder::strict) letters_.follow(view);
   Plan planned = plan(view, incoming);
