@@ -169,7 +169,7 @@ class Answers(Plant):
         for number in ("lagging", "returned"):
             self.order(number, lines=[line])
             self.ship(number, number, 10)
-        self.move("CUSTOMER", "A", 10, reason="return", shipment="returned")
+        self.move("CUSTOMER", "A", 10, reason="return", shipment="returned", extension={"owed_again": True})
         self.assertEqual(gaps(self.client.orders(open=True)), {})
         for number, quantity in (("generous", "11"), ("twice", "20")):
             self.order(number, lines=[line, {**line, "line": "20"}])
