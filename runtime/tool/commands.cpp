@@ -15,6 +15,7 @@
 #include "runtime/client/operation_id.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/tool/cluster/cluster_status.hpp"
 #include "runtime/tool/print.hpp"
 
@@ -36,12 +37,15 @@ Result<void> Run::open(Context context, const char* ca_option) {
   has_token = !context.token.empty();
   client::Options options{std::move(context.endpoints), std::move(context.token)};
   options.leader_writes = true;
+  options.guards_token = !context.declares_plain;
   options.prefixes = std::move(context.prefixes);
   options.token_file = std::move(context.token_file);
   if (context.tls) {
     TRY_ASSIGN(options.tls, tls::ClientContext::load(context.ca, ca_option));
   }
-  opened = std::make_unique<client::Session>(std::move(options), world.clock, world.pause);
+  auto made = std::make_unique<client::Session>(std::move(options), world.clock, world.pause);
+  for (const config::Endpoint& endpoint : made->endpoints()) TRY(made->check_endpoint(endpoint));
+  opened = std::move(made);
   return {};
 }
 
@@ -211,6 +215,7 @@ Result<std::string> value_of(const Run& run, const std::string& value, const std
     return fail(Errc::invalid_argument,
                 "give the value either as an argument or with --file, not both");
   if (!file.empty()) {
+    TRY(sys::check_links(file));
     std::ifstream stream{file, std::ios::binary};
     if (!stream)
       return fail(Errc::invalid_argument, sys::system_error("open", file, errno).message);

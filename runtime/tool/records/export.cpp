@@ -25,6 +25,7 @@
 #include "runtime/http/target.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/text/table.hpp"
 #include "runtime/tool/commands.hpp"
 #include "runtime/tool/print.hpp"
@@ -426,6 +427,7 @@ Result<int> export_file(Run& run, ExportOptions options) {
     return print_plan(run, std::string{there && !options.resume ? "replace " : "write "} +
                                options.file + ": " + cell_of(collection.find("records")) +
                                " records");
+  TRY(sys::check_links(options.file));
   Held held;
   if (there && options.resume) {
     TRY_ASSIGN(held, read_held(options));

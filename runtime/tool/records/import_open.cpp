@@ -11,6 +11,7 @@
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/text/damage.hpp"
 #include "runtime/text/header.hpp"
 #include "runtime/text/row.hpp"
@@ -32,6 +33,7 @@ Result<std::shared_ptr<std::istream>> open_file(const std::string& path) {
   std::error_code error;
   if (std::filesystem::is_directory(path, error))
     return fail(Errc::invalid_argument, path + " is a directory, not a file");
+  TRY(sys::check_links(path));
   errno = 0;
   auto stream = std::make_shared<std::ifstream>(path, std::ios::binary);
   if (!*stream) return Failure{sys::system_error("open", path, errno)};

@@ -104,6 +104,8 @@ class ConformanceTest(SiteTest):
             self.assertEqual(quantity, driver("balance"))
             self.assertEqual([True, False, 0], [driver("reverse", "收货"), driver("reverse", "收货"), driver("balance")])
             self.fails("refused conflict", driver, "call", "..", {"amount": -1})
+            self.cluster.run_tool("put", "counter", "broken", '{"total": "text"}')
+            self.fails("refused turn_failed", driver, "call", "broken", ONE)
             message = driver("send", driver.name, ONE)
             self.assertEqual({"total": 1}, wait_until(lambda: driver("result", driver.name, operation=message), 60, "the reply"))
         self.start()

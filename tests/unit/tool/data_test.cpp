@@ -210,6 +210,25 @@ TEST_F(TokenTest, RevokingAPersonEndsTheirSessionsAndTheTokensThatTheyCreated) {
   for (const std::string& token : {other, kept}) EXPECT_EQ(tool({"whoami"}, token).code, 0);
 }
 
+TEST_F(TokenTest, RevokingAnAdminTokenListsTheTokensThatItCreated) {
+  start(api::hash_of_token("first"));
+  const auto create = [this](const char* name, const std::string& creator) {
+    const std::string out = tool({"token", "create", name, "--role", "admin"}, creator).out;
+    return out.substr(0, out.size() - 1);
+  };
+  const auto id_of = [](const std::string& token) { return token.substr(4, 8); };
+  const std::string leaked = create("ops", "first"), namesake = create("ops", "first");
+  const std::string between = create("job", leaked), hidden = create("erp", between);
+  const std::string innocent = create("wms", namesake);
+  // A token that revokes itself gets the list too.
+  EXPECT_THAT(tool({"token", "revoke", id_of(between)}, between).err,
+              testing::HasSubstr(id_of(hidden)));
+  const Ran ran = tool({"token", "revoke", id_of(leaked)}, "first");
+  EXPECT_THAT(ran.err, MatchesRegex("token [^\n]* the token " + id_of(hidden) + "[^\n]*\n"));
+  EXPECT_EQ(tool({"whoami"}, leaked).code, 7);
+  for (const std::string& token : {hidden, innocent}) EXPECT_EQ(tool({"whoami"}, token).code, 0);
+}
+
 TEST_F(TokenTest, TheFirstTokenMakesTheOthers) {
   const auto made = boost::json::parse(run_tool({"token", "bootstrap", "--json"}).out);
   const std::string admin = made.at("token").as_string().c_str();
