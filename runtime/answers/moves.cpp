@@ -174,12 +174,6 @@ Decimal excess_of(const Decimal& amount, const Decimal& limit) {
   return std::max(Decimal{}, sum_of(amount, limit.negated()));
 }
 
-bool names_unit(std::string_view dimension) {
-  constexpr std::string_view names[] = {"unit",    "units", "uom", "unit_of_measure",
-                                        "einheit", "meins"};
-  return std::ranges::count(names, dimension) != 0;
-}
-
 std::vector<Original> originals_of(const record::StateReader& view, const std::string& ledger,
                                    std::string_view key, const record::Record& stored) {
   std::vector<Original> chain;

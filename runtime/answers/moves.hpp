@@ -41,9 +41,6 @@ inline bool is_positive(const Decimal& sum) {
 // Returns the part of `amount` that exceeds `limit`, or 0.
 Decimal excess_of(const Decimal& amount, const Decimal& limit);
 
-// Returns true if the name of a ledger dimension is one of the usual names for the unit of measure.
-bool names_unit(std::string_view dimension);
-
 // An entry that another entry reverses, wholly or in part.
 struct Original {
   std::string key;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "runtime/base/time_text.hpp"
+#include "runtime/record/unit_dimension.hpp"
 
 namespace mainstay::answers {
 
@@ -78,7 +79,7 @@ void Stock::plan_dimensions() {
   for (const std::string& name : query_.declaration.dimensions) {
     Dimension one{name,
                   "",
-                  names_unit(name) || std::ranges::count(query_.by, name) != 0,
+                  record::names_unit(name) || std::ranges::count(query_.by, name) != 0,
                   name == "location",
                   converts_ && name == "item",
                   converts_ && name == "unit"};

@@ -12,12 +12,12 @@
 #include <algorithm>
 #include <map>
 
-#include "runtime/answers/moves.hpp"
 #include "runtime/api/long_read.hpp"
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/record/state_machine.hpp"
+#include "runtime/record/unit_dimension.hpp"
 
 namespace mainstay::api {
 
@@ -226,7 +226,7 @@ struct BalanceUnit {
 BalanceUnit unit_of(const Plan& plan, std::string_view position) {
   for (const Plan::Dimension& dimension : plan.dimensions) {
     const std::size_t end = position.find('\0');
-    if (!dimension.kept && answers::names_unit(dimension.name))
+    if (!dimension.kept && record::names_unit(dimension.name))
       return {dimension.name, std::string{position.substr(0, end)}};
     position.remove_prefix(end + 1);
   }
