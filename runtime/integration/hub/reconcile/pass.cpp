@@ -22,7 +22,6 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
-#include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/declaration.hpp"
@@ -82,14 +81,14 @@ record::Revision revision_until(const record::StateReader& view, std::uint64_t m
 }
 
 // Returns whether the hub withdraws this order from the receiver, which may then rightly lack it.
-bool is_withdrawn_from(const record::StateReader& view, const AdapterDefinition& receiver,
-                       const std::string& collection, std::string_view key, const Value& order) {
+bool is_withdrawn_from(const AdapterDefinition& receiver, const std::string& collection,
+                       std::string_view key, const Value& order) {
   const auto instructs = [&collection](const ExportDefinition& one) {
     return one.takes_instruction && one.collection == collection;
   };
   return collection.ends_with("orders") && !key.starts_with(receiver.name + "/") &&
          std::ranges::any_of(receiver.exports, instructs) &&
-         due_of(collection, with_rest_cancelled(view, collection, key, order)) == Due::withdrawal;
+         due_of(collection, order) == Due::withdrawal;
 }
 
 // Returns whether the external system may have archived this finished document. A system that gets
@@ -287,7 +286,7 @@ Result<void> ReconcilePass::find_unseen(const record::StateReader& view) {
                       if (MUTANT(absent_record_not_named)) return true;
                       const auto value = json::parse(record.value.view());
                       if (!value || !takes_part(*value)) return true;
-                      if (is_withdrawn_from(view, definition_, what_.collection, key, *value) ||
+                      if (is_withdrawn_from(definition_, what_.collection, key, *value) ||
                           may_be_archived(definition_, what_.collection, key, *value))
                         return true;
                       failed = add({DifferenceKind::missing_there, std::string{key}, "", {}});
