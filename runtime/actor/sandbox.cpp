@@ -19,6 +19,7 @@
 #include "runtime/record/author.hpp"
 #include "runtime/record/balances.hpp"
 #include "runtime/record/rows.hpp"
+#include "runtime/record/versions/version.hpp"
 #include "runtime/sys/file.hpp"
 
 namespace mainstay::actor {
@@ -191,6 +192,7 @@ struct Sandbox::Impl {
 };
 
 Sandbox::Sandbox() : impl_{std::make_unique<Impl>()} {
+  impl_->records.cluster_version = record::newest_version();
   declare(follow_positions);
 }
 

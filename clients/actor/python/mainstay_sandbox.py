@@ -162,13 +162,17 @@ class Sandbox:
     def declare(self, collection: str, never_below: Decimal | int | None = None, exempt: Iterable[Mapping[str, str]] = (), *,
                 dimensions: Sequence[str] = (), scale: int | None = None, indexes: Mapping[str, str] | None = None) -> None:
         """Creates a collection or ledger. `never_below` applies to all balances that match nothing in `exempt`. `indexes` has JSON
-        pointers by name. With `dimensions`, the default scale is 0, as on a node. Without them, the first entry sets them."""
+        pointers by name. With `dimensions`, the default scale is 0, as on a node. Without them, the first entry sets them.
+        A repeated declaration keeps what it omits."""
         self._data.records.setdefault(collection, {})
-        self._indexes[collection] = dict(indexes or {})
-        if dimensions and scale is None:
-            scale = 0
-        if scale is not None or never_below is not None:
-            self._data.ledgers[collection] = _Ledger(dimensions, scale, never_below, [frozenset(one.items()) for one in exempt])
+        self._indexes[collection] = {**self._indexes.get(collection, {}), **(indexes or {})}
+        if not dimensions and scale is None and never_below is None:
+            return
+        ledger = self._data.ledgers.setdefault(collection, _Ledger(scale=0 if dimensions else None))
+        ledger.dimensions = dimensions or ledger.dimensions
+        ledger.scale = ledger.scale if scale is None else scale
+        ledger.never_below = ledger.never_below if never_below is None else never_below
+        ledger.exempt = [frozenset(one.items()) for one in exempt] or ledger.exempt
 
     def follow(self, kind: str, collection: str, method: str, key: str = "", deleted: str | None = None) -> None:
         """Adds a rule of [[settings.follow]], and delivers the existing documents. The next run() or call() delivers later writes."""

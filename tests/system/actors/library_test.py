@@ -197,6 +197,14 @@ class LibraryTest(unittest.TestCase):
         self.assertEqual(sandbox.call("probe", "A", "total", ["EA", "EA"]), 20)
         self.assertRaisesRegex(Refused, "different units", sandbox.call, "probe", "A", "total", ["BX"])
 
+    def test_a_repeated_declaration_keeps_the_minimum(self):
+        kind = Kind("probe")
+        kind.on(lambda turn: turn.post("stock", 1, {"at": "A"}, {"at": "B"}), "ship")
+        sandbox = Sandbox(kind)
+        sandbox.declare("stock", never_below=0, dimensions=["at"])
+        sandbox.declare("stock", dimensions=["at"])
+        self.assertRaisesRegex(Refused, "below 0", sandbox.call, "probe", "A", "ship")
+
     def test_a_turn_has_at_most_200_effects(self):
         def count(turn):
             for _ in range(turn.body):

@@ -530,6 +530,12 @@ TEST_F(ActorSandboxTest, ASumCoversMoreBalancesThanAListOfThem) {
   EXPECT_THAT(call(1), HasSubstr("more than 1,000 balances"));
 }
 
+TEST_F(ActorSandboxTest, ARepeatedDeclarationKeepsWhatItOmits) {
+  sandbox.declare("things", Json::parse(R"({"schema":{"type":"object"}})"));
+  sandbox.declare("things");
+  EXPECT_THROW(sandbox.put("things", "a", 1), Sandbox::Refused);
+}
+
 TEST_F(ActorSandboxTest, ABalanceAcrossUnitsFailsTheTurn) {
   sandbox.declare(
       "goods", Json::parse(R"({"kind":"ledger","ledger":{"dimensions":["at","unit"],"scale":0}})"));
