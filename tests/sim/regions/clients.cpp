@@ -1,6 +1,7 @@
 #include "tests/sim/regions/clients.hpp"
 
 #include "runtime/base/json_members.hpp"
+#include "runtime/record/declaration_change.hpp"
 #include "runtime/record/regions/conflicts.hpp"
 #include "runtime/record/rows.hpp"
 #include "tests/harness/violation.hpp"
@@ -45,7 +46,7 @@ std::int64_t shelf_change(const json::Value& entry) {
 }  // namespace
 
 void Clients::declare(Site& site) {
-  site.must_run(record::declare_rows(orders, "{}"));
+  site.must_run(record::declare_rows(orders, R"({"conflict":"last_writer_wins"})"));
   site.must_run(record::declare_rows(parts, R"({"conflict":"keep_both"})"));
   site.must_run(record::declare_rows(counters, R"({"conflict":"home_region"})"));
   site.must_run(record::declare_rows(
@@ -217,13 +218,27 @@ void Clients::change_declaration(Site& site) {
   constexpr const char* rules[] = {"last_writer_wins", "keep_both", "keep_both", "home_region"};
   const char* const rule = rules[stage_.below(std::size(rules))];
   const char* const required = stage_.chance(50) ? "a" : "b";
-  const char* const index = stage_.chance(60) ? R"({"name":"state","pointer":"/state"})" : "";
+  // Omitting the index keeps it from `kept_settings_version` on, and removes it before.
+  const bool keeps_omitted = site.facts().version >= record::kept_settings_version;
+  const char* index = "";
+  if (stage_.chance(60))
+    index = R"({"name":"state","pointer":"/state"})";
+  else if (stage_.chance(70) && keeps_omitted)
+    index = R"({"name":"state","pointer":null})";
+  const auto count_indexes = [&site] {
+    const auto stored =
+        record::find_value(site.state(), record::system_collection::collections, parts);
+    return json::items_at(stored.value(), "indexes").size();
+  };
+  const std::size_t before = count_indexes();
   const std::string declaration = fmt::format(
       R"({{"description":"{}","conflict":"{}","indexes":[{}],
            "schema":{{"type":"object","required":["{}"]}}}})",
       unique(), rule, index, required);
-  if (run_at_home(site, record::default_home, record::declare_rows(parts, declaration)))
-    stage_.count("declarations");
+  if (!run_at_home(site, record::default_home, record::declare_rows(parts, declaration))) return;
+  stage_.count("declarations");
+  require(*index != '\0' || count_indexes() == (keeps_omitted ? before : 0),
+          "an omitted index follows the rule of the cluster version", "in {}", site.name());
 }
 
 // Only the primary declares the collection. The other region writes to it once the declaration has

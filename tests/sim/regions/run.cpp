@@ -256,7 +256,8 @@ class World {
     }
     if (stage_.chance(1)) link.restart();
     if (stage_.has_old_versions && stage_.chance(10))
-      site.set_version(stage_.chance(60) ? record::regions_version : record::newest_version());
+      site.set_version(static_cast<record::ClusterVersion>(
+          stage_.random.between(record::regions_version, record::newest_version())));
     if (stage_.chance(link.is_peer_cut ? 10 : 2)) {
       link.is_peer_cut = !link.is_peer_cut;
       stage_.note(site.name(), "can fetch pages: {}", !link.is_peer_cut);
