@@ -31,15 +31,20 @@ bool is_admin_token(const json::Value& token) {
   return text_of(token, "role") == "admin" && token.find("subject") == nullptr;
 }
 
-bool loses_admin_token(const backup::UndoneLog& log) {
-  return std::ranges::any_of(log.new_tokens,
+// A repeated revocation counts too, because it may be the mistake that the restore is to undo.
+bool loses_admin_token(const record::StateReader& restored, const backup::UndoneLog& log) {
+  const auto was_admin = [&restored](const std::string& id) {
+    return is_admin_token(stored_token(restored, id));
+  };
+  return std::ranges::any_of(log.revoked_tokens, was_admin) ||
+         std::ranges::any_of(log.new_tokens,
                              [](const auto& one) { return is_admin_token(one.second); });
 }
 
 // Adds the writes that let the operator in, if the restore would otherwise lock them out.
 void add_way_in(const Run& run, const config::Config& config, const record::StateReader& restored,
                 const backup::UndoneLog& log, std::vector<record::Action>& writes) {
-  if (!config.auth_enabled || !loses_admin_token(log)) return;
+  if (!config.auth_enabled || !loses_admin_token(restored, log)) return;
   const std::string own = find_context(run.flags, run.world.environment).value_or(Context{}).token;
   const std::string id{api::token_id_of(own).value_or("")}, hash = api::hash_of_token(own);
   if (hash == config.auth_bootstrap_token_hash) return;
@@ -68,9 +73,9 @@ record::Action issue_spare_token(const Run& run) {
   token.created = mainstay::time_text(now);
   const std::string expires = mainstay::time_text(now + spare_token_lifetime);
   token.expires = expires;
-  print_notice(run, fmt::format("tokens that were created after the restore point are lost. If "
-                                "your admin token is among them, create a new one before {} with "
-                                "this token, which is shown only once: {}",
+  print_notice(run, fmt::format("tokens that were created or revoked after the restore point do "
+                                "not work. If your admin token is among them, create a new one "
+                                "before {} with this token, which is shown only once: {}",
                                 expires, secret));
   return token_write(std::string{api::token_id_of(secret).value_or("")}, to_json(token));
 }
@@ -96,7 +101,7 @@ Result<std::vector<record::Action>> correct_tokens(const Run& run, const config:
   }
   if (plan == nullptr)
     add_way_in(run, config, restored, log, writes);
-  else if (plan->spare_token && loses_admin_token(log))
+  else if (plan->spare_token && loses_admin_token(restored, log))
     writes.push_back(token_write(plan->spare_token->id, plan->spare_token->row));
   return writes;
 }

@@ -93,7 +93,10 @@ TEST_F(RestoredTokensTest, ARevokedTokenStaysRevokedAndTheOperatorGetsIn) {
     const Ran ran = tool(cluster(options));
     EXPECT_EQ(tokens_in("new", ran.err), (Names{"restore", "retained"})) << ran.err;
   }
-  ok(cluster({"--entry", "6"}));
+  const Ran only_revoked = tool(cluster({"--entry", "6"}));
+  EXPECT_EQ(tokens_in("new", only_revoked.err),
+            (Names{"backdoor", "operator", "restore", "retained"}));
+  ok(cluster({}));
   EXPECT_EQ(tokens_in("new"), (Names{"backdoor", "operator", "retained"}));
 }
 
