@@ -296,12 +296,16 @@ class Parser {
       if (!needs_filter(out_, one.collection) ||
           text.find("export")->items()[i].find("where") != nullptr)
         continue;
-      const char* field = one.takes_instruction ? "party" : party_field(one.collection);
-      out_.missing.add("the [[export]] of " + one.collection,
-                       "Name the partner whose documents the external system may get. If it may "
-                       "get those of all partners, write where = {}.",
+      const bool has_party = one.takes_instruction || one.collection == "parties";
+      std::string advice =
+          "Name the partner whose documents the external system may get. If it may get those of "
+          "all partners, write where = {}.";
+      if (!has_party)
+        advice +=
+            " If the records lack this field, set input = \"instruction\" and select by /party.";
+      out_.missing.add("the [[export]] of " + one.collection, advice,
                        fmt::format(R"(where = {{"/{}" = "PARTNER"}})",
-                                   one.collection == "parties" ? "party" : field));
+                                   has_party ? "party" : party_field(one.collection)));
     }
   }
 

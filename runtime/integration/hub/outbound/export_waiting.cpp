@@ -100,13 +100,19 @@ void Exporter::keep_held(const record::StateReader& view,
     const std::string key = letter_key(epoch_.adapter, "export", id);
     const auto known = find_letter(view, key);
     if (known && known->state == LetterState::parked) continue;
+    // The advised time must not advance, or it would skip the bookings since the export was added.
+    const bool is_known = known && known->state != LetterState::resolved;
+    const auto start = view.find_record(hub::adapters, epoch_.adapter).value_or(record::Record{});
+    const std::string added =
+        is_known ? known->first : time_text(WallTime{Millis{start.stamp.millis}});
     const ExportPlan plan = plan_of(view, actions, *exported, none);
     LetterRow letter = plan.held_letter(
         {"export.since",
          fmt::format("the new export of {} has not started, because the external system may "
                      "already have the earlier bookings. To skip them, add since = \"{}\" to the "
                      "export. To send them, add since = \"beginning\"",
-                     exported->collection, time_text(plan.now))});
+                     exported->collection, added)});
+    letter.first = added;
     letter.id = id;
     letter.version = letter.body = "";
     plan.add(put_action(hub::letters, key, to_value(letter)));

@@ -82,11 +82,12 @@ LineQuantities received_totals(const record::StateReader& view, std::string_view
       return order_of_line(receipt, line) == number;
     });
   };
+  const std::string quoted = '"' + number + '"';
   // A line can name another order than its header, which no index covers. Searching the text is
   // much faster than parsing it, but works only without escape sequences.
   view.scan_records("receipts", "", "", [&](std::string_view at, const record::Record& stored) {
     const std::string_view text = stored.value.view();
-    if (!text.contains(number) && !text.contains(key) && !text.contains('\\')) return true;
+    if (!text.contains(quoted) && !text.contains(key) && !text.contains('\\')) return true;
     const Value value = json::parse(text).value_or(Value{});
     if (!is_for_order(value)) return true;
     const Fact receipt{std::string{at}, value, fact_time(value, stored)};

@@ -27,7 +27,7 @@ struct NewExportTest : ExportLab {
 };
 
 TEST_F(NewExportTest, EarlierBookingsHoldTheExportUntilSinceSkipsThem) {
-  const std::string since = since_now();
+  const std::string added = time_text(cluster.wall());
   start_own("shipments", "");
   ship_another();
   EXPECT_THAT(letters(), ElementsAre(HasSubstr("since = ")));
@@ -35,9 +35,9 @@ TEST_F(NewExportTest, EarlierBookingsHoldTheExportUntilSinceSkipsThem) {
   replay();
   discard_first();
   start_own("shipments", "");
-  EXPECT_THAT(letters(), SizeIs(1));
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr(added)));
   EXPECT_THAT(sent(), IsEmpty());
-  start_own("shipments", "", since);
+  start_own("shipments", "", "since='" + added + "'");
   EXPECT_THAT(sent(), ElementsAre(StartsWith("shipments/wms/T/1")));
   EXPECT_THAT(letters(), IsEmpty());
 }
