@@ -23,7 +23,8 @@ namespace mainstay::api {
 
 namespace {
 
-// The first byte of the index key of a number and of a string.
+// The first byte of the index keys of each type. The key of a boolean has no further bytes.
+constexpr char false_key_tag = '\x02', true_key_tag = '\x03';
 constexpr char number_key_tag = '\x04', text_key_tag = '\x05';
 // The lengths of a key up to the end of the date and of the minutes, including the tag.
 constexpr std::size_t day_key_bytes = 11, minute_key_bytes = 17;
@@ -172,13 +173,15 @@ std::string IndexBound::last_key() const {
 
 std::string IndexBound::first_key_of_kind() const {
   if (value_.is(json::Type::number)) return {number_key_tag};
-  if (!value_.is(json::Type::string)) return {};
+  if (value_.is(json::Type::boolean)) return {false_key_tag};
+  if (value_.is(json::Type::null)) return {};
   return std::min(first_key(), std::string{text_key_tag, time_ ? '0' : '\x01'});
 }
 
 std::string IndexBound::last_key_of_kind() const {
   if (value_.is(json::Type::number))
     return number_key_tag + std::string(record::index_value_bytes_max, '\xff');
+  if (value_.is(json::Type::boolean)) return {true_key_tag};
   return time_ ? std::string{text_key_tag, '9', '\x7f'} : "\xff";
 }
 
@@ -241,12 +244,14 @@ std::string IndexBound::type_mismatch(const SeekIndex& seek) const {
   }
   if (!has_text) return {};
   const std::string bound = json::to_text(value_);
-  if (!seek({key_.front()}).starts_with(key_.front()))
+  const bool is_number = value_.is(json::Type::number);
+  const std::string first = seek({false_key_tag});
+  if (is_number ? !has_numbers : first.front() > true_key_tag)
     return fmt::format(
         "the bound {0} is not text, but the index has text. To compare text, put the "
         "bound in quotes, as in \"{0}\"",
         bound);
-  if (value_.is(json::Type::boolean)) return {};
+  if (!is_number) return {};
   const std::vector<std::string> digits = sampled_digit_keys(seek);
   if (digits.empty()) return {};
   return fmt::format(
@@ -269,7 +274,8 @@ std::string IndexBound::digits_mismatch(const SeekIndex& seek,
         (json::number_of(stored) <=> json::number_of(value_.text())) != (key.compare(key_) <=> 0))
       return fmt::format(
           "the texts \"{}\" and \"{}\" sort differently than their numbers. To compare "
-          "amounts, store numbers. To compare codes, give them all the same length",
+          "amounts, store numbers. To compare as text anyway, append a space to the upper bound, "
+          "or add the upper bound ~",
           stored, value_.text());
   }
   return {};

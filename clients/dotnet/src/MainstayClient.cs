@@ -1,4 +1,3 @@
-#define TRACE // Without it, the compiler drops the warning.
 using System;
 using System.Collections.Generic;
 using System.Linq;
@@ -75,7 +74,10 @@ namespace Mainstay
         public Task<Outcome> OutcomeAsync(string idempotencyKey, CancellationToken cancellationToken = default) =>
             FindAsync(new Request("GET", "operations", Request.CheckedKey(idempotencyKey)), Outcome.Read, cancellationToken);
 
-        /// <summary>Cancels a write or an actor call unless it has been applied, and returns its final outcome.</summary>
+        /// <summary>
+        /// Cancels a write or an actor call unless it has been applied, and returns its final outcome. A RefusedException of the kind
+        /// <c>conflict</c> means that the outcome may have expired, so the write may have been applied.
+        /// </summary>
         public Task<Outcome> FenceAsync(string idempotencyKey, CancellationToken cancellationToken = default) =>
             RunAsync(new Request("POST", "operations", Request.CheckedKey(idempotencyKey), "fence"), Outcome.Read, cancellationToken);
 

@@ -87,6 +87,8 @@ TEST_F(IndexQueryTest, ARangeWithOneBoundStaysWithinItsKind) {
     EXPECT_THAT(keys("index=by-n&" + bound), ElementsAre("3"));
   for (const std::string bound : {"from=2026-01-01", "to=2026-12-31"})
     EXPECT_THAT(keys("index=by-n&" + bound), ElementsAre("6"));
+  for (const std::string bound : {"from=false", "to=true"})
+    EXPECT_THAT(keys("index=by-n&" + bound), ElementsAre("2"));
   EXPECT_THAT(keys("index=by-n&to=Z"), ElementsAre("5", "6", "7"));
   EXPECT_EQ(keys("index=by-n&from=null&to=Z").size(), 7U);
 }
@@ -209,6 +211,8 @@ TEST_F(IndexQueryTest, BoundsOfAnotherFormAreRejected) {
       {"800", "value=%22800%22", "without quotes"},
       {R"("800")", "from=%221000%22", "sort differently"},
       {R"("800")", "from=%22700%22", "1"},
+      {R"("800")", "from=%221000%22&to=~", "1"},
+      {R"("800")", "from=%221000%22&to=%22900%20%22", "1"},
       {"12", "to=1,5", "with a decimal point"},
       {"12", "to=1.5", "0"},
       {"null", "from=1", "0"},

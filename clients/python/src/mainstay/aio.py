@@ -154,7 +154,8 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
 
     async def fence(self, operation: str, *, timeout: float | None = None) -> OperationState:
         """Makes the outcome of a write final: afterwards it is "committed" or "refused", or "fenced"
-        and will never happen. May be repeated."""
+        and will never happen. May be repeated. Raises Conflict if the outcome may have expired: the write
+        may then have been applied."""
         return await self._run(_calls.fence(operation), timeout)
 
     # --- the change feed ---

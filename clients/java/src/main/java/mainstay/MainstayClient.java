@@ -69,7 +69,10 @@ public final class MainstayClient implements AutoCloseable {
         return find(new Request("GET", "operations", Request.checkedKey(idempotencyKey)), Outcome::new);
     }
 
-    /** Cancels a write or an actor call unless it has been applied, and returns its final outcome. You can repeat a fence. */
+    /**
+     * Cancels a write or an actor call unless it has been applied, and returns its final outcome. You can repeat a fence. A
+     * {@link RefusedException} of the kind {@code conflict} means that the outcome may have expired, so the write may have been applied.
+     */
     public Outcome fence(String idempotencyKey) {
         return run(new Request("POST", "operations", Request.checkedKey(idempotencyKey), "fence"), Outcome::new);
     }
