@@ -142,7 +142,6 @@ stage_full() {
 stage_tidy() { step "clang-tidy of all files" tidy_all; }
 
 stage_integration() {
-  step "release 0.7.0, on which the oracle must fail" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
   step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
   step "external systems" ensure_counterparts
   MAINSTAY_COUNTERPARTS=required step "integration tests" run_tests "$build" -L 'integration|counterpart' -j 1
@@ -172,7 +171,6 @@ stage_tsan() {
 }
 
 stage_coverage() {
-  step "release 0.7.0, on which the oracle must fail" released_daemon 0.7.0 "$(<tests/compat/released/0.7.0/commit)"
   step "the previous release" released_daemon 0.9.0 "$(<tests/compat/released/0.9.0/commit)"
   step "packages of --all" ensure_packages all system
   step "external systems" ensure_counterparts

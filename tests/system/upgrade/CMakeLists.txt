@@ -12,13 +12,6 @@ mainstay_system_test(released_pair_test MODULE tests.system.upgrade.released_pai
 mainstay_system_test(released_rollback_test MODULE tests.system.upgrade.released_rollback_test LABELS released)
 mainstay_system_test(released_tool_test MODULE tests.system.upgrade.released_tool_test LABELS released)
 mainstay_system_test(released_way_down_test MODULE tests.system.upgrade.released_way_down_test LABELS released)
-foreach(name released_pair_test released_rollback_test)
-  mainstay_system_test(${name}.0.6.0 MODULE tests.system.upgrade.${name} ARGS --release 0.6.0 LABELS released)
-endforeach()
-foreach(name released_journey_test released_pair_test released_rollback_test released_tool_test)
-  mainstay_system_test(${name}.0.7.0 MODULE tests.system.upgrade.${name} ARGS --release 0.7.0 LABELS released)
-endforeach()
-mainstay_system_test(released_notes_test MODULE tests.system.upgrade.released_notes_test LABELS released)
 # These take longest, so they start first even when ctest has no times of an earlier run.
 set_tests_properties(system_exercise_test.a_release_that_forgets_fails_it system_upgrade_manual_test
                      system_upgrade_test.a_release_that_applies_wrongly_when_most_nodes_run_it_goes_back PROPERTIES COST 100)

@@ -21,8 +21,8 @@ from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
 OLD = chosen_releases("commit")[-1]
-OLD_VERSION, RESETS = CLUSTER_VERSION[OLD], OLD == "0.6.0"
-IS_BEHIND, HIDES_NOTICES = OLD_VERSION < THIS_VERSION, OLD_VERSION < CLUSTER_VERSION["0.8.0"]
+OLD_VERSION = CLUSTER_VERSION[OLD]
+IS_BEHIND = OLD_VERSION < THIS_VERSION
 WARNING = "resets the standard collections"
 ADAPTER = """kind = "file"
 [settings]
@@ -102,11 +102,11 @@ class ReleasedPairTest(unittest.TestCase):
         self.north.declare("recipes")
         self.upgrade()
         self.assertEqual(customized, self.declared("items"))
-        self.assertEqual("last_writer_wins" if OLD == "0.6.0" else "keep_both", self.declared("orders")["conflict"])
+        self.assertEqual("keep_both", self.declared("orders")["conflict"])
         self.told(self.north, "collection", "patch", "recipes", '{"retention": {"history_hours": 9000}}')
         for region in self.both:
             for more in (["--dry-run"], []):
-                self.assertEqual(RESETS, WARNING in self.told(region, "upgrade", "rollback", *more))
+                self.assertNotIn(WARNING, self.told(region, "upgrade", "rollback", *more))
             self.wait_ended(region)
         self.check_works(OLD, OLD_VERSION)
         self.assertEqual(9000, self.declared("recipes")["retention"]["history_hours"])
@@ -126,11 +126,11 @@ class ReleasedPairTest(unittest.TestCase):
         self.assertNotRegex(self.told(self.north, *preview), "notices|verifying")
         (self.files / "in/link.json").symlink_to(self.place / "adapters/item.json")
         wait_until(lambda: self.north.read("/v1/adapters/erp/notices")["notices"], PATIENCE_SECONDS, "a notice about the link")
-        self.assertEqual(HIDES_NOTICES, "open notices of the adapter 'erp'" in self.told(self.north, *preview))
+        self.assertNotIn("open notices", self.told(self.north, *preview))
         (self.files / "in/link.json").unlink()
         self.assertEqual(200, self.north.call_patiently("POST", "/v1/cluster/version", {"to": OLD_VERSION}).status)
         for region in self.both:
-            self.assertEqual(RESETS, WARNING in self.told(region, "downgrade", "--to", OLD, *QUICKLY))
+            self.assertNotIn(WARNING, self.told(region, "downgrade", "--to", OLD, *QUICKLY))
             self.told(region, "upgrade", "finalize")
             self.pair.wait_caught_up()
         self.check_works(OLD, OLD_VERSION)

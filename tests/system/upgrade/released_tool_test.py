@@ -7,6 +7,7 @@ import pathlib
 import time
 import unittest
 
+from clients.demo.plant.files import write_whole
 from tests.compat.releases import CLUSTER_VERSION, build_of, chosen_releases
 from tests.compat.transcript import text_matches
 from tests.system.lab import scratch
@@ -23,6 +24,7 @@ OLD = chosen_releases("commit")[-1]
 OLD_VERSION = CLUSTER_VERSION[OLD]
 PATIENCE = 300 * SLOWNESS
 IS_BEHIND = OLD_VERSION < THIS_VERSION
+CONTRACT = '{mapping = "pick.json", messages = "events"}'
 LOWERS = f"lower the cluster version to {OLD_VERSION}, which rewrites up to <n> records and old versions, of which 0 lose data; then "
 
 
@@ -74,24 +76,46 @@ class ReleasedToolTest(unittest.TestCase):
         return self.cluster.run_tool("restore", "plan", "--from", self.backups.repository, "--identity", self.backups.key,
                                      "--nodes", 1, "--out", "-", check=False)
 
-    def refuse_new_setting(self):
-        definition = self.adapters / "wms.toml"
+    def define(self, entry, more=""):
+        """Installs the adapter `wms`. `entry` is that of its only message type."""
         (self.adapters / "pick.json").write_text('{"mapping": "pick", "version": 1, "records": [{"collection": "picks", "key": "/id", '
                                                  '"value": "."}]}')
-        definition.write_text('kind = "file"\n[settings]\ndirectory = "."\narrival = "rename"\n'
-                              '[[settings.out]]\ntype = "order"\nname = "{key}.json"\n'
-                              'format = "json"\n[[settings.in]]\ntype = "pick"\npattern = "*.pick"\nformat = "json"\n'
-                              '[source.types.pick]\nmapping = "pick.json"\nmessages = "events"\n[[export]]\ncollection = "orders"\n')
-        named = "wms (input, [source.types.pick])" if OLD == "0.7.0" else "wms ([source.types.pick])"
+        (self.adapters.parent / "wms/in").mkdir(parents=True, exist_ok=True)
+        write_whole(self.adapters / "wms.toml",
+                    f'kind = "file"\nsource.types.pick = {entry}\n[settings]\ndirectory = "../wms"\narrival = "rename"\n'
+                    f'[[settings.in]]\ntype = "pick"\npattern = "*.csv"\nformat = "csv"\n{more}')
+
+    def refuse_new_setting(self):
+        self.define(CONTRACT, "final_line_break = false\n")
+        named = "wms (settings.in.final_line_break)"
         self.hosts.wait_able(OLD)
         wait_until(lambda: named in self.cluster.run_tool("downgrade", "--to", OLD, "--dry-run", check=False).stderr,
                    30 * SLOWNESS, "the preview to name the definition")
         self.assertNotEqual(0, self.cluster.run_tool("downgrade", "--to", OLD, "--wait", check=False, seconds=PATIENCE).returncode)
         self.assertIn("wms.toml", self.hosts.status()["upgrade"]["why"])
         self.assertEqual(THIS_VERSION, self.cluster.view(1)["cluster_version"])
-        definition.unlink()
+        (self.adapters / "wms.toml").unlink()
         wait_until(lambda: "wms" not in self.cluster.run_tool("downgrade", "--to", OLD, "--dry-run", check=False).stderr,
                    30 * SLOWNESS, "the definition to be gone")
+
+    def refused_upgrade(self):
+        """Returns what the tool prints about an upgrade that must end before any node restarts."""
+        run = self.cluster.run_tool("upgrade", "run", "--to", CURRENT, "--watch", "1s", "--wait", check=False, seconds=PATIENCE)
+        self.assertNotEqual(0, run.returncode, run.stdout)
+        self.assertEqual([OLD] * 3, [node["release"] for node in self.hosts.status()["nodes"]])
+        self.assertEqual({0}, set(self.hosts.starts.values()))
+        return run.stdout + run.stderr
+
+    def test_a_missing_declaration_stops_the_upgrade_before_the_first_node(self):
+        self.hosts.wait_able(CURRENT)
+        self.define('"pick.json"')
+        self.assertIn("[source.types.pick]", self.refused_upgrade())
+        # The old release now fails its own check too, and therefore ignores the result of the new one.
+        write_whole(self.adapters / "broken.toml", "kind = 1\n")
+        self.assertIn("[source.types.pick]", self.refused_upgrade())
+        (self.adapters / "broken.toml").unlink()
+        self.define(CONTRACT)
+        self.upgrade(CURRENT, OLD_VERSION)
 
     def test_it_upgrades_rolls_back_finalizes_and_downgrades(self):
         self.upgrade(CURRENT, OLD_VERSION)
@@ -108,8 +132,7 @@ class ReleasedToolTest(unittest.TestCase):
 
         self.upgrade(NEW, THIS_VERSION)
         self.finalize(THIS_VERSION)
-        # As docs/upgrade-notes.md says, the tool of 0.7.0 announces a step that the cluster does not take.
-        self.move("downgrade", LOWERS if OLD == "0.7.0" else "", CURRENT, THIS_VERSION)
+        self.move("downgrade", "", CURRENT, THIS_VERSION)
         self.finalize(THIS_VERSION)
 
         self.refuse_new_setting()

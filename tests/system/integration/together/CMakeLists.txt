@@ -5,10 +5,9 @@ foreach(owner wms tryton)
   mainstay_system_test(integration_oracle_${owner}_test MODULE tests.system.integration.together.oracle ARGS --owner ${owner}
                        LABELS integration TIMEOUT 2400)
   mainstay_system_test(integration_oracle_${owner}_released_examples_test MODULE tests.system.integration.together.oracle
-                       ARGS --owner ${owner} --examples 0.8.0 LABELS integration TIMEOUT 2400)
+                       ARGS --owner ${owner} --examples 0.9.0 LABELS integration TIMEOUT 2400)
 endforeach()
 mainstay_system_test(integration_resting_plant_test MODULE tests.system.integration.together.resting_test LABELS integration TIMEOUT 2400)
-mainstay_system_test(integration_released_plant_test MODULE tests.system.integration.together.released_test LABELS integration TIMEOUT 2400)
 
 # The daemon's own objects, with unoptimized copies of the two layers that hold the business rules. Single files cannot be replaced, because
 # a unity build may have inlined their functions into their neighbors.

@@ -67,7 +67,7 @@ class Judge:
                 and not (self.plant.warehouse and re.search(r"(PUMP|VALVE|HOUSING|SEAL|BRASS)-1\b", row["key"]))]
 
     def _ask(self, question, **query):
-        if question == "stock" and not self.plant.is_early:
+        if question == "stock":
             query["units"] = "base"
         answer = self.plant.hub.ask(f"/v1/{question}?{urllib.parse.urlencode(query)}")
         assert answer["complete"] == (not answer["gaps"]), answer

@@ -150,7 +150,7 @@ class WarehouseMonth(Month):
     def go_live(self):
         """The MES has never heard of the demo's jobs that already run in Tryton. A dead letter must name each, and is discarded."""
         plant = self.plant
-        running = [] if plant.is_early else self.office.rows("production", ["number"], ("state", "=", "running"))
+        running = self.office.rows("production", ["number"], ("state", "=", "running"))
         documents = {f"production_orders/erp/{job['number']}" for job in running}
 
         def reported():

@@ -2,11 +2,11 @@
 warehouse and an MES."""
 import contextlib
 import itertools
-import json
 import pathlib
 import re
 import shutil
 
+from tests.compat.declarations import upgraded
 from tests.compat.releases import build_of, unpack_source
 from tests.system.flows.hub_view import HubView
 from tests.system.integration.mosquitto.broker import Broker
@@ -39,7 +39,6 @@ class Plant(contextlib.ExitStack):
     def __init__(self, owner, build, examples=None, programs=None):
         super().__init__()
         self.owner, self.build, self.examples, self.programs = owner, build, examples, programs
-        self.is_early = examples == "0.7.0"  # That release has neither [units] nor notices.
         self._definitions = {}
         self.warehouse, self._markers = None, itertools.count()
 
@@ -70,7 +69,7 @@ class Plant(contextlib.ExitStack):
             self.cluster.declare(name)
 
     def update_examples(self):
-        """Replaces all definitions and mappings with those of this tree, which declare contracts."""
+        """Replaces all definitions and mappings with those of this tree."""
         self.examples = None
         for name, (example, changes) in self._definitions.items():
             self._define(name, example, *changes)
@@ -85,6 +84,8 @@ class Plant(contextlib.ExitStack):
             text, count = re.subn(pattern, new, text)
             if not count:
                 raise ValueError(f"{path} has no {pattern}")
+        if self.examples and not self.programs:
+            text = upgraded(text, lambda file: (self.adapters / file).read_text(encoding="utf-8"))
         (self.adapters / f"{name}.toml").write_text(text, encoding="utf-8")
         (self.adapters / f"{name}.password").write_text(HUB_PASSWORD, encoding="ascii")
 
@@ -93,14 +94,7 @@ class Plant(contextlib.ExitStack):
                    ('settle = "30s"', 'settle = "30s"\ncall_timeout = "2m"')]
         if self.owner == "tryton":
             changes += [(r"models = \[", 'models = ["stock.move", '), (r'\[\[export]]\ncollection = "stock_moves"\n(.+\n)+', "")]
-        if not self.is_early:
-            changes.append((r"\n\[units]\n", '\n[units]\nbx = "BX"\n'))
-        self._define("erp", "tryton/erp.toml", *changes)
-        for path in self.adapters.glob("erp_*.json") if self.is_early else ():
-            mapping = json.loads(path.read_text(encoding="utf-8"))
-            for table, row in (("units", {"bx": "BX"}), ("symbols", {"BX": "bx"})):
-                mapping.get("tables", {}).get(table, {}).update(row)
-            path.write_text(json.dumps(mapping), encoding="utf-8")
+        self._define("erp", "tryton/erp.toml", *changes, (r"\n\[units]\n", '\n[units]\nbx = "BX"\n'))
 
     def _connect_partner(self, name, example, *changes):
         for folder in ("in", "out", "done", "levels"):
@@ -167,7 +161,7 @@ class Plant(contextlib.ExitStack):
 
     def notices(self):
         """Those of all adapters, each with the name of its adapter."""
-        adapters = [] if self.is_early else [one["adapter"] for one in self.hub.ask("/v1/adapters")["adapters"]]
+        adapters = [one["adapter"] for one in self.hub.ask("/v1/adapters")["adapters"]]
         return [{**one, "adapter": name} for name in adapters for one in self.hub.ask(f"/v1/adapters/{name}/notices?limit=1000")["notices"]]
 
     def rest(self):

@@ -1,9 +1,12 @@
-"""A plant that runs the real 0.8.0 with its examples comes to rest. Upgrading it, adding contracts, resyncing and remapping must send
-nothing, and add no dead letter, notice or alert. A remap must then apply corrected mappings of Tryton and of an outbox."""
+"""A plant that runs the previous release with its examples comes to rest. It gets the required settings, upgrades, rolls back, upgrades
+again and gets today's examples. Neither these steps nor a resync or a remap may send anything, or add a dead letter, notice or alert. A
+remap must then apply corrected mappings of Tryton and of an outbox."""
 import argparse
 import json
 import pathlib
 
+from tests.compat.declarations import upgrade_directory
+from tests.compat.releases import RELEASES
 from tests.system.lab.cases import run_tests
 from tests.system.lifetime.world import release_of
 
@@ -11,6 +14,7 @@ from .plant import PATIENCE
 from .upgraded_plant import UpgradedPlantTest
 
 OPTIONS = argparse.Namespace(build="build/check")
+OLD = RELEASES[-1]
 TRAITS = ("boxes grams renumbered split shop production cancelled suppliers called-off", "repeated delivered ignored partial")
 ADAPTERS = ("erp", "wms", "shop", "alpha")
 
@@ -18,20 +22,29 @@ ADAPTERS = ("erp", "wms", "shop", "alpha")
 class RestingPlantTest(UpgradedPlantTest):
     def test_nothing_is_sent_until_a_mapping_is_corrected(self):
         build = pathlib.Path(OPTIONS.build).resolve()
-        self.play("wms", build, "0.8.0", TRAITS)
+        self.play("wms", build, OLD, TRAITS)
         self.before = self.traces()
+        self.edit_files(lambda: upgrade_directory(self.plant.adapters))
+        self.check_rest("adding the required settings")
+
         self.install(build)
-        self.move(("upgrade", "run"), release_of(build))
-        self.check_rest("the upgrade")
+        new = release_of(build)
+        upgrade = ("run", "--to", new, "--accept-gap", "--watch", "1s")
+        for words, state, release in ((upgrade, "soaking", new), (("rollback",), "ended", OLD), (upgrade, "soaking", new),
+                                      (("finalize",), "ended", new)):
+            self.move(words, state, release)
+            self.check_rest(f"upgrade {words[0]}")
 
-        self.plant.cluster.terminate(1)
-        self.plant.update_examples()
-        self.plant.cluster.start()
-        self.check_rest("adding contracts")
-
+        self.edit_files(self.plant.update_examples)
+        self.check_rest("the new examples")
         self.assertEqual([], [one for adapter in ADAPTERS for one in self.remap(adapter, "changed")])
         self.assertEqual(set(), self.traces() - self.before, "after a remap without a correction")
         self.check_corrections()
+
+    def edit_files(self, edit):
+        self.plant.cluster.terminate(1)
+        edit()
+        self.plant.cluster.start()
 
     def traces(self):
         found = super().traces()

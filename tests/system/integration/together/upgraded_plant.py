@@ -1,4 +1,4 @@
-"""What the tests share that upgrade the plant of a real earlier release."""
+"""Runs and upgrades the plant of a real earlier release."""
 import unittest
 
 from tests.compat.releases import build_of
@@ -29,13 +29,12 @@ class UpgradedPlantTest(unittest.TestCase):
         program.symlink_to(build / "bin/mainstayd")
         self.plant.cluster.tool = build / "bin/mainstay"
 
-    def move(self, command, release):
+    def move(self, words, state, release):
         plant = self.plant
-        for words, state in (((*command, "--to", release, "--accept-gap", "--watch", "1s"), "soaking"), (("upgrade", "finalize"), "ended")):
-            plant.wait(lambda: self.is_accepted(*words, "--deadline", "50s"), f"{words} is accepted")
-            plant.wait(lambda: plant.cluster.ready(1) and plant.hub.ask("/v1/upgrade")["upgrade"]["state"] in (state, "ended"), state)
-            status = plant.hub.ask("/v1/upgrade")
-            self.assertEqual([release], [node["release"] for node in status["nodes"]], status)
+        plant.wait(lambda: self.is_accepted("upgrade", *words, "--deadline", "50s"), f"{words} is accepted")
+        plant.wait(lambda: plant.cluster.ready(1) and plant.hub.ask("/v1/upgrade")["upgrade"]["state"] in (state, "ended"), state)
+        status = plant.hub.ask("/v1/upgrade")
+        self.assertEqual([release], [node["release"] for node in status["nodes"]], status)
 
     def is_accepted(self, *words):
         run = self.plant.cluster.run_tool(*words, check=False)
