@@ -299,7 +299,8 @@ std::optional<integration::MissingFact> FileAdapter::missing_for(const RawMessag
   return integration::MissingFact{
       "settings.in.final_line_break",
       "the file ends without a line break, so its upload may have broken off. If so, have it sent "
-      "again. If this sender's complete files end that way, set final_line_break = false in the "
+      "again. If this sender's complete files end that way, discard the dead letters of broken "
+      "uploads, and set final_line_break = false in the "
       "[[settings.in]] table of type '" +
           message.type + "'"};
 }

@@ -5,7 +5,7 @@
 //   Event                    value  offset  total  Other fields
 //   order A is running       100    0       100
 //   the counter reads 0      100    0       100    (the 0 is bridged)
-//   it reads 102             102    0       102
+//   it reads 102             102    0       102    (if falls are corrections)
 //   order B, still 102       102    -102    0      inherited = 102, carried
 //   it reads 105             105    -102    3      inherited = 102 (the machine never cleared it)
 //
@@ -242,13 +242,13 @@ void CounterSeries::switch_to(const std::string& context, const std::string& ord
 //   1. The order is the same, so the count continues.
 //   2. The counter was not cleared for the next order, so inherit() subtracts its old value.
 //   3. The counter starts the order afresh, or resumes the order's earlier total.
-void CounterSeries::enter(const std::string& context, const CounterReadings& readings,
+void CounterSeries::enter(const std::string& context, CounterReadings& readings,
                           const std::string& order) {
   const std::string previous = order_in(context_);
   const bool knows_orders = !previous.empty() && !order.empty();
   const bool counts_on = was_never_cleared();
   switch_to(context, order);
-  for (const auto& [counter, reading] : readings) {
+  for (auto& [counter, reading] : readings) {
     if (knows_orders && order == previous && (order != no_order || is_uncleared(counter))) continue;
     Count& count = counts_[counter];
     if (knows_orders && inherit(counter, reading, previous != no_order)) {
@@ -257,20 +257,23 @@ void CounterSeries::enter(const std::string& context, const CounterReadings& rea
     }
     const bool carried = !reading.value.is_zero() && reading.value == count.value;
     count = {reading.value, resumed_offset(counter, reading), carried};
+    // The new count has accounted for an earlier 0.
+    reading.follows_zero = false;
+    if (order != no_order) bridged_.erase(counter);
   }
   forget_oldest_context();
 }
 
 // The cases are, in order:
 //   1. The first change since the order began shows that the old value was only stale.
-//   2. The value rises, or it wraps, in which case the type's range is added to the offset.
+//   2. The value rises without having been 0, or it wraps, which adds the type's range.
 //   3. The counter is cleared for the current order, or between two orders.
 //   4. The value falls as a reset (the old value is added) or as a correction (same offset).
 bool CounterSeries::step(const std::string& counter, const CounterReading& reading,
                          bool falls_are_resets) {
   const Decimal& value = reading.value;
   Count& count = counts_.try_emplace(counter, Count{value, {}}).first->second;
-  if (value == count.value) return false;
+  if (value == count.value && !reading.follows_zero) return false;
   const bool has_fallen = falls({{counter, reading}});
   // If the orders are unknown, the stale value was not subtracted, so the totals repeat.
   const bool is_late_reset = has_fallen && order().empty();
@@ -280,21 +283,21 @@ bool CounterSeries::step(const std::string& counter, const CounterReading& readi
     return false;
   }
   const Count before = std::exchange(count, Count{value, count.offset, false, count.inherited});
-  if (!has_fallen) {
+  if (!has_fallen && !reading.follows_zero) {
     count.offset =
         decimal_sum(count.offset, wrapped_range(before.value, reading).value_or(Decimal{}));
     return false;
   }
-  const bool is_cleared = (value.is_zero() || reading.follows_zero) &&
+  const bool is_cleared = has_fallen && (value.is_zero() || reading.follows_zero) &&
                           (before.carried || value < before.inherited || order() == no_order);
   if (is_cleared || falls_are_resets)
     count = {value, decimal_sum(before.offset, before.value)};
-  else
+  else if (has_fallen)
     correct(before.value, value);
   return !is_cleared;
 }
 
-bool CounterSeries::advance(const std::string& context, const CounterReadings& readings,
+bool CounterSeries::advance(const std::string& context, CounterReadings readings,
                             const std::string& order, bool falls_are_resets) {
   if (context != context_) enter(context, readings, order);
   bool has_fallen = false;
@@ -330,44 +333,20 @@ void CounterSeries::replace(const std::string& context, const CounterReadings& r
   forget_oldest_context();
 }
 
-void CounterSeries::share_reset(const std::string& context, const std::string& order,
-                                const CounterReadings& readings) {
-  if (!stays_in(context, order) || !highest_falls(readings)) return;
-  const auto highest = highest_count();
-  const auto proof = readings.find(highest->first);
-  if (highest->second.carried || proof->second.value <= Decimal{}) return;
-  for (auto& [counter, count] : counts_) {
-    const auto reading = readings.find(counter);
-    if (reading != readings.end() && reading != proof && !count.carried &&
-        (bridged_.contains(counter) || reading->second.value.is_zero()))
-      count = {{}, decimal_sum(count.offset, count.value)};
-  }
-}
-
+// A 0 may be a real reset for a new order, unless the machine has no order, or the order is the
+// same and the counter has changed within it. A fall below 0 is never a count, and means no
+// reading.
 void CounterSeries::bridge_zeros(const std::string& context, const std::string& order,
                                  CounterReadings& readings) {
   const bool is_same_order = stays_in(context, order);
-  const auto highest = highest_count();
-  // `proof` is the reading of the highest counter, which decides whether the machine was reset.
-  // `bridged_` holds the counters whose 0 was replaced by their last value. While `proof` reads 0,
-  // such a counter stays in that set even if it shows its old value again.
-  const auto proof = highest == counts_.end() ? readings.end() : readings.find(highest->first);
-  const bool awaits_proof =
-      is_same_order && proof != readings.end() && proof->second.value.is_zero();
   for (auto& [counter, reading] : readings) {
-    reading.follows_zero = bridged_.erase(counter) != 0;
-    const auto count = counts_.find(counter);
-    if (awaits_proof && reading.follows_zero && count != counts_.end() &&
-        reading.value == count->second.value)
-      bridged_.insert(counter);
-    if (reading.value > Decimal{} || !falls({{counter, reading}})) continue;
-    // Replaces the 0 with the counter's last value if the machine has no order, or if the order is
-    // the same and the value is not left over from the previous context. In other cases, the 0 may
-    // be a real reset for a new order. A fall below 0 is never a count.
-    if (reading.value.is_negative() || order == no_order ||
-        (is_same_order && !count->second.carried)) {
-      reading.value = count->second.value;
-      bridged_.insert(counter);
+    const bool is_empty = reading.value <= Decimal{} && falls({{counter, reading}});
+    if (is_empty && (reading.value.is_negative() || order == no_order ||
+                     (is_same_order && !counts_.at(counter).carried))) {
+      if (reading.value.is_zero()) bridged_.insert(counter);
+      reading.value = counts_.at(counter).value;
+    } else {
+      reading.follows_zero = bridged_.erase(counter) != 0;
     }
   }
 }

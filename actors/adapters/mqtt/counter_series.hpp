@@ -7,8 +7,8 @@
 //                number. Several contexts may belong to the same order.
 //   session      One connection of the machine's gateway (edge node) to the broker. Totals
 //                are kept per session, and a series keeps its session until the machine restarts.
-//   bridged      A 0 was replaced by the last value. A gateway without a value may send a 0,
-//                so only the next reading shows whether the counter has fallen.
+//   bridged      A 0 was replaced by the last value. The next reading shows whether the
+//                counter was cleared for a new order, or has fallen within this one.
 //   inherited    The counter was not cleared at a change of order. Its old value is
 //                subtracted through a negative offset.
 //   final count  A reading that is the complete count of an order, not a running count.
@@ -42,7 +42,7 @@ using CounterReadings = std::map<std::string, CounterReading>;  // The readings 
 inline constexpr std::string_view no_order = "-";
 
 // For each reading of a running counter, the caller calls advance() and then set_order(), and adds
-// offset() to the reading to get the total. share_reset() and bridge_zeros() come first.
+// offset() to the reading to get the total. bridge_zeros() comes first.
 class CounterSeries {
  public:
   // `context` is a short text that changes whenever the job that is being counted changes.
@@ -55,17 +55,13 @@ class CounterSeries {
   // Updates the series with the next readings. Returns true if a counter has fallen although it has
   // neither overflowed nor been cleared for a new order. `falls_are_resets` tells whether such a
   // fall is a reset or a correction.
-  bool advance(const std::string& context, const CounterReadings& readings,
-               const std::string& order, bool falls_are_resets);
+  bool advance(const std::string& context, CounterReadings readings, const std::string& order,
+               bool falls_are_resets);
   // Works like advance() for final counts, where each reading is the complete count of its order.
   void replace(const std::string& context, const CounterReadings& readings,
                const std::string& order);
-  // Call this before bridge_zeros() if falls are resets. If the highest counter has fallen, the
-  // other counters are reset too if they read 0, or if bridge_zeros() replaced their last 0.
-  void share_reset(const std::string& context, const std::string& order,
-                   const CounterReadings& readings);
   // Replaces each 0 with the counter's last value, unless a change of order explains the 0. The
-  // next reading then shows whether the counter was really reset.
+  // next other reading gets `follows_zero`.
   void bridge_zeros(const std::string& context, const std::string& order,
                     CounterReadings& readings);
   void set_order(const std::string& order);  // Sets the order of the current context.
@@ -127,7 +123,7 @@ class CounterSeries {
   void switch_to(const std::string& context, const std::string& order);
   // Switches to another context. For each counter, it decides whether the count continues, restarts
   // or resumes an earlier count.
-  void enter(const std::string& context, const CounterReadings& readings, const std::string& order);
+  void enter(const std::string& context, CounterReadings& readings, const std::string& order);
   // Drops the saved counts of one earlier job (context) if `earlier_` is full. It prefers a job
   // that shares its order with the next saved job, so that the order is not forgotten.
   void forget_oldest_context();

@@ -315,10 +315,8 @@ void Counters::follow(CounterSeries& series, const Step& step, bool falls_are_re
   const bool has_reconnected = series.connection != event.session;
   const bool resets_on_connect = has_reconnected && step.rule.resets == CounterResets::on_connect;
   // If the settings show that the counters were reset, a 0 is a real value.
-  if (!resets_on_connect && (!step.has_session() || series.is_in(step.context))) {
-    if (falls_are_resets) series.share_reset(step.context, step.order, readings);
+  if (!resets_on_connect && (!step.has_session() || series.is_in(step.context)))
     series.bridge_zeros(step.context, step.order, readings);
-  }
   if (has_reconnected && !step.has_session()) {
     const bool may_fall = falls_are_resets || !series.stays_in(step.context, step.order);
     const bool has_restarted = resets_on_connect || (may_fall && series.highest_falls(readings));

@@ -44,13 +44,14 @@ TEST(CounterSeries, AResetKeepsWhatWasCounted) {
   EXPECT_EQ(last_total({100, 0, 7}), 107);
   EXPECT_EQ(last_total({100, 3, 7, 0, 1}), 108);
   EXPECT_EQ(last_total({60'000, 0, 7}, DataType::uint16), 60'007) << "too far for an overflow";
+  EXPECT_EQ(last_total({3, 0, 0, 3}), 6);
   EXPECT_EQ(last_total({20, 40, 25, 60}), 100) << "the size of the fall means nothing";
 }
 
 TEST(CounterSeries, ACorrectionOrADropoutAddsNothing) {
   EXPECT_EQ(last_total({100, 99, 101}, DataType::int64, false), 101);
   EXPECT_EQ(last_total({100, 10, 11}, DataType::int64, false), 11);
-  EXPECT_EQ(last_total({100, 0, 101}), 101);
+  EXPECT_EQ(last_total({100, 0, 101}, DataType::int64, false), 101);
   EXPECT_EQ(last_total({100, -1, 101}), 101);
 }
 

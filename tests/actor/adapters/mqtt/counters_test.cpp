@@ -287,6 +287,7 @@ TEST_F(CountersTest, EveryMachineThatIsNotCountedIsNamedWithTheCause) {
 }
 
 TEST_F(CountersTest, AGatewayThatStartsWithZeroIsCountedOnce) {
+  declare(CounterFalls::correction);
   birth(100);
   reconnect({count_metric("Count/Good", 0)});
   reconnect({count_metric("Count/Good", 0)});
@@ -295,21 +296,6 @@ TEST_F(CountersTest, AGatewayThatStartsWithZeroIsCountedOnce) {
   produce(101);
   produce(102);
   EXPECT_EQ(total(), 102);
-}
-
-TEST_F(CountersTest, ASmallCounterAndTheOrderReturnWithALargeCounter) {
-  rules[0].counters = {{"good", "Count/Good"}, {"scrap", "Scrap"}};
-  rules[0].context = {{"order", "Order"}};
-  restart();
-  const auto state = [](std::uint32_t good, std::uint32_t scrap, const char* order) {
-    return std::vector<Metric>{count_metric("Count/Good", good), count_metric("Scrap", scrap),
-                               text_metric("Order", order)};
-  };
-  birth(state(100, 3, "M-1"));
-  reconnect(state(0, 0, ""));
-  publish("DDATA", state(101, 3, "M-1"));
-  EXPECT_EQ(total(), 101);
-  EXPECT_THAT(messages.back().body, HasSubstr(R"("scrap":3)"));
 }
 
 TEST_F(CountersTest, AFallAtAReconnectionIsHeldAndThenBeginsASession) {
@@ -440,10 +426,8 @@ TEST_F(OrderChangeTest, EveryPieceCountsOnceInAnyOrderOfEvents) {
       {"g500 mstop g501 mrun g503", "A503"},
       {"g500 oB g0 g9 mslow oA g0 g5", "A505B9"},
       {"g500 oB g0 g9 oA g500 g505", "A505B9"},
-      {"g100 g0 g110", "A110"},
-      {"g100,s2 g0,s0 s2 g101", "A103"},
       {"g100 g0,o g60,oA", "A160"},
-      {"g100,s2 g0,s0,o g110,s2,oA", "A112"},
+      {"g500 g0 oB,g3 g4", "A500B4"},
       {"g20 g0 oB g20", "A20B20"},
       {"g20 o,g0 oB g20", "A20B20"},
       {"o g40 g0 g3 oB g4", "A0B4"},
@@ -457,6 +441,15 @@ TEST_F(OrderChangeTest, EveryPieceCountsOnceInAnyOrderOfEvents) {
       EXPECT_THAT(letters, IsEmpty()) << script;
       EXPECT_THAT(board.all, IsEmpty()) << script;
     }
+}
+
+TEST_F(OrderChangeTest, AGatewayThatStartsWithoutItsOrderAndCountsIsCountedOnce) {
+  rules[0].falls = CounterFalls::correction;
+  play("g100,s3");
+  reconnect({metric_from("g0"), metric_from("s0"), metric_from("o"), metric_from("mrun")});
+  publish("DDATA", {metric_from("g101"), metric_from("s3"), metric_from("oA")});
+  EXPECT_EQ(total(), 101);
+  EXPECT_EQ(credited(), "A104");
 }
 
 TEST_F(OrderChangeTest, AnOrderThatRanDuringAnOutageKeepsItsCount) {
@@ -496,6 +489,9 @@ TEST_F(OrderChangeTest, AFallIsHeldUntilItsMeaningIsDeclared) {
       {"g20 g40 g15 g60", "A100", "A60"},
       {"g100 g97 g98 g96", "A294", "A96"},
       {"g100 g0 g60", "A160", "A60"},
+      {"g40 g0 g45", "A85", "A45"},
+      {"g100,s2 g0,s0 s2 g101", "A205", "A103"},
+      {"g100,s2 g0,s0,o g110,s2,oA", "A214", "A112"},
       {"g100,s2 g0,s0 g1 g100,s2", "A204", "A102"},
       {"g100,s2 g0,s0 s2 g1", "A105", "A3"},
       {"g90,s5 g93,s2", "A100", "A95"},
