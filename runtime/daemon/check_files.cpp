@@ -45,6 +45,12 @@ void note_event_settings(const integration::AdapterDefinition& definition,
       notes.push_back(
           definition.name + ".toml: if " + setting.event + ", the hub waits for " + setting.path +
           ". Release 0.9 rejects that setting, so add it only after an upgrade is finalized");
+  const json::Value& settings = definition.settings;
+  if (definition.kind == "mqtt" && settings.find("ca_file") == nullptr &&
+      (settings.find("username") != nullptr || settings.find("certificate_file") != nullptr))
+    notes.push_back(definition.name +
+                    ".toml: the broker's login requires TLS, which release 0.9 did not use. If the "
+                    "broker has no TLS, add ca_file = \"\" before an upgrade");
 }
 
 bool access_is_denied(const std::string& path, int access) {

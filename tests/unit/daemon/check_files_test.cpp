@@ -91,6 +91,13 @@ TEST(CheckFiles, ASettingThatOnlyAnEventNeedsIsANote) {
   std::vector<std::string> notes;
   EXPECT_THAT(check_files(config, &notes), IsEmpty());
   EXPECT_THAT(notes, ElementsAre(HasSubstr("settings.in.final_line_break")));
+  std::ofstream{directory.path() / "shop.toml"}
+      << "kind = 'mqtt'\nsource.types.order = {mapping = 'm.json', messages = 'events'}\n"
+         "[settings]\nhost = '127.0.0.1'\nusername = 'hub'\n"
+         "reports = [{type = 'order', topic = 'r', acknowledge_topic = 'a'}]\n";
+  notes.clear();
+  EXPECT_THAT(check_files(config, &notes), IsEmpty());
+  EXPECT_THAT(notes, ElementsAre(HasSubstr("add ca_file")));
 }
 
 TEST(CheckFiles, PlainHttpOutsideLoopbackMustBeDeclared) {
