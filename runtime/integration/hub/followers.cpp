@@ -302,6 +302,9 @@ Result<record::Command> next_writes(cluster::Port& port, const AdapterEpoch& epo
     if (has_adapter && collection != hub::references && cause == FillCause::fresh_change)
       if (auto letter = letter_about(*view, epoch, collection, key, uncounted, now))
         writes.push_back(*std::move(letter));
+    if (!has_adapter)
+      for (const std::string& message : uncounted)
+        log_warn("adapter", "{}/{}: {}", collection, key, message);
     for (const Action& action : writes) bytes += bytes_of(action);
     if (!command.actions.empty() && bytes > commit_bytes_max) break;
     for (Action& action : writes) {

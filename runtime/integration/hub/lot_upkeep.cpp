@@ -80,6 +80,19 @@ void add_lot_followers(const record::StateReader& view, std::string_view collect
   followers.references.merge(of_purge.references);
 }
 
+// Returns the revision up to which any exporter has derived the lots, or 0.
+record::Revision exported_lots_through(const record::StateReader& view) {
+  record::Revision through = 0;
+  scan_rows(view, hub::positions, "", [&](std::string_view key, const Value& row) {
+    if (std::ranges::contains(json::items_at(row, "exports"), Value::string("lot_status"))) {
+      const std::string adapter{key.substr(0, key.find('/'))};
+      through = std::max(through, export_position(view, adapter).revision);
+    }
+    return true;
+  });
+  return through;
+}
+
 // Adds the writes that remove the marks of shared_lots.hpp from one batch of records.
 void plan_merge(const record::StateReader& view, record::Command& command) {
   view.scan_records("lot_status", "", "", [&](std::string_view at, const record::Record& stored) {
@@ -149,25 +162,30 @@ Result<bool> LotUpkeep::step(cluster::Port& port, record::ClusterVersion version
 Result<bool> LotUpkeep::scan(cluster::Port& port) {
   Followers followers;
   std::string last = scanned_.value_or("");
-  std::size_t examined = 0;
+  std::size_t examined = 0, taken = 0;
+  bool is_complete = true;
   record::Command end;
   {
     TRY_ASSIGN(const auto view, port.view());
-    // An exporter has derived the existing lots. Deriving them again could send them again.
-    if (!is_exported(*view, "lot_status"))
-      view->scan_records("quality_results", "", scanned_.value_or(""),
-                         [&](std::string_view key, const record::Record& record) {
+    // Deriving a lot again that an exporter has handled could send it again.
+    const record::Revision handled = exported_lots_through(*view);
+    view->scan_records("quality_results", "", scanned_.value_or(""),
+                       [&](std::string_view key, const record::Record& record) {
+                         last = key;
+                         if (record.revision > handled) {
                            add_lot_followers(*view, "quality_results", key, record, followers);
-                           last = key;
-                           return ++examined < lot_changes_max;
-                         });
+                           ++taken;
+                         }
+                         is_complete = ++examined < skipped_changes_max && taken < lot_changes_max;
+                         return is_complete;
+                       });
     end = record::single(
         put_export_position(lot_upkeep_name, position_at(*view, cursor_), port.wall(), {}));
   }
   TRY_ASSIGN(const Step written, write_followers(port, {}, followers));
   if (written != Step::idle) return true;
   scanned_ = std::move(last);
-  if (examined == lot_changes_max) return true;
+  if (!is_complete) return true;
   scanned_.reset();
   return commit_upkeep(port, std::move(end));
 }

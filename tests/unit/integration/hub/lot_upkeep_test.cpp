@@ -107,6 +107,18 @@ TEST_F(LotUpkeepTest, TheFirstStartDerivesTheExistingLots) {
     ASSERT_EQ(cluster.text("lot_status", fmt::format("N{}", i), "/status"), "rejected") << i;
 }
 
+TEST_F(LotUpkeepTest, TheFirstStartDerivesWhatAStoppedExportHasMissed) {
+  version = item_lots_version - 1;
+  export_with_key("/_record/key");
+  inspect("A", "passed");
+  definition.exports.clear();
+  inspect("A", "failed");
+  EXPECT_EQ(statuses(), "released  ");
+  version = item_lots_version;
+  settle();
+  EXPECT_EQ(statuses(), "rejected  ");
+}
+
 TEST_F(LotUpkeepTest, AFailedItemDoesNotBlockAnotherWithItsLotNumber) {
   export_with_key("/_record/key");
   store_result("A", "failed");
