@@ -104,8 +104,7 @@ Result<std::optional<Value>> Effects::lookup(const Effect& effect) {
   if (effect.type == "production_report") {
     TRY_ASSIGN(const Production job, production(effect.document));
     if (!job.has_report()) return std::optional<Value>{};
-    // Later reports may have posted more, so only a final total can be too low.
-    return std::optional<Value>{confirm_output(job, job.is_final)};
+    return std::optional<Value>{confirm_output(job)};
   }
   if (effect.type == "note") return find_note(effect);
   const std::string_view model = made_by(effect.type);

@@ -119,7 +119,7 @@ class Effects {
   // Reads the production order that a report names, and totals its posted output.
   Result<Production> production(const json::Value& document);
   // Returns the receipt for a report that the ERP already reflects.
-  static json::Value confirm_output(const Production& job, bool is_latest);
+  json::Value confirm_output(const Production& job) const;
   Result<void> post_output(const Production& job);
   Result<void> finish_production(const Production& job);
   // --- orders ---

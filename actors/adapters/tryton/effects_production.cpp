@@ -39,9 +39,10 @@ Result<Effects::Production> Effects::production(const Value& document) {
   TRY_ASSIGN(const Id id,
              find_exactly_one("production", list({clause("number", "=", text(number))}),
                               "production order " + number));
-  TRY_ASSIGN(const json::Array rows, rpc_.read("production", {id},
-                                               {"number", "state", "product", "uom.digits",
-                                                "quantity", "inputs", "outputs", "_timestamp"}));
+  TRY_ASSIGN(const json::Array rows,
+             rpc_.read("production", {id},
+                       {"number", "state", "product", "uom.digits", "quantity", "inputs", "outputs",
+                        "write_uid", "_timestamp"}));
   if (rows.empty()) return fail(Errc::conflict, "the production order no longer exists in the ERP");
   Production job;
   job.order = rows[0];
@@ -88,21 +89,27 @@ Result<Effects::Production> Effects::production(const Value& document) {
 
 // Returns the receipt for a report that the ERP already reflects. Tryton cannot reverse a posted
 // move. If its stock is therefore wrong, the receipt has a warning, which becomes a dead letter.
-Value Effects::confirm_output(const Production& job, bool is_latest) {
+Value Effects::confirm_output(const Production& job) const {
   const std::string number = text_at(job.order, "/number");
   Value receipt = job.order;
   receipt.erase("inputs");
   receipt.set("posted", Value::number(job.posted.to_string()));
   receipt.set("model", text("production"));
+  receipt.erase("write_uid");
+  // Later reports may still catch up with the posted quantity.
+  if (!job.is_final) return receipt;
   std::vector<std::string> warnings;
-  if (is_latest && job.posted > job.good)
+  if (job.posted > job.good)
     warnings.push_back(fmt::format(
         "the ERP has posted {} for production order {}, but only {} were reported. The adapter "
         "cannot take output back, so check the stock in the ERP",
         job.posted.to_string(), number, job.good.to_string()));
   const bool has_by_products = ids_at(job.order, "outputs").size() > job.outputs.size();
-  if (job.is_final && ((job.made < job.ordered && !ids_at(job.order, "inputs").empty()) ||
-                       (job.made != job.ordered && has_by_products)))
+  // A user who completes the order in the ERP also decides about its materials.
+  const Id user = id_at(job.order, "write_uid");
+  if ((user == 0 || user == rpc_.user()) &&
+      ((job.made < job.ordered && !ids_at(job.order, "inputs").empty()) ||
+       (job.made != job.ordered && has_by_products)))
     warnings.push_back(
         fmt::format("the production order ends at {} of {}, but the ERP posts its materials "
                     "and by-products as planned. Correct their stock in the ERP",
@@ -119,7 +126,7 @@ Value Effects::confirm_output(const Production& job, bool is_latest) {
 Effects::Receipt Effects::report_production(const Effect& effect) {
   for (std::size_t step = 0; step < steps_max; ++step) {
     TRY_ASSIGN(const Production job, production(effect.document));
-    if (job.has_report()) return confirm_output(job, true);
+    if (job.has_report()) return confirm_output(job);
     const std::string state = text_at(job.order, "/state");
     const Id id = id_of(job.order);
     if (state == "running" && job.is_last_foreign && !options_.includes_foreign_output)

@@ -98,11 +98,11 @@ TEST_P(TrytonOperations, StockThatDiffersFromTheReportsCausesAWarning) {
   };
   plan_production();
   EXPECT_EQ(warning_of(R"({"order":"M","good":6})"), "");
-  const char* lower = R"({"order":"M","good":5})";
-  EXPECT_THAT(warning_of(lower), HasSubstr("only 5"));
-  const auto found = effects_.lookup({"K", "production_report", "", json_of(lower)}).value();
-  EXPECT_EQ(text_at(found.value_or(Value{}), "/mainstay_warning"), "") << "it may be an old report";
-  EXPECT_THAT(warning_of(R"({"order":"M","good":6,"final":true})"), HasSubstr("ends at 6 of 10"));
+  EXPECT_EQ(warning_of(R"({"order":"M","good":5})"), "") << "later reports may catch up";
+  const char* last = R"({"order":"M","good":5,"final":true})";
+  EXPECT_THAT(warning_of(last), testing::AllOf(HasSubstr("only 5"), HasSubstr("ends at 5 of 10")));
+  erp_.set("production", 1, "write_uid", integer(rpc_.user() + 1));
+  EXPECT_THAT(warning_of(last), testing::Not(HasSubstr("ends at")));
 }
 
 TEST_P(TrytonOperations, AnotherUsersOutputHoldsAReportUntilItIsDeclared) {
