@@ -76,7 +76,7 @@ struct Mapped {
   // JSON pointers to the document's scalar values that no rule read and that the mapping does not
   // drop explicitly. These values remain in the raw message and are reported.
   std::vector<std::string> unmapped;
-  // Human-readable notes about ambiguous values in the document.
+  // The results of converting local times that a clock change has repeated or skipped.
   std::vector<std::string> guesses = {};
 };
 

@@ -30,7 +30,7 @@ using json::Value;
 struct Budget {
   std::size_t steps = limits::mapping_steps_max;
   std::size_t bytes = limits::mapping_output_bytes_max;
-  // Notes about ambiguous values in the document. They become Mapped::guesses.
+  // They become Mapped::guesses.
   std::vector<std::string> guesses = {};
 
   void spend(std::size_t more) { steps -= std::min(steps, more); }

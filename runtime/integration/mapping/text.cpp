@@ -160,14 +160,8 @@ class DateOf final : public OfText {
   Outcome of(const Scope& scope, std::string text) const override {
     bool is_guess = false;
     auto date = date_text(text, form_, assumes_old_offset_ ? nullptr : &is_guess);
-    // A daylight saving change repeats or skips an hour of local time, so the conversion of a time
-    // in that hour is a guess. Only the first guess in a document is reported.
-    if (is_guess && scope.budget.guesses.empty())
-      scope.budget.guesses.push_back(
-          "the clocks changed around the local time '" + text.substr(0, 48) +
-          "', so its UTC offset is unknown. To use the offset from before such a change, add "
-          "\"assume_old_offset\": true to the $date rule");
     if (!date) return refuse(scope, date.error().message);
+    if (is_guess) scope.budget.guesses.push_back(*date);
     return budgeted_string(*this, scope, *std::move(date));
   }
 

@@ -67,6 +67,27 @@ bool is_letter_of(const LetterRow& letter, const InboxRow& message) {
          is_same_channel(identity_of(letter), message);
 }
 
+// A local time at a clock change needs a declaration, unless one of the message's records has that
+// time already. Otherwise, each later state of a document would be held for its time of creation.
+std::optional<MissingFact> missing_offset(const record::StateReader& view, const Mapping& mapping,
+                                          const Mapped& mapped) {
+  if (mapped.records.empty()) return std::nullopt;
+  for (const std::string& time : mapped.guesses) {
+    const auto has_time = [&](const MappedRecord& one) {
+      const auto stored = view.find_record(one.collection, one.key);
+      return stored && stored->value.view().contains(time);
+    };
+    if (std::ranges::any_of(mapped.records, has_time)) continue;
+    return MissingFact{
+        mapping.name() + ".assume_old_offset",
+        fmt::format(
+            "the clocks changed around a local time in the message, so its UTC offset is "
+            "unknown. To read it as '{}', add \"assume_old_offset\": true to the $date rule",
+            time)};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Intake::Intake(const AdapterDefinition& definition, const AdapterEpoch& epoch, Adapter& adapter,
@@ -268,8 +289,8 @@ void Intake::plan_records(const record::StateReader& view, const Incoming& incom
     plan.unmapped = plan.unmapped || !mapped->unmapped.empty();
     if (definition_.kind == "edi" && !incoming.is_of_past())
       std::ranges::move(notices_of_unmapped(message, *mapped), std::back_inserter(plan.notices));
-    if (!mapped->guesses.empty())
-      return hold(incoming, {"assume_old_offset", std::move(mapped->guesses.front())}, plan);
+    if (auto fact = missing_offset(view, mapping, *mapped))
+      return hold(incoming, *std::move(fact), plan);
     for (MappedRecord& record : mapped->records) {
       if (!names.emplace(record.collection, record.key).second)
         return refuse(

@@ -156,11 +156,15 @@ TEST_F(IntakeTest, ATimeAtAClockChangeWaitsUntilItsOffsetIsDeclared) {
   send("repeated", R"({"at":"2026-10-25T02:30:00"})");
   run();
   EXPECT_EQ(cluster.count("orders"), 1u);
-  EXPECT_EQ(letter("repeated", "/missing"), "assume_old_offset");
+  EXPECT_EQ(letter("repeated", "/missing"), "in.assume_old_offset");
   map_time(R"(,"assume_old_offset":true)");
   run();
   EXPECT_EQ(cluster.text("orders", "repeated", "/at"), "2026-10-25T00:30:00Z");
   EXPECT_EQ(letter("repeated", "/state"), "resolved");
+  map_time("");
+  send("repeated", R"({"at":"2026-10-25T02:30:00"})", "2");
+  run();
+  EXPECT_EQ(cluster.count(hub::letters), 1u) << "a stored time is not questioned again";
 }
 
 TEST_F(IntakeTest, OldContentIsAppliedAgainAfterItHasExpired) {
