@@ -5323,7 +5323,7 @@ components:
         passed: {type: boolean}
         every_ms: {type: integer, format: int64}
         detail: {type: string, description: The reason why the last run failed.}
-        pending_keys: {type: array, items: {type: string}, description: The first 100 keys that were pending throughout the run.}
+        pending_hashes: {type: array, items: {type: string}, description: Hashes of the keys that were pending throughout the run.}
         undecided: {type: array, items: {type: string},
             description: "The first 100 keys that were pending in the previous run too. They block `verified_through`."}
     ReconciliationPage:

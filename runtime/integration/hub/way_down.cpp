@@ -97,9 +97,13 @@ std::vector<EventSetting> event_settings(const AdapterDefinition& definition) {
           contract.messages != Contract::Messages::events)
         found.push_back({"source.types." + type + ".vanished", "an open document vanishes",
                          contract.vanished != Contract::Vanished::undeclared});
+  const auto has_columns = [](const json::Value& inbox) {
+    return inbox.find("columns") != nullptr;
+  };
   if (kind == "odbc" || kind == "postgres")
     add(settings, "settings.zone", "a time is written to a column without a time zone",
-        !definition.exports.empty());
+        kind == "odbc" ? !definition.exports.empty()
+                       : std::ranges::any_of(json::items_at(settings, "inbox"), has_columns));
   if (kind == "tryton") {
     add(settings, "settings.vanished", "the ERP stops returning a row",
         definition.source.has_value());

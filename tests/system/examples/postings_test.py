@@ -67,8 +67,8 @@ class S4hana(Postings):
         self.ship("80000001", line(5), line(5, location="B"), order="4711")
         self.expect("the steps", {0: ["10", "/Date(1767139200000)/", "call", "call"]}, lambda: {0: self.taken})
         self.put("shipments", "erp/99", {**request, "shipment": "99"})
-        self.expect("the look-back", {"erp/80000001": "requested", "erp/9": "cancelled", "erp/99": "cancelled"},
-                    lambda: {key: one["status"] for key, one in self.hub.records("shipments").items() if key.startswith("erp/")})
+        self.expect("the look-back", {0: ["vanished/shipments/erp/9", "vanished/shipments/erp/99"]},
+                    lambda: {0: sorted(one["id"] for one in self.open_letters().values())})
 
     def test_a_discarded_step_holds_back_the_rest(self) -> None:
         for number, action in (("1", "discard"), ("2", "replay")):

@@ -18,6 +18,7 @@
 #include <ranges>
 
 #include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
@@ -45,6 +46,7 @@ using json::Value;
 namespace {
 
 constexpr Millis look_back_default{24 * 3'600'000};
+constexpr Millis look_back_retry{3'600'000};
 constexpr std::size_t unseen_records_max = 100'000;   // Any others are left to the next look-back.
 constexpr std::size_t vanished_searched_max = 2'000;  // The maximum records scanned per step.
 
@@ -57,6 +59,18 @@ constexpr const char* older_text =
 constexpr const char* returned_text =
     "the external system lists this item again, after it had vanished and its record was ended. To "
     "reopen the record, replay the dead letter";
+constexpr const char* remade_text =
+    "the external system still lists this record's item, but the item no longer produces the "
+    "record. "
+    "To treat the record as vanished, replay the dead letter. To keep it, discard the dead letter";
+constexpr const char* narrowed_text =
+    "the poll no longer lists this record, but its settings have changed. To treat the record as "
+    "vanished, replay the dead letter. To keep it, discard the dead letter";
+
+std::string hash_of_polls(const AdapterDefinition& definition) {
+  const Value* polls = definition.settings.find("poll");
+  return hex_of(xxh3_128(polls != nullptr ? json::canonical_text(*polls) : ""));
+}
 
 std::string look_back_key(const std::string& adapter) {
   return "%look-back/" + adapter;
@@ -170,9 +184,13 @@ std::deque<Range> LookBack::ranges() const {
   return all;
 }
 
-record::Action LookBack::put_time() const {
+record::Action LookBack::put_time(bool has_failed) const {
+  const std::string polls =
+      has_failed ? text_of(run_.last, "polls") : hash_of_polls(parts_.definition);
   return put_action(hub::states, look_back_key(parts_.epoch.adapter),
-                    Value::object({{"ended", Value::string(time_text(parts_.port.wall()))}}));
+                    Value::object({{"ended", Value::string(time_text(parts_.port.wall()))},
+                                   {"failed", Value::boolean(has_failed)},
+                                   {"polls", Value::string(polls)}}));
 }
 
 std::vector<record::Action> LookBack::schedule(const record::StateReader& view) const {
@@ -185,10 +203,12 @@ std::deque<Range> LookBack::begin(const record::StateReader& view) {
   const std::string& adapter = parts_.epoch.adapter;
   const auto row = find_value(view, hub::states, look_back_key(adapter));
   const auto ended = row ? time_of(text_of(*row, "ended")) : std::nullopt;
+  if (!ended || is_recovering(view, adapter)) return {};
+  const Millis wait =
+      json::flag_at(*row, "failed") ? std::min(interval(), look_back_retry) : interval();
   // The absolute value keeps a wrong timestamp in the future from postponing the look-back forever.
-  if (!ended || std::chrono::abs(parts_.port.wall() - *ended) < interval() ||
-      is_recovering(view, adapter))
-    return {};
+  if (std::chrono::abs(parts_.port.wall() - *ended) < wait) return {};
+  run_.last = *row;
   run_.began = view.counters().revision;
   run_.systems = {adapter};
   std::deque<Range> all = ranges();
@@ -220,6 +240,7 @@ Result<std::vector<MappedRecord>> LookBack::map(const RawMessage& message) {
 std::optional<Incoming> LookBack::compare(const record::StateReader& view,
                                           const RawMessage& message) {
   const auto records = map(message);
+  run_.listed.insert(seen_hash("", message.id));
   if (!records || records->empty()) run_.seen.insert(seen_hash("", message.id));
   const InboxRow identity = identity_of(parts_.epoch.adapter, message);
   const Remembered known = remembered_ever(view, parts_.definition, message);
@@ -281,7 +302,7 @@ Result<Step> LookBack::settle(std::vector<RawMessage> held) {
 }
 
 // The ID of a polled item begins with its type. A record that a client has imported names no
-// mapping, and belongs to any poll that lists all items of its collection.
+// mapping, and no poll has listed it.
 std::string LookBack::type_listing(const std::string& collection, const Value& origin) const {
   const std::string id = text_of(origin, "id");
   std::string found;
@@ -289,7 +310,7 @@ std::string LookBack::type_listing(const std::string& collection, const Value& o
     const Value* poll = poll_of(parts_.definition, range.type);
     const Mapping& mapping = *parts_.definition.source->types.at(range.type);
     if (poll == nullptr || !std::ranges::contains(mapping.collections(), collection)) continue;
-    if (origin.find("mapping") != nullptr && !is_from_mapping(origin, mapping)) continue;
+    if (!is_from_mapping(origin, mapping)) continue;
     if (id.starts_with(range.type + "/")) return range.type;
     if (found.empty() && poll->find("status_column") == nullptr) found = range.type;
   }
@@ -338,9 +359,12 @@ void LookBack::find_unseen(const record::StateReader& view) {
   if (run_.searched_to.empty()) run_.collections.erase(collection);
 }
 
-std::vector<RawMessage> LookBack::take_vanished() {
+// The declared meaning applies only if the item itself has gone, under the same poll settings.
+std::vector<Incoming> LookBack::take_vanished() {
+  const std::string polls = text_of(run_.last, "polls");
+  const bool has_other_polls = !polls.empty() && polls != hash_of_polls(parts_.definition);
   auto* finder = dynamic_cast<FindsDeleted*>(&parts_.adapter);
-  std::vector<RawMessage> vanished;
+  std::vector<Incoming> vanished;
   for (auto& [type, reports] : std::exchange(run_.unseen, {})) {
     Result<std::set<std::string>> deleted = std::views::keys(reports) | std::ranges::to<std::set>();
     if (poll_of(parts_.definition, type)->find("status_column") != nullptr) {
@@ -348,8 +372,15 @@ std::vector<RawMessage> LookBack::take_vanished() {
       deleted = finder->deleted_among(type, *std::move(deleted));
     }
     if (!deleted) run_.failures.insert_or_assign(type, deleted.error());
-    for (auto& [id, report] : reports)
-      if (deleted && deleted->contains(id)) vanished.push_back(std::move(report));
+    for (auto& [id, report] : reports) {
+      if (!deleted || !deleted->contains(id)) continue;
+      Incoming& one = vanished.emplace_back(std::move(report));
+      if (run_.listed.contains(seen_hash("", id)))
+        one.doubt = remade_text;
+      else if (has_other_polls && parts_.definition.source->contract_of(type).vanished !=
+                                      Contract::Vanished::undeclared)
+        one.doubt = narrowed_text;
+    }
   }
   return vanished;
 }
@@ -362,6 +393,8 @@ ActionGroups LookBack::closing_writes(const record::StateReader& view) const {
     failed.push_back(
         {"look_back_failed", type, "the look-back could not read all items: " + error.message});
   ActionGroups rows;
+  // A single failure may be an outage, so it is only retried.
+  if (!failed.empty() && !json::flag_at(run_.last, "failed")) return rows;
   for (record::Action& action : notice_changes(view, adapter, failed, "look_back_failed"))
     rows.push_back({std::move(action)});
   if (!failed.empty()) return rows;
@@ -385,17 +418,19 @@ Result<Step> LookBack::finish(const std::map<std::string, Error>& failures) {
   }
   const std::set<std::string> suspected = std::exchange(suspected_, {});
   std::vector<Incoming> confirmed;
-  for (RawMessage& report : take_vanished()) {
+  for (Incoming& one : take_vanished()) {
+    RawMessage& report = one.message;
     if (suspected.empty()) suspected_.insert(report.body);
     // The version keeps the report from being a duplicate if the item has vanished before.
     report.version = std::to_string(run_.began);
-    if (suspected.contains(report.body)) confirmed.push_back({std::move(report)});
+    if (suspected.contains(report.body)) confirmed.push_back(std::move(one));
   }
   ActionGroups rows;
   {
     TRY_ASSIGN(const auto view, parts_.port.view());
     rows = closing_writes(*view);
   }
+  record::Action ended = put_time(!run_.failures.empty());
   run_ = {};
   TRY_ASSIGN(Step step, commit_groups(parts_.port, parts_.epoch, std::move(rows)));
   if (step != Step::ended && !confirmed.empty()) {
@@ -403,7 +438,7 @@ Result<Step> LookBack::finish(const std::map<std::string, Error>& failures) {
   }
   // Without a new time, the second run is due at once.
   if (step != Step::ended && suspected_.empty()) {
-    TRY_ASSIGN(step, commit_actions(parts_.port, parts_.epoch, {put_time()}));
+    TRY_ASSIGN(step, commit_actions(parts_.port, parts_.epoch, {std::move(ended)}));
   }
   return step == Step::ended ? step : Step::idle;
 }

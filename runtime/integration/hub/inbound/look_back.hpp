@@ -3,7 +3,8 @@
 // restore of the source. The look-back applies newer items, and reports the open records whose
 // items have vanished (vanished.hpp). An item that would undo a change becomes a dead letter.
 //
-// The row hub-states/%look-back/<adapter> holds the time at which the last look-back ended.
+// The row hub-states/%look-back/<adapter> holds the time at which the last look-back ended, whether
+// it failed, and a hash of the poll settings of the last complete one.
 #pragma once
 
 #include <unordered_set>
@@ -28,6 +29,8 @@ class LookBack final : public Review {
     record::Revision began = 0;
     // Hashes of the records that the items produced, and of the IDs of items that produced none.
     std::unordered_set<std::uint64_t> seen;
+    std::unordered_set<std::uint64_t> listed;  // Hashes of the IDs of all items.
+    json::Value last;                          // The look-back's row when the run began.
     // The names that the source has in the records' `origin.system`.
     std::set<std::string> systems;
     std::set<std::string> collections;  // The collections still to be searched for vanished items.
@@ -56,7 +59,7 @@ class LookBack final : public Review {
   // Returns one range for each message type that the look-back reads.
   std::deque<Range> ranges() const;
   // Returns the write that stores the current time as the end of the last look-back.
-  record::Action put_time() const;
+  record::Action put_time(bool has_failed = false) const;
   // Returns the records that an item produces, and marks them as seen in this run.
   Result<std::vector<MappedRecord>> map(const RawMessage& message);
   // Returns the item as it is to be imported, or nothing if it brings no news.
@@ -70,7 +73,7 @@ class LookBack final : public Review {
   // Scans the next batch of records with check_record().
   void find_unseen(const record::StateReader& view);
   // Returns the reports in `run_.unseen`, without those whose items only have another status.
-  std::vector<RawMessage> take_vanished();
+  std::vector<Incoming> take_vanished();
   // Returns the writes that report the run's failures, and that resolve the dead letters about
   // records that are listed again or have ended.
   ActionGroups closing_writes(const record::StateReader& view) const;

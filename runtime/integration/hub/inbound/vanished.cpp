@@ -53,6 +53,11 @@ std::vector<std::string> open_statuses_of(const std::string& collection) {
 bool minds_vanishing(const SourceDefinition& source, const std::string& type,
                      const std::string& collection, const json::Value& record) {
   const Contract& contract = source.contract_of(type);
+  // Master data that comes with a document, such as an order's customer, outlives that document.
+  const auto mapping = source.types.find(type);
+  if (is_master_data(collection) && mapping != source.types.end() &&
+      !std::ranges::all_of(mapping->second->collections(), is_master_data))
+    return false;
   return contract.messages != Contract::Messages::events && is_open_record(collection, record) &&
          !status_after_vanishing(collection, contract.vanished).empty();
 }

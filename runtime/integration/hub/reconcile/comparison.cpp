@@ -219,7 +219,7 @@ Value to_value(const ReconciliationRow& row) {
   value.set("passed", Value::boolean(row.passed));
   if (!row.every.empty()) value.set("every_ms", Value::number(row.every));
   if (!row.detail.empty()) value.set("detail", json::string_value(row.detail));
-  set_keys(value, "pending_keys", row.pending_keys);
+  set_keys(value, "pending_hashes", row.pending_hashes);
   set_keys(value, "undecided", row.undecided);
   return value;
 }
@@ -242,7 +242,8 @@ Result<ReconciliationRow> reconciliation_row(const Value& value) {
   row.passed = flag_at(value, "passed");
   if (value.find("every_ms") != nullptr) row.every = std::to_string(number_at(value, "every_ms"));
   row.detail = text_of(value, "detail");
-  for (const Value& key : items_at(value, "pending_keys")) row.pending_keys.push_back(key.text());
+  for (const Value& key : items_at(value, "pending_hashes"))
+    row.pending_hashes.push_back(key.text());
   for (const Value& key : items_at(value, "undecided")) row.undecided.push_back(key.text());
   return row;
 }

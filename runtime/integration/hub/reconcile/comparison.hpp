@@ -96,8 +96,8 @@ struct ReconciliationRow {
   bool passed = false;  // Whether the last complete run found no open discrepancy.
   std::string every;    // The configured interval in milliseconds, for display and alerts.
   std::string detail;   // Why the last run failed, or "".
-  // The first keys, in sorted order, that differed throughout the run but counted as pending.
-  std::vector<std::string> pending_keys;
+  // Sorted hashes of the keys that differed throughout the run but counted as pending.
+  std::vector<std::string> pending_hashes;
   // The first keys for which that was so in the previous run too.
   std::vector<std::string> undecided;
 };

@@ -8,6 +8,8 @@
 #include <set>
 #include <utility>
 
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
@@ -35,7 +37,7 @@ constexpr Millis row_kept_fresh{3'600'000};  // How often an unchanged discrepan
 // Two runs count as consecutive if they are at most this far apart, or four of their configured
 // intervals if that is longer. `verified_through` advances only after consecutive runs have passed.
 constexpr Millis runs_contiguous_min{300'000};
-constexpr std::size_t listed_keys_max = 100;  // The limit on each list of keys in the summary.
+constexpr std::size_t listed_keys_max = 100;  // The limit on the undecided keys in the summary.
 constexpr const char* unknown_origin =
     "the reconciliation compared nothing, because no record comes from the system that its 'where' "
     "names. An adapter's name is that of its definition file. Check the name in 'where'";
@@ -87,18 +89,17 @@ void confirm(const PassResult& first, const std::map<std::string, DiscrepancyRow
   });
 }
 
-// Lists the pending keys in `row`, and those among them that its previous list has too. An object
-// that changes all the time is always pending, even if it never agrees.
+// Records the pending keys in `row`, and lists those that were pending in its previous run too. An
+// object that changes all the time is always pending, even if it never agrees.
 void list_pending(const std::set<std::string>& pending, ReconciliationRow& row) {
-  const std::vector<std::string> before = std::exchange(row.pending_keys, {});
+  const std::vector<std::string> before = std::exchange(row.pending_hashes, {});
   row.undecided.clear();
   for (const std::string& key : pending) {
-    if (row.pending_keys.size() < listed_keys_max) row.pending_keys.push_back(key);
-    const bool was_cut_off = before.size() == listed_keys_max && key > before.back();
-    if ((was_cut_off || std::ranges::binary_search(before, key)) &&
-        row.undecided.size() < listed_keys_max)
+    const std::string& hash = row.pending_hashes.emplace_back(hex_of(xxh3_128(key)).substr(0, 16));
+    if (row.undecided.size() < listed_keys_max && std::ranges::binary_search(before, hash))
       row.undecided.push_back(key);
   }
+  std::ranges::sort(row.pending_hashes);
 }
 
 }  // namespace

@@ -72,10 +72,11 @@ void judge_placement(const std::set<std::uint64_t>& silent, AdapterHealth& healt
 }
 
 // Marks an adapter as misconfigured if its setup check has found a problem with a table that it
-// reads or writes.
+// reads or writes, or if its look-back keeps failing.
 void judge_setup(const record::StateReader& view, const std::string& adapter,
                  AdapterHealth& health) {
-  for (const std::string_view kind : {destination_notice, source_notice}) {
+  for (const std::string_view kind : std::initializer_list<std::string_view>{
+           destination_notice, source_notice, "look_back_failed"}) {
     if (kind == destination_notice && health.exported_until.empty()) continue;
     scan_notices(view, adapter, kind, [&health, kind](std::string_view, const Notice& notice) {
       if (notice.kind == kind) worsen(health, AdapterState::misconfigured, notice.detail);

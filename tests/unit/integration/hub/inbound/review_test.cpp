@@ -218,6 +218,9 @@ TEST_F(ReviewTest, ARestoredSourceIsHeldAndUndoesNothing) {
   EXPECT_EQ(state_of("A") + state_of("B") + state_of("C") + state_of("D"), "9999");
   broken = "B";
   next_day(90);
+  EXPECT_EQ(noticed(), all) << "one failure is only retried";
+  cluster.advance(day / 24);
+  work(90);
   EXPECT_EQ(noticed(), all + "look_back_failed order;");
   broken.clear();
   decide("A", LetterState::replay);
@@ -314,6 +317,28 @@ TEST_F(VanishedTest, MasterDataIsArchived) {
   declare(Contract::Vanished::cancelled);
   lose("A");
   EXPECT_EQ(status_of("A") + noticed(), "archived");
+}
+
+TEST_F(VanishedTest, ANarrowerPollCancelsNothingByItself) {
+  declare(Contract::Vanished::cancelled);
+  work();
+  poll(R"(,"where":"site = 1")");
+  lose("A");
+  lose("B");
+  EXPECT_EQ(status_of("A") + status_of("B") + noticed(),
+            "confirmedcancelledheld vanished/orders/A;");
+  decide("vanished/orders/A", LetterState::replay);
+  EXPECT_EQ(status_of("A") + noticed(), "cancelled");
+}
+
+TEST_F(VanishedTest, ARecordWhoseItemIsStillListedIsNotCancelled) {
+  declare(Contract::Vanished::cancelled);
+  work();
+  cluster.put("orders", "old key", json::to_text(cluster.value("orders", "A").value()));
+  cluster.put("orders", "imported", R"({"status":"confirmed","origin":{"system":"erp"}})");
+  next_day();
+  EXPECT_EQ(status_of("old key") + status_of("imported") + noticed(),
+            "confirmedconfirmedheld vanished/orders/old key;");
 }
 
 TEST_F(VanishedTest, EventsMayDisappear) {

@@ -151,6 +151,17 @@ TEST_F(Reconcile, WhatStaysPendingFromRunToRunHoldsTheMarkAndIsNamed) {
   EXPECT_THAT(last.undecided, IsEmpty());
 }
 
+TEST_F(Reconcile, ManyDifferentRecordsInTransitDoNotHoldTheMark) {
+  for (const std::string batch : {"a", "b"}) {
+    pass(Millis{60'000});
+    for (int i = 0; i < 150; ++i) put("orders", batch + std::to_string(i), R"({"n":1})");
+    const ReconciliationRow result = run().value();
+    EXPECT_EQ(result.pending, 150U);
+    EXPECT_EQ(result.verified_through, result.cut);
+    for (int i = 0; i < 150; ++i) both(batch + std::to_string(i), R"({"n":1})");
+  }
+}
+
 TEST_F(Reconcile, ADifferenceStaysTheSameWhenAnotherFileReportsIt) {
   definition.kind = "file";
   put("orders", "a", R"({"n":1})");
