@@ -281,6 +281,7 @@ AdapterSeen adapter_of(const json::Value& adapter) {
     seen.hash_of[number_at(candidate, "node")] = text_of(candidate, hash);
   for (const json::Value& mistake : items_at(adapter, "mistakes"))
     seen.mistake_at[number_at(mistake, "node")] = text_of(mistake, "mistake");
+  seen.has_setup_problem = text_of(adapter, "state") == "misconfigured" && seen.mistake_at.empty();
   if (const json::Value* out = adapter.find("out")) {
     seen.pending = number_at(*out, "pending");
     seen.oldest_pending = time_at(*out, "oldest_pending");

@@ -117,6 +117,13 @@ void definition_mistaken(const Evidence& evidence, Found& found) {
   }
 }
 
+void adapter_setup(const Evidence& evidence, Found& found) {
+  for (const AdapterSeen& adapter : evidence.adapters)
+    if (adapter.has_setup_problem)
+      found.add(subject_of(adapter), adapter.detail, "mainstay flow notices " + adapter.name,
+                {{"adapter", adapter.name}, {"detail", adapter.detail}});
+}
+
 void dead_letters(const Evidence& evidence, Found& found) {
   for (const AdapterSeen& adapter : evidence.adapters) {
     std::uint64_t count = adapter.parked;
@@ -364,6 +371,9 @@ constexpr std::array flows_table{
         "fact that they need",
         "they wait until you add the setting, and so does later work with the same ordering key",
         declaration_missing},
+    Condition{"adapter-setup", Severity::warning,
+              "an adapter has found a problem with a table, or its look-back keeps failing",
+              "changes can be missed, or outbound operations can fail", adapter_setup},
     Condition{"lane-stuck", Severity::warning,
               "an outbound operation has been pending for more than ten minutes",
               "the external system has outdated data", lane_stuck},

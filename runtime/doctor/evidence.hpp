@@ -117,6 +117,8 @@ struct AdapterSeen {
   bool verification_needs_operator = false;
   // How many of the dead letters in `parked` wait for each missing setting.
   std::map<std::string, std::uint64_t> missing = {};
+  // Its files are valid, but `detail` names a problem with its tables or its look-back.
+  bool has_setup_problem = false;
 };
 
 // The state of a service. `quarantine`, `stuck` and `last_rejection` each give a reason, and are

@@ -13,6 +13,7 @@ constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
     {"adapter-paused", "operations.md#manage-adapters"},
     {"adapter-quarantined", "runbooks.md#mainstayadapterquarantined"},
     {"adapter-renamed", "integration/definition.md#rename-an-adapter"},
+    {"adapter-setup", "integration/dead-letters.md#check-notices"},
     {"adapter-without-node", "operations.md#manage-adapters"},
     {"alerts-differ", "monitoring.md#set-up-alerts"},
     {"alerts-failing", "monitoring.md#when-a-delivery-fails"},

@@ -135,6 +135,9 @@ std::vector<std::string> settings_of_version_six(const AdapterDefinition& defini
   const json::Value* partner = json::find(definition.settings, "/envelope/partner_id");
   if (definition.kind == "edi" && partner != nullptr && partner->is(json::Type::array))
     names.emplace_back("a list in partner_id");
+  if (std::ranges::contains(definition.exports, std::optional{WallTime{}},
+                            &ExportDefinition::since))
+    names.emplace_back(R"(since = "beginning")");
   return names;
 }
 

@@ -96,7 +96,8 @@ Intake::Intake(const AdapterDefinition& definition, const AdapterEpoch& epoch, A
       epoch_{epoch},
       adapter_{adapter},
       port_{port},
-      letters_{epoch.adapter, [this](const LetterRow& letter) { return records_of(letter); }} {}
+      letters_{epoch.adapter, definition.source && definition.source->order == SubjectOrder::strict,
+               [this](const LetterRow& letter) { return records_of(letter); }} {}
 
 void Intake::follow(const record::StateReader& view) {
   letters_.follow(view);
@@ -120,17 +121,11 @@ std::vector<Incoming> Intake::due(const record::StateReader& view) const {
   return due;
 }
 
-// With the order `latest`, only a held message and the messages behind it block their ordering key.
 bool Intake::waits_behind(const Incoming& incoming) const {
-  if (MUTANT(parked_subject_overtaken)) return false;
-  for (const auto& [sort_key, letter] : letters_.of(subject_of(incoming.message))) {
-    // A retried dead letter waits only for earlier dead letters.
-    if (incoming.letter && sort_key.second == incoming.letter_key) return false;
-    if (definition_.source->order == SubjectOrder::strict || letter.row.is_held() ||
-        letter.row.kind == to_string(LetterClass::behind))
-      return true;
-  }
-  return false;
+  const auto* first = letters_.first_blocking(subject_of(incoming.message));
+  if (first == nullptr || MUTANT(parked_subject_overtaken)) return false;
+  // A retried dead letter waits only for earlier dead letters.
+  return !incoming.letter || first->first < std::pair{incoming.letter->first, incoming.letter_key};
 }
 
 const record::Declaration& Intake::declaration_of(const record::StateReader& view,

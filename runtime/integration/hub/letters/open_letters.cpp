@@ -4,8 +4,8 @@
 
 namespace mainstay::integration {
 
-OpenLetters::OpenLetters(const std::string& adapter, Identify identify)
-    : feed_{adapter, {hub::letters}}, identify_{std::move(identify)} {}
+OpenLetters::OpenLetters(const std::string& adapter, bool is_strict, Identify identify)
+    : feed_{adapter, {hub::letters}}, is_strict_{is_strict}, identify_{std::move(identify)} {}
 
 void OpenLetters::follow(const record::StateReader& view) {
   feed_.keep_up(
@@ -36,9 +36,19 @@ void OpenLetters::drop(const std::string& key) {
   sort_keys_.erase(known);
 }
 
-// Marks the oldest dead letter of an ordering key as due if it was only waiting for an earlier one.
+const OpenLetters::OfSubject::value_type* OpenLetters::first_blocking(
+    const std::string& subject) const {
+  for (const auto& entry : of(subject))
+    if (const LetterRow& row = entry.second.row;
+        is_strict_ || row.is_held() || row.kind == to_string(LetterClass::behind))
+      return &entry;
+  return nullptr;
+}
+
 void OpenLetters::mark_first(const std::string& subject) {
-  const auto& [sort_key, letter] = *subjects_.at(subject).begin();
+  const auto* first = first_blocking(subject);
+  if (first == nullptr) return;
+  const auto& [sort_key, letter] = *first;
   if (letter.row.kind == to_string(LetterClass::behind) && letter.row.has_whole_body())
     due_.emplace(subject, sort_key.first, sort_key.second);
 }

@@ -38,13 +38,16 @@ class OpenLetters {
   // Returns the records that a dead letter's message would write.
   using Identify = std::function<std::vector<MappedRecord>(const LetterRow&)>;
 
-  explicit OpenLetters(const std::string& adapter, Identify identify = {});
+  // Unless `is_strict`, only held dead letters and those behind them block their ordering key.
+  OpenLetters(const std::string& adapter, bool is_strict, Identify identify);
 
   // Reads all dead letters on the first call, and afterwards only the changes.
   void follow(const record::StateReader& view);
   // Updates the cache with a dead letter that was just committed, whether it is open or not.
   void take(const std::string& key, LetterRow row);
 
+  // Returns the oldest dead letter that blocks the ordering key, or null.
+  const OfSubject::value_type* first_blocking(const std::string& subject) const;
   const OfSubject& of(const std::string& subject) const;
   // Adds to `subjects` the ordering keys of the dead letters whose messages would write this
   // record.
@@ -69,10 +72,12 @@ class OpenLetters {
   using SortKey = std::tuple<std::string, std::string, std::string>;
   // Removes the dead letter with this row key from all members below.
   void drop(const std::string& key);
-  // Marks the oldest dead letter of an ordering key as due, if it only waited for an earlier one.
+  // Marks the first blocking dead letter of an ordering key as due, if it only waited for an
+  // earlier one.
   void mark_first(const std::string& subject);
 
   RowFeed feed_;
+  const bool is_strict_;
   // The dead letters by ordering key. The other containers are indexes into this map.
   std::map<std::string, OfSubject> subjects_;
   std::map<std::string, SortKey> sort_keys_;  // Keyed by row key.

@@ -64,6 +64,13 @@ std::vector<Case> cases() {
        [](Evidence& e) { e.adapters[0].parked = e.adapters[0].missing["effects.settle"] = 3; },
        {"declaration-missing"},
        "3 dead letters are waiting for the setting 'effects.settle'"},
+      {"a table that lacks a trigger",
+       [](Evidence& e) {
+         e.adapters[0].has_setup_problem = true;
+         e.adapters[0].detail = "no trigger";
+       },
+       {"adapter-setup"},
+       "no trigger"},
       {"effects that nobody carries out",
        [](Evidence& e) {
          e.adapters[0].pending = 2;

@@ -54,6 +54,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'doubtful-documents': ['适配器 {adapter} 有 {count} 项内容需要人工核查：{documents}', '虽然没有死信，数据仍可能有误或缺失。', '在适配器页逐项核查，然后标记为已核查。'],
   'dead-letters': ['适配器 {adapter} 有 {count} 条死信等待处理', '死信会阻塞顺序键相同的后续消息和出站操作。', '查看原因，修正后重放，或将其丢弃。'],
   'declaration-missing': ['适配器 {adapter} 有 {waiting} 条死信在等待配置项 {setting}', '在添加该配置项之前，这些死信以及顺序键相同的后续消息和出站操作都会等待。', '按死信原因中给出的内容，在每个节点的适配器定义中添加该配置项。'],
+  'adapter-setup': ['适配器 {adapter} 发现数据表有问题，或其回查持续失败', '变更可能被遗漏，出站操作可能失败。', '在适配器页查看提示，并排除其中描述的问题。'],
   'lane-stuck': ['适配器 {adapter} 有 {pending} 个出站操作在等待，最久的已等待 {age_seconds}', '外部系统的数据已过时。', '检查外部系统是否可用。'],
   'heartbeat-overdue': ['适配器 {adapter} 的心跳消息已中断 {age_seconds}', '真实消息很可能也无法到达。', '检查到外部系统的数据链路。'],
   'files-unread': ['适配器 {adapter} 有 {count} 个文件未读取，最早的是 {file}', '文件中的单据没有进入 Mainstay。', '重命名文件、修正文件名模式，或移走文件。'],

@@ -57,6 +57,17 @@ TEST_F(HeldMessageTest, LaterMessagesWaitAndFollowInOrder) {
   EXPECT_EQ(waiting().in + waiting().to_be_tried, 0U);
 }
 
+TEST_F(HeldMessageTest, OneThatThenFailsOtherwiseStopsBlocking) {
+  RawMessage broken = order_message("A", "1");
+  broken.body = "unclear";
+  give(broken);
+  give(order_message("A", "2", "picked"));
+  work_under("first");
+  work_under("declared");
+  EXPECT_EQ(state_of("A"), "picked");
+  EXPECT_EQ(waiting().in, 1U);
+}
+
 TEST_F(HeldMessageTest, OnlyAnotherDefinitionRetriesThem) {
   for (int i = 0; i < 250; ++i) give(order_message(std::to_string(i), "1", "unclear"));
   work_under("first");
