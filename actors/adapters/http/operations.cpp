@@ -47,7 +47,8 @@ Value declared_fields(const HttpOut& out, std::string_view response) {
 }
 
 // Builds a receipt with the status, the ETag, the Location and the body. The body is stored as
-// "body" (JSON) or "text". If it is too large or not UTF-8, only its size is stored.
+// "body" (JSON) or "text". If it is too large, is not UTF-8 or has none of the declared fields,
+// only its size is stored.
 Value receipt_of(const HttpOut& out, const http::Reply& reply) {
   Value receipt = Value::object();
   receipt.set("status", Value::number(reply.status));
@@ -55,10 +56,11 @@ Value receipt_of(const HttpOut& out, const http::Reply& reply) {
     if (const auto value = reply.headers.find(name))
       receipt.set(name[0] == 'E' ? "etag" : "location", Value::string(std::string{*value}));
   constexpr std::size_t kept_bytes_max = 56 * limits::kib;
-  if (reply.body.empty()) return receipt;
+  const bool needs_fields = out.receipt && !out.receipt->empty();
+  if (reply.body.empty() && !needs_fields) return receipt;
   const std::string text =
       out.receipt ? json::to_text(declared_fields(out, reply.body)) : reply.body;
-  if (text.size() <= kept_bytes_max) {
+  if (text.size() <= kept_bytes_max && !(needs_fields && text == "{}")) {
     const auto body = json::parse(text);
     Value kept = body.value_or(Value::string(text));
     if (well_formed(text) == text && json::to_text(kept).size() <= kept_bytes_max) {
@@ -66,7 +68,7 @@ Value receipt_of(const HttpOut& out, const http::Reply& reply) {
       return receipt;
     }
   }
-  receipt.set(integration::dropped_response_member, Value::number(text.size()));
+  receipt.set(integration::dropped_response_member, Value::number(reply.body.size()));
   return receipt;
 }
 

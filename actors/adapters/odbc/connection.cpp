@@ -116,7 +116,7 @@ Failure connect_failure(const DriverFailure& failure) {
 
 // Remembers rejected logins for all connections of this process, because a database locks an
 // account after a number of failures, however far apart they are. The pause starts at five minutes
-// and doubles, so the tenth attempt comes after almost two days. It is thread-safe.
+// and doubles up to a day, so the tenth attempt comes after almost two days. It is thread-safe.
 class RejectedLogins {
  public:
   // Fails during the pause of this login. Afterwards, it admits only one caller.
@@ -132,7 +132,7 @@ class RejectedLogins {
                               "minutes, or when you save the password file",
                               last.message, last.pause.count()));
     last.at = now;
-    last.pause *= 2;
+    last.pause = std::min<std::chrono::minutes>(2 * last.pause, std::chrono::days{1});
     return {};
   }
   void reject(const std::string& login, const std::string& message) {
@@ -221,9 +221,8 @@ Result<void> Connection::connect() {
       timeout);
   if (!answer && answer.error().sqlstate.starts_with("28"))
     rejected.reject(login, connect_failure(answer.error()).value().message);
-  else
-    rejected.forget(login);
   if (!answer) return connect_failure(answer.error());
+  rejected.forget(login);
   const std::string product = answer->rows.at(0).at(0).value_or("");
   dialect_ = find_dialect(options_.dialect.empty() ? product : options_.dialect);
   if (dialect_ != nullptr) return {};

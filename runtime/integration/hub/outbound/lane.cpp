@@ -18,6 +18,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
@@ -442,6 +443,10 @@ Result<ActionGroups> Lane::release_asked() {
     row->document = *document;
     row->state = row->attempt == 0 ? EffectState::intent : EffectState::unknown;
     row->detail.clear();
+    // Only an operator may have a call repeated that has reported a success.
+    if (json::flag_at(row->receipt, unconfirmed_operation) &&
+        !letter->resumes_under(definition_.hash))
+      row->receipt = {};
     // The dead letter stays open until the operation has a receipt.
     const LetterState next =
         MUTANT(letter_gone_before_receipt) ? LetterState::resolved : LetterState::released;

@@ -75,6 +75,23 @@ bool is_unconfirmed(const EffectRow& row) {
   return json::flag_at(row.receipt, unconfirmed_operation);
 }
 
+// Returns whether an unconfirmed operation has kept the response to its call.
+bool has_response(const EffectRow& row) {
+  return is_unconfirmed(row) && row.receipt.find(dropped_response_member) == nullptr;
+}
+
+// The field that quotes the response in the stored receipt of an unconfirmed operation.
+constexpr const char* quoted_response = "unconfirmed_response";
+
+// Returns the receipt that an operation keeps after a reported success. It makes the lane look the
+// operation up, but never repeat it, until an operator replays its dead letter.
+Value unconfirmed_receipt(Value receipt, const std::string& response) {
+  receipt = kept_receipt(std::move(receipt));
+  receipt.set(unconfirmed_operation, Value::boolean(true));
+  receipt.set(quoted_response, Value::string(beginning_of(response, limits::kib)));
+  return receipt;
+}
+
 constexpr const char* undone_key_reason =
     "the external system got another document under this operation's key after the restore point. "
     "Cancel that document there, and replay the dead letter. If it is the right one, discard the "
@@ -88,7 +105,7 @@ bool Lane::looks_up(const Waiting& waiting) const {
 
 Result<void> Lane::call_or_look_up(Waiting& waiting, ActionGroups& after) {
   std::vector<Action> own;
-  const bool lacks_response = looks_up(waiting) && !is_unconfirmed(waiting.row);
+  const bool lacks_response = looks_up(waiting) && !has_response(waiting.row);
   if (waiting.must_look_up && is_used_by_other_type(port_, adapter_, definition_, waiting.row,
                                                     revision_number(waiting.row)))
     skip_revision_number(waiting, Value::object(), own);
@@ -210,7 +227,10 @@ void Lane::take_found(Waiting& waiting, Value receipt, std::vector<Action>& afte
   ++counts_.found;
   call_succeeded();
   EffectRow& row = waiting.row;
-  if (is_unconfirmed(row)) return acknowledge(waiting, row.receipt, after);
+  if (is_unconfirmed(row)) {
+    if (has_response(row)) receipt = row.receipt;
+    return acknowledge(waiting, std::move(receipt), after);
+  }
   const auto view = port_.view();
   if (!view || waiting.is_in_doubt) return acknowledge(waiting, std::move(receipt), after);
   const bool was_called = row.attempt > 0 && row.state != EffectState::intent;
@@ -243,9 +263,9 @@ void Lane::await_confirmation(Waiting& waiting, std::vector<Action>& after) {
   park(waiting, LetterClass::unparsable,
        "the call got a success status, but the lookup does not find the operation. If the response "
        "is a rejection, fix its cause and replay the dead letter. If the lookup only lags, "
-       "increase 'settle' or add a 'success' rule. The response was: " +
-           waiting.row.detail,
-       after);
+       "set or increase 'settle' in [effects], or add a 'success' rule. The response was: " +
+           text_of(waiting.row.receipt, quoted_response),
+       after, definition_.effects.settle ? "" : "effects.settle");
 }
 
 void Lane::take_missing(Waiting& waiting, std::vector<Action>& after) {
@@ -287,18 +307,22 @@ void Lane::call(Waiting& waiting, std::vector<Action>& after) {
 
 void Lane::acknowledge(Waiting& waiting, Value receipt, std::vector<Action>& after) {
   EffectRow& row = waiting.row;
-  if (receipt.find(unconfirmed_operation) != nullptr) receipt.erase(unconfirmed_operation);
+  for (const char* field : {unconfirmed_operation, quoted_response})
+    if (receipt.find(field) != nullptr) receipt.erase(field);
   // An application waits for the response, so it must not get a result without it.
   if (receipt.find(dropped_response_member) != nullptr && row.content != other_content &&
       !results_collection(definition_, row.source_collection, row.mapping).empty()) {
-    // With an attempt, a replay begins with a lookup.
+    // With an attempt, a replay begins with a lookup. An idempotent adapter may have no lookup, so
+    // it fetches the response with another call.
     row.attempt = std::max(row.attempt, 1U);
-    return park(
-        waiting, LetterClass::conflict,
-        "the external system has applied the operation, but its response is too large for "
-        "the result, or is not text. In [[settings.out]], declare the fields to keep, as in "
-        "receipt = {tracking = \"/tracking\"}. Do not discard the dead letter",
-        after, "settings.out.receipt");
+    if (!adapter_.traits().idempotent)
+      row.receipt = unconfirmed_receipt(receipt, json::to_text(receipt));
+    return park(waiting, LetterClass::conflict,
+                "the external system has applied the operation, but its response is too large for "
+                "the result, is not text, or has none of the declared fields. In [[settings.out]], "
+                "declare the fields to keep, as in receipt = {tracking = \"/tracking\"}. Do not "
+                "discard the dead letter",
+                after, "settings.out.receipt");
   }
   ++counts_.acknowledged;
   if (const std::string warning = text_of(receipt, receipt_warning); !warning.empty())
@@ -352,7 +376,6 @@ void Lane::park(Waiting& waiting, LetterClass kind, const std::string& reason,
   ++counts_.parked;
   waiting.row.state = EffectState::parked;
   waiting.row.detail = reason;
-  if (is_unconfirmed(waiting.row)) waiting.row.receipt = {};
   note_result(waiting);
   LetterRow letter = letter_of_step(waiting.row, kind, time_text(port_.wall()));
   letter.hold_for(std::move(missing), definition_.hash);
@@ -495,8 +518,7 @@ void Lane::settle(Waiting& waiting, const EffectResult& result, std::vector<Acti
       if (!json::flag_at(result.receipt, unconfirmed_operation))
         return acknowledge(waiting, result.receipt, after);
       waiting.row.state = EffectState::unknown;
-      waiting.row.receipt = kept_receipt(result.receipt);
-      waiting.row.receipt.set(unconfirmed_operation, Value::boolean(true));
+      waiting.row.receipt = unconfirmed_receipt(result.receipt, detail);
       waiting.must_look_up = true;
       waiting.call_ends = now + call_lasts_at_most();
       waiting.due = now + backoff_.after(0);

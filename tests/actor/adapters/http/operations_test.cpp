@@ -199,6 +199,8 @@ TEST_F(OperationTest, TheReceiptKeepsTheDeclaredFieldsOfALargeResponse) {
   EXPECT_EQ(json::to_text(adapter->apply(issue_).receipt),
             R"({"status":201,"body":{"number":"T-1"}})");
   EXPECT_EQ(text_at(adapter->lookup(issue_).value().value(), "/body/number"), "T-1");
+  const auto mistaken = make(carrier, out + R"(,"receipt":{"number":"/absent"}}])");
+  EXPECT_NE(mistaken->apply(issue_).receipt.find("body_bytes"), nullptr);
 }
 
 TEST_F(OperationTest, AValueNeitherLeavesItsPathNorPutsAControlCharacterIntoAHeader) {

@@ -124,6 +124,34 @@ TEST_F(LaneCallsTest, ALookupThatLagsConfirmsTheResponseEvenForAnotherWorker) {
   EXPECT_THAT(letters(), IsEmpty());
 }
 
+TEST_F(LaneCallsTest, DeclaringSettleLooksAnUnconfirmedOperationUpButNeverRepeatsIt) {
+  definition.effects.settle.reset();
+  answer_with(unconfirmed_operation, json::Value::boolean(true));
+  order("A"), order("B");
+  settle();
+  EXPECT_EQ(letter("/missing"), "effects.settle");
+  counterpart.effects = {"ship/A/1"};
+  definition.effects.settle = Millis{20'000};
+  definition.hash = "declared";
+  settle();
+  EXPECT_EQ(effect("ship/A/1", "/state"), "acknowledged");
+  EXPECT_EQ(letter("/id") + letter("/missing"), "ship/B/1");
+  EXPECT_THAT(letter("/reason"), testing::EndsWith("200: queued"));
+  EXPECT_EQ(received.size(), 2U);
+}
+
+TEST_F(LaneCallsTest, AnOperationThatWaitsForItsResponseIsNotRepeatedIfTheLookupMissesIt) {
+  cluster.declare("results");
+  definition.exports[0].results = "results";
+  answer_with(dropped_response_member, json::Value::number(80'000));
+  order("A");
+  settle();
+  definition.hash = "declared";
+  settle();
+  EXPECT_THAT(received, ElementsAre("ship/A/1"));
+  EXPECT_EQ(letter("/state"), "parked");
+}
+
 TEST_F(LaneCallsTest, WithoutSettleAnUnknownOutcomeIsHeldUntilItIsDeclared) {
   definition.effects.settle.reset();
   lose_calls();
