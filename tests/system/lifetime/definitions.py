@@ -4,9 +4,13 @@ import pathlib
 import re
 import sys
 
+from tests.compat.declarations import with_filters
+
 HEARTBEAT = 'heartbeat = "3s"\n'
 POLL = 'poll = "200ms"'
 EFFECTS = '[effects]\nlanes = 1\nbackoff_min = "100ms"\nbackoff_max = "1s"\nbreaker_pause = "1s"\ncall_timeout = "5s"\nsettle = "1s"\n'
+# A new export of bookings needs `since`, and the previous release does not accept "beginning".
+ALL_EARLIER = 'since = "2000-01-01T00:00:00Z"\n'
 IDENTITY = {"collection": "/_record/collection", "key": "/_record/key"}
 FROM_ERP = {"value": "/origin/system", "equals": "erp"}
 ROW = {"type": "document", "key": {"$format": "{/_record/collection}/{/_record/key}"}, "revisions": True, "document": IDENTITY}
@@ -21,7 +25,7 @@ def source_of(build):
 
 
 def sample_plant(build, plant):
-    """Uses the examples that came with the build, as somebody who installed that release would."""
+    """Uses the examples that came with the build, as somebody who installed that release would, with the upgrade's required lines."""
     examples = source_of(build) / "config/examples/plant"
     files = {str(path.relative_to(examples)): path.read_text(encoding="utf-8") for path in examples.rglob("*.*")}
     over_http = files.pop("http/mes.toml")
@@ -31,11 +35,13 @@ def sample_plant(build, plant):
         over_http = re.sub(r"\[settings\.webhook].*?\n\n", reports.replace("report", "quality"), over_http, flags=re.DOTALL)
         files["mes.toml"] = over_http.replace('"../', '"').replace(":8090", f":{plant.options.mes_port}").replace('t = "2s"', 't = "5s"')
     for name in ("erp.toml", "mes.toml", "wms.toml"):
-        files[name] = HEARTBEAT + files[name].replace('"../plant', f'"{plant.directory}').replace('poll = "100ms"', POLL)
+        files[name] = HEARTBEAT + with_filters(files[name]).replace('"../plant', f'"{plant.directory}').replace('poll = "100ms"', POLL)
+    reports = json.loads(files["in/mes-report.json"])
+    reports["records"][0]["value"]["extension"]["parallel"] = True
     orders = json.loads(files["out/wms-order.json"])
     for effect in orders["effects"]:
         effect["when"] = {"all": [FROM_ERP, effect["when"]]}
-    return {**files, "out/wms-order.json": json.dumps(orders)}
+    return {**files, "in/mes-report.json": json.dumps(reports), "out/wms-order.json": json.dumps(orders)}
 
 
 def shop(flags, directory, version):
@@ -65,9 +71,10 @@ def depot(flags, receiver, exports):
     content = {"status": "/status", "lines": {"$each": "/lines", "value": {"quantity": "quantity"}}}
     orders = [effect("/{/revision}", {"not": {"any": [FROM_ERP, removed]}}, content), effect("/removed", removed, {})]
     settings = _file_receiver(receiver.directory) if "depot-files" in flags else _http_receiver(receiver.port, "depot-idempotent" in flags)
+    added = "".join(_export(name) + ALL_EARLIER for name in sorted(exports))
     return {"depot-order.json": json.dumps({"mapping": "depot-order", "version": 1, "effects": orders, "trace": "/order"}),
             "row.json": json.dumps({"mapping": "row", "version": 1, "effects": [ROW]}),
-            "depot.toml": settings + EFFECTS + _export("orders", "depot-order.json") + "".join(map(_export, sorted(exports)))}
+            "depot.toml": settings + EFFECTS + _export("orders", "depot-order.json") + added}
 
 
 def report(name, directory):
