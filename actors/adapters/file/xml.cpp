@@ -94,7 +94,7 @@ bool is_name(std::string_view name) {
 }
 
 // Fails for a character that XML 1.0 cannot hold, even as a character reference.
-Result<std::string> text_of(const Value& value, const std::string& field) {
+Result<std::string> xml_text(const Value& value, const std::string& field) {
   if (value.is(Type::null)) return "";
   std::string text = value.is(Type::boolean) ? json::to_text(value) : value.text();
   const auto is_forbidden = [](unsigned char c) {
@@ -125,19 +125,19 @@ Result<void> add(pugi::xml_node parent, const std::string& name, const Value& va
     if (value.is(Type::object))
       return fail(Errc::invalid_argument,
                   "an XML attribute cannot contain an object. Change the field " + name);
-    TRY_ASSIGN(const std::string text, text_of(value, name));
+    TRY_ASSIGN(const std::string text, xml_text(value, name));
     parent.append_attribute(name.c_str() + 1).set_value(text.c_str());
     return {};
   }
   pugi::xml_node node = parent.append_child(name.c_str());
   if (!value.is(Type::object)) {
-    TRY_ASSIGN(const std::string text, text_of(value, name));
+    TRY_ASSIGN(const std::string text, xml_text(value, name));
     if (!text.empty()) node.append_child(pugi::node_pcdata).set_value(text.c_str());
     return {};
   }
   for (const auto& [member, inner] : value.members()) {
     if (member == "#text" && !inner.is(Type::object) && !inner.is(Type::array)) {
-      TRY_ASSIGN(const std::string text, text_of(inner, name));
+      TRY_ASSIGN(const std::string text, xml_text(inner, name));
       node.append_child(pugi::node_pcdata).set_value(text.c_str());
     } else {
       TRY(add(node, member, inner));
