@@ -12,15 +12,15 @@ namespace {
 struct LetterIdentityTest : RereadTest {
   LetterIdentityTest() {
     definition.kind = "file";
-    map_states("");
+    map_orders("");
   }
-  void map_states(const std::string& more, const std::string& options = "") {
+  void map_orders(const std::string& more, const std::string& options = "") {
     map_states(definition, "order",
                R"({"mapping":"in","version":1,"trace":"/ids/0","tables":{"states":{"good":"good")" +
                    more + R"(}},"records":[{"collection":"orders","each":"/ids","key":".",)" +
                    options + R"("value":{"state":{"$lookup":"/state","table":"states"}}}]})");
   }
-  void correct_mapping() { map_states(R"(,"odd":"odd","rare":"rare")"); }
+  void correct_mapping() { map_orders(R"(,"odd":"odd","rare":"rare")"); }
   // Adds a message to the external system. Its version is its position there, counted from 1.
   void send(const std::string& id, const std::string& orders, const std::string& state) {
     give({id, std::to_string(counterpart.messages.size() + 1), "order", "", "application/json",
@@ -63,7 +63,7 @@ TEST_F(LetterIdentityTest, ACorrectionUnderAnyNameMustReplaceAllRecords) {
 TEST_F(LetterIdentityTest, APartialOrOlderMessageIsNoCorrection) {
   for (const auto& [order, options] :
        {std::pair{"1", R"("operation":"merge",)"}, {"2", R"("sequence":"/state",)"}}) {
-    map_states("", options);
+    map_orders("", options);
     send("a", order, "odd");
     send("b", order, "good");
     run();
