@@ -89,6 +89,11 @@ std::uint64_t seen_hash(const std::string& collection, std::string_view key) {
   return xxh3_128(collection + "/" + std::string{key})[0];
 }
 
+// The items of two types may have the same ID. No collection's name begins with a slash.
+std::uint64_t item_hash(const std::string& type, std::string_view id) {
+  return seen_hash("/" + type, id);
+}
+
 // Returns whether applying `mapped` would change the record. `stored` is null if there is no
 // record.
 bool would_change(const record::StateReader& view, MappedRecord mapped, const Value& stored) {
@@ -240,8 +245,8 @@ Result<std::vector<MappedRecord>> LookBack::map(const RawMessage& message) {
 std::optional<Incoming> LookBack::compare(const record::StateReader& view,
                                           const RawMessage& message) {
   const auto records = map(message);
-  run_.listed.insert(seen_hash("", message.id));
-  if (!records || records->empty()) run_.seen.insert(seen_hash("", message.id));
+  run_.listed.insert(item_hash(message.type, message.id));
+  if (!records || records->empty()) run_.seen.insert(item_hash(message.type, message.id));
   const InboxRow identity = identity_of(parts_.epoch.adapter, message);
   const Remembered known = remembered_ever(view, parts_.definition, message);
   // Ignore the item if a poll has stored another state during this run, or if it predates the
@@ -301,7 +306,7 @@ Result<Step> LookBack::settle(std::vector<RawMessage> held) {
   return parts_.intake.take(std::move(items), {});
 }
 
-// The ID of a polled item begins with its type. A record that a client has imported names no
+// The ID of an ODBC row begins with its type. A record that a client has imported names no
 // mapping, and no poll has listed it.
 std::string LookBack::type_listing(const std::string& collection, const Value& origin) const {
   const std::string id = text_of(origin, "id");
@@ -326,10 +331,10 @@ void LookBack::check_record(const record::StateReader& view, const std::string& 
   const Value value = json::parse(stored.value.view()).value_or(Value{});
   const Value origin = origin_in(value);
   const std::string id = text_of(origin, "id");
-  if (!run_.systems.contains(text_of(origin, "system")) || run_.seen.contains(seen_hash("", id)))
-    return;
+  if (!run_.systems.contains(text_of(origin, "system"))) return;
   const std::string type = type_listing(collection, origin);
-  if (type.empty() || !minds_vanishing(*parts_.definition.source, type, collection, value) ||
+  if (type.empty() || run_.seen.contains(item_hash(type, id)) ||
+      !minds_vanishing(*parts_.definition.source, type, collection, value) ||
       (collection == "shipments" && is_shipped_request(view, stored)))
     return;
   RawMessage report = vanished_message(type, collection, key, value);
@@ -375,7 +380,7 @@ std::vector<Incoming> LookBack::take_vanished() {
     for (auto& [id, report] : reports) {
       if (!deleted || !deleted->contains(id)) continue;
       Incoming& one = vanished.emplace_back(std::move(report));
-      if (run_.listed.contains(seen_hash("", id)))
+      if (run_.listed.contains(item_hash(type, id)))
         one.doubt = remade_text;
       else if (has_other_polls && parts_.definition.source->contract_of(type).vanished !=
                                       Contract::Vanished::undeclared)

@@ -341,6 +341,16 @@ TEST_F(VanishedTest, ARecordWhoseItemIsStillListedIsNotCancelled) {
             "confirmedconfirmedheld vanished/orders/old key;");
 }
 
+TEST_F(VanishedTest, AnItemOfAnotherTypeMayHaveTheSameId) {
+  declare(Contract::Vanished::cancelled);
+  definition.source->types["note"] = lab_mapping(R"({"mapping":"note","version":1,
+      "records":[{"collection":"orders","key":{"$const":"note"},"value":{"id":"/id"}}]})");
+  table["note"] = table.at("A");
+  table["note"].type = "note";
+  lose("A");
+  EXPECT_EQ(status_of("A") + noticed(), "cancelled");
+}
+
 TEST_F(VanishedTest, EventsMayDisappear) {
   definition.source->contracts.at("order") = {};
   lose("A");
