@@ -92,8 +92,11 @@ Result<void> Filter::add(std::string pointer, std::string value) {
 
 Result<void> Filter::check(const json::Value& declaration) const {
   const json::Value* schema = declaration.find("schema");
+  // A ledger's schema describes only the field `data` of its entries.
+  const std::string root = declaration.find("ledger") == nullptr ? "" : "/data";
   for (const Condition& condition : conditions_)
-    if (schema != nullptr && rules_out(*schema, condition.pointer))
+    if (schema != nullptr && condition.pointer.starts_with(root + "/") &&
+        rules_out(*schema, std::string_view{condition.pointer}.substr(root.size())))
       return fail(Errc::invalid_argument,
                   "the collection's schema allows no single value at '" + condition.pointer +
                       "'. Check the spelling. For the items of an array, write /lines/*/item");

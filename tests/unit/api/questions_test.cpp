@@ -282,6 +282,17 @@ TEST_F(QuestionTest, AFilterIsRejectedOnlyIfTheSchemaRulesItsFieldOut) {
     EXPECT_EQ(status(field), 400) << field;
 }
 
+TEST_F(QuestionTest, TheSchemaOfALedgerRulesOutOnlyFieldsOfItsData) {
+  backend.declare("moves", R"({"kind":"ledger","ledger":{"dimensions":["bin"]},
+      "schema":{"additionalProperties":false,"properties":{"reason":{"type":"string"}}}})");
+  const auto status = [this](const char* field) {
+    return query(fmt::format("collections/moves/records?where[/{}]=1", field)).status;
+  };
+  for (const char* field : {"data/reason", "quantity", "to/bin"})
+    EXPECT_EQ(status(field), 200) << field;
+  EXPECT_EQ(status("data/raeson"), 400);
+}
+
 TEST_F(QuestionTest, ASpreadsheetConvertsOnlyAmountsAndDatesThatItKeepsExact) {
   put("notes", "a", R"({"lot":"1.10","price":"1.10","total":"=1+1","n":1234567890123456})");
   put("notes", "b", R"({"lot":"2026-01-02","n":null,"x":{"due":"2026-01-02"},"x.due":[1,2]})");
