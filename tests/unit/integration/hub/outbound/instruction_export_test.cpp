@@ -561,8 +561,10 @@ TEST_F(JobExportTest, ReportsThatFitNoStepAreNamed) {
   report("1", R"(,"segment":"10","machine":"p/e/saw","cumulative":true)");
   EXPECT_THAT(letters(), IsEmpty());
   report("2", R"(,"segment":"20","machine":"saw")" + finished);
-  EXPECT_THAT(letters(), ElementsAre(AllOf(HasSubstr("count twice"), HasSubstr("does not finish"),
-                                           HasSubstr("counted too"))));
+  EXPECT_THAT(letters(), ElementsAre(AllOf(HasSubstr("second machine or step"),
+                                           HasSubstr("does not finish"))));
+  report("2", R"(,"segment":"10","machine":"saw")");
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("counted too")));
   remove("production_reports", "2");
   change(R"({"segments":[{"segment":"1"},{"segment":"2"}]})");
   EXPECT_THAT(letters(), ElementsAre(HasSubstr("count as finished")));
