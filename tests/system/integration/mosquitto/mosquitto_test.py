@@ -6,6 +6,7 @@ import random
 import threading
 import time
 import unittest
+import unittest.mock
 from unittest import mock
 
 from tests.system.integration.driver import Adapter, AdapterError, DriverGone
@@ -408,6 +409,8 @@ class LoginTest(MosquittoCase):
             with self.assertRaises(AdapterError) as raised:
                 self.adapter(**settings).fetch()
             self.assertEqual(code, raised.exception.code)
+        with unittest.mock.patch.dict("os.environ", SSL_CERT_FILE=self.broker.ca_file):  # The system now trusts the broker.
+            self.assertEqual([], self.adapter(username="hub", password_file=right).fetch()["messages"])
 
 
 def main():
