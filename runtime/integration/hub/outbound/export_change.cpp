@@ -22,14 +22,12 @@
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
-#include "runtime/integration/hub/outbound/instructed.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/sent_keys.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/remap/edits.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
-#include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
 
@@ -48,6 +46,15 @@ Decimal line_amount(const Value& line, const char* pointer) {
 const char* number_field(std::string_view collection) {
   if (collection == "shipments") return "shipment";
   return collection == "receipts" ? "receipt" : "order";
+}
+
+// Returns the quantities of a production report, a shipment or a receipt.
+std::vector<Decimal> booked_quantities(const Value& booking) {
+  std::vector<Decimal> quantities{line_amount(booking, "/good"), line_amount(booking, "/scrap")};
+  for (const Value& line : items_at(booking, "lines"))
+    for (const char* pointer : {"/shipped", "/received"})
+      quantities.push_back(line_amount(line, pointer));
+  return quantities;
 }
 
 bool has_good_parts(const Value& job) {
@@ -173,9 +180,12 @@ std::optional<bool> ExportChange::was_due_before_since() const {
 std::optional<ExportReport> ExportChange::check_skipped_booking() const {
   if (!is_booking(plan.version) || is_waiting()) return std::nullopt;
   const auto is_skipped = was_due_before_since();
-  if (!is_skipped) return unsent_old_booking();
-  if (*is_skipped) return ExportReport{ExportReport::Kind::unchanged};
-  return std::nullopt;
+  if (is_skipped == false) return std::nullopt;
+  // The receiver has the booking from elsewhere, so it lacks a correction of the quantities.
+  const Value earlier = before->value(), now = plan.version.value();
+  const bool is_corrected = !is_remapped() && booked_quantities(earlier) != booked_quantities(now);
+  if (!is_skipped.has_value() || is_corrected) return unsent_old_booking();
+  return ExportReport{ExportReport::Kind::unchanged};
 }
 
 bool ExportChange::is_renumbered_booking() const {
@@ -273,16 +283,6 @@ bool ExportChange::books_again(const ExportPlan& with, const Mapped& mapped) con
       cause == ExportCause::remap && is_ledger(plan.view, plan.version.collection);
   return (is_remapped_entry || is_booking(plan.version)) &&
          std::ranges::any_of(mapped.effects, is_booked_again);
-}
-
-bool ExportChange::rules_out_lost_revision(const ExportPlan& with, const MappedEffect& effect,
-                                           const EffectRow& sent) const {
-  // An earlier release sent every change, and its revisions lack the hash `written`.
-  return is_verifying_loss(plan.view, plan.adapter) && sent.state == EffectState::acknowledged &&
-         sends_whole_instruction(exported) && exported.changed_bookings != ChangedBookings::send &&
-         WrittenForm{definition, effect.type}.repetition() == WrittenForm::Repetition::adds &&
-         is_booking(plan.version) && drops_revision_mark(with, effect) &&
-         sent.written == written_hash(with, effect);
 }
 
 bool ExportChange::changes_topic(const Mapped& now, const Mapped& earlier) const {

@@ -108,10 +108,6 @@ class ExportChange {
   // so if the export declares it, or else if the adapter neither writes the fields that mark a
   // revision nor replaces the earlier one. `with` is the plan that has produced `mapped`.
   bool books_again(const ExportPlan& with, const Mapped& mapped) const;
-  // Returns whether a restore or take-over is being verified, but the receiver certainly has this
-  // booking as `sent`, because the export can neither revise nor withdraw it.
-  bool rules_out_lost_revision(const ExportPlan& with, const MappedEffect& effect,
-                               const EffectRow& sent) const;
   // Returns whether `now` addresses another MQTT topic than the last operation of a production
   // order. `earlier` is the output for the previous version, which stands in for a shrunk row.
   bool changes_topic(const Mapped& now, const Mapped& earlier) const;

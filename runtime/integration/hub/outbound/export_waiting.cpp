@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "runtime/base/json_pointer.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/outbound/exporter.hpp"
@@ -22,6 +23,32 @@ namespace {
 
 constexpr std::size_t retried_per_step_max = 100;
 constexpr std::size_t searched_per_step_max = 2'000;
+
+// Returns the write with which the cluster first knew this definition. That is earlier than the
+// adapter's assignment to a node, and a restart does not change it.
+record::Record first_listing(const record::StateReader& view, const AdapterDefinition& definition) {
+  record::Record first =
+      view.find_record(hub::adapters, definition.name).value_or(record::Record{});
+  const std::string pointer = "/adapters/" + definition.name + "/hash";
+  const auto lists_it = [&](const RecordVersion& row) {
+    const json::Value value = row.value();
+    const json::Value* hash = json::find(value, pointer);
+    return hash != nullptr && *hash == json::Value::string(definition.hash);
+  };
+  record::Revision oldest_row = UINT64_MAX;
+  view.scan_records(hub::nodes, "", "", [&](std::string_view key, const record::Record& current) {
+    oldest_row = std::min(oldest_row, current.created_revision);
+    for (auto row = version_at(view, hub::nodes, std::string{key}); row && lists_it(*row);
+         row = version_before(view, *row))
+      if (row->record.revision < first.revision) first = row->record;
+    return true;
+  });
+  // The cluster's first adapters make a node declare the collections, and only then write its row.
+  if (first.revision == oldest_row)
+    if (const auto declared = view.find_record(record::system_collection::collections, hub::nodes))
+      first.revision = declared->created_revision;
+  return first;
+}
 
 }  // namespace
 
@@ -58,6 +85,7 @@ Result<Step> Exporter::find_earlier_booking() {
   bool is_found = false;
   {
     TRY_ASSIGN(const auto view, port_.view());
+    if (searched_key_.empty()) started_at_ = first_listing(*view, definition_).revision;
     const bool are_entries = is_ledger(*view, exported.collection);
     const ExporterCounts counts = counts_;
     const auto would_send = [&](const RecordVersion& version) {
@@ -102,9 +130,9 @@ void Exporter::keep_held(const record::StateReader& view,
     if (known && known->state == LetterState::parked) continue;
     // The advised time must not advance, or it would skip the bookings since the export was added.
     const bool is_known = known && known->state != LetterState::resolved;
-    const auto start = view.find_record(hub::adapters, epoch_.adapter).value_or(record::Record{});
     const std::string added =
-        is_known ? known->first : time_text(WallTime{Millis{start.stamp.millis}});
+        is_known ? known->first
+                 : time_text(WallTime{Millis{first_listing(view, definition_).stamp.millis}});
     const ExportPlan plan = plan_of(view, actions, *exported, none);
     LetterRow letter = plan.held_letter(
         {"export.since",

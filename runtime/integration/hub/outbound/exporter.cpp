@@ -114,8 +114,6 @@ Result<void> Exporter::load() {
     if (!one.since && (is_first_start || std::ranges::contains(added_, &one)) &&
         holds_bookings(*view, one.collection))
       undecided_.push_back(&one);
-  started_at_ =
-      view->find_record(hub::adapters, epoch_.adapter).value_or(record::Record{}).revision;
   letters_.forget();
   loaded_ = true;
   return {};

@@ -524,7 +524,6 @@ class InstructionExport {
       if (sent->state == EffectState::refused || sent->content == other_content) return false;
       const bool is_undone = sent->source_order() == SourceOrder{};
       if (is_undone && !change_.is_derived()) return false;
-      if (change_.rules_out_lost_revision(plan, one, *sent)) return true;
       if (is_delivery_ && sent->mapping == plan_.mapping.label() && is_comparable(*sent))
         return false;
       return !may_be_outdated(plan_, one.key, *sent);

@@ -58,7 +58,7 @@ TEST(DefinitionTest, MistakesAreNamedWithTheirPlace) {
   EXPECT_THAT(refusal(R"({"kind":"file","export":[{"collection":"c","input":"record"}]})"),
               HasSubstr("together with a mapping"));
   EXPECT_THAT(refusal(R"({"kind":"file","export":[{"since":"now"}]})"),
-              HasSubstr("since: expected a time"));
+              HasSubstr(R"(since: expected "beginning" or a time)"));
   EXPECT_THAT(refusal(R"({"kind":"file","export":[{"collection":"c","changed_bookings":"yes"}]})"),
               HasSubstr("changed_bookings: expected \"send\" or \"hold\""));
   for (const char* wrong : {R"("R1")", R"({"/site":1})", R"({"/site":["R1",1]})"})

@@ -61,6 +61,20 @@ TEST_F(NewExportTest, BookingsThatTheExportWouldNotSendHoldNothing) {
   EXPECT_THAT(letters(), IsEmpty());
 }
 
+TEST_F(NewExportTest, ABookingIsNotEarlierOnceANodeHasTheDefinition) {
+  const std::string filter = "except={'/shipment'='S'}";
+  start_own("shipments", "", filter, "twin");  // It has the same hash.
+  exporter.reset();
+  cluster.put(hub::nodes, "1", "{}");
+  const std::string row = R"({"adapters":{"shop":{"hash":")" + definition.hash + R"("}},"boot":)";
+  cluster.put(hub::nodes, "1", row + "1}");
+  ship_another();
+  cluster.put(hub::nodes, "1", row + "2}");
+  start_own("shipments", "", filter);
+  EXPECT_THAT(sent(), ElementsAre(StartsWith("shipments/wms/T/1")));
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
 TEST_F(NewExportTest, AnExportThatAlreadyRunsNeedsNoSince) {
   start_own("shipments", "", since_now());
   start_own("shipments", "");
@@ -87,6 +101,13 @@ TEST_F(NewExportTest, AnEditDoesNotSendABookingThatSinceHasSkipped) {
     replay();
     EXPECT_THAT(sent(), SizeIs(1));
   }
+}
+
+TEST_F(NewExportTest, ACorrectionOfASkippedBookingIsADeadLetter) {
+  start_own("shipments", "", since_now());
+  ship({line("BOLT", "4", "C62")});
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("earlier booking")));
 }
 
 TEST_F(NewExportTest, AnAdapterForOnePartnerStatesWhichDocumentsItGets) {

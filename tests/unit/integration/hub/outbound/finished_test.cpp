@@ -112,7 +112,6 @@ TEST_F(FinishedTest, AnOpenDeadLetterDoesNotMakeTheClosingAWithdrawal) {
 TEST_F(FinishedTest, ACutThatTheMappingHasSkippedIsSentOrReportedWhenTheOrderCloses) {
   for (const std::string skipped : {R"("partial")", R"("partial","closed")"}) {
     const bool skips_closing = skipped.contains("closed");
-    sell("confirmed");
     start_own(
         "orders",
         R"({"mapping":"m","version":1,"when":{"not":{"value":"/status","in":[)" + skipped + R"(]}},
@@ -120,6 +119,7 @@ TEST_F(FinishedTest, ACutThatTheMappingHasSkippedIsSentOrReportedWhenTheOrderClo
       "document":{"action":"/action","quantity":"/order_lines/0/quantity"}}]})",
         fmt::format("input='instruction'\nsince='{}'", time_text(cluster.wall())),
         skips_closing ? "skips" : "sends");
+    sell("confirmed");
     sell("partial", R"(,"cancelled":"4")");
     EXPECT_THAT(sent(), ElementsAre(HasSubstr("new")));
     sell("closed", R"(,"cancelled":"4")");

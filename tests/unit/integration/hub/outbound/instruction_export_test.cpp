@@ -491,6 +491,7 @@ TEST_F(JobExportTest, AJobThatTheMappingCannotWithdrawMovesOnlyAfterAReplay) {
 TEST_F(JobExportTest, AnOperatorDecidesWhetherAJobLeavesALineThatIsDown) {
   start_example("mes", "mqtt/mes.toml");
   definition.effects.lanes = 1;
+  definition.effects.settle = Millis{2'000};
   Texts accepted;
   counterpart.answer = [&accepted](const Effect& effect) {
     if (text_of(effect.document, "line") == "L1")

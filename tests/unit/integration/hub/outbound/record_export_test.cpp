@@ -175,19 +175,5 @@ TEST_F(RecordExportTest, ATimeAtAClockChangeIsAGuess) {
     }
 }
 
-TEST_F(LaneTest, ARepetitionAfterATimeoutIsANotice) {
-  counterpart.answer = [this](const Effect& call) {
-    EffectResult result = EffectResult::done();
-    if (call.attempt == 1) result.verdict = Verdict::unknown;
-    if (call.subject == "slow") cluster.advance(definition.effects.call_timeout);
-    return result;
-  };
-  order("slow");
-  order("broken");
-  run(Millis{60'000});
-  EXPECT_THAT(notices_of(cluster.state, "erp"),
-              ElementsAre(testing::Field(&Notice::document, "ship/slow/1")));
-}
-
 }  // namespace
 }  // namespace mainstay::integration

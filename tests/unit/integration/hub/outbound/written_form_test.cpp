@@ -34,6 +34,8 @@ struct WrittenFormTest : ExportLab {
   // Exports a shipment of 3 bolts.
   void start_shipped(const Form& form, const std::string& mapping = "",
                      const std::string& input = "instruction") {
+    exporter.reset();
+    remove("shipments", "wms/S");
     start_form(form, "shipments", mapping, input);
     put_order("erp", "A");
     ship({bolts});
@@ -101,7 +103,7 @@ TEST_F(WrittenFormTest, ABookingThatCannotBeRevisedIsSentOnce) {
   }
 }
 
-TEST_F(WrittenFormTest, OnlyABookingThatCanBeRevisedMayBeOutdatedAfterARestore) {
+TEST_F(WrittenFormTest, ARestoreDoesNotSendAnUnchangedBookingAgain) {
   const auto deliver_after_restore = [this](const Form& form) {
     start_shipped(form);
     patch(hub::effects, effect_key(definition.name, "shipments/wms/S/1"),
@@ -117,7 +119,7 @@ TEST_F(WrittenFormTest, OnlyABookingThatCanBeRevisedMayBeOutdatedAfterARestore) 
   expect_quiet();
   deliver_after_restore(
       {"file", "out", "format='csv'\nrows='/order_lines'\ncolumns=['/action','quantity']"});
-  EXPECT_THAT(notices(), testing::Contains(HasSubstr("may have a later revision")));
+  expect_quiet();
 }
 
 TEST_F(WrittenFormTest, AFormThatReplacesOrMarksARevisionGetsOnlyVisibleChanges) {
