@@ -33,6 +33,13 @@ bool search(const Value& at, const Value* wanted, std::string& pointer) {
   return false;
 }
 
+std::vector<const Scope*> addresses_of(const Reach& reach) {
+  std::vector<const Scope*> addresses;
+  addresses.reserve(reach.scopes.size());
+  for (const Scope& scope : reach.scopes) addresses.push_back(&scope);
+  return addresses;
+}
+
 }  // namespace
 
 std::string pointer_of(const Value& root, const Value* wanted) {
@@ -160,17 +167,26 @@ const Value* Path::find(const Scope& scope) const {
 }
 
 std::vector<std::pair<const Value*, const Scope*>> Path::find_all(const Reach& reach) const {
+  if (absolute_) {
+    const Value* value = follow(reach.scopes.front());
+    if (value == nullptr) return {};
+    return {{value, &reach.scopes.front()}};
+  }
+  std::vector<const Scope*> starts = addresses_of(reach);
   const Reach* at = &reach;
-  for (unsigned i = 0; i < up_; ++i) {
-    at = at->outer;
-    if (at == nullptr) return {};
+  for (unsigned i = 0; i < up_; ++i, at = at->outer) {
+    if (at->outer == nullptr) return {};
+    if (at->is_shared) {
+      starts = addresses_of(*at->outer);
+      continue;
+    }
+    for (const Scope*& start : starts) start = start->outer;
+    starts.erase(std::unique(starts.begin(), starts.end()), starts.end());
   }
   std::vector<std::pair<const Value*, const Scope*>> found;
-  for (const Scope& start : at->scopes) {
-    if (const Value* value = follow(start))
-      found.emplace_back(value, up_ == 0 ? &start : &reach.scopes.front());
-    if (absolute_) break;
-  }
+  for (const Scope* start : starts)
+    if (const Value* value = follow(*start))
+      found.emplace_back(value, up_ == 0 ? start : &reach.scopes.front());
   return found;
 }
 
@@ -227,7 +243,7 @@ Result<void> go_through(const std::vector<EachPath>& lists, const Scope& scope, 
 void reach_into(std::span<const EachPath> lists, const Reach& reach,
                 const std::function<void(const Reach&)>& visit) {
   if (lists.empty()) return visit(reach);
-  Reach inner{{}, &reach};
+  Reach inner{{}, &reach, !lists.front().path.starts_at_item()};
   for (const auto& [list, from] : lists.front().path.find_all(reach)) {
     std::span<const Value> items;
     if (list->is(Type::array))

@@ -51,6 +51,9 @@ struct Scope {
 struct Reach {
   std::vector<Scope> scopes;     // It is never empty.
   const Reach* outer = nullptr;  // The positions that "../" could refer to.
+  // Whether every position of `outer` reaches these items, as with the list "/lines". Otherwise,
+  // each item belongs only to its own Scope::outer.
+  bool is_shared = false;
 };
 
 // Collects the values of a document that at least one rule could read.
@@ -142,6 +145,7 @@ class Path {
   std::vector<std::pair<const Value*, const Scope*>> find_all(const Reach& reach) const;
   std::string pointer(const Scope& scope) const;
   const std::string& text() const { return text_; }
+  bool starts_at_item() const { return !absolute_ && up_ == 0; }
 
  private:
   // Follows the steps that come after the last "../".

@@ -232,7 +232,7 @@ class Pick final : public Rule {
     reach_into(lists_, reach, [&](const Reach& items) {
       for (const Qualifier& one : by_)
         for (const auto& [value, from] : one.member.find_all(items)) coverage.add(value);
-      Reach matching{{}, items.outer};
+      Reach matching{{}, items.outer, items.is_shared};
       for (const Scope& item : items.scopes)
         if (rank_of(item)) matching.scopes.push_back(item);
       if (!matching.scopes.empty()) value_->cover(matching, coverage);
