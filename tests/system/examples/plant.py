@@ -45,7 +45,9 @@ class ExamplePlant(unittest.TestCase):
         if path.endswith("/sent") or system not in (*vendors.POLLED, "shopify"):
             return 200, {}
         if system == "shopify":
-            return 200, {"access_token": "issued"} if path.endswith("/access_token") else {"orders": [vendors.example("http/shopify_order")]}
+            if path.endswith("/access_token"):
+                return 200, {"access_token": "issued"}
+            return 200, {"orders": [vendors.example("http/shopify_order")]}
         return 200, vendors.POLLED[system](self.state, path, query, body)
 
     def definition(self, name, reads=False, system=None):
