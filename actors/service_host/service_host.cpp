@@ -240,15 +240,6 @@ Result<void> ServiceHost::check_services(const cluster::Standing& standing) {
   return {};
 }
 
-void ServiceHost::share_pauses(const record::StateReader& view,
-                               std::vector<record::Command>& writes) const {
-  if (!role_.is_paired() || !view.find_collection(parts_.tables.placed)) return;
-  if (may_act_ && !view.find_collection(placement::shared_pauses))
-    writes.push_back(placement::declare_shared_pauses());
-  for (record::Command& command : follow_shared_pauses(view, role_, parts_.tables))
-    writes.push_back(std::move(command));
-}
-
 // Commits a command. A conflict with another writer is no error, because the next tick retries.
 Result<void> ServiceHost::write(record::Command command) {
   TRY_ASSIGN(const auto outcome, port_.commit(std::move(command)));

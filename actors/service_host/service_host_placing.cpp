@@ -16,6 +16,7 @@
 #include "runtime/base/log.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/placement/access.hpp"
+#include "runtime/placement/shared_pause.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::service_host {
@@ -96,6 +97,15 @@ void ServiceHost::place(const record::StateReader& view, const cluster::Standing
       writes.push_back(std::move(command));
   }
   if (!urgent.actions.empty()) writes.insert(writes.begin(), std::move(urgent));
+}
+
+void ServiceHost::share_pauses(const record::StateReader& view,
+                               std::vector<record::Command>& writes) const {
+  if (!role_.is_paired() || !view.find_collection(parts_.tables.placed)) return;
+  if (may_act_ && !view.find_collection(placement::shared_pauses))
+    writes.push_back(placement::declare_shared_pauses());
+  for (record::Command& command : follow_shared_pauses(view, role_, parts_.tables))
+    writes.push_back(std::move(command));
 }
 
 }  // namespace mainstay::service_host
