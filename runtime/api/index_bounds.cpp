@@ -78,7 +78,8 @@ bool compares_as_time(const TimeParts& stored, const TimeParts& bound) {
          (is_plain_day(stored) || stored.zone.empty() == bound.zone.empty());
 }
 
-// Returns true if the index has a date that is not in the form of ISO 8601.
+// Returns true if the index has text that may be a date in another form than that of ISO 8601. Only
+// text without digits is certainly no date.
 bool has_local_date(const SeekIndex& seek) {
   const auto is_local = [](std::string_view key) {
     return !key.empty() && text::is_local_date(key.substr(1));
@@ -86,9 +87,9 @@ bool has_local_date(const SeekIndex& seek) {
   // This starts at the first string that is not empty.
   std::string key = seek({text_key_tag, '\x01'});
   for (int i = 0; i < texts_sampled_max && !key.empty(); ++i) {
-    if (is_local(key)) return true;
     // After the tag byte, an ISO date has four digits and a '-'.
     if (key.size() < 6 || key[5] != '-' || !all_digits(key.substr(1, 4))) {
+      if (std::ranges::any_of(key, is_digit)) return true;
       key = seek(record::after_index_key(key));
       continue;
     }
@@ -225,7 +226,7 @@ std::string IndexBound::mismatch_in_range(const SeekIndex& seek, bool is_upper) 
   if (time_ || time_in_key(key_ + "-01")
           ? has_local_date(seek)
           : value_.is(json::Type::string) && text::is_local_date(value_.text()))
-    return "the range would compare dates that are not in the form 2026-11-30 as text. Write all "
+    return "the range would compare dates with text that is not in the form 2026-11-30. Write all "
            "values and bounds in that form";
   return {};
 }

@@ -219,7 +219,9 @@ Result<void> scan_query(const record::StateReader& view, const std::string& coll
     TRY_ASSIGN(position, split_index_position(query.after));
     // A cursor beyond the range is rejected, because an empty last page would wrongly suggest that
     // the query has no results.
-    if (position.first > ranges.back().last_key()) return foreign_cursor();
+    const IndexRange& own =
+        position.first < ranges.back().first_key() ? ranges.front() : ranges.back();
+    if (position.first > own.last_key()) return foreign_cursor();
   }
   std::string last;
   for (const IndexRange& range : ranges) {

@@ -1,4 +1,4 @@
-// Tests the import of a stock list as the opening stock of a ledger.
+// Tests the import of ledger entries, above all of a stock list as the opening stock.
 #include "tests/unit/tool/fake_node.hpp"
 
 namespace mainstay::tool {
@@ -243,6 +243,52 @@ TEST_F(StockListTest, ARuleOfAnEntryIsWordedAsARule) {
   for (const Ran& ran : {tool({"ledger", "post", "stock_moves", entry}),
                          tool({"import", "stock_moves", "-"}, entry)})
     EXPECT_THAT(ran.err, HasSubstr("item: must be a string"));
+}
+
+struct LedgerImportTest : ToolTest {
+  void declare_guarded(const std::string& name) {
+    ok({"collection", "declare", name,
+        R"({"kind":"ledger","ledger":{"dimensions":["lot","at"],)"
+        R"("scale":3,"never_below":"0","except":[{"at":"S"}]}})"});
+  }
+  static std::string row(const std::string& cells, const std::string& from = "S",
+                         const std::string& to = "R") {
+    return cells + R"(;{"at":")" + from + R"("};{"at":")" + to + "\"};{\"n\":1}\n";
+  }
+  Ran load(const std::string& rows, std::vector<std::string> words = {}) {
+    words.insert(words.begin(), {"import", "a", "-"});
+    return tool(words, "id;lot;quantity;from;to;data\n" + rows);
+  }
+};
+
+TEST_F(LedgerImportTest, DoubtfulLinesAreNamed) {
+  declare_guarded("a");
+  EXPECT_EQ(load(row("1;L;-1") + row("2;L;1")).code, 2);
+  EXPECT_EQ(ok({"export", "a"}), "");
+  EXPECT_THAT(load(row("1;L;1.200") + row("1;L;1.200"), {"--decimal", "comma", "--json"}).out,
+              HasSubstr(R"("repeated":1)"));
+  EXPECT_THAT(ok({"export", "a"}), AllOf(HasSubstr("1200.000"), HasSubstr(R"("data":{"n":1})")));
+  EXPECT_THAT(load(row("2;M;1", "R", "T") + row("3;L;1")).err,
+              HasSubstr("1 of the later lines up to line 3"));
+}
+
+TEST_F(LedgerImportTest, DoubtfulCellsArePostedAsWrittenAndNamed) {
+  declare_guarded("a");
+  const Ran ran = load(row("1\u00A0;\u3000L;1.200"), {"--decimal", "point"});
+  EXPECT_EQ(ran.code, 0);
+  EXPECT_THAT(ran.err, AllOf(HasSubstr("column 'id'"), HasSubstr("column 'lot'")));
+  EXPECT_THAT(ok({"export", "a"}),
+              AllOf(HasSubstr("\"1\u00A0\""), HasSubstr("\"\u3000L\""), HasSubstr("\"1.200\"")));
+}
+
+TEST_F(LedgerImportTest, AnExportIsPostedInItsOriginalOrder) {
+  declare_guarded("a");
+  declare_guarded("b");
+  load(row("2;L;5") + row("4;L;5", "R", "T") + row("1;L;5", "T", "R") + row("3;L;5", "R", "U"),
+       {"--batch", "1"});
+  const Ran copied = tool({"import", "b", "-"}, ok({"export", "a"}));
+  EXPECT_THAT(copied.out, HasSubstr("imported 4"));
+  EXPECT_THAT(copied.err, HasSubstr("posting times"));
 }
 
 }  // namespace

@@ -74,6 +74,8 @@ TEST_F(ReleasedPositionTest, AnImportResumesAfterRejectedLines) {
     const bool is_json = one.content.starts_with('{');
     write_file(one.name, one.content + (is_json ? R"({"key":"Z"})" : "Z,1," + one.name));
     EXPECT_THAT(ok(arguments), HasSubstr("imported 1 into orders, 0 were there")) << one.name;
+    // The next file may give the column another type.
+    for (const char* key : {"A", "B", "C", "D", "Z"}) tool({"delete", "orders", key});
   }
 }
 

@@ -127,8 +127,10 @@ TEST_F(ImportReviewTest, AnIndexFindsImportedText) {
   EXPECT_EQ(tool({"list", name_, "--index", "v", "--from", "2501"}).code, 2);
   EXPECT_EQ(count("--value", ""), "1\n");
   EXPECT_EQ(count("--value", "2026-11-30T16:00:00.000000000Z"), "2\n");
-  EXPECT_EQ(count("--from", "2026-11-30T16:00:00Z"), "4\n");
-  EXPECT_EQ(count("--to", "2026-11-30T16:00:00Z"), "3\n");
+  EXPECT_EQ(tool({"list", name_, "--index", "v", "--to", "2026-11-30T16:00:00Z"}).code, 2);
+  for (const char* code : {"A", "B"}) ok({"delete", name_, code});
+  EXPECT_EQ(count("--from", "2026-11-30T16:00:00Z"), "3\n");
+  EXPECT_EQ(count("--to", "2026-11-30T16:00:00Z"), "2\n");
 }
 
 TEST_F(ImportReviewTest, AnExportProtectsExponentsAndNamesUnknownColumns) {

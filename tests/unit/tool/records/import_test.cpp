@@ -179,7 +179,7 @@ TEST_F(ImportTest, ARunThatGoesOnDoesNotUndoWhatOthersDidMeanwhile) {
     if (++writes == 2) node_.backend.refusal = Error{Errc::forbidden, "planted"};
   };
   EXPECT_NE(tool({"import", "orders", file}).code, 0) << "A is written, its place is not noted";
-  ok({"put", "orders", "A", "{\"n\":5}"});
+  ok({"put", "orders", "A", R"({"n":"5"})"});
   const Ran resumed = tool({"import", "orders", file});
   EXPECT_EQ(resumed.code, 0);
   EXPECT_THAT(resumed.out, HasSubstr("imported 1"));
@@ -529,51 +529,6 @@ TEST_F(ImportTest, ACountSheetGivesPlainCodesAndQuantities) {
   EXPECT_EQ(tool(words, "'" + sheet).code, 0);
   EXPECT_THAT(ok({"list", name, "--index", "item", "--value", "4711"}),
               HasSubstr(R"("location":"R","quantity":"12.5")"));
-}
-
-struct LedgerImportTest : ToolTest {
-  void declare_guarded(const std::string& name) {
-    ok({"collection", "declare", name,
-        R"({"kind":"ledger","ledger":{"dimensions":["lot","at"],)"
-        R"("scale":3,"never_below":"0","except":[{"at":"S"}]}})"});
-  }
-  static std::string row(const std::string& cells, const std::string& from = "S",
-                         const std::string& to = "R") {
-    return cells + R"(;{"at":")" + from + R"("};{"at":")" + to + "\"};{\"n\":1}\n";
-  }
-  Ran load(const std::string& rows, std::vector<std::string> words = {}) {
-    words.insert(words.begin(), {"import", "a", "-"});
-    return tool(words, "id;lot;quantity;from;to;data\n" + rows);
-  }
-};
-
-TEST_F(LedgerImportTest, DoubtfulLinesAreNamed) {
-  declare_guarded("a");
-  EXPECT_EQ(load(row("1;L;-1") + row("2;L;1")).code, 2);
-  EXPECT_EQ(ok({"export", "a"}), "");
-  EXPECT_THAT(load(row("1;L;1.200") + row("1;L;1.200"), {"--decimal", "comma", "--json"}).out,
-              HasSubstr(R"("repeated":1)"));
-  EXPECT_THAT(ok({"export", "a"}), AllOf(HasSubstr("1200.000"), HasSubstr(R"("data":{"n":1})")));
-  EXPECT_THAT(load(row("2;M;1", "R", "T") + row("3;L;1")).err,
-              HasSubstr("1 of the later lines up to line 3"));
-}
-
-TEST_F(LedgerImportTest, DoubtfulCellsArePostedAsWrittenAndNamed) {
-  declare_guarded("a");
-  EXPECT_THAT(notices_of(load(row("1\u00A0;\u3000L;1.200"), {"--decimal", "point"})),
-              AllOf(HasSubstr("column 'id'"), HasSubstr("column 'lot'")));
-  EXPECT_THAT(ok({"export", "a"}),
-              AllOf(HasSubstr("\"1\u00A0\""), HasSubstr("\"\u3000L\""), HasSubstr("\"1.200\"")));
-}
-
-TEST_F(LedgerImportTest, AnExportIsPostedInItsOriginalOrder) {
-  declare_guarded("a");
-  declare_guarded("b");
-  load(row("2;L;5") + row("4;L;5", "R", "T") + row("1;L;5", "T", "R") + row("3;L;5", "R", "U"),
-       {"--batch", "1"});
-  const Ran copied = tool({"import", "b", "-"}, ok({"export", "a"}));
-  EXPECT_THAT(copied.out, HasSubstr("imported 4"));
-  EXPECT_THAT(copied.err, HasSubstr("posting times"));
 }
 
 TEST_F(ImportTest, ALedgersTableCanHoldTheTimeAndIsImportedAgain) {
