@@ -11,6 +11,7 @@ mainstay_test(deploy_test SOURCES lab/demo_test.cpp deploy/deploy_test.cpp
           deploy/deploy_pair_test.cpp local_node_test.cpp DEPENDS mainstay_tool mainstay_api)
 mainstay_test(doctor_test SOURCES doctor/document_test.cpp doctor/findings_test.cpp cluster/member_plan_test.cpp print_test.cpp
                                   doctor/cluster_cases.cpp doctor/conditions_services_test.cpp doctor/conditions_regions_test.cpp
+                                  doctor/adapter_cases.cpp
              DEPENDS mainstay_tool)
 mainstay_test(collect_test SOURCES doctor/collect_test.cpp
               DEPENDS mainstay_tool mainstay_api mainstay_store Boost::json PkgConfig::ARCHIVE)

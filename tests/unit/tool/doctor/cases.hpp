@@ -19,6 +19,8 @@ struct Case {
 
 // Returns the cases about node reachability, membership, replication and pruning.
 std::vector<Case> cluster_cases();
+// Returns the cases about the adapters of the integration hub.
+std::vector<Case> adapter_cases();
 
 inline void each_view(Evidence& evidence, const std::function<void(ClusterView&)>& change) {
   for (NodeSeen& node : evidence.nodes)
