@@ -161,20 +161,25 @@ void HubHost::end_verification() {
     site_.run(*std::move(command));
 }
 
-void HubHost::discard_key_conflicts() {
+void HubHost::resolve_key_conflicts() {
   if (!lane_) return;
   std::vector<std::string> names;
   integration::scan_open(
       site_.state(), hub::letters, adapter_name,
       [&names](std::string_view key, const json::Value& row, const record::Record&) {
-        if (integration::letter_row(row).value().kind == "conflict")
+        const integration::LetterRow letter = integration::letter_row(row).value();
+        if (letter.kind == "conflict" && letter.state == integration::LetterState::parked)
           names.emplace_back(key.substr(key.find('/') + 1));
         return true;
       });
-  for (const std::string& name : names)
-    site_.run(integration::discard_letter(site_.state(), {adapter_name, name}, "operator",
-                                          time_text(site_.wall()))
-                  .value());
+  for (const std::string& name : names) {
+    if (stage_.has_two_primaries)
+      site_.run(integration::discard_letter(site_.state(), {adapter_name, name}, "operator",
+                                            time_text(site_.wall()))
+                    .value());
+    else if (name.starts_with("out/"))
+      site_.run(integration::replay_letter(site_.state(), {adapter_name, name}).value());
+  }
 }
 
 }  // namespace mainstay::sim::regions

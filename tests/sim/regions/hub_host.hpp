@@ -27,10 +27,10 @@ class HubHost {
   bool is_verifying() const;
   // Ends that verification, as an operator does to avoid waiting for the other region.
   void end_verification();
-  // Two primaries can use one operation key for different contents. The resulting dead letter
-  // blocks later operations for its order until an operator acts. This function discards such dead
-  // letters.
-  void discard_key_conflicts();
+  // Handles the dead letters about operation keys, which block later operations for their orders.
+  // Two primaries can use one key for different contents, so such dead letters are discarded.
+  // Otherwise, a client has repeated a lost write, and the replay accepts the earlier operation.
+  void resolve_key_conflicts();
 
  private:
   bool start();

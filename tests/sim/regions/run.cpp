@@ -519,8 +519,8 @@ class World {
     for (int quiet_ticks = 0; quiet_ticks < 2;) {
       tick(false);
       end_stalled_verification();
-      if (stage_.has_two_primaries)
-        for (const auto& region : regions_) region->hub->discard_key_conflicts();
+      if (stage_.has_take_over || stage_.has_two_primaries)
+        for (const auto& region : regions_) region->hub->resolve_key_conflicts();
       const char* const pending = pending_work();
       quiet_ticks = pending == nullptr ? quiet_ticks + 1 : 0;
       require(pending == nullptr || stage_.now < deadline, "the regions catch up", "{}",

@@ -28,6 +28,7 @@
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
+#include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/verification.hpp"
 
 namespace mainstay::integration {
@@ -78,6 +79,15 @@ bool is_unconfirmed(const EffectRow& row) {
 // Returns whether an unconfirmed operation has kept the response to its call.
 bool has_response(const EffectRow& row) {
   return is_unconfirmed(row) && row.receipt.find(dropped_response_member) == nullptr;
+}
+
+// Returns whether a new change may have got the key of another, lost operation without revisions. A
+// change from before a take-over is not new, because the lost region may have received it.
+bool may_reuse_lost_key(const record::StateReader& view, const EffectRow& row) {
+  const auto take_over = placement::region_role(view).take_over;
+  return row.content.empty() && has_lost_operations(view, row.adapter) &&
+         !(take_over && precedes(row.source_order(), *take_over)) && !repeats_undone(view, row) &&
+         novelty_of(view, row) == Novelty::fresh;
 }
 
 // The field that quotes the response in the stored receipt of an unconfirmed operation.
@@ -231,15 +241,15 @@ void Lane::take_found(Waiting& waiting, Value receipt, std::vector<Action>& afte
     if (has_response(row)) receipt = row.receipt;
     return acknowledge(waiting, std::move(receipt), after);
   }
-  const auto view = port_.view();
-  if (!view || waiting.is_in_doubt) return acknowledge(waiting, std::move(receipt), after);
   const bool was_called = row.attempt > 0 && row.state != EffectState::intent;
-  if (!was_called && may_hide_other_revision(**view, row))
-    return skip_revision_number(waiting, std::move(receipt), after);
-  const bool is_other = reuses_undone_key(**view, row);
-  const bool may_be_other =
-      !was_called && row.content.empty() && has_lost_operations(**view, row.adapter) &&
-      !repeats_undone(**view, row) && novelty_of(**view, row) == Novelty::fresh;
+  bool is_skipped = false, is_other = false, may_be_other = false;
+  // The view must end before acknowledge() takes another.
+  if (const auto view = port_.view(); view && !waiting.is_in_doubt) {
+    is_skipped = !was_called && may_hide_other_revision(**view, row);
+    is_other = reuses_undone_key(**view, row);
+    may_be_other = !was_called && may_reuse_lost_key(**view, row);
+  }
+  if (is_skipped) return skip_revision_number(waiting, std::move(receipt), after);
   if (!is_other && !may_be_other) return acknowledge(waiting, std::move(receipt), after);
   // With an attempt, a replay begins with another lookup.
   row.attempt = std::max(row.attempt, 1U);
@@ -270,16 +280,16 @@ void Lane::await_confirmation(Waiting& waiting, std::vector<Action>& after) {
 
 void Lane::take_missing(Waiting& waiting, std::vector<Action>& after) {
   const bool was_called = waiting.row.attempt > 0 && waiting.row.state != EffectState::intent;
-  bool may_be_running = waiting.is_in_doubt;
+  bool may_be_running = waiting.is_in_doubt, is_skipped = false;
   if (const auto view = port_.view(); view && !was_called) {
     // The revision's number is still skipped if the external system has a later revision that the
     // restore has undone in the hub.
-    if (precedes_undone(**view, waiting.row))
-      return skip_revision_number(waiting, Value::object(), after);
+    is_skipped = precedes_undone(**view, waiting.row);
     // A take-over follows the last calls of the lost region within seconds.
     may_be_running =
         role_.take_over && !is_replayed(waiting) && may_repeat_lost_operation(**view, waiting.row);
   }
+  if (is_skipped) return skip_revision_number(waiting, Value::object(), after);
   if (may_be_running && !definition_.effects.settle && !has_key_locks(adapter_))
     return park(waiting, LetterClass::conflict,
                 "the outcome of a call is unknown, and the lookup does not find the operation, but "

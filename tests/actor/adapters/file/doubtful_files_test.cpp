@@ -121,13 +121,15 @@ TEST_F(DoubtfulFilesTest, WaitingFilesAreCounted) {
   EXPECT_EQ(adapter_->exchange_files()->waiting(), 0u);
 }
 
-TEST_F(DoubtfulFilesTest, AFileThatMayHaveBeenCollectedBeforeIsReported) {
+TEST_F(DoubtfulFilesTest, AFileThatMayHaveBeenCollectedBeforeIsHeld) {
   struct Hub : integration::LaneTest {
     void TestBody() override {}
   };
   for (const std::string done : {"", "done"}) {
     std::filesystem::remove_all(root_ / "out");
     Hub hub;
+    hub.definition.kind = "file";
+    hub.definition.settings = json::Value::object({{"done_directory", json::Value::string(done)}});
     hub.definition.effects.lanes = 1;
     hub.order("A");
     hub.order("B");
@@ -138,11 +140,8 @@ TEST_F(DoubtfulFilesTest, AFileThatMayHaveBeenCollectedBeforeIsReported) {
     FileAdapter adapter{std::make_unique<LocalFolder>(root_), clock_, std::move(options)};
     integration::Lane lane{hub.definition, hub.epoch, 0, adapter, hub.cluster, hub.random};
     for (int i = 0; i < 10; ++i) ASSERT_TRUE(lane.step());
-    EXPECT_EQ(names("out").size(), 2u);
-    std::string reported;
-    for (const auto& notice : integration::notices_of(hub.cluster.state, "erp"))
-      reported += notice.document;
-    EXPECT_EQ(reported, done.empty() ? "out/ship_A_1" : "");
+    EXPECT_EQ(names("out").size(), done.empty() ? 1U : 2U);
+    EXPECT_EQ(hub.effect("ship/A/1", "/state"), done.empty() ? "parked" : "acknowledged");
   }
 }
 

@@ -146,7 +146,7 @@ TEST_P(OdbcWriteEach, StoresAValueExactlyOrRefusesIt) {
       {"bit", "2", "true", "1;"},
       {"blob", R"("0g")", R"("00ff")", "X'00FF';"},
       {"date", R"("01/02/2026")", R"("2026-02-01")", "'2026-02-01';"},
-      {"time(0)", R"("08:00:00.5")", R"("08:00:00")", "'08:00:00';"},
+      {"time(0)", R"("08:00:00Z")", R"("08:00:00.5")", "'08:00:00';"},
       {"datetime(3)", R"("2026-02-01T08:00:00+01:00")", R"("2026-02-01T08:00:00.25")",
        "'2026-02-01T08:00:00.25';"},
       {"text", R"("a\u0000b")", R"("it's ? -- 中𠀀")", "'it''s ? -- 中𠀀';"}};
@@ -184,7 +184,7 @@ TEST_F(OdbcWrite, RefusesCharactersThatTheDatabaseWouldReplace) {
 }
 
 TEST_F(OdbcWrite, HoldsAUtcTimeUntilTheZoneOfItsColumnIsDeclared) {
-  create_cell("timestamp(0)");
+  create_cell("datetime(0)");
   const std::string left = R"({"n":"2026-02-28T23:05:00.678Z"})";
   EXPECT_EQ(missing_setting_of(adapter_->apply(effect("a", left))), "settings.zone");
   EXPECT_FALSE(adapter_->lookup(effect("a", left)).value());

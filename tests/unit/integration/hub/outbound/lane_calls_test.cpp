@@ -112,6 +112,8 @@ TEST_F(LaneCallsTest, ASuccessThatNoLookupConfirmsIsADeadLetterWithItsResponse) 
 }
 
 TEST_F(LaneCallsTest, ALookupThatLagsConfirmsTheResponseEvenForAnotherWorker) {
+  cluster.declare("results");
+  definition.exports[0].results = "results";
   answer_with(unconfirmed_operation, json::Value::boolean(true));
   order("A");
   run(Millis{5'000});
@@ -120,7 +122,7 @@ TEST_F(LaneCallsTest, ALookupThatLagsConfirmsTheResponseEvenForAnotherWorker) {
   run(Millis{60'000});
   EXPECT_THAT(received, ElementsAre("ship/A/1"));
   EXPECT_EQ(effect("ship/A/1", "/state"), "acknowledged");
-  EXPECT_EQ(effect("ship/A/1", "/receipt/text"), "queued");
+  EXPECT_EQ(cluster.text("results", effect_key("erp", "ship/A/1"), "/receipt/text"), "queued");
   EXPECT_THAT(letters(), IsEmpty());
 }
 
