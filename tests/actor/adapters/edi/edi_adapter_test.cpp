@@ -293,9 +293,10 @@ TEST_F(EdiAdapterTest, TestInterchangesAreReadByASettingOnly) {
   const auto reads = [&](std::string_view settings) {
     return make(settings)->decode(page.messages[0]).has_value();
   };
-  EXPECT_TRUE(reads(R"({"tests":"read"})"));
-  EXPECT_TRUE(reads(R"({"envelope":{"own_id":"A","partner_id":"PARTNER","test":true}})"));
-  EXPECT_FALSE(reads(R"({"envelope":{"own_id":"A","partner_id":"PARTNER"}})"));
+  EXPECT_TRUE(reads(R"({"arrival":"rename","tests":"read"})"));
+  EXPECT_TRUE(reads(
+      R"({"arrival":"rename","envelope":{"own_id":"A","partner_id":"PARTNER","test":true}})"));
+  EXPECT_FALSE(reads(R"({"arrival":"rename","envelope":{"own_id":"A","partner_id":"PARTNER"}})"));
 }
 
 TEST_F(EdiAdapterTest, ALongReportIsSeveralMessages) {
@@ -337,6 +338,7 @@ TEST_F(EdiAdapterTest, ContrlAnswersWhoeverAsksForIt) {
 }
 
 constexpr std::string_view edifact_settings = R"({
+  "arrival": "rename",
   "envelope": {"standard": "edifact", "own_id": "A", "partner_id": "B"},
   "out": [{"type": "notice", "set": "DESADV"}]})";
 

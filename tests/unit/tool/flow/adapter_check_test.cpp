@@ -24,6 +24,7 @@ class AdapterCheckTest : public ToolTest {
         source = {types = {thing = {mapping = 'in.json', messages = 'events'}}}
         [settings]
         directory = 'exchange'
+        arrival = 'rename'
         in = [{type = 'thing', pattern = '*.ndjson', format = 'ndjson', split = 'row'}]
         out = [{name = '{key}', format = 'csv', type = ')" +
                                        type + "', " + fields + "}]");

@@ -44,7 +44,8 @@ TEST_F(AdapterPollTest, AFailingSystemIsAnError) {
 
 TEST_F(AdapterPollTest, ASampleNeedsItsTypeIfThereAreSeveral) {
   script("GET /things", {reply("[]")});
-  const std::string file = define("", "thing = 'in.json', other = 'in.json'");
+  const std::string entry = "{mapping = 'in.json', messages = 'events'}";
+  const std::string file = define("", "thing = " + entry + ", other = " + entry);
   const std::string sample = write_file("sample.json", R"({"no":"B","n":2})");
   EXPECT_THAT(exits(2, {"adapter", "check", file, sample}).err, HasSubstr("--type"));
   EXPECT_THAT(exits(1, {"adapter", "check", file, sample, "--type", "thing"}).out,

@@ -47,7 +47,7 @@ TEST_F(RereadTest, ContentThatReturnsAfterOtherContentIsNews) {
   give(held);
   run();
   EXPECT_EQ(state_of("A"), "corrected");
-  EXPECT_EQ(conflicts(), 1u);
+  EXPECT_EQ(conflicts(), 0u) << "the record's hash shows that the sender only repeats itself";
 }
 
 TEST_F(RereadTest, AFileThatReturnsIsParkedIfItWouldUndoAnotherFile) {

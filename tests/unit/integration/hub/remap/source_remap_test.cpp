@@ -65,7 +65,11 @@ TEST_F(RemapTest, EditsAreKeptAlsoAfterTheHistoryHasExpired) {
   for (const char* id : {"A", "B", "C"}) send(id, "May");
   import_and_correct();
   edit("A");
-  edit("C", {record::AuthorKind::adapter, derivation_author});
+  // Earlier releases stored no hash for some records, so only the history shows an edit of C.
+  auto derived = record::single(patch_action(
+      "orders", "C", json::parse(R"({"note":"urgent","origin":{"hash":null}})").value()));
+  derived.author = record::encode_author({record::AuthorKind::adapter, derivation_author});
+  ASSERT_FALSE(cluster.run(std::move(derived)).refused);
   cluster.advance(Millis{30LL * 24 * 3'600'000});
   for (int i = 0; i < 20; ++i) cluster.put(hub::states, "tick", std::to_string(i));
   work();
@@ -84,11 +88,7 @@ TEST_F(RemapTest, AnEditOfAFieldThatTheHubCouldDeriveIsKept) {
             column));
   };
   map_job("/entered");
-  for (const char* id : {"A", "B"}) send(id, "May");
-  work();
-  definition.source->contracts["order"] = {
-      Contract::Messages::states, Contract::Newer::arrival, {}};
-  for (const char* id : {"C", "D"}) send(id, "May");
+  for (const char* id : {"A", "B", "C", "D"}) send(id, "May");
   work();
   for (const char* id : {"A", "C"}) {
     auto command = record::single(
@@ -249,6 +249,7 @@ TEST_F(RemapTest, AnEventKeepsItsFirstMessage) {
   definition.source->contracts["order"] = {};
   for (const char* due : {"May", "June"}) send("A", due);
   import_and_correct();
+  definition.source->contracts["order"] = {};  // The lab's new mapping came with its own contract.
   EXPECT_EQ(remap(), "changed A;");
   EXPECT_EQ(date_of("A"), "May");
 }
@@ -271,10 +272,6 @@ TEST(RemapProperty, UneditedRecordsAndTheirReceiverEqualThoseOfAFreshHub) {
     SCOPED_TRACE(seed);
     SeededRandom random{seed};
     RemapLab wrong{"/entered", "/entered"}, fresh{"/due", "/requested"};
-    if (seed % 2 == 0)
-      for (RemapLab* lab : {&wrong, &fresh})
-        lab->definition.source->contracts["order"] = {
-            Contract::Messages::states, Contract::Newer::arrival, {}};
     const auto send_any = [&](std::uint64_t orders) {
       const std::string id = fmt::format("O{}", random.next() % orders);
       const std::string due = fmt::format("day {}", random.next() % 4);
