@@ -389,11 +389,9 @@ void add_token_commands(CLI::App& app, Run& run) {
   on(run, token->add_subcommand("list", "List the tokens, without their secrets."),
      [&run] { return list_tokens(run); });
 
-  CLI::App* delete_command = token
-                                 ->add_subcommand("revoke",
-                                                  "Revoke a token. For an admin token, the command "
-                                                  "also lists the tokens that it has created.")
-                                 ->alias("delete");
+  CLI::App* delete_command =
+      token->add_subcommand("revoke", "Revoke a token, and list the tokens that it created.")
+          ->alias("delete");
   delete_command->add_option("id", options->id, "ID of the token, as shown by `token list`.");
   delete_command->add_option("--user", options->user,
                              "Revoke all sessions of this person, and the tokens that they "

@@ -138,6 +138,16 @@ Result<void> check_plan_pauses_all(const config::Config& config, const record::S
                           fmt::join(names, ", ")));
 }
 
+bool has_tokens(const record::StateReader& view) {
+  bool is_found = false;
+  record::scan_rows(view, record::system_collection::tokens, "",
+                    [&is_found](std::string_view, const json::Value&) {
+                      is_found = true;
+                      return false;
+                    });
+  return is_found;
+}
+
 // Reads the archived log after the restore point, up to entry `last`.
 //
 // The other region may have made writes before the restore point that an outage delayed until after
@@ -169,8 +179,7 @@ Result<backup::UndoneLog> review_undone_log(const Run& run, const OpenedSource& 
   if (log.error) {
     const std::string gap =
         "the log after the restore point was not read in full: " + log.error->message;
-    const auto tokens = restored.find_collection(record::system_collection::tokens);
-    if (log.error->code != Errc::too_large && tokens && tokens->live != 0 && !options.accept_loss)
+    if (log.error->code != Errc::too_large && has_tokens(restored) && !options.accept_loss)
       return fail(
           Errc::precondition_failed,
           gap +

@@ -230,8 +230,9 @@ class RegionsTest(unittest.TestCase):
                                "--json"], stdout=subprocess.PIPE, text=True) as opened:
             try:
                 served = json.loads(opened.stdout.readline())
+                (token := self.place / "opened.token").write_text(served["token"], encoding="ascii")
                 lines = self.north.run_tool("region", "unsent", "--endpoint", f"http://{served['endpoint']}",
-                                            "--token", served["token"], "--after",
+                                            "--token-file", token, "--after",
                                             self.north.status()["link"]["merged"]).splitlines()
             finally:
                 opened.terminate()

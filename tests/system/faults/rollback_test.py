@@ -122,7 +122,7 @@ class RollbackTest(unittest.TestCase):
         key, repository, port = self.directory / "recovery.key", self.directory / "rescued", free_ports(1)[0]
         recipient = json.loads(self.cluster.run_tool("backup", "keygen", "--out", key, "--json"))["recipient"]
         self.cluster.run_tool("backup", "rescue", self.data(1), "--to", repository, "--recipient", recipient)
-        tool = [self.cluster.tool, "--token", self.cluster.token]
+        tool = ["env", f"MAINSTAY_TOKEN={self.cluster.token}", self.cluster.tool]
         copy = Process([*tool, "restore", "open", "--from", repository, "--identity", key, "--listen", f"127.0.0.1:{port}"],
                        self.directory / "open.log")
         self.addCleanup(copy.end)

@@ -1,5 +1,5 @@
 mainstay_test(durable_actor_test
-  SOURCES sandbox_test.cpp shard_test.cpp mail_test.cpp model_test.cpp
+  SOURCES sandbox_test.cpp shard_test.cpp mail_test.cpp model_test.cpp follow_rules_test.cpp
           serial_test.cpp draft_test.cpp follow_test.cpp json_test.cpp inspect_test.cpp typed_test.cpp
   DEPENDS mainstay_actor_engine mainstay_actor_sandbox
   FULL_SIZE ACTOR_SEEDS=5000)

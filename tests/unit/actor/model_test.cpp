@@ -5,6 +5,7 @@
 // Each turn also writes its number to a journal. After each commit, the journal's turns are
 // replayed one by one in a sequential model. The values that each turn read must match the model.
 // ACTOR_SEEDS sets the number of runs.
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 
@@ -36,6 +37,7 @@ struct Model {
     std::uint64_t committed = 0;
     std::int64_t amount = 0;
     bool is_change = false;
+    std::uint64_t sent = 0;  // For a message, this is before its commit.
   };
   struct Timer {
     std::int64_t token = 0;
@@ -47,7 +49,8 @@ struct Model {
     const bool is_call = prompt_calls.contains(turn.token);
     if (turn.method != "ring" && !postponed.contains(turn.key) && timers.contains(turn.key) &&
         timers[turn.key].token > alone_from && timers[turn.key].is_past)
-      require(turn.sent <= timers[turn.key].due, "a past timer precedes later input");
+      require(turn.sent <= timers[turn.key].due || awaits_message(turn.key),
+              "a past timer precedes later input");
     settle(turn.token, number);
     if (is_call && !postponed.contains(turn.key))
       for (const auto& [token, input] : waiting)
@@ -60,10 +63,10 @@ struct Model {
     require(turn.total == totals[turn.key], "a turn sees the state of the previous turn");
     if (turn.method == "give") {
       totals[turn.key] -= turn.amount;
-      waiting[number] = {turn.other, turn.key, now, turn.amount};
+      waiting[number] = {turn.other, turn.key, now, turn.amount, false, turn.now};
     }
     if (turn.method == "credit") totals[turn.key] += turn.amount;
-    if (turn.method == "tell") waiting[number] = {turn.other, "", now};
+    if (turn.method == "tell") waiting[number] = {turn.other, "", now, 0, false, turn.now};
     if (turn.method == "share") require(turn.shared == shared++, "no update of a record is lost");
     if (turn.method == "level") require(turn.amount <= 2, "each turn's state fits the schema");
     if (turn.method == "stock") stored += turn.amount;
@@ -87,6 +90,15 @@ struct Model {
                 "older input precedes a timer");
     }
     if (turn.method == "ring" || turn.method == "disarm") timers.erase(turn.key);
+  }
+
+  // A message that was sent by the timer's time precedes the timer. If it was committed late, so
+  // does all input that was committed before it.
+  bool awaits_message(const std::string& key) const {
+    return std::ranges::any_of(waiting, [&](const auto& one) {
+      const Input& input = one.second;
+      return input.key == key && !input.is_change && input.sent <= timers.at(key).due;
+    });
   }
 
   void settle(std::int64_t token, std::int64_t number) {
@@ -339,7 +351,8 @@ class World {
     if (row.is(mail::Lane::message) && row.sender.starts_with("account/"))
       sent_.emplace(token(), Sent{sent_.size(), row.queue + row.name});
     if (row.is(mail::Lane::message) && !row.hash.empty())
-      model_.waiting[token()] = {calls_.at(token()).key, "", clock_.millis};
+      model_.waiting[token()] = {calls_.at(token()).key, "", clock_.millis, 0, false,
+                                 row.sent_millis};
   }
 
   // Checks whether retrying each dead letter is correctly reported as in order or out of order. The

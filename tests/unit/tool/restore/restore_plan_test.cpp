@@ -82,15 +82,18 @@ class RestoredTokensTest : public RestorePlanTest {
 };
 
 TEST_F(RestoredTokensTest, ARevokedTokenStaysRevokedAndTheOperatorGetsIn) {
-  ok(cluster({"--entry", "5", "--token", secret_of("operator")}));
+  const auto restore_with = [this](const std::string& token) {
+    Ran ran = run_tool(cluster({"--entry", "5"}), {{"MAINSTAY_TOKEN", token}});
+    EXPECT_EQ(ran.code, 0) << ran.err;
+    return ran;
+  };
+  restore_with(secret_of("operator"));
   EXPECT_EQ(tokens_in("new"), (Names{"operator", "retained"}));
-  ok(cluster({"--entry", "5", "--token", secret_of("retained")}));
+  restore_with(secret_of("retained"));
   EXPECT_EQ(tokens_in("new"), Names{"retained"});
   for (const std::string& token :
        {std::string{}, secret_of("leaked00"), secret_of("operator") + "x"}) {
-    std::vector<std::string> options{"--entry", "5"};
-    if (!token.empty()) options.insert(options.end(), {"--token", token});
-    const Ran ran = tool(cluster(options));
+    const Ran ran = restore_with(token);
     EXPECT_EQ(tokens_in("new", ran.err), (Names{"restore", "retained"})) << ran.err;
   }
   const Ran only_revoked = tool(cluster({"--entry", "6"}));
