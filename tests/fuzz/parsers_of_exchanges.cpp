@@ -111,8 +111,9 @@ Samples page_samples() {
   const std::string first = R"(200 {"value":[{"no":1},{"no":2}],"total":3,"more":true})";
   const std::string last = R"(200 {"value":[{"no":3}],"total":3,"more":false})";
   const std::string linked = R"(200 {"value":[{"no":1}],"@odata.nextLink":"/api/orders?$skip=1"})";
+  const std::string second = R"(200 {"value":[{"no":2}],"total":2,"more":false})";
   const std::string none = R"(200 {"value":[]})";
-  return {script_of({"next shifts", linked, last, linked}),
+  return {script_of({"next shifts", linked, second, linked}),
           script_of({"since", R"(200 >Link:<https://erp.invalid/api/orders?p=2>; rel="next"
 >Date:Mon, 21 Sep 2026 10:00:00 GMT
 {"value":[{"no":1,"at":"2026-09-01T10:00:00.5+08:00"}]})",
@@ -125,7 +126,7 @@ Samples page_samples() {
           script_of({"offset", first, "400", last}),
           script_of({"offset sized", first, last}),
           script_of({"cursor", first, none}),
-          script_of({"cursor next", linked, last})};
+          script_of({"cursor next", linked, second})};
 }
 
 // Fuzzes the responses of the OpenID Connect discovery, token and userinfo endpoints.

@@ -10,6 +10,7 @@
 #include "actors/adapters/http/details.hpp"
 #include "actors/adapters/http/gateways.hpp"
 #include "actors/adapters/http/links.hpp"
+#include "actors/adapters/http/reply_fields.hpp"
 #include "actors/adapters/http/rows.hpp"
 #include "actors/adapters/http/since.hpp"
 #include "actors/adapters/http/templates.hpp"
@@ -51,50 +52,6 @@ std::string joined(const std::vector<std::string>& names) {
   std::string text;
   for (const std::string& name : names) text += (text.empty() ? "" : ",") + name;
   return text;
-}
-
-// Returns the scalar at a JSON pointer in valid JSON text, or null if there is none.
-Value scalar_in(std::string_view body, const std::string& pointer) {
-  const auto found =
-      pointer.empty() ? std::nullopt : json::part(body, pointer).value_or(std::nullopt);
-  if (!found || found->front() == '{' || found->front() == '[') return {};
-  return json::parse(*found).value_or(Value{});
-}
-
-// Returns the response's value at a location from the settings, which is a JSON pointer into the
-// body or a header name.
-Value reply_value(const http::Reply& reply, const std::string& pointer_or_header) {
-  if (pointer_or_header.starts_with('/')) return scalar_in(reply.body, pointer_or_header);
-  const auto field =
-      pointer_or_header.empty() ? std::nullopt : reply.headers.find(pointer_or_header);
-  return field ? Value::string(std::string{*field}) : Value{};
-}
-
-std::string reply_text(const http::Reply& reply, const std::string& pointer_or_header) {
-  const Value value = reply_value(reply, pointer_or_header);
-  return value.is(Type::string) || value.is(Type::number) ? value.text() : "";
-}
-
-// Returns the link to the next page. OData 4.01 may omit the prefix "odata.", and OData 3 has no
-// "@", so those spellings of the field are tried too.
-std::string reply_link(const http::Reply& reply, const std::string& pointer_or_header) {
-  std::string link = reply_text(reply, pointer_or_header);
-  if (pointer_or_header != "/@odata.nextLink") return link;
-  for (const char* other : {"/@nextLink", "/odata.nextLink"})
-    if (link.empty()) link = reply_text(reply, other);
-  return link;
-}
-
-bool is_one_of(const Value& value, bool yes, std::initializer_list<std::string_view> words) {
-  if (value.is(Type::boolean)) return value.as_boolean() == yes;
-  if (!value.is(Type::string) && !value.is(Type::number)) return false;
-  return std::find(words.begin(), words.end(), lower(value.text())) != words.end();
-}
-bool is_no(const Value& value) {
-  return is_one_of(value, false, {"false", "0", "no", "n"});
-}
-bool is_yes(const Value& value) {
-  return is_one_of(value, true, {"true", "1", "yes", "y"});
 }
 
 // Returns the declared total, such as "523", or takes it from a Content-Range such as
@@ -218,7 +175,10 @@ Result<HttpPages::Answer> HttpPages::ask(const HttpPoll& poll, const Request& re
   }
   if (may_be_no_route(answer.reply) && request.is_announced)
     return fail(Errc::invalid_argument, request.name + ": " + status_text(answer.reply));
-  if (answer.reply.status == 304 || answer.reply.status == 204) return answer;
+  if (answer.reply.status == 304 || answer.reply.status == 204) {
+    answer.reply.body.clear();  // Such a response has no list, so its body is not validated.
+    return answer;
+  }
   if (answer.reply.status == 404 && request.may_be_past_end) return Answer{};
   const auto good = check_answer(answer.reply, poll.answers, request.name);
   if (!good && good.error().code == Errc::not_found) return Answer{};
@@ -365,7 +325,7 @@ Result<std::string> HttpPages::next_page(const HttpPoll& poll, const Mark& mark,
                                          const Request& asked, const Answer& answer) {
   const http::Reply& reply = answer.reply;
   if (reply.status == 304 || reply.body.empty() || poll.only_first) return std::string{};
-  if (is_no(reply_value(reply, poll.more))) return std::string{};
+  if (reply_says(reply, poll.more, false)) return std::string{};
   std::string next;
   if (mark.page_size(poll) > 0) return next_number(poll, mark, asked, answer);
   if (poll.paging == HttpPoll::Paging::offset) return next;  // cut_rows() computes the next offset.
@@ -399,7 +359,7 @@ std::string HttpPages::with_count(const HttpPoll& poll, const Query& question, c
   }
   const auto total = total_of(poll, reply);
   const bool is_short = total && read < *total;
-  if ((!is_short && !is_yes(reply_value(reply, poll.more))) ||
+  if ((!is_short && !reply_says(reply, poll.more, true)) ||
       goes_on_by_time(poll, question.since, open.answer.array(), open.now))
     return {};
   // The items of this page are still delivered. The returned mark makes the next read fail.
@@ -441,7 +401,7 @@ Result<std::string> HttpPages::next_number(const HttpPoll& poll, const Mark& mar
   const std::uint64_t read = mark.number("read", 0) + items;
   const std::uint64_t page = mark.number("page", poll.first_page);
   const std::uint64_t empty = items > 0 ? 0 : mark.number("empty", 0) + 1;
-  const bool more = is_yes(reply_value(answer.reply, poll.more));
+  const bool more = reply_says(answer.reply, poll.more, true);
   const auto total = total_of(poll, answer.reply);
   if (empty > empty_pages_max || (empty > 0 && total && read < *total))
     return looped(asked.name +
@@ -513,11 +473,11 @@ Result<void> HttpPages::cut_rows(const HttpPoll& poll, const Query& question, co
   const std::uint64_t offset = mark.number("offset", 0);
   const std::uint64_t most = mark.number("most", 0);
   const auto total = total_of(poll, open.answer.reply);
-  if (cut.rows == 0 || is_no(reply_value(open.answer.reply, poll.more))) return {};
+  if (cut.rows == 0 || reply_says(open.answer.reply, poll.more, false)) return {};
   // A page shorter than earlier ones may be the last, or the server may just have omitted rows.
   bool follows = total ? offset + cut.rows < *total : most > 0 && cut.rows >= most;
   follows =
-      follows || (!total && cut.overlap > 0 && is_yes(reply_value(open.answer.reply, poll.more)));
+      follows || (!total && cut.overlap > 0 && reply_says(open.answer.reply, poll.more, true));
   if (!follows && !total) {
     TRY_ASSIGN(follows, has_more_rows(poll, question, offset + cut.rows));
     if (!follows && cut.rows >= most) TRY(check_last_page(poll, question, mark, open.answer));

@@ -15,6 +15,12 @@ namespace {
 
 // The maximum number of messages in one transaction of the hub.
 constexpr std::size_t one_commit_messages_max = 50;
+// Every page rewrites the read position, which grows with the number of machines. If the position
+// is larger than `small_position_bytes`, the adapter collects messages before the next page instead
+// of committing each one. It waits 1 ms per `position_bytes_per_ms`, up to `collect_max`.
+constexpr std::size_t small_position_bytes = 4096;
+constexpr std::size_t position_bytes_per_ms = 16;
+constexpr Millis collect_max{1000};
 
 bool number_of(const json::Value* value, std::uint64_t& number) {
   if (value == nullptr || !value->is(json::Type::number)) return false;
@@ -152,6 +158,11 @@ std::string to_string(const ArrivalPosition& position) {
   if (position.series.empty()) return json::to_text(value);
   const json::Value series = json::Value::object({position.series.begin(), position.series.end()});
   return integration::join_position({json::to_text(value), json::to_text(series)});
+}
+
+Millis collect_time_after(const integration::Page& page) {
+  if (page.more || page.position.size() <= small_position_bytes) return Millis{0};
+  return std::min(collect_max, Millis{page.position.size() / position_bytes_per_ms});
 }
 
 void Arrivals::add(integration::RawMessage message, Acknowledgement acknowledgement,

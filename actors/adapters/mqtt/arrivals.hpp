@@ -54,6 +54,9 @@ struct ArrivalPosition {
 // The text "" is the initial position.
 Result<ArrivalPosition> parse_arrival_position(const std::string& text);
 std::string to_string(const ArrivalPosition& position);
+// Returns how long to collect messages after this page, so that a large position is rewritten less
+// often.
+Millis collect_time_after(const integration::Page& page);
 
 // An MQTT message that is published after an inbound message has been committed.
 struct Acknowledgement {

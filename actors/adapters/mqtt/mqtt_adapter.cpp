@@ -52,12 +52,6 @@ constexpr Millis offline_wait_max{500};
 // The longest wait for the response to a status query, which apply() sends before a retry. If the
 // receiver does not respond to queries, the job is sent again after this time.
 constexpr Millis query_wait_max{1000};
-// Every page rewrites the read position, which grows with the number of machines. If the position
-// is larger than `small_position_bytes`, the adapter collects messages before the next page instead
-// of committing each one. It waits 1 ms per `position_bytes_per_ms`, up to `collect_max`.
-constexpr std::size_t small_position_bytes = 4096;
-constexpr std::size_t position_bytes_per_ms = 16;
-constexpr Millis collect_max{1000};
 // An identical warning is logged again only after this time, or after this many other warnings.
 constexpr std::chrono::hours warning_pause{1};
 constexpr std::size_t warnings_remembered_max = 10'000;
@@ -69,11 +63,6 @@ std::uint64_t wall_ms() {
 std::string random_name() {
   Random& random = sys::system_random();
   return hex_of({random.next(), random.next()});
-}
-
-Millis collect_time_after(const Page& page) {
-  if (page.more || page.position.size() <= small_position_bytes) return Millis{0};
-  return std::min(collect_max, Millis{page.position.size() / position_bytes_per_ms});
 }
 
 std::string rebirth_payload() {

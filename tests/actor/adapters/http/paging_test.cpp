@@ -199,6 +199,11 @@ TEST_F(PagingTest, LinksAndCursorsAreHeldToTheTotal) {
   }
 }
 
+TEST_F(PagingTest, AResponseWithoutABodyHasNoTotal) {
+  const auto answer = [](const http::Request&) { return http::Response{.status = 204}; };
+  EXPECT_EQ(read(answer, R"("paging":"none","total":"/total","more":"/more")"), "");
+}
+
 TEST_F(PagingTest, EveryListDeclaresItsPaging) {
   const std::string lacks = error_for(R"({"url":"http://x","observe":[{"kind":"b","path":"/b"}],
     "poll":[{"type":"a","path":"/a","detail":[{"path":"/d","items":"","into":"/d"},{"path":"/e"}]}]})");

@@ -1,5 +1,6 @@
 // The counting rules of the OPC UA gateway, for 16-bit counters and at most 100 pieces per second.
 // A reading or a run is "ORDER GOOD SCRAP". The order "-" is empty, "gap" is a minute without readings, and "?" marks an uncertain run.
+// The fourth column is the setting `falls`.
 const assert = require("assert");
 const test = require("node:test");
 const { count } = require("../../../../config/examples/opcua/counting");
@@ -18,8 +19,11 @@ const CASES = [
   ["a new order near the end of the range", "A 65530 0, B 0 0", "A 0 0, B 0 0"],
   ["a correction", "A 0 0, A 50 0, A 49 1", "A 49 1"],
   ["a correction of a small count", "A 0 0, A 50 2, A 51 1", "A 51 1"],
+  ["a large correction", "A 0 0, A 50 0, A 10 0", "A 10 0"],
+  ["a small fall that is declared a reset", "A 0 0, A 40 2, A 25 1, A 60 1", "A 100 3", "reset"],
   ["a gap", "A 0 0, A 50 0, gap, A 900 3", "A 900 3"],
-  ["zeros while the PLC starts", "A 0 0, A 50 1, gap, - 0 0, A 0 0, A 52 1", "A 52 1"],
+  ["zeros while the PLC starts", "A 0 0, A 50 1, gap, - 0 0, A 0 0, A 50 1, A 52 1", "A 52 1"],
+  ["a slightly higher count after zeros may be new", "A 0 0, A 50 1, gap, - 0 0, A 0 0, A 52 1", "A 52 1?"],
   ["zeros that may have been a reset", "A 0 0, A 80 1, gap, - 0 0, A 90 2", "A 90 2?"],
   ["a return that may be a new batch", "A 0 0, A 70 1, A 0 0, A 70 1", "A 70 1?"],
   ["zeros without a gap", "A 0 0, A 150 1, A 300 1, A 0 0, A 301 1", "A 301 1"],
@@ -39,7 +43,7 @@ const CASES = [
   ["an impossible jump", "A 0 0, A 5000 0", "A 5000 0?"],
 ];
 
-for (const [name, readings, expected] of CASES) {
+for (const [name, readings, expected, falls = "correction"] of CASES) {
   test(name, () => {
     const state = { runs: [] };
     let now = 0;
@@ -48,7 +52,7 @@ for (const [name, readings, expected] of CASES) {
       if (reading === "gap") continue;
       const [order, ...values] = reading.split(" ");
       const [good, scrap] = values.map((text) => ({ value: Number(text), range: 2 ** 16 }));
-      count(state, { order: order === "-" ? "" : order, counters: { good, scrap } }, now, 100);
+      count(state, { order: order === "-" ? "" : order, counters: { good, scrap } }, now, { pieces_per_second_max: 100, falls });
     }
     assert.equal(state.runs.map((run) => `${run.order} ${run.good} ${run.scrap}${run.uncertain ? "?" : ""}`).join(", "), expected);
   });
