@@ -53,7 +53,7 @@ export const findings: Record<string, [found: string, risk: string, fix: string]
   'adapter-renamed': ['新适配器 {adapter} 似乎由已移除的适配器改名而来，因此已暂停', '它不会交换数据。继续运行可能产生重复的单据。', '把定义文件改回原名。如果它确实是新适配器，请让它继续运行。'],
   'doubtful-documents': ['适配器 {adapter} 有 {count} 项内容需要人工核查：{documents}', '虽然没有死信，数据仍可能有误或缺失。', '在适配器页逐项核查，然后标记为已核查。'],
   'dead-letters': ['适配器 {adapter} 有 {count} 条死信等待处理', '死信会阻塞顺序键相同的后续消息和出站操作。', '查看原因，修正后重放，或将其丢弃。'],
-  'declaration-missing': ['适配器 {adapter} 有 {waiting} 条死信在等待配置项 {setting}', '在添加该配置项之前，这些死信以及顺序键相同的后续消息和出站操作都会等待。', '按死信原因中给出的内容，在每个节点的适配器定义中添加该配置项。'],
+  'declaration-missing': ['适配器 {adapter} 有 {waiting} 条死信在等待配置项 {setting}', '顺序键相同的后续消息和出站操作也会等待。', '按死信的原因，在每个节点的定义中添加该配置项。'],
   'adapter-setup': ['适配器 {adapter} 发现数据表有问题，或其回查持续失败', '变更可能被遗漏，出站操作可能失败。', '在适配器页查看提示，并排除其中描述的问题。'],
   'lane-stuck': ['适配器 {adapter} 有 {pending} 个出站操作在等待，最久的已等待 {age_seconds}', '外部系统的数据已过时。', '检查外部系统是否可用。'],
   'heartbeat-overdue': ['适配器 {adapter} 的心跳消息已中断 {age_seconds}', '真实消息很可能也无法到达。', '检查到外部系统的数据链路。'],

@@ -34,7 +34,8 @@ function PlaceButton({ finding, primary }: { finding: Finding; primary: boolean 
   const [page, part] = place;
   const route = useRoute();
   if (href([route.page, ...route.parts]) === href(place)) return null;
-  const label = page === 'nodes' && part ? places.node(part) : places[['dead-letters', 'declaration-missing'].includes(finding.code) ? 'letters' : page];
+  const isAboutLetters = finding.code === 'dead-letters' || finding.code === 'declaration-missing';
+  const label = page === 'nodes' && part ? places.node(part) : places[isAboutLetters ? 'letters' : page];
   return <LinkButton small kind={primary ? 'primary' : undefined} href={href(place)}>{label}</LinkButton>;
 }
 
