@@ -25,8 +25,9 @@ ORDERS = 12
 # Not stored: what is made anew, or says nothing.
 LEFT_OUT = ("certs", ".in-use", "evidence", "__pycache__")
 LOW_PORTS = range(1024, 2048)  # free_ports() never draws these.
-# The only change that today's leader makes to a stored declaration. It can happen at any moment, so held_by() leaves these indexes out.
-LEDGER_INDEXES = json.loads(pathlib.Path("schemas/records/stock_moves.json").read_text(encoding="utf-8"))["indexes"]
+# The only changes that today's nodes make to stored declarations. They can happen at any moment, so held_by() leaves these indexes out.
+ADDED_INDEXES = {"stock_moves": json.loads(pathlib.Path("schemas/records/stock_moves.json").read_text(encoding="utf-8"))["indexes"],
+                 "hub-effects": [{"name": "source", "pointer": "/source/key"}]}
 
 Held = dict[str, typing.Any]
 Get = typing.Callable[[str], Answer]
@@ -50,8 +51,8 @@ def held_by(cluster: Cluster, node: int) -> Held:
     for row in get("/v1/collections").json()["collections"]:
         name = row["name"]
         declared = get(f"/v1/collections/{name}").json()
-        if name == "stock_moves":
-            declared["declaration"]["indexes"] = [one for one in declared["declaration"]["indexes"] if one not in LEDGER_INDEXES]
+        if name in ADDED_INDEXES:
+            declared["declaration"]["indexes"] = [one for one in declared["declaration"]["indexes"] if one not in ADDED_INDEXES[name]]
         found[name] = {"declaration": declared["declaration"]}
         if declared["declaration"].get("kind") == "ledger":
             found[name]["entries"] = pages(get, f"/v1/collections/{name}/entries{query}", "entries", "id")
