@@ -9,6 +9,7 @@
 #include "runtime/integration/hub/outbound/export_change.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -89,10 +90,11 @@ json::Array topic_values(const AdapterDefinition& definition, const std::string&
   return values;
 }
 
-bool has_line_with(const Value& order, const char* pointer) {
-  return std::ranges::any_of(items_at(order, "lines"), [pointer](const Value& line) {
-    return line_amount(line, pointer) > Decimal{};
-  });
+bool has_progress(const Value& order) {
+  for (const Value& line : items_at(order, "lines"))
+    for (const char* pointer : {"/shipped", "/extension/shipped", "/received"})
+      if (line_amount(line, pointer) > Decimal{}) return true;
+  return false;
 }
 
 bool is_waiting_letter(const Value& row) {
@@ -229,6 +231,18 @@ bool ExportChange::was_sent(const MappedEffect& effect) const {
   const auto row = operation_of(effect);
   return row && (row->state != EffectState::refused ||
                  (effect.revisions && row->key != effect.key + "/1"));
+}
+
+bool ExportChange::has_late_step(const Mapped& mapped) const {
+  std::set<std::string> subjects;
+  for (const MappedEffect& effect : mapped.effects) {
+    if (effect.revisions) continue;
+    const auto sent = operation_of(effect);
+    if (!sent) subjects.insert(effect.subject);
+    if (sent && subjects.contains(effect.subject) && !covers(plan.view, *sent, plan.version.record))
+      return true;
+  }
+  return false;
 }
 
 bool ExportChange::receiver_holds(const Mapped& mapped) const {

@@ -97,6 +97,9 @@ class ExportChange {
   // Returns whether operation_of() finds an operation. A discarded operation counts only if earlier
   // revisions preceded it.
   bool was_sent(const MappedEffect& effect) const;
+  // Returns whether a document's operations would be sent out of order, because an unsent one
+  // belongs before a sent one. An example is a line added after the invoice was posted.
+  bool has_late_step(const Mapped& mapped) const;
   // Returns whether the receiver holds this content, which means that no change or withdrawal was
   // sent after it.
   bool receiver_holds(const Mapped& mapped) const;
@@ -151,8 +154,8 @@ class ExportChange {
 // Returns the values that fill the placeholders of an operation's MQTT topic.
 json::Array topic_values(const AdapterDefinition& definition, const std::string& type,
                          const json::Value& document);
-// Whether a line of the order has a quantity above 0 at this pointer.
-bool has_line_with(const json::Value& order, const char* pointer);
+// Returns whether a line of the order states goods as shipped or received.
+bool has_progress(const json::Value& order);
 bool has_effect_key(const Mapped& mapped, const std::string& key);
 
 // These functions export one change, and are defined in instruction_export.cpp and

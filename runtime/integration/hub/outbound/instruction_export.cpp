@@ -17,7 +17,6 @@
 //   held back      not sent for the first time, because the receiver could repeat work
 //   derived        a change in which the hub only updated computed fields, such as `shipped`
 #include <algorithm>
-#include <set>
 
 #include <fmt/format.h>
 
@@ -197,11 +196,6 @@ class InstructionExport {
         (previous_ && !last->is_active()))
       return std::nullopt;
     return is_moved(*last) ? withdraw_moved() : withdraw(*last, kept);
-  }
-
-  static bool has_progress(const json::Value& order) {
-    return has_line_with(order, "/shipped") || has_line_with(order, "/extension/shipped") ||
-           has_line_with(order, "/received");
   }
 
   bool is_order() const {
@@ -460,21 +454,6 @@ class InstructionExport {
     });
   }
 
-  // Returns whether a document's operations would be sent out of order, because an unsent one
-  // belongs before a sent one. An example is a line added after the invoice was posted.
-  bool has_late_step() const {
-    std::set<std::string> subjects;
-    for (const MappedEffect& effect : now_.mapped.effects) {
-      if (effect.revisions) continue;
-      const auto sent = change_.operation_of(effect);
-      if (!sent) subjects.insert(effect.subject);
-      if (sent && subjects.contains(effect.subject) &&
-          !covers(plan_.view, *sent, plan_.version.record))
-        return true;
-    }
-    return false;
-  }
-
   static std::string first_order_of(const RecordVersion& version) {
     const json::Value value = version.value();
     const json::Array& lines = items_at(value, "lines");
@@ -569,7 +548,7 @@ class InstructionExport {
               fmt::format("{} names another first order since it was sent, so the change was "
                           "not sent. Compare it with the external system",
                           change_.record_name())};
-    if (is_delivery_ && has_late_step())
+    if (is_delivery_ && change_.has_late_step(now_.mapped))
       return {Kind::letter, fmt::format("{} has new lines since it was sent. Correct it in the "
                                         "external system",
                                         change_.record_name())};
