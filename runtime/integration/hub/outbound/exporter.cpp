@@ -79,6 +79,13 @@ bool gives_context(std::string_view collection) {
          collection == "shipments";
 }
 
+bool is_parked_operation(const Action& put) {
+  // Searching the text spares almost all rows from being parsed.
+  const std::string_view row = put.value.view();
+  return row.contains(R"("state":"parked")") &&
+         text_of(json::parse(row).value_or(Value{}), "state") == to_string(EffectState::parked);
+}
+
 }  // namespace
 
 Exporter::Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, cluster::Port& port,
@@ -265,7 +272,11 @@ Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
           MUTANT(intent_made_again))
         continue;
       record::RecordCheck once{hub::effects, action.key, {}};
-      once.condition.must_be_absent = true;
+      // Only a discarded operation is ever replaced, by a dead letter (reused_keys.hpp).
+      if (is_parked_operation(action))
+        once.condition.fields.push_back({"/state", Bytes{std::string{R"("refused")"}}});
+      else
+        once.condition.must_be_absent = true;
       command.checks.push_back(std::move(once));
     }
     command.actions = std::move(some);

@@ -134,11 +134,12 @@ void reopen_discarded(const ExportPlan& plan, const MappedEffect& effect,
   row->results = results_collection(plan.definition, row->source_collection, row->mapping);
   record::Action put = put_action(hub::effects, key, to_value(*row));
   if (!is_parkable(row->document, put.value.size())) return;
-  plan.add(std::move(put));
   const std::string now = time_text(plan.now);
   plan.add(put_action(hub::letters, letter_key(plan.adapter, "out", effect.key),
                       to_value(letter_of_step(*row, LetterClass::conflict, now))));
   for (record::Action& action : result_changes(plan.view, *row, now)) plan.add(std::move(action));
+  // The writes may need several commits. Until the last one, another worker plans them all again.
+  plan.add(std::move(put));
 }
 
 // Returns a JSON object whose field names are the operation keys that cannot be sent. Each value is
