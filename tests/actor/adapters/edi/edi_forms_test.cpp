@@ -29,9 +29,11 @@ class EdiFormsTest : public EdiExamples {
            "*" + to + "*20261128*0715*1*X*004010~ST*" + form.type + "*0001~" + form.segments +
            "SE*" + std::to_string(count) + "*0001~GE*1*1~IEA*1*000000001~";
   }
-  static std::string edifact(const Form& form) {
+  static std::string edifact(const std::string& definition, const Form& form) {
+    const std::string sender =
+        text_of(*example_settings("edi/" + definition + ".toml").find("envelope"), "partner_id");
     const auto count = std::count(form.segments.begin(), form.segments.end(), '\'') + 2;
-    return "UNB+UNOC:3+5410738100050:14+5412345000020:14+261128:0715+1'UNH+1+" + form.type +
+    return "UNB+UNOC:3+" + sender + ":14+5412345000020:14+261128:0715+1'UNH+1+" + form.type +
            ":D:96A:UN'" + form.segments + "UNT+" + std::to_string(count) + "+1'UNZ+1+1'";
   }
   void expect_texts(const std::string& records, const Form& form) {
@@ -203,7 +205,7 @@ TEST_F(EdiFormsTest, Edifact) {
          R"("quantity":"50")"}}},
   };
   for (const auto& [definition, form] : forms)
-    expect_texts(records_of(definition, edifact(form)), form);
+    expect_texts(records_of(definition, edifact(definition, form)), form);
 }
 
 std::string answer(const std::string& answer, const std::string& cancelled) {
@@ -278,8 +280,9 @@ TEST_F(EdiFormsTest, StockIsReportedToACustomer) {
   EXPECT_THAT(edifact, HasSubstr("BGM+35+ST-1+9'\nDTM+137:202612030700:203'\n"));
   EXPECT_THAT(edifact, HasSubstr("LIN+2000++ITEM-2000:SA'\nQTY+145:5:CS'\nGIN+BX+L1'\n"));
   // The report can be read back with the definition that imports a warehouse's stock reports.
+  const std::string from_warehouse = edi::with(edifact, "5412345000020", "5412345000044");
   const std::string read =
-      records_of("warehouse-edifact", edi::with(edifact, "5412345000013", "5412345000020"));
+      records_of("warehouse-edifact", edi::with(from_warehouse, "5412345000013", "5412345000020"));
   EXPECT_EQ(std::count(read.begin(), read.end(), '\n'), count);
 }
 
