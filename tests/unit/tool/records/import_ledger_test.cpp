@@ -113,13 +113,16 @@ TEST_F(StockListTest, APipeWritesNothingFromItsFirstOpeningOn) {
 }
 
 TEST_F(StockListTest, AnExportWithTwoOpeningsCanBeCopied) {
-  for (const std::string day : {"1", "2"})
+  const auto open_on = [this](const std::string& day) {
     ok({"ledger", "post", "stock_moves",
         R"({"id":")" + day +
             R"(","item":"SALT","lot":"-","unit":"KGM","quantity":"5",)"
             R"("from":{"location":"SUPPLIER"},"to":{"location":"A"},)"
             R"("data":{"reason":"opening","time":"2023-11-0)" +
             day + R"(T00:00:00Z"}})"});
+  };
+  open_on("1");
+  open_on("2");
   ok({"collection", "declare", "copy",
       R"({"kind":"ledger","ledger":{"dimensions":["item","lot","location","unit"],"scale":6}})"});
   EXPECT_THAT(ok({"import", "copy", "-"}, ok({"export", "stock_moves"})), HasSubstr("imported 2"));
