@@ -42,7 +42,7 @@ std::optional<WallTime> since_setting(Table& in) {
   if (in.find("since") == nullptr) return std::nullopt;
   const std::string text = in.text("since", "");
   if (text == "beginning") return WallTime{};
-  if (const auto since = time_of(text)) return *since;
+  if (auto since = time_of(text)) return since;
   in.problem("since", R"(expected "beginning" or a time such as "2026-03-01T08:00:00+08:00")");
   return std::nullopt;
 }
