@@ -104,7 +104,7 @@ def on_node(client, calls):
         try:
             yield client.call("script", key, "run", steps)
         except mainstay.Refused as refused:
-            yield refused.kind
+            yield refused.problem["type"].rpartition("/")[2]
         wait_until(lambda: set(queues()) <= {"d"}, 60, lambda: f"only dead letters are left after {steps}", pause=0.01)
     yield len(queues())
 
