@@ -74,7 +74,10 @@ class RightsTest(AccessCase):
         self.client(writer).collection("parts").declare(indexes={"size": "/size"})
         self.call(200, "PATCH /v1/collections/parts", {"indexes": {"size": "/size"}}, writer)
         self.call(403, "PATCH /v1/collections/parts", {"retention": None}, writer)
-        for request in ("PUT /v1/collections/parts", "PUT /v1/collections/new", "DELETE /v1/collections/parts"):
+        self.call(200, "PUT /v1/collections/parts", {}, writer)
+        for change in ({"indexes": None}, {"indexes": [{"name": "size", "pointer": None}]}, {"description": "mine"}):
+            self.call(403, "PUT /v1/collections/parts", change, writer)
+        for request in ("PUT /v1/collections/new", "DELETE /v1/collections/parts"):
             self.call(403, request, {}, writer)
         self.call(403, "PUT /v1/collections/wages", {}, self.shop)
         self.assertEqual(before, self.call(200, "GET /v1/collections/parts", token=ADMIN))
