@@ -201,7 +201,7 @@ class WithoutAdapters(Plant):
         for item, verdict in (("A", "failed"), ("B", "passed")):
             self.put("quality_results", item, result=item, lot="L", item=item, verdict=verdict)
         until(lambda: [self.send("GET", f"collections/lot_status/records/{key}", statuses=(200, 404))["status"]
-                       for key in ("L", "L/A", "L/B")] == ["rejected", "rejected", "released"])
+                       for key in ("L", "L%2FA", "L%2FB")] == ["rejected", "rejected", "released"])
 
 
 class Ownership(ConnectedPlant):
@@ -234,10 +234,11 @@ class Ownership(ConnectedPlant):
         self.assertEqual(self.settled("L", "item"), ["released", None])
         for lot, disposition, verdict, status in (("M", "scrap", "passed", "rejected"), ("N", "released", "hold", "released"),
                                                   ("O", "released", "failed", "rejected")):
-            self.deliver(lot, {"id": lot, "lot": lot, "verdict": "hold"})
+            self.deliver(lot, {"id": lot, "lot": lot, "verdict": "hold", "time": "2020-01-01T10:00:00Z"})
             self.edit("quality_results", f"wms/{lot}", disposition=disposition)
             for name in "12":
-                self.deliver(lot + name, {"id": lot, "lot": lot, "verdict": verdict, "signed_by": name})
+                self.deliver(lot + name, {"id": lot, "lot": lot, "verdict": verdict, "signed_by": name,
+                                          "time": f"2020-02-0{name}T10:00:00Z"})
             self.assertEqual(self.settled(lot), [status])
 
     def test_a_block_reaches_the_goods_that_it_means(self) -> None:
@@ -245,7 +246,7 @@ class Ownership(ConnectedPlant):
         for verdict, day in (("failed", 2), ("passed", 1)):
             self.deliver(verdict, {"id": "Q", "lot": "J", "verdict": verdict, "time": f"2020-01-0{day}T10:00:00Z"})
         self.deliver("backdated", {"id": "Q", "lot": "J", "verdict": "hold", "time": "2020-01-01T11:00:00Z"})
-        self.assertEqual(len(self.send("GET", "adapters/wms/letters")["letters"]), 1)
+        self.assertEqual(self.send("GET", "adapters/wms/letters")["letters"], [], "the contract shows that both messages are older")
         self.put("lot_status", "qa/K", lot="K", status="hold")
         for lot in "KM":
             self.inspect(lot)
