@@ -298,10 +298,14 @@ class UndoneTest(unittest.TestCase):
     def entry_ids(self) -> list[str]:
         return [row["key"] for row in self.get("collections/cash/records")["records"]]
 
+    def inspect_lot(self, verdict: str, status: str) -> None:
+        self.client.put("quality_results", "Q", {"result": "Q", "lot": "L", "verdict": verdict})
+        wait_until(lambda: self.client.get("lot_status", "L").json().get("status") == status, 60, f"the lot is {status}")
+
     def test_a_restored_collection_keeps_purges_and_names_what_it_undoes(self) -> None:
         box = {"item": "HINGE", "unit": "C62", "conversions": [{"unit": "BX", "quantity": "12"}]}
         self.client.put("items", "HINGE", box)
-        self.client.put("lot_status", "L", {"lot": "L", "status": "released", "derived": True})
+        self.inspect_lot("passed", "released")
         self.cluster.declare("dealers")
         self.client.put("dealers", "D", {"phone": "13800138000"})
         self.client.put("marks", "reused", {})
@@ -315,7 +319,7 @@ class UndoneTest(unittest.TestCase):
         self.client.put("dealers", "D", {})
         for key in ("private", "secret"):
             self.tool("purge", "marks", "--key", key, "--archive", self.place / "purged")
-        self.client.put("lot_status", "L", {"lot": "L", "status": "rejected", "derived": True})
+        self.inspect_lot("failed", "rejected")
         self.tool("erase", "13800138000")
         self.assertIn("was erased", self.tool("restore", "record", "dealers", "D", "--before", "undone", "--dry-run", check=False).stderr)
         for collection, told in (("lot_status", "derived fields are not restored. Keys: L"), ("dealers", "personal data was erased"),
