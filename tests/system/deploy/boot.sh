@@ -26,7 +26,9 @@ mount -t overlay -o "lowerdir=$system/usr,upperdir=changes/upper,workdir=changes
 if [ -z "$system" ]; then
   mount --bind -o ro "$programs" opt
   # The programs need the C++ runtime of their compiler, which is newer than Debian's.
-  mount --bind -o ro "$(g++ -print-file-name=libstdc++.so.6)" "usr/lib/$(uname -m)-linux-gnu/libstdc++.so.6"
+  for library in libstdc++.so.6 libgcc_s.so.1; do
+    mount --bind -o ro "$(g++ -print-file-name=$library)" "usr/lib/$(uname -m)-linux-gnu/$library"
+  done
 fi
 mount --bind "$share" ".$share"
 mount -t proc proc proc

@@ -60,6 +60,7 @@ class Site:
             for directory in ("etc/mainstay", "var/lib/mainstay", "srv"):
                 self.file(node, directory).mkdir(parents=True)
             shutil.copytree("/etc/alternatives", self.file(node, "etc/alternatives"), symlinks=True)
+            shutil.copy("/etc/ld.so.cache", self.file(node, "etc"))  # It finds the compiler's runtime, which is newer than Debian's.
             for name, text in {"os-release": "ID=debian\nVERSION_ID=12\n", "group": "mainstay:x:0:\n",
                                "passwd": "mainstay:x:0:0::/:/bin/sh\n"}.items():
                 self.file(node, f"etc/{name}").write_text(text, encoding="utf-8")

@@ -19,7 +19,9 @@ boot() {
   mount --bind -o ro /usr usr
   mount --bind -o ro "$build" opt
   # The programs need the C++ runtime of their compiler, which is newer than Debian's.
-  mount --bind -o ro "$(g++ -print-file-name=libstdc++.so.6)" "usr/lib/$(uname -m)-linux-gnu/libstdc++.so.6"
+  for library in libstdc++.so.6 libgcc_s.so.1; do
+    mount --bind -o ro "$(g++ -print-file-name=$library)" "usr/lib/$(uname -m)-linux-gnu/$library"
+  done
   mount -t proc proc proc
   mount --bind -o ro proc/sys proc/sys
   mount -t sysfs -o ro sysfs sys
