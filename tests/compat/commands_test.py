@@ -21,6 +21,10 @@ def check_transcript(case, release, name, tool, nodes, before_step=lambda scene,
     if not is_released_node:
         # Current nodes give a new collection another default conflict rule.
         text = text.replace('"conflict":"last_writer_wins"', '"conflict":"keep_both"')
+    if release == "0.6.0":
+        # The upgrade step gives the type a contract, with which a record's origin also has a hash.
+        for quote in ('"', '\\"'):
+            text = text.replace('"order@1"}'.replace('"', quote), '"order@1","hash":"<id>"}'.replace('"', quote))
     steps = parse(text)
     case.assertTrue(steps, path)
     with contextlib.ExitStack() as cleanups:

@@ -41,9 +41,8 @@ class ReleasedProgramsTest(unittest.TestCase):
             lines = re.sub(r"127\.0\.0\.1:9\b", f"127.0.0.1:{port}", page.read_text(encoding="utf-8")).split("\n")
             unused -= set(lines)
             page.write_text(upgrade_page("\n".join(replacements.get(line, line) for line in lines)), encoding="utf-8")
-        upgrade_directory(tree / ADAPTERS)
-        if (first_connection := tree / "config/examples/first-connection").exists():
-            upgrade_directory(first_connection)
+        for folder in (ADAPTERS, "config/examples/adapters/file", "config/examples/first-connection"):
+            upgrade_directory(tree / folder)
         self.assertEqual(set(), unused, "prose.txt names lines that no document has")
 
     def test_commands_of_its_documents(self) -> None:
