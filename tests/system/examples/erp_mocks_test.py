@@ -52,9 +52,9 @@ class Odoo:
             return 200, [{name: row[name] for name in ("id", *body["fields"])}] if fits else []
         if body["ids"] != [row["id"]]:
             return 404, {"message": "Record does not exist"}
-        if method == "write":
+        if method == "web_save":
             row.update(body["vals"])
-            return 200, True
+            return 200, [{name: row[name] for name in ("id", *body["specification"])}]
         self.validated += 1
         self.picking["state"] = self.move["state"] = "done"
         return 502, "the response was lost"
