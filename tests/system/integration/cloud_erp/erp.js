@@ -78,6 +78,11 @@ async function main() {
   const app = cds.app = express();
   app.use(guard(await startIssuer()));
   app.post("/lose/:name", (request, response) => responsesToLose.add(request.params.name) && response.json({}));
+  // OData 2 answers an update with 204, whereas the OData 2 adapter would pass on the entity.
+  app.patch(/A_OutbDelivery/, (request, response, next) => {
+    request.headers.prefer = "return=minimal";
+    next();
+  });
   const model = await cds.load(`${__dirname}/erp.cds`);
   cds.model = cds.compile.for.nodejs(structuredClone(model));
   cds.db = await cds.connect.to("db", {kind: "sqlite", impl: "@cap-js/sqlite", credentials: {url: ":memory:"}, pool: {max: 1}});
