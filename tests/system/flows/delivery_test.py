@@ -145,6 +145,7 @@ class DeliveryTest(unittest.TestCase):
 
     def test_a_withdrawal_without_its_action_is_not_posted(self):
         self.start(CARRIER.replace('mapping = "shipment.json"\n', "").replace('type = "shipment"', 'type = "sales"')
+                   .replace('lookup = "/shipments/{{key}}"', 'lookup = "/shipments/{{/order}}"')
                    .replace('form = "plain"', 'form = "plain"\nbody = {{order = "{{/order}}", via = "/actions"}}'))
         self.sell("A")
         self.wait_acknowledged(1)

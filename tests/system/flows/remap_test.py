@@ -23,6 +23,7 @@ types.move = {mapping = "move.json", messages = "events"}
 [settings]
 directory = "../exchange"
 arrival = "rename"
+done_directory = "done"
 identity = "content_and_time"
 in = [{type = "order", pattern = "orders_*.csv", format = "csv", split = "row"},
       {type = "move", pattern = "moves_*.csv", format = "csv", split = "row"}]
