@@ -107,7 +107,7 @@ export interface Adapter extends Placed {
 export interface Definition {
   kind: string;
   settings?: { pattern?: string; in?: { pattern: string }[] };
-  source?: { types: Record<string, string> };
+  source?: { types: Record<string, { mapping: string }> };
   export?: { collection: string; mapping?: string }[];
   reconcile?: { name: string; mapping: string }[];
 }
@@ -121,7 +121,7 @@ export interface MappingUse {
 
 export function mappingUses({ source, export: exports = [], reconcile = [] }: Definition): MappingUse[] {
   return [
-    ...Object.entries(source?.types ?? {}).map(([name, file]): MappingUse => ({ use: 'type', name, file })),
+    ...Object.entries(source?.types ?? {}).map(([name, { mapping }]): MappingUse => ({ use: 'type', name, file: mapping })),
     ...exports.map(({ collection, mapping }): MappingUse => ({ use: 'export', name: collection, file: mapping })),
     ...reconcile.map(({ name, mapping }): MappingUse => ({ use: 'reconcile', name, file: mapping })),
   ];
