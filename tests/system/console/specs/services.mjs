@@ -60,7 +60,7 @@ test('the dead letters of a service are shown exactly, retried and discarded', a
   await checkAccessibility(page);
 
   await act(row, 'Discard', { command: /^mainstay service discard reorder \d+-0$/ });
-  await api('PUT', 'v1/collections/reorder_proposals', {});
+  await api('PUT', 'v1/collections/reorder_proposals', { schema: null });
   await act(rowOf(page, 'B/R1'), 'Retry', { command: /^mainstay service retry reorder \d+-0$/ });
   await until(async () => (await letters()).length === 2);
   await act(page, 'Retry all', { command: 'mainstay service retry reorder --all' });
