@@ -124,13 +124,6 @@ inline constexpr std::size_t mapping_steps_max = 1'000'000;
 inline constexpr std::size_t mapping_output_bytes_max = 4 * mib;
 inline constexpr std::size_t mapping_unmapped_max = 256;  // The unmapped fields that are reported.
 inline constexpr std::size_t key_part_bytes_max = 120;    // One part of a composite record key.
-// A fingerprint describes the fields of a source's documents, so that a change of format is
-// detected. These constants limit the fields in a fingerprint, and the changes that one comparison
-// reports.
-inline constexpr std::size_t fingerprint_fields_max = 2048;
-inline constexpr std::size_t fingerprint_changes_max = 32;
-// A field counts as always present after it has appeared in this many documents.
-inline constexpr std::uint64_t fingerprint_documents = 50;
 inline constexpr std::size_t reconcile_items_max = 2'000'000;  // The items compared in one run.
 // The maximum number of discrepancies in one reconciliation run. A higher number indicates a
 // configuration error.
