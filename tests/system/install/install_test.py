@@ -8,6 +8,7 @@ import re
 import sys
 import unittest
 
+from tests.compat.declarations import upgrade_directory
 from tests.compat.headers import listed_headers
 from tests.compat.releases import RELEASES, unpack_source
 from tests.system.install.package import Package, run
@@ -25,6 +26,10 @@ FILES = ("bin/mainstayd", "bin/mainstay", "bin/mainstay-crash-kit", "share/mains
 
 def files_in(folder):
     return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def sources_in(folder):
+    return {name: content for name, content in files_in(folder).items() if name.endswith((".cpp", "CMakeLists.txt"))}
 
 
 class InstallTest(unittest.TestCase):
@@ -103,14 +108,16 @@ class InstallTest(unittest.TestCase):
 
     def test_released_adapters(self):
         """An adapter works as the release compiled it, and also when it is compiled again."""
-        tested = [files_in(HERE / "consumer")]  # by test_examples
+        tested = [sources_in(HERE / "consumer")]  # by test_examples
         for release in RELEASES:
             with self.subTest(release=release):
                 tree = self.released(release)
-                self.check_crash_kit(tree / HERE / "consumer", tree / "built/libline_printer.so")
-                if files_in(tree / HERE / "consumer") not in tested:
-                    self.check_consumer(tree / HERE / "consumer")
-                    tested.append(files_in(tree / HERE / "consumer"))
+                consumer = tree / HERE / "consumer"
+                upgrade_directory(consumer)
+                self.check_crash_kit(consumer, tree / "built/libline_printer.so")
+                if sources_in(consumer) not in tested:
+                    self.check_consumer(consumer)
+                    tested.append(sources_in(consumer))
 
     def test_released_guides(self):
         """The adapter and the service from the guides of 0.5.1, the first release whose guides show whole projects."""
