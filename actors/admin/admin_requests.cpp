@@ -21,13 +21,16 @@ constexpr Millis conflict_retried_for{500};
 bool AdminRequests::is_temporary_rejection(const wire::AdminReply& reply, Waiting& waiting,
                                            MonotonicTime now) {
   using Kind = wire::AdminRequest::Kind;
-  if (reply.refused != Errc::conflict) {
+  // For a transfer, a conflict means that it was tried and failed. Its target may be rejected only
+  // because the leader has not yet heard that the target's drain has ended.
+  const Errc passing =
+      waiting.request.kind == Kind::transfer ? Errc::invalid_argument : Errc::conflict;
+  if (reply.refused != passing) {
     waiting.conflict_since.reset();
     return reply.refused == Errc::not_leader || reply.refused == Errc::busy ||
            reply.refused == Errc::not_ready;
   }
-  if (waiting.request.kind == Kind::transfer || waiting.request.kind == Kind::set_version)
-    return false;
+  if (waiting.request.kind == Kind::set_version) return false;
   const MonotonicTime since = waiting.conflict_since.value_or(now);
   waiting.conflict_since = since;
   // A conflict is not retried close to the deadline, so that the caller receives the conflict error

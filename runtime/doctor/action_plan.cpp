@@ -14,6 +14,7 @@
 #include "runtime/doctor/wording.hpp"
 #include "runtime/doctor/zones.hpp"
 #include "runtime/replica/membership_change.hpp"
+#include "runtime/replica/successor.hpp"
 
 namespace mainstay::doctor {
 
@@ -160,6 +161,7 @@ class Planner {
       return fail(
           Errc::invalid_argument,
           "cannot transfer leadership: the target must be a voter other than the current leader");
+    TRY(replica::check_successor(node_, successors()));
     note_leadership_moves();
     warn_if_leadership_returns();
     if (!node_) return {};
@@ -169,6 +171,15 @@ class Planner {
       note("target-not-ready", node_, " is not ready, so it may fail to take or keep leadership",
            true);
     return {};
+  }
+
+  std::vector<replica::Successor> successors() const {
+    std::vector<replica::Successor> all;
+    for (const MemberView& member : view_.members)
+      if (const ClusterView* own = view_of(member.id);
+          own && member.voter && member.id != view_.leader)
+        all.push_back({member.id, own->draining});
+    return all;
   }
 
   // Warns if the transfer would not last, because leadership returns to the ready voter with the

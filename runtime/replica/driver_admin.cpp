@@ -9,10 +9,23 @@
 #include <utility>
 
 #include "runtime/replica/driver.hpp"
+#include "runtime/replica/successor.hpp"
 
 namespace mainstay::replica {
 
 using consensus::CoreRole;
+
+namespace {
+
+std::vector<Successor> successors_in(const consensus::Status& leader) {
+  std::vector<Successor> all;
+  for (const consensus::MemberStatus& member : leader.members)
+    if (member.id != leader.id && member.recently_active && leader.membership.is_voter(member.id))
+      all.push_back({member.id, member.draining});
+  return all;
+}
+
+}  // namespace
 
 // Starts a request from the node `from`. It responds at once if the result is already known, and
 // otherwise adds the request to `admin_`.
@@ -30,6 +43,8 @@ void Driver::administer(NodeId from, const wire::AdminRequest& request) {
     return answer_admin(wait, fail(Errc::not_leader, "this node is not the leader"));
   if (request.kind == wire::AdminRequest::Kind::transfer) {
     if (request.member.id == options_.core.id) return answer_admin(wait, {});
+    if (auto allowed = check_successor(request.member.id, successors_in(core_->status())); !allowed)
+      return answer_admin(wait, std::move(allowed));
     if (auto started = core_.transfer(request.member.id); !started)
       return answer_admin(wait, std::move(started));
     wait.target = request.member.id;

@@ -72,6 +72,14 @@ TEST_F(AdminRequestsTest, AFailedTransferIsNotTriedAgain) {
   EXPECT_EQ(ended, std::vector<std::string>{"!conflict"});
 }
 
+TEST_F(AdminRequestsTest, ARejectedTargetOfATransferIsTriedAgainBriefly) {
+  const auto sent = add(Kind::transfer);
+  requests.answered(reply_to(sent, false, Errc::invalid_argument), at(10));
+  EXPECT_TRUE(ended.empty()) << "the target's drain may have ended a moment ago";
+  requests.answered(reply_to(sent, false, Errc::invalid_argument), at(510));
+  EXPECT_EQ(ended, std::vector<std::string>{"!invalid_argument"});
+}
+
 TEST_F(AdminRequestsTest, ARejectedRemovalIsAConflictBeforeTheDeadline) {
   const auto sent = add();
   requests.answered(reply_to(sent, false, Errc::conflict), at(10));

@@ -59,6 +59,11 @@ TEST_F(ActionPlanTest, Transfer) {
   EXPECT_EQ(outcome(Kind::transfer, 9), "invalid_argument");
   change_report(reports, 3, [](cluster::NodeReport& own) { own.checks[0].ok = false; });
   EXPECT_EQ(outcome(Kind::transfer, 3), "leadership-moves target-not-ready");
+  drain(3);
+  EXPECT_EQ(outcome(Kind::transfer, 3), "invalid_argument");
+  EXPECT_EQ(outcome(Kind::transfer, 0), "leadership-moves");
+  drain(2);
+  EXPECT_EQ(outcome(Kind::transfer, 0), "invalid_argument");
 }
 
 TEST_F(ActionPlanTest, Membership) {

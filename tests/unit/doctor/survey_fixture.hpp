@@ -24,6 +24,16 @@ class SurveyFixture : public ::testing::Test {
       --leader.view.voters_taking_part;
     });
   }
+  void drain(std::uint64_t id) {
+    change_report(reports, id, [](cluster::NodeReport& own) {
+      own.view.draining = true;
+      own.checks.push_back({"serving", false, "the node is draining"});
+    });
+    change_report(reports, 1, [id](cluster::NodeReport& leader) {
+      leader.view.members[id - 1].takes_part = false;
+      --leader.view.voters_taking_part;
+    });
+  }
   void run_old_release(std::uint64_t id) {
     reports[NodeId{id}] = {true, false, "0.5.1", {}, {}, {}};
   }

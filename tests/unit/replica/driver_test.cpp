@@ -343,6 +343,26 @@ TEST(DriverTest, ATransferIsAnsweredWhenTheOtherLeads) {
   EXPECT_NE(leader.driver->core().role(), CoreRole::leader);
 }
 
+TEST(DriverTest, ATransferToADrainingNodeIsRejected) {
+  Room room{3};
+  TestNode& leader = room.elect();
+  for (auto& node : room.nodes)
+    if (&*node != &leader) node->driver->set_draining(true);
+  for (int i = 0; i < 10; ++i) room.tick();
+  wire::AdminRequest request;
+  request.kind = wire::AdminRequest::Kind::transfer;
+  for (const std::uint64_t target :
+       {std::uint64_t{0}, leader.driver->core().status().id.value % 3 + 1}) {
+    leader.admin.clear();
+    request.member.id = NodeId{target};
+    leader.driver->administer(NodeId{}, request);
+    room.run();
+    ASSERT_EQ(leader.admin.size(), 1u);
+    EXPECT_TRUE(leader.admin[0].message.contains("is draining")) << leader.admin[0].message;
+    EXPECT_EQ(leader.driver->core().role(), CoreRole::leader);
+  }
+}
+
 TEST(DriverTest, ATransferFailsIfAThirdNodeBecomesTheLeader) {
   Room room{3};
   TestNode& leader = room.elect();
