@@ -42,11 +42,12 @@ record::Command audit_command(const Call& call, const AuditEntry& entry, std::ui
   action.collection = audit;
   const std::string made = call.backend().make_operation_id();
   action.key = key_of(now, made);
+  const std::string name = entry.name.empty() ? "" : ",\"name\":" + json_string(entry.name);
   action.value = Bytes{fmt::format(
-      R"({{"time":"{}","who":{},"what":{},"target":{},"outcome":{},"from":{},"token":{}}})",
+      R"({{"time":"{}","who":{},"what":{},"target":{},"outcome":{},"from":{},"token":{}{}}})",
       time_text(now), json_string(call.principal.name), json_string(entry.what),
       json_string(well_formed(entry.target)), json_string(entry.outcome),
-      json_string(call.request.from), json_string(call.principal.id))};
+      json_string(call.request.from), json_string(call.principal.id), name)};
   record::Command command = record::single(std::move(action));
   command.operation = entry.operation.empty() ? made : operation_of(entry);
   return command;
@@ -107,13 +108,13 @@ void write_audit(const CallPtr& call, const AuditEntry& entry, std::function<voi
       });
 }
 
-Afterwards audited(const CallPtr& call, std::string what, std::string target) {
-  return [call, what = std::move(what), target = std::move(target)](
+Afterwards audited(const CallPtr& call, std::string what, std::string target, std::string name) {
+  return [call, what = std::move(what), target = std::move(target), name = std::move(name)](
              const Result<record::Outcome>& outcome, const std::string& operation,
              std::function<void()> answer) {
     const std::string text = outcome_text(outcome);
     if (text.empty()) return answer();
-    write_audit(call, {what, target, text, operation}, std::move(answer));
+    write_audit(call, {what, target, text, operation, name}, std::move(answer));
   };
 }
 

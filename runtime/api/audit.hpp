@@ -17,6 +17,9 @@ struct AuditEntry {
   // The call's idempotency key, or "" if it has none. With a key, each outcome is recorded only
   // once, however often the call is retried.
   std::string operation;
+  // The name of a revoked token, whose ID is the target. It is a field of its own, because an
+  // erasure finds the revoked tokens by the target.
+  std::string name = {};
 };
 
 // Returns the outcome's text for the audit log, or "" if the write changed nothing and needs no
@@ -33,6 +36,7 @@ void write_audit(const CallPtr& call, const AuditEntry& entry, std::function<voi
 
 // Returns a callback for submit() that writes the outcome to the audit log before the client gets
 // its response.
-Afterwards audited(const CallPtr& call, std::string what, std::string target);
+Afterwards audited(const CallPtr& call, std::string what, std::string target,
+                   std::string name = {});
 
 }  // namespace mainstay::api

@@ -93,6 +93,10 @@ std::optional<Value> audit_entry(const record::StateReader& view, const std::str
     matches = matches || lower(content).find(search) != std::string::npos;
     entry.set(field, Value::string(std::move(content)));
   }
+  if (const std::string name = json::text_of(*row, "name"); !name.empty()) {
+    matches = matches || lower(name).contains(search);
+    entry.set("name", Value::string(name));
+  }
   if (!matches) return std::nullopt;
   return entry;
 }

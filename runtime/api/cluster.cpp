@@ -131,16 +131,6 @@ void answer_done(const CallPtr& call, const Result<std::string>& done) {
   call->answer(http::json_response(200, "{\"result\":" + json_string(*done) + "}"));
 }
 
-// Drains a node. The audit entry is written before the drain, because a drained node no longer
-// accepts writes.
-void run_drain(const CallPtr& call, const AdminCommand& command) {
-  write_audit(call, {"drain node", target_of(command), "asked", {}}, [call, command] {
-    call->backend().administer(command, call->deadline, [call](const Result<std::string>& done) {
-      answer_done(call, done);
-    });
-  });
-}
-
 // Runs the command, records its outcome in the audit log, and then responds.
 void run(const CallPtr& call, const AdminCommand& command) {
   call->backend().administer(
@@ -196,7 +186,6 @@ void administer(const CallPtr& call) {
   }();
   if (!command) return call->refuse(command.error(), {}, wrong_at);
   if (is_dry_run) return answer_with_plan(*call, *command);
-  if (command->kind == AdminCommand::Kind::drain) return run_drain(call, *command);
   if (command->kind == AdminCommand::Kind::set_version) return run_version_change(call, *command);
   run(call, *command);
 }

@@ -242,12 +242,22 @@ Result<Write> removal_of(const Call& call) {
   return write;
 }
 
+// Returns "" if this node does not have the token. A revocation does not wait for its name.
+std::string name_of_token(const Call& call, const std::string& id) {
+  if (id.size() != token_id_size) return "";
+  const auto found = call.backend().look_up(tokens, id);
+  if (!found || !found->record || found->record->tombstone) return "";
+  const auto token = parse_token_record(found->record->value.view());
+  return token ? token->name : "";
+}
+
 void delete_token(const CallPtr& call) {
   auto write = removal_of(*call);
   if (!write) return call->refuse(write.error());
   const std::string id = call->request.captures.at(0);
   const auto revoke = [call, id, write = std::move(*write)] {
-    submit(call, write, written_response, audited(call, "delete token", id));
+    submit(call, write, written_response,
+           audited(call, "delete token", id, name_of_token(*call, id)));
   };
   // An admin without restrictions may revoke any token. An ID of the wrong size matches no token,
   // so it needs no check either.

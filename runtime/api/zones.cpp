@@ -224,7 +224,7 @@ void end_isolation(const CallPtr& call) {
                           zone)});
   if (auto ended = call->backend().isolate_zone(zone, 0); !ended)
     return call->refuse(ended.error());
-  write_audit(call, {"end zone isolation", zone, "asked", {}}, [call] {
+  write_audit(call, {"end zone isolation", zone, "done", {}}, [call] {
     call->answer(
         http::json_response(200, R"({"result":"this node reconnects to the other zones"})"));
   });

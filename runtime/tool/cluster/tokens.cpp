@@ -328,7 +328,10 @@ Result<int> show_whoami(Run& run) {
 }
 
 Result<int> audit(Run& run, const TokenOptions& options) {
-  TRY_ASSIGN(const json::Array entries, newest_audit_entries(run, options));
+  TRY_ASSIGN(json::Array entries, newest_audit_entries(run, options));
+  for (json::Value& entry : entries)
+    if (const std::string name = text_of(entry, "name"); !name.empty() && !run.json)
+      entry.set("target", text(text_of(entry, "target") + " (" + name + ")"));
   return print_rows(run, entries,
                     {{"WHEN", "time"},
                      {"WHO", "who"},

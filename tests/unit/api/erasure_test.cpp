@@ -80,6 +80,15 @@ TEST_F(ErasureTest, APersonIsNamedUntilTheWholeAccountIsErased) {
   });
 }
 
+TEST_F(ErasureTest, TheNameOfARevokedTokenLeavesTheAuditLog) {
+  const std::string id = text_of(
+      ask(Method::post, "/v1/tokens", R"({"name":"li.wei@example.org","role":"reader"})"), "id");
+  send(Method::remove, "/v1/tokens/" + id);
+  EXPECT_THAT(send(Method::get, "/v1/audit"), HasSubstr(R"("name":"li.wei@example.org")"));
+  erase("li.wei@example.org");
+  EXPECT_THAT(send(Method::get, "/v1/audit"), Not(HasSubstr("li.wei")));
+}
+
 TEST_F(ErasureTest, ALongHistoryIsReportedAndEndsOnlyOnRequest) {
   for (const char* key : {"deleted", "edited"}) send(Method::put, records + key, "5550100");
   send(Method::remove, records + "deleted");

@@ -126,7 +126,19 @@ TEST_F(TokensTest, AdministrativeCallsLeaveATrail) {
   EXPECT_EQ(newest_audit().at("what"), "transfer leadership");
   EXPECT_EQ(newest_audit().at("target"), "node 2");
   ask(Method::post, "/v1/nodes/3/drain", "", root);
-  EXPECT_EQ(newest_audit().at("outcome"), "asked");
+  EXPECT_EQ(newest_audit().at("what"), "drain node");
+  EXPECT_EQ(newest_audit().at("outcome"), "done");
+}
+
+TEST_F(TokensTest, ARevocationIsFoundByTheNameOfItsToken) {
+  const std::string id = text_of(make(R"({"name":"Scanner","role":"reader"})"), "id");
+  clock.passed += Millis{1};
+  ask(Method::remove, "/v1/tokens/" + id, "", root);
+  const auto entries = items_of(ask(Method::get, "/v1/audit?search=scanner", "", root), "entries");
+  ASSERT_EQ(entries.size(), 2U);
+  EXPECT_EQ(entries[0].at("what"), "delete token");
+  EXPECT_EQ(entries[0].at("name"), "Scanner");
+  EXPECT_EQ(std::string{entries[0].at("target").as_string()}, id);
 }
 
 // A node sends a write again when it does not know the outcome of the first attempt.

@@ -388,7 +388,10 @@ class Eraser {
                            has_erasable_name(target.substr(0, begin));
     if (is_target)
       row.set("target", Value::string(target.substr(0, begin) + " ((erased)" + target.substr(end)));
-    return (is_caller || is_target) && put(row);
+    const bool is_revoked =
+        is_whole_name(text_of(row, "name"), wanted_) && has_erasable_name(target);
+    if (is_revoked) row.set("name", Value::string("(erased)"));
+    return (is_caller || is_target || is_revoked) && put(row);
   }
 
   // Erases the text from an actor's receipt, which records a finished call and its reply. An
