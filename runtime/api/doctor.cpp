@@ -105,15 +105,16 @@ void collect_tokens(const Call& call, doctor::Evidence& evidence) {
   const auto add = [&](std::string_view id, const record::Record& record) {
     if (record.tombstone) return true;
     const auto token = parse_token_record(record.value.view());
-    // Only a token from single sign-on has a `subject`.
-    if (!token)
+    if (!token) {
       evidence.unseen.push_back({"/v1/tokens", token.error().message});
-    else if (const auto expires = mainstay::time_of(token->expires.value_or(""));
-             expires && token->subject.empty() &&
-             *expires - mainstay::time_of(token->created).value_or(WallTime{}) >=
-                 std::chrono::days{1})
-      evidence.tokens.push_back(
-          {std::string{id}, knows_names || id == call.principal.id ? token->name : "", *expires});
+      return true;
+    }
+    const auto expires = mainstay::time_of(token->expires.value_or(""));
+    const WallTime created = mainstay::time_of(token->created).value_or(WallTime{});
+    const std::string name = knows_names || id == call.principal.id ? token->name : "";
+    // Only a token from single sign-on has a `subject`.
+    if (expires && token->subject.empty() && *expires - created >= std::chrono::days{1})
+      evidence.tokens.push_back({std::string{id}, name, *expires, created});
     return true;
   };
   (*view)->scan_records(record::system_collection::tokens, "", "", add);

@@ -71,6 +71,16 @@ TEST_F(DoctorRouteTest, OnlyStrictAsksForBackups) {
   EXPECT_THAT(diagnosis("?strict=true"), HasSubstr("backup-none"));
 }
 
+TEST_F(DoctorRouteTest, ATokenForThirtyDaysIsReportedInItsLastTen) {
+  send(http::Method::post, "/v1/tokens",
+       R"({"name":"scanner","role":"writer","expires":"2023-12-14T22:13:20Z"})");
+  EXPECT_THAT(diagnosis(), Not(HasSubstr("token-expiring")));
+  clock.passed = std::chrono::hours{20 * 24 - 1};
+  EXPECT_THAT(diagnosis(), Not(HasSubstr("token-expiring")));
+  clock.passed = std::chrono::hours{20 * 24 + 1};
+  EXPECT_THAT(diagnosis(), HasSubstr("token-expiring"));
+}
+
 TEST_F(DoctorRouteTest, WarnsOfATokensExpiryUntilItIsRevoked) {
   const std::string id =
       text_of(send(http::Method::post, "/v1/tokens",
