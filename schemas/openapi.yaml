@@ -5177,6 +5177,7 @@ components:
               token: {type: string, description: "The ID of the token. It is empty if the caller had no stored token, or before 0.7.0."}
               what: {type: string}
               target: {type: string}
+              name: {type: string, description: "In the entry of a revocation, the name of the token whose ID is the `target`."}
               outcome: {type: string}
               from: {type: string, description: The client's address.}
     DrillPage:
@@ -6557,6 +6558,7 @@ components:
         verdict: {enum: [healthy, unknown, warning, critical], description: "The worst severity. It is `unknown` if nothing was found but
             `unchecked` is not empty."}
         summary: {type: string, description: The verdict as a sentence.}
+        serving: {type: boolean, description: "Whether a leader reports a quorum, and at least one voter is ready for clients."}
         counts:
           type: object
           additionalProperties: false
@@ -6575,6 +6577,8 @@ components:
             voters_ready: {type: [integer, "null"], format: int64,
                 description: The voters that are known to be ready. Null without a report from the
                 leader.}
+            voters_draining: {type: integer, format: int64,
+                description: The voters that are not ready only because they drain. They count toward the quorum.}
             failures_tolerated: {type: [integer, "null"], format: int64,
                 description: How many more voters can fail. Null without a report from the
                 leader.}
@@ -6632,8 +6636,8 @@ components:
               isolated: {type: boolean, description: Whether a drill isolates the zone. Nodes of other zones see such a zone as `down`.}
               state: {enum: [ready, degraded, down, isolated]}
               layout_survives_loss: {type: boolean, description: Whether the voters outside the zone are numerous enough for a quorum.}
-              survives_loss_now: {type: boolean, description: "Whether enough voters outside the zone are known to be ready, to reach each
-                  other and to have free disk space."}
+              survives_loss_now: {type: boolean, description: "Whether enough voters outside the zone are known to be ready or draining, to
+                  reach each other and to have free disk space."}
         unlabelled: {type: array, items: {type: integer, format: int64}, description: The members without a zone.}
         unknown: {type: array, items: {type: integer, format: int64}, description: The members whose zone no running node has learned yet.}
         links:

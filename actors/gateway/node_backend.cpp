@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "runtime/cluster/mail.hpp"
-#include "runtime/cluster/safe_stop.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/fences.hpp"
 #include "runtime/record/needs_space.hpp"
@@ -527,20 +526,15 @@ Result<void> NodeBackend::check_current() {
 
 void NodeBackend::measure_readiness() {
   const auto view = parts_.view->get();
-  const auto voters = view->participation.voters;
-  const auto taking_part = static_cast<double>(view->participation.voters_taking_part);
   metrics::NodeMetrics& gauges = *parts_.metrics;
   gauges.ready.set(std::ranges::all_of(readiness(), &api::Check::ok) ? 1 : 0);
   gauges.entries_behind_leader.set(
       static_cast<double>(behind_leader(*view, parts_.storage->applied)));
-  gauges.voters.set(static_cast<double>(voters));
-  gauges.voters_taking_part.set(taking_part);
-  gauges.voter_failures_tolerated.set(
-      voters == 0 ? 0 : taking_part - static_cast<double>(cluster::quorum_of(voters)));
 }
 
 void NodeBackend::measure() {
   measure_readiness();
+  measure_quorum();
   measure_zones();
   measure_region();
   const std::lock_guard lock{overload_mutex_};

@@ -123,6 +123,7 @@ class NodeBackend final : public api::Backend {
   void measure_readiness();
   // Defined in node_zones.cpp.
   void add_zones(api::ClusterView& view, const peer_link::LinkStatus& links);
+  void measure_quorum();
   void measure_zones();
   // Defined in node_regions.cpp.
   void measure_region();

@@ -1,11 +1,13 @@
 // The part of NodeBackend that concerns zones, which are groups of nodes that can fail together. It
-// adds each member's labels (zone and priority) to the cluster view and updates the zone metrics.
-// It also starts zone drills, which cut one zone off as a test.
+// adds each member's labels (zone and priority) to the cluster view and updates the metrics of the
+// zones and the quorum. It also starts zone drills, which cut one zone off as a test.
 #include <algorithm>
 #include <utility>
 
 #include "actors/gateway/node_backend.hpp"
+#include "runtime/cluster/safe_stop.hpp"
 #include "runtime/cluster/zones.hpp"
+#include "runtime/doctor/survey.hpp"
 #include "runtime/metrics/families.hpp"
 
 namespace mainstay::gateway {
@@ -33,6 +35,21 @@ void NodeBackend::add_zones(api::ClusterView& view, const peer_link::LinkStatus&
   const auto reports = node_reports();
   for (const auto& [node, heard] : *reports)
     if (heard.latest) cluster::learn_labels(view.members, heard.latest->view);
+}
+
+void NodeBackend::measure_quorum() {
+  const doctor::Survey survey =
+      doctor::survey_of(cluster(), readiness(), *node_reports(), parts_.clock->monotonic());
+  const api::ClusterView& view = survey.own();
+  // The leader may still count a voter that already reports its drain.
+  const std::uint64_t voting =
+      std::min(view.voters, view.voters_taking_part + survey.voters_draining());
+  const double spare =
+      static_cast<double>(voting) - static_cast<double>(cluster::quorum_of(view.voters));
+  metrics::NodeMetrics& gauges = *parts_.metrics;
+  gauges.voters.set(static_cast<double>(view.voters));
+  gauges.voters_taking_part.set(static_cast<double>(view.voters_taking_part));
+  gauges.voter_failures_tolerated.set(view.voters == 0 ? 0 : spare);
 }
 
 // Updates the gauges of this node's zone settings and of the voters in each zone. `measured_zones_`

@@ -81,12 +81,13 @@ bool has_lost_majority(const Evidence& evidence) {
 
 // Returns true if the voter is running, but the leader did not count it as a working voter
 // (`takes_part`) in either of the doctor's two samples. A working voter responds, has caught up and
-// is not draining. Returns false for a draining voter, because forgotten_drain() reports that case.
+// is not draining. Returns false if the drain is the only reason, because that voter still votes.
 bool is_lagging(const Evidence& evidence, const MemberView& member) {
   const ClusterView* leader = leader_view(evidence);
   if (leader == nullptr || !member.voter || !is_up(evidence, member)) return false;
   const NodeSeen* node = find_node(evidence, member.id);
-  if (node != nullptr && node->view && node->view->draining) return false;
+  if (node != nullptr && node->view && votes_while_draining(*node->view, node->checks))
+    return false;
   // `voters` is 0 if the leader's release is older than 0.6.0, which does not report `takes_part`.
   const auto leaves_out = [&member](const ClusterView& view) {
     return view.role == "leader" && view.voters != 0 &&
@@ -512,6 +513,23 @@ void forgotten_drain(const Evidence& evidence, Found& found) {
           fmt::format("mainstay drain {} --end", node.id.value), {{"node", node.id}});
 }
 
+// Reports that drains have left no node for clients, adapters and services.
+void no_ready_node(const Evidence& evidence, Found& found) {
+  const ClusterView* view = newest_view(evidence);
+  if (view == nullptr) return;
+  NodeId drained;
+  for (const MemberView& member : view->members) {
+    if (!is_up(evidence, member)) continue;
+    const NodeSeen* node = find_node(evidence, member.id);
+    // A member that is up, but has not responded to the doctor, may be ready.
+    if (node == nullptr || !node->view || node->ready) return;
+    if (node->view->draining && !drained) drained = member.id;
+  }
+  if (!drained) return;
+  found.add("cluster", "every running node is draining or not ready",
+            fmt::format("mainstay drain {} --end", drained.value), {{"drained", drained}});
+}
+
 constexpr std::array cluster_table{
     Condition{"nobody-answers", Severity::critical, "none of the nodes responds",
               "the cluster is down, or this host cannot reach it", nobody_answers},
@@ -525,6 +543,10 @@ constexpr std::array cluster_table{
               "writes and linearizable reads fail until a quorum is up again", no_quorum},
     Condition{"no-leader", Severity::critical, "a quorum of voters is up, but there is no leader",
               "writes and linearizable reads fail until a leader is elected", no_leader},
+    Condition{"no-ready-node", Severity::critical, "drains have left no node that is ready",
+              "load balancers have no node to send requests to, change feeds fail, and no node "
+              "takes over adapters and services",
+              no_ready_node},
     Condition{"wrong-cluster", Severity::critical,
               "an endpoint or a peer address belongs to a node of a different cluster",
               "clients may read from and write to the wrong cluster", wrong_cluster},

@@ -31,7 +31,9 @@ std::string summary_of(const Diagnosis& diagnosis) {
     case Verdict::critical:
       return "The cluster has " + counted(Severity::critical, "critical problem") + ".";
     case Verdict::warning:
-      return "The cluster needs attention: " + counted(Severity::warning, "warning") + ".";
+      return fmt::format("The cluster {}needs attention: {}.",
+                         diagnosis.is_serving() ? "is serving, but " : "",
+                         counted(Severity::warning, "warning"));
     case Verdict::unknown:
       return "No problem was found, but some checks could not be made.";
     case Verdict::healthy:
@@ -57,6 +59,7 @@ FaultTolerance fault_tolerance_of(const Survey& survey) {
     if (member != nullptr && member->takes_part && seems_well) ++ready;
   }
   if (leader != nullptr) tolerance.voters_ready = ready;
+  tolerance.voters_draining = survey.voters_draining();
   return tolerance;
 }
 
@@ -79,11 +82,13 @@ json::Value tolerance_json(const FaultTolerance& tolerance) {
   json::Value ready, spare;
   if (const auto count = tolerance.voters_ready) {
     ready = json::Value::number(*count);
-    spare = json::Value::number(*count - std::min(*count, quorum));
+    const std::uint64_t voting = *count + tolerance.voters_draining;
+    spare = json::Value::number(voting - std::min(voting, quorum));
   }
   return to_json(Params{{"voters", tolerance.voters},
                         {"quorum", quorum},
                         {"voters_ready", ready},
+                        {"voters_draining", tolerance.voters_draining},
                         {"failures_tolerated", spare}});
 }
 
@@ -142,6 +147,12 @@ std::string_view to_string(Verdict verdict) {
   return names.at(static_cast<std::size_t>(verdict));
 }
 
+bool Diagnosis::is_serving() const {
+  const std::uint64_t ready = fault_tolerance.voters_ready.value_or(0);
+  return ready != 0 &&
+         ready + fault_tolerance.voters_draining >= cluster::quorum_of(fault_tolerance.voters);
+}
+
 Verdict Diagnosis::verdict() const {
   if (count_of(*this, Severity::critical) != 0) return Verdict::critical;
   if (count_of(*this, Severity::warning) != 0) return Verdict::warning;
@@ -185,6 +196,7 @@ json::Value to_json(const Diagnosis& diagnosis) {
                         {"time", mainstay::time_text(diagnosis.time)},
                         {"verdict", to_string(diagnosis.verdict())},
                         {"summary", summary_of(diagnosis)},
+                        {"serving", diagnosis.is_serving()},
                         {"counts", to_json(counts)},
                         {"fault_tolerance", tolerance_json(diagnosis.fault_tolerance)},
                         {"findings", json::Value::array(std::move(findings))},

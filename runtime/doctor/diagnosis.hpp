@@ -38,6 +38,7 @@ Unchecked unchecked_of(const Unseen& unseen);
 struct FaultTolerance {
   std::uint64_t voters = 0;
   std::optional<std::uint64_t> voters_ready;  // Empty unless a leader has reported it.
+  std::uint64_t voters_draining = 0;          // They are not ready, but count toward the quorum.
 };
 
 enum class Verdict : std::uint8_t { healthy, unknown, warning, critical };
@@ -55,6 +56,8 @@ struct Diagnosis {
   // to be reported.
   std::vector<std::string> expired_tokens = {};
 
+  // Returns true if a leader reports a quorum, and at least one of its voters is ready for clients.
+  bool is_serving() const;
   // Returns `healthy` only if everything was checked and nothing worse than a note was found.
   Verdict verdict() const;
 };

@@ -79,6 +79,14 @@ bool is_up(const Evidence& evidence, const MemberView& member) {
   return linked != nullptr && linked->connected && !stands_still(evidence, *leader, *linked);
 }
 
+bool votes_while_draining(const ClusterView& own, const std::vector<Check>& checks) {
+  // These two checks concern clients and hosted work. All others concern the node's replica.
+  const auto leaves_replica_fit = [](const Check& check) {
+    return check.ok || check.name == "serving" || check.name == "announced";
+  };
+  return own.draining && !checks.empty() && std::ranges::all_of(checks, leaves_replica_fit);
+}
+
 std::size_t voters_of(const ClusterView& view) {
   return static_cast<std::size_t>(
       std::count_if(view.members.begin(), view.members.end(),

@@ -177,6 +177,7 @@ struct TokenSeen {
   std::string id;
   std::string name;  // Empty if the caller is not allowed to read the name.
   WallTime expires;
+  WallTime created = {};
 
   std::string label() const { return name.empty() ? id : name + " (" + id + ")"; }
 };
@@ -290,6 +291,9 @@ bool stands_still(const Evidence& evidence, const ClusterView& leader, const Mem
 // Returns true if the member responded to the doctor with its expected incarnation, or if it is
 // connected to the leader and its replication is not stuck.
 bool is_up(const Evidence& evidence, const MemberView& member);
+// Returns true if the node is a draining voter that is otherwise fit. It is not ready, but it still
+// stores writes and votes, so it counts toward the quorum.
+bool votes_while_draining(const ClusterView& own, const std::vector<Check>& checks);
 std::size_t voters_of(const ClusterView& view);
 std::size_t voters_up(const Evidence& evidence, const ClusterView& view);
 

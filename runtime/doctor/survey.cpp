@@ -97,6 +97,12 @@ std::optional<std::uint64_t> Survey::lag_of(const SurveyedNode& node) const {
   return view->commit - std::min(view->commit, member->applied);
 }
 
+std::uint64_t Survey::voters_draining() const {
+  return static_cast<std::uint64_t>(std::ranges::count_if(nodes, [](const SurveyedNode& node) {
+    return node.view() != nullptr && votes_while_draining(*node.view(), node.report->checks);
+  }));
+}
+
 cluster::StopSafety Survey::can_stop(const SurveyedNode& node) const {
   const ClusterView* view = leader();
   if (view == nullptr) view = node.view();

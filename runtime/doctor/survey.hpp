@@ -49,6 +49,8 @@ struct Survey {
   const ClusterView* leader() const;
   // Returns how many committed entries the node has not applied, or nullopt if that is unknown.
   std::optional<std::uint64_t> lag_of(const SurveyedNode& node) const;
+  // Counts the voters that are not ready only because they drain. They count toward the quorum.
+  std::uint64_t voters_draining() const;
   // Decides whether the node can be stopped without harm to the quorum.
   cluster::StopSafety can_stop(const SurveyedNode& node) const;
   // Returns a sentence that explains why the state of the node is unknown.

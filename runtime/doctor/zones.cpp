@@ -44,14 +44,21 @@ bool is_ready_voter(const Evidence& evidence, NodeId id) {
   return member != nullptr && member->takes_part;
 }
 
-// Returns true if one of the voters outside `zone` could be elected and accept writes.
-bool has_quorum_without(const Evidence& evidence, const std::vector<MemberView>& members,
-                        const cluster::ZoneLayout& layout, const std::string& zone) {
+bool counts_toward_quorum(const Evidence& evidence, NodeId id) {
+  const NodeSeen* node = find_node(evidence, id);
+  return is_ready_voter(evidence, id) ||
+         (node != nullptr && node->view && votes_while_draining(*node->view, node->checks));
+}
+
+// Returns true if one of the voters outside `zone` could be elected and accept writes. Only the
+// voters that `counts` accepts are considered.
+bool has_quorum_without(const Evidence& evidence, const cluster::ZoneLayout& layout,
+                        const std::string& zone, bool (*counts)(const Evidence&, NodeId)) {
   std::vector<const ClusterView*> remaining;
-  for (const MemberView& member : members) {
+  for (const MemberView& member : labelled_members(evidence)) {
     const ClusterView* view = own_view_of(evidence, member.id);
     if (member.voter && member.zone != zone && view != nullptr && !view->disk_low &&
-        is_ready_voter(evidence, member.id))
+        counts(evidence, member.id))
       remaining.push_back(view);
   }
   // One of the remaining voters must be connected to a quorum of them.
@@ -119,7 +126,9 @@ std::string obstacle_to_isolation(const Evidence& evidence, const ZoneReport& re
   for (const NodeId id : seen.zone.nodes)
     if (own_view_of(evidence, id) == nullptr)
       return fmt::format("node {} of that zone does not respond. Run `mainstay doctor`", id.value);
-  if (!report.leader || !seen.survives_loss_now)
+  // A drill does not rely on a draining voter, because someone is about to stop it.
+  if (!report.leader ||
+      !has_quorum_without(evidence, report.layout, seen.zone.name, is_ready_voter))
     return fmt::format(
         "the other zones do not have {} voters that are ready, reach each other and have free disk "
         "space. Run `mainstay doctor`",
@@ -154,16 +163,16 @@ std::vector<MemberView> labelled_members(const Evidence& evidence) {
 }
 
 ZoneReport zones_of(const Evidence& evidence) {
-  const std::vector<MemberView> members = labelled_members(evidence);
   ZoneReport report;
-  report.layout = cluster::zone_layout_of(members);
+  report.layout = cluster::zone_layout_of(labelled_members(evidence));
   if (const ClusterView* newest = newest_view(evidence)) report.leader = newest->leader;
   const std::vector<cluster::Zone>& zones = report.layout.zones;
   for (auto zone = zones.begin(); zone != zones.end(); ++zone) {
     ZoneSeen& seen = report.zones.emplace_back(observe_zone(evidence, *zone));
     seen.has_leader = std::ranges::count(zone->nodes, report.leader) != 0;
     seen.layout_survives_loss = report.layout.survives_loss_of(*zone);
-    seen.survives_loss_now = has_quorum_without(evidence, members, report.layout, zone->name);
+    seen.survives_loss_now =
+        has_quorum_without(evidence, report.layout, zone->name, counts_toward_quorum);
     for (auto other = zone + 1; other != zones.end(); ++other) {
       ZoneLink& link = report.links.emplace_back(ZoneLink{zone->name, other->name});
       count_pairs(evidence, *zone, *other, link);

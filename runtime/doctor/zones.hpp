@@ -31,8 +31,8 @@ struct ZoneSeen {
   bool has_leader = false;
   // Whether the other zones have enough voters for a quorum, regardless of their current state.
   bool layout_survives_loss = false;
-  // Whether a quorum of voters outside the zone is ready, connected to each other and not low on
-  // disk space.
+  // Whether a quorum of voters outside the zone is ready or draining, connected to each other and
+  // not low on disk space.
   bool survives_loss_now = false;
 };
 

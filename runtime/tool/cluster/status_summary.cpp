@@ -96,8 +96,10 @@ SummaryLine summarize_upgrade(const json::Value& answer) {
 SummaryLine summarize_findings(const json::Value& diagnosis) {
   const auto findings = mainstay::doctor::problems_in(diagnosis);
   if (!findings) return {"findings: unknown (" + findings.error().message + ")"};
-  std::string lines =
-      "findings: " + (findings->empty() ? "none" : std::to_string(findings->size()));
+  std::string lines;
+  if (const std::string verdict = text_of(diagnosis, "summary"); !verdict.empty())
+    lines = "verdict: " + on_one_line(verdict) + "\n";
+  lines += "findings: " + (findings->empty() ? "none" : std::to_string(findings->size()));
   const bool is_complete = items_at(diagnosis, "unchecked").empty();
   if (!is_complete) lines += ", but some checks could not be made";
   if (!is_complete || !findings->empty()) lines += ". Run `mainstay doctor` for details and fixes.";
@@ -142,7 +144,8 @@ std::vector<SummaryLine> read_summary(client::Session& session, const NodeStatus
       {"adapters", "/v1/adapters?limit=1000&level=local", summarize_adapters},
       {"actors", "/v1/services?limit=1000&level=local", summarize_actors},
       {"upgrade", "/v1/upgrade?level=local", summarize_upgrade},
-      {"findings", "/v1/doctor", summarize_findings}};
+      // The console asks the same question, so that both show the same verdict.
+      {"findings", "/v1/doctor?strict=true", summarize_findings}};
   std::vector<std::pair<config::Endpoint, std::string>> targets;
   for (const SummaryPart& part : parts) targets.emplace_back(*endpoint, part.target);
   const auto replies = session.ask_each(targets, wait);

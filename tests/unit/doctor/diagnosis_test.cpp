@@ -42,6 +42,31 @@ TEST_F(DiagnosisTest, ALostNodeUsesUpTheFaultTolerance) {
   EXPECT_EQ(diagnosis().verdict(), Verdict::warning);
 }
 
+TEST_F(DiagnosisTest, ADrainedVoterCountsTowardTheQuorumWhileItKeepsUp) {
+  drain(3);
+  EXPECT_EQ(
+      at("/fault_tolerance"),
+      R"({"voters":3,"quorum":2,"voters_ready":2,"voters_draining":1,"failures_tolerated":1})");
+  EXPECT_EQ(at("/summary"), R"("The cluster is serving, but needs attention: 1 warning.")");
+  change_report(reports, 3, [](cluster::NodeReport& own) { own.checks[0].ok = false; });
+  EXPECT_EQ(at("/fault_tolerance/failures_tolerated"), "0");
+  reports[NodeId{1}].earlier = reports[NodeId{1}].latest;
+  EXPECT_THAT(codes_of(diagnosis().problems),
+              ElementsAre("one-failure-from-no-quorum", "forgotten-drain"));
+}
+
+TEST_F(DiagnosisTest, DrainsThatLeaveNoReadyNodeAreCritical) {
+  drain(2);
+  drain(3);
+  EXPECT_EQ(at("/serving") + at("/verdict"), R"(true"warning")");
+  drain(1);
+  EXPECT_EQ(at("/serving") + at("/verdict"), R"(false"critical")");
+  EXPECT_EQ(at("/findings/0/code"), R"("no-ready-node")");
+  EXPECT_EQ(at("/findings/0/fix"), R"("mainstay drain 1 --end")");
+  cut_off(3);
+  EXPECT_EQ(at("/findings/0/code"), R"("no-ready-node")");
+}
+
 TEST_F(DiagnosisTest, AnIsolatedNodeSeesNoQuorum) {
   cut_off(3);
   reports[NodeId{1}].linked = false;

@@ -55,6 +55,13 @@ TEST_F(ZoneIsolationTest, TheOtherZonesMustReachEachOther) {
   EXPECT_EQ(refusal_for("third"), "");
 }
 
+TEST_F(ZoneIsolationTest, ADrainedVoterKeepsTheQuorumButPreventsADrill) {
+  drain(3);
+  const ZoneReport report = zones_of(evidence());
+  for (const ZoneSeen& seen : report.zones) EXPECT_TRUE(seen.survives_loss_now) << seen.zone.name;
+  EXPECT_THAT(refusal_for("east"), HasSubstr("do not have 2 voters"));
+}
+
 TEST_F(ZoneIsolationTest, OnlyOneDrillRunsAtATime) {
   change_report(reports, 3, [](cluster::NodeReport& own) { own.view.isolated_ms = 900; });
   EXPECT_THAT(refusal_for("east"), HasSubstr("already isolating zone third"));

@@ -69,11 +69,13 @@ TEST_F(StatusSummaryTest, AClusterWithoutAnyPartIsSummarizedOnlyAtATerminal) {
 }
 
 TEST_F(StatusSummaryTest, FindingsComeLastAndKeepTheExitCode) {
-  script("GET /v1/doctor", {reply(R"({"findings":[{"code":"dead-letters","severity":"warning",
+  script("GET /v1/doctor", {reply(R"({"summary":"It needs attention.",
+      "findings":[{"code":"dead-letters","severity":"warning",
       "subject":"adapter erp","evidence":"2 dead\nletters"}]})")});
   script("GET /v1/adapters", {reply(R"({"adapters":[{"adapter":"erp","state":"running"}]})")});
   EXPECT_THAT(exits(0, {"status"}).out,
-              EndsWith("findings: 1. Run `mainstay doctor` for details and fixes.\n"
+              EndsWith("\nverdict: It needs attention.\n"
+                       "findings: 1. Run `mainstay doctor` for details and fixes.\n"
                        " warning: dead-letters: adapter erp\n 2 dead\\nletters\n"));
 }
 

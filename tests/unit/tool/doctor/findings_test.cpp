@@ -124,6 +124,15 @@ std::vector<Case> cases() {
        },
        {"forgotten-drain"},
        "the node is draining"},
+      {"drains of all nodes",
+       [](Evidence& e) {
+         for (NodeSeen& node : e.nodes) {
+           node.view->draining = true;
+           node.ready = false;
+         }
+       },
+       {"no-ready-node", "forgotten-drain", "forgotten-drain", "forgotten-drain"},
+       "every running node is draining"},
       {"a clock ahead",
        [](Evidence& e) {
          each_view(e, [](ClusterView& view) { view.members[2].clock_offset_ms = 2500; });
