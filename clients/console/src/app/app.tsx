@@ -1,4 +1,5 @@
-// Shows the sign-in form until the node accepts the caller, and then the frame. If the token ends later, the frame keeps its drafts.
+// Shows the sign-in form until the node accepts the caller, and then the frame. If the token ends later, the frame keeps its drafts for the
+// same caller.
 import { useEffect, useRef } from 'react';
 import { get, rejections, request, token } from '../api/client';
 import { type Identity, IdentityContext } from '../api/identity';
@@ -11,6 +12,11 @@ import { Frame } from './frame';
 import { Gate, SignIn, SignInAgain } from './sign_in';
 
 const loadCauses = async (signal: AbortSignal) => setCatalog((await request('GET', 'console/causes-zh.txt', { signal })).text);
+
+/** What is on the screen may stay only for a caller with the same name and the same rights. */
+function callerOf({ name, single_sign_on: isPerson, role, collections, read, write, operate, audit }: Identity): string {
+  return JSON.stringify([name, isPerson, role, collections, read, write, operate, audit]);
+}
 
 export function App() {
   const language = useLanguage();
@@ -25,15 +31,12 @@ export function App() {
   const rejected = identity.error?.status === 401;
   const current = rejected ? undefined : identity.data;
   const last = useRef(current);
-  // Another person starts afresh. An API token may have any name, because it can replace an expired one.
-  const people = useRef(0);
-  if (current?.single_sign_on && last.current?.single_sign_on && current.name !== last.current.name) people.current += 1;
   if (current || secret === '') last.current = current;
 
   if (last.current) {
     return (
       <IdentityContext.Provider value={last.current}>
-        <Frame key={people.current} />
+        <Frame key={callerOf(last.current)} />
         {!current && <SignInAgain error={identity.error} />}
       </IdentityContext.Provider>
     );

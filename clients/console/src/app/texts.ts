@@ -45,7 +45,7 @@ export const useTexts = defineTexts(
     singleSignOn: 'Use your company account',
     signingIn: 'Signing in…',
     signInAgain: 'Sign in again',
-    draftsStay: 'Your session has ended. Your unsaved changes stay on this page.',
+    draftsStay: 'Your session has ended. Your unsaved changes stay if you sign in with the same name and permissions.',
     signInFailed: 'The sign-in failed. Try again, or use an API token.',
     signInFailures: {
       forbidden: 'Your account has no role in Mainstay. Ask an administrator for access.',
@@ -109,7 +109,7 @@ export const useTexts = defineTexts(
     singleSignOn: '使用企业账号',
     signingIn: '正在登录…',
     signInAgain: '重新登录',
-    draftsStay: '你的会话已结束。未保存的修改仍保留在此页面中。',
+    draftsStay: '你的会话已结束。以相同的名称和权限重新登录，即可保留未保存的修改。',
     signInFailed: '登录失败。请重试，或使用 API 令牌。',
     signInFailures: {
       forbidden: '你的账号在 Mainstay 中没有角色。请联系管理员开通权限。',
