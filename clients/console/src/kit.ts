@@ -1,5 +1,5 @@
 // Everything that a page may use.
-export { ApiError, type Options, type Reply, get, newIdempotencyKey, request, send, url } from './api/client';
+export { ApiError, type Options, type Reply, get, ifMatch, newIdempotencyKey, request, send, url } from './api/client';
 export { type ClusterNode, type Doctor, type Finding, type NodeReport, type Params, useCluster } from './api/cluster';
 export { type Identity, type Role, mayRead, roles, useIdentity, useMayTrace } from './api/identity';
 export { allRows, csvFromNode } from './api/lists';
@@ -24,6 +24,7 @@ export { Icon } from './ui/icon';
 export { JsonDiff, JsonEditor, JsonView } from './ui/json';
 export { Card, Disclosure, Facts, Grid, Page, Row, Stack, Stat, Tabs, useTitle } from './ui/layout';
 export { useLeaveWarning } from './ui/leave_warning';
+export { Message } from './ui/message';
 export { Aging, Empty, Failure, Load, Loading } from './ui/states';
 export { Badge, Notice, Progress, Status, type Tone, useTone } from './ui/status';
 export { type Column, Pager, type Paging, Table, usePaging } from './ui/table';

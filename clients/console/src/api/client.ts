@@ -47,6 +47,9 @@ export function url(texts: TemplateStringsArray, ...values: (string | number)[])
   return texts.reduce((path, text, index) => path + encodeURIComponent(values[index - 1] ?? '') + text);
 }
 
+/** The condition that makes the node reject an action whose dry run would now differ. A node of an earlier release sends no tag. */
+export const ifMatch = (etag: string | undefined): Record<string, string> => (etag === undefined ? {} : { 'If-Match': etag });
+
 /** Starts with the time, because the nodes store ordered keys more cheaply. */
 export function newIdempotencyKey(): string {
   const random = [...crypto.getRandomValues(new Uint8Array(10))].map((byte) => byte.toString(16).padStart(2, '0'));

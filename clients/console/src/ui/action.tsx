@@ -15,6 +15,8 @@ import { toast } from './toast';
 export interface Plan {
   content: ReactNode;
   blocked?: boolean;
+  /** The request headers with which the node rejects the action if it would no longer do what `content` shows. */
+  condition?: Record<string, string>;
 }
 
 interface ActionProps<T> {
@@ -36,8 +38,8 @@ interface ActionProps<T> {
   planKey?: string;
   /** Whether the form in the dialog is incomplete. */
   invalid?: boolean;
-  /** An action of several requests checks `cancelled` before each of them. */
-  run: (idempotencyKey: string, cancelled: AbortSignal) => Promise<T>;
+  /** An action of several requests checks `cancelled` before each of them. `condition` belongs to the plan on the screen. */
+  run: (idempotencyKey: string, cancelled: AbortSignal, condition: Record<string, string>) => Promise<T>;
   done: string | ((result: T) => string);
   onDone?: (result: T) => void;
   onOpen?: () => void;
@@ -76,7 +78,7 @@ function ActionDialog<T>({ action, close }: { action: ActionProps<T>; close: () 
     setBusy(true);
     setError(undefined);
     try {
-      const result = await action.run(attempt.current.key, cancellation.signal);
+      const result = await action.run(attempt.current.key, cancellation.signal, plan.data?.condition ?? {});
       if (!cancellation.signal.aborted) close();
       toast(typeof action.done === 'string' ? action.done : action.done(result));
       action.onDone?.(result);
@@ -100,13 +102,13 @@ function ActionDialog<T>({ action, close }: { action: ActionProps<T>; close: () 
   const footer = (
     <>
       <Button onClick={cancel}>{t.cancel}</Button>
-      <Button kind={action.kind ?? 'primary'} disabled={busy || action.invalid || !planned} onClick={() => void run()}>
+      <Button kind={action.kind ?? 'primary'} disabled={busy || action.invalid || !planned} submit>
         {busy ? t.working : action.confirm ?? action.label}
       </Button>
     </>
   );
   return (
-    <Dialog title={action.title} wide={action.wide} footer={footer} onClose={cancel}>
+    <Dialog title={action.title} wide={action.wide} footer={footer} onClose={cancel} onSubmit={() => void run()}>
       {error && <Failure error={error} />}
       {(error?.code === 'outcome_unknown' || error?.code === 'unreachable') && <p>{t.unknownOutcome}</p>}
       {action.children && <div className="stack">{action.children}</div>}

@@ -1,5 +1,5 @@
 // A modal dialog. The browser traps the focus in it and closes it with the Escape key.
-import { type ReactNode, useId, useLayoutEffect, useRef } from 'react';
+import { type FormEvent, type ReactNode, useId, useLayoutEffect, useRef } from 'react';
 import { createPortal } from 'react-dom';
 import { Icon } from './icon';
 import { useTexts } from './texts';
@@ -7,12 +7,14 @@ import { useTexts } from './texts';
 interface DialogProps {
   title: ReactNode;
   onClose: () => void;
+  /** Makes the dialog a form, which the Enter key submits unless the footer's `submit` button is disabled. */
+  onSubmit?: () => void;
   wide?: boolean;
   footer?: ReactNode;
   children: ReactNode;
 }
 
-export function Dialog({ title, onClose, wide, footer, children }: DialogProps) {
+export function Dialog({ title, onClose, onSubmit, wide, footer, children }: DialogProps) {
   const t = useTexts();
   const id = useId();
   const element = useRef<HTMLDialogElement>(null);
@@ -22,6 +24,18 @@ export function Dialog({ title, onClose, wide, footer, children }: DialogProps) 
     dialog?.querySelector<HTMLElement>('input, select, textarea')?.focus();
     return () => dialog?.close();
   }, []);
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    // React passes the event on to a form around the button that has opened the dialog.
+    event.stopPropagation();
+    onSubmit?.();
+  };
+  const content = (
+    <>
+      <div className="dialog-body stack">{children}</div>
+      {footer && <div className="dialog-foot">{footer}</div>}
+    </>
+  );
   return createPortal(
     <dialog
       ref={element}
@@ -39,8 +53,7 @@ export function Dialog({ title, onClose, wide, footer, children }: DialogProps) 
           <Icon name="close" />
         </button>
       </div>
-      <div className="dialog-body stack">{children}</div>
-      {footer && <div className="dialog-foot">{footer}</div>}
+      {onSubmit ? <form className="contents" noValidate onSubmit={submit}>{content}</form> : content}
     </dialog>,
     document.body,
   );

@@ -6,6 +6,7 @@ import type { Loaded } from '../api/polling';
 import { useStore } from '../base/store';
 import { lookup } from '../base/texts';
 import { Button } from './controls';
+import { ErrorDetail } from './message';
 import { Notice, StaleContext, Status } from './status';
 import { useTexts } from './texts';
 import { Ago } from './values';
@@ -38,7 +39,7 @@ export function Failure({ error, retry }: { error: ApiError; retry?: () => void 
   return (
     <div role="alert">
       <Notice tone={error.status === 403 || error.status === 404 ? 'neutral' : 'critical'} title={title} actions={action}>
-        {error.message && <p className="sentence" lang="en">{error.message}</p>}
+        {error.message && <ErrorDetail error={error} />}
         {advice && <p>{advice}</p>}
       </Notice>
     </div>

@@ -1,5 +1,7 @@
 // Draining a node and transferring leadership. Each action first asks the node for its plan.
-import { Action, type ClusterNode, Notice, type Params, type Plan, Row, lookup, send, url, useLanguage } from '../../kit';
+import {
+  Action, type ClusterNode, Message, Notice, type Params, type Plan, Row, lookup, send, url, useCluster, useLanguage,
+} from '../../kit';
 import { fill } from '../overview/chinese';
 import { chineseEffects, useTexts } from './texts';
 
@@ -12,12 +14,16 @@ interface NodePlan {
 function PlanView({ plan, summary }: { plan: NodePlan; summary: string }) {
   const t = useTexts();
   const chinese = useLanguage() === 'zh';
-  if (!plan.allowed) return <Notice tone="critical" title={t.refused}><p className="sentence" lang="en">{plan.refusal?.detail}</p></Notice>;
+  if (plan.refusal) {
+    const detail = <Message text={plan.refusal.detail} />;
+    return <Notice tone="critical" title={t.refused}><p className="sentence" lang="en">{detail}</p></Notice>;
+  }
   return (
     <>
       <p>{summary}</p>
       {plan.effects.map(({ code, warning, params, text }) => {
-        const sentence = <p className="sentence">{(chinese && fill(lookup(chineseEffects, code), params)) || `${text}.`}</p>;
+        const translation = chinese && fill(lookup(chineseEffects, code), params);
+        const sentence = <p className="sentence"><Message text={translation || `${text}.`} /></p>;
         return <div key={code}>{warning ? <Notice tone="warning">{sentence}</Notice> : sentence}</div>;
       })}
     </>
@@ -39,6 +45,8 @@ export function NodeActions({ node, small }: { node: ClusterNode; small?: boolea
   const t = useTexts();
   const { id } = node;
   const drain = url`v1/nodes/${id}/drain`;
+  // The warnings of a plan depend on the other nodes, so an open dialog follows their states.
+  const planKey = useCluster().nodes.data?.nodes.map(({ state, role }) => `${state} ${role ?? ''}`).join();
   return (
     <Row>
       <Action
@@ -49,6 +57,7 @@ export function NodeActions({ node, small }: { node: ClusterNode; small?: boolea
         unavailable={node.role === 'leader' ? t.alreadyLeader : undefined}
         command={['transfer', '--to', String(id)]}
         done={t.transferred(id)}
+        planKey={planKey}
         {...steps('POST', 'v1/cluster/transfer', t.transferEffect, { to: id })}
       />
       {node.state === 'draining' ? (
@@ -60,6 +69,7 @@ export function NodeActions({ node, small }: { node: ClusterNode; small?: boolea
           small={small}
           command={['drain', String(id), '--end']}
           done={t.drainEnded(id)}
+          planKey={planKey}
           {...steps('DELETE', drain, t.endDrainEffect)}
         />
       ) : (
@@ -71,6 +81,7 @@ export function NodeActions({ node, small }: { node: ClusterNode; small?: boolea
           small={small}
           command={['drain', String(id)]}
           done={t.drained(id)}
+          planKey={planKey}
           {...steps('POST', drain, t.drainEffect)}
         />
       )}

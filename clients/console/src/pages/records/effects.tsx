@@ -1,5 +1,5 @@
 // The effects of a dry run.
-import { Notice, Stack, lookup } from '../../kit';
+import { Message, Notice, Stack, lookup } from '../../kit';
 
 /** A statement of the node. The code selects a translation, and `text` is the English sentence. */
 export interface Fact<Params> {
@@ -9,6 +9,7 @@ export interface Fact<Params> {
 }
 
 export interface DryRun<Params> {
+  etag?: string;
   effects: (Fact<Params> & { warning: boolean })[];
 }
 
@@ -22,7 +23,7 @@ export function Effects<Params>({ of, wordings }: { of: DryRun<Params>; wordings
   return (
     <Stack>
       {of.effects.map((effect, index) => {
-        const text = wordingOf(wordings, effect);
+        const text = <Message text={wordingOf(wordings, effect)} />;
         return effect.warning ? <Notice key={index} tone="warning">{text}</Notice> : <p key={index}>{text}</p>;
       })}
     </Stack>

@@ -1,5 +1,4 @@
 // Restoring a version from the live history.
-import { useRef } from 'react';
 import { Action, JsonDiff, type Plan, commandWords, navigate, send } from '../../kit';
 import { type RecordName, type Version, recordHref, recordPath, versionCheck } from './api';
 import { loadConsequences, useNote } from './change';
@@ -23,14 +22,10 @@ interface RestoreProps {
 
 export function Restore({ name, version: { version, revision }, readOnly, prominent }: RestoreProps) {
   const t = useTexts();
-  // The restore may replace only the version that its plan showed.
-  const shown = useRef<number>();
   const note = useNote();
-  const headers = () => ({ ...versionCheck(shown.current), ...note.headers });
   const body = { revision };
   const plan = async (): Promise<Plan> => {
     const preview = await send<RestorePlan>('POST', recordPath(name, '/restore', { dry_run: true }), { body });
-    shown.current = preview.current?.version;
     const content = (
       <>
         {preview.action !== 'none' && (await loadConsequences(name, preview.target.body))}
@@ -38,7 +33,7 @@ export function Restore({ name, version: { version, revision }, readOnly, promin
         {preview.action !== 'none' && <JsonDiff before={preview.current?.body} after={preview.target.body} />}
       </>
     );
-    return { content, blocked: preview.action === 'none' };
+    return { content, blocked: preview.action === 'none', condition: versionCheck(preview.current?.version) };
   };
   return (
     <Action
@@ -54,7 +49,8 @@ export function Restore({ name, version: { version, revision }, readOnly, promin
       unavailable={readOnly}
       command={commandWords(['restore', 'record'], [name.collection, name.key], ['--revision', String(revision)])}
       plan={plan}
-      run={(key) => send<{ version: number }>('POST', recordPath(name, '/restore'), { key, body, headers: headers() })}
+      run={(key, _cancelled, condition) =>
+        send<{ version: number }>('POST', recordPath(name, '/restore'), { key, body, headers: { ...condition, ...note.headers } })}
       done={(written: { version: number }) => t.restored(version, written.version)}
       onDone={() => navigate(recordHref(name))}
     />

@@ -1,4 +1,5 @@
 // The versions that lost against a write in the other region, and the choice between taking and dropping one.
+import { useState } from 'react';
 import {
   Action, Card, Download, Empty, Facts, Grid, JsonDiff, JsonView, LinkButton, Load, Mono, Muted, Page, Pager, Status, Table, Tabs, Time,
   allRows, formatDateTime, href, lookup, navigate, query, toCsv, url, useApi, usePaging, useRoute,
@@ -63,6 +64,9 @@ export function Conflicts({ counts }: { counts?: Paired['conflicts'] }) {
 
 function Settle({ conflict }: { conflict: Conflict }) {
   const t = useTexts();
+  // The page reloads behind an open dialog, but the user has compared the loser only with the earlier version.
+  const version = conflict.current?.version ?? 0;
+  const [compared, setCompared] = useState(version);
   const shared = { role: 'writer', collection: conflict.collection, onDone: () => navigate(href(['sites'])) } as const;
   return (
     <>
@@ -72,7 +76,8 @@ function Settle({ conflict }: { conflict: Conflict }) {
         title={t.takeTitle}
         command={['conflict', 'take', conflict.id]}
         done={t.taken}
-        {...steps('POST', url`v1/conflicts/${conflict.id}/take`, { version: conflict.current?.version ?? 0 })}
+        onOpen={() => setCompared(version)}
+        {...steps('POST', url`v1/conflicts/${conflict.id}/take`, { version: compared })}
       />
       <Action
         {...shared}

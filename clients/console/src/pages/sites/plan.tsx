@@ -1,7 +1,6 @@
 // The plan of an action on the regions or on a conflict. The node decides whether the action is allowed, and what to warn of.
 import type { Method } from '../../api/client';
-import { Notice, type Plan, lookup, send, useLanguage } from '../../kit';
-import { Inline } from '../manual/markdown';
+import { Message, Notice, type Plan, ifMatch, lookup, send, useLanguage } from '../../kit';
 import { fill } from '../overview/chinese';
 import type { Sentence } from './api';
 import * as chinese from './chinese';
@@ -9,6 +8,7 @@ import { useTexts } from './texts';
 
 interface RegionPlan {
   allowed: boolean;
+  etag?: string;
   refusal: { reason?: string; detail: string } | null;
   effects: (Sentence & { warning: boolean })[];
 }
@@ -16,8 +16,8 @@ interface RegionPlan {
 /** Shows the API's English, unless the console is in Chinese and `templates` has the sentence's code. */
 export function Translated({ sentence, templates }: { sentence: Sentence; templates: Record<string, string> }) {
   const translation = useLanguage() === 'zh' ? fill(lookup(templates, sentence.code), sentence.params) : undefined;
-  if (translation) return <p><Inline text={translation} /></p>;
-  return <p className="sentence" lang="en"><Inline text={sentence.text.replace(/\.?$/, '.')} /></p>;
+  if (translation) return <p><Message text={translation} /></p>;
+  return <p className="sentence" lang="en"><Message text={sentence.text.replace(/\.?$/, '.')} /></p>;
 }
 
 function PlanView({ plan: { refusal, effects } }: { plan: RegionPlan }) {
@@ -42,8 +42,8 @@ export function steps(method: Method, path: string, body: unknown = {}, confirme
     planKey: String(confirmed),
     plan: async (): Promise<Plan> => {
       const plan = await send<RegionPlan>(method, `${path}?dry_run=true`, { body });
-      return { content: <PlanView plan={plan} />, blocked: !plan.allowed || !confirmed };
+      return { content: <PlanView plan={plan} />, blocked: !plan.allowed || !confirmed, condition: ifMatch(plan.etag) };
     },
-    run: (key: string) => send(method, path, { body, key }),
+    run: (key: string, _cancelled: AbortSignal, headers: Record<string, string>) => send(method, path, { body, key, headers }),
   };
 }

@@ -1,9 +1,8 @@
 // The two regions, the link between them, and their homes.
 import {
-  Ago, Badge, Card, Disclosure, Duration, Facts, Grid, type Loaded, Mono, Muted, Notice, Status, Table, Time, type Tone, href, lookup,
-  useLanguage, useTone,
+  Ago, Badge, Card, Disclosure, Duration, Facts, Grid, type Loaded, Message, Mono, Muted, Notice, Status, Table, Time, type Tone, href,
+  lookup, useLanguage, useTone,
 } from '../../kit';
-import { Inline } from '../manual/markdown';
 import { fill, findings } from '../overview/chinese';
 import { MoveHome, PauseOrResumeLink } from './actions';
 import type { Paired } from './api';
@@ -23,11 +22,11 @@ function Problem({ problem }: { problem: Paired['problems'][number] }) {
   const t = useTexts();
   const templates = useLanguage() === 'zh' ? lookup(findings, problem.code) : undefined;
   const [found, , fix] = templates?.map((template) => fill(template, problem.params)) ?? [];
-  const english = (text: string) => <p className="sentence" lang="en"><Inline text={text} /></p>;
+  const english = (text: string) => <p className="sentence" lang="en"><Message text={text} /></p>;
   if (!found || !fix) return <Notice tone={problem.severity}><strong>{english(problem.text)}</strong>{english(problem.mend)}</Notice>;
   return (
     <Notice tone={problem.severity} title={found}>
-      <p><Inline text={fix} /></p>
+      <p><Message text={fix} /></p>
       <Disclosure summary={t.original}>{english(problem.text)}{english(problem.mend)}</Disclosure>
     </Notice>
   );

@@ -1,6 +1,5 @@
 // The zones that this cluster spans, and the links between them.
-import { Badge, Card, Duration, Empty, Grid, Load, Row, Status, Table, type Tone, href, lookup, useApi } from '../../kit';
-import { Inline } from '../manual/markdown';
+import { Badge, Card, Duration, Empty, Grid, Load, Message, Row, Status, Table, type Tone, href, lookup, useApi } from '../../kit';
 import type { Zone, Zones } from './api';
 import { useTexts } from './texts';
 
@@ -61,7 +60,7 @@ function Layout({ layout }: { layout: Zones }) {
 export function ZonesCard() {
   const t = useTexts();
   const zones = useApi<Zones>('v1/zones', { every: 2000 });
-  const none = <Empty title={t.noZones}><Inline text={t.noZonesAdvice} /></Empty>;
+  const none = <Empty title={t.noZones}><Message text={t.noZonesAdvice} /></Empty>;
   return (
     <Card title={t.zones} note={zones.data?.zones.length ? t.quorum(zones.data.quorum, zones.data.voters) : undefined} of={zones}>
       <Load of={zones}>{(layout) => (layout.zones.length === 0 ? none : <Layout layout={layout} />)}</Load>

@@ -1,6 +1,6 @@
 // Starting, pausing, resuming, rolling back and finalizing an upgrade.
 import { useState } from 'react';
-import { Action, Notice, type Plan, SelectField, TextField, get, send } from '../../kit';
+import { Action, Message, Notice, type Plan, SelectField, TextField, get, ifMatch, send } from '../../kit';
 import { type DryRun, Effects, type Wordings, wordingOf } from '../records/effects';
 import { type NodeProgress, type Steering, type UpgradeProgress, openUpgrade } from './api';
 import { type UpgradeParams, useTexts } from './texts';
@@ -13,7 +13,7 @@ const compareReleases = (left: string, right: string) => left.localeCompare(righ
 
 async function planOf(path: string, wordings: Wordings<UpgradeParams>, body?: object): Promise<Plan> {
   const effects = await send<DryRun<UpgradeParams>>('POST', `${path}?dry_run=true`, { body });
-  return { content: <Effects of={effects} wordings={wordings} /> };
+  return { content: <Effects of={effects} wordings={wordings} />, condition: ifMatch(effects.etag) };
 }
 
 function Steer({ what, progress, kind }: { what: Steering; progress: UpgradeProgress; kind?: 'primary' | 'danger' }) {
@@ -33,7 +33,7 @@ function Steer({ what, progress, kind }: { what: Steering; progress: UpgradeProg
       unavailable={possible ? undefined : reason ? wordingOf(t.reasons, reason) : t.reasons.no_upgrade()}
       command={['upgrade', what === 'back' ? 'rollback' : what]}
       plan={() => planOf(path, t.effects)}
-      run={(key) => send('POST', path, { key })}
+      run={(key, _cancelled, headers) => send('POST', path, { key, headers })}
       done={done}
     >
       {losesConsole && <Notice tone="warning">{t.noConsole}</Notice>}
@@ -51,7 +51,7 @@ function RaiseVersion({ to }: { to: number }) {
       <>
         <p>{t.raisePlan(version, to)}</p>
         <Notice tone="warning">{t.raiseWarning}</Notice>
-        {obstacles.map((obstacle) => <Notice key={obstacle} tone="critical"><span lang="en">{obstacle}</span></Notice>)}
+        {obstacles.map((obstacle) => <Notice key={obstacle} tone="critical"><span lang="en"><Message text={obstacle} /></span></Notice>)}
       </>
     );
     return { content, blocked: obstacles.length > 0 };
@@ -96,7 +96,7 @@ function Start({ nodes }: { nodes: NodeProgress[] }) {
       invalid={seconds === undefined || to === ''}
       command={['upgrade', 'run', '--to', to, ...(watch === watchDefault ? [] : ['--watch', `${seconds ?? 0}s`])]}
       plan={() => planOf('v1/upgrade', t.effects, body)}
-      run={(key) => send('POST', 'v1/upgrade', { key, body })}
+      run={(key, _cancelled, headers) => send('POST', 'v1/upgrade', { key, body, headers })}
       done={t.started}
     >
       <SelectField label={t.release} value={to} onChange={setChosen} options={releases.map((value) => ({ value, label: value }))} />

@@ -49,6 +49,8 @@ export interface NodeProgress {
 
 export interface UpgradeProgress {
   upgrade: Upgrade | null;
+  /** The node's verdict on the last upgrade. */
+  state: string;
   outcome: 'done' | 'rolled_back' | null;
   cluster_version: number;
   version_to_finalize: number | null;

@@ -1,5 +1,5 @@
 // The state of the upgrade in one sentence, and its phases.
-import { Ago, Card, Icon, Notice, Progress, type Tone, formatDuration, lookup, useTone } from '../../kit';
+import { Ago, Card, Icon, Message, Notice, Progress, type Tone, formatDuration, lookup, useTone } from '../../kit';
 import { wordingOf } from '../records/effects';
 import { type Upgrade, type UpgradeProgress, openUpgrade } from './api';
 import { useTexts } from './texts';
@@ -7,30 +7,30 @@ import { useTexts } from './texts';
 type Texts = ReturnType<typeof useTexts>;
 
 const questionTones: Record<string, Tone> = { finalize: 'ok', rollback_blocked: 'critical' };
+const stateTones: Record<string, Tone> = { idle: 'neutral', running: 'busy', done: 'ok', rolled_back: 'neutral' };
 
-function sentenceOf(t: Texts, progress: UpgradeProgress): [tone: Tone, title: string, advice: string | undefined] {
+function sentenceOf(t: Texts, progress: UpgradeProgress): [title: string, advice?: string] {
   const { upgrade, outcome, nodes } = progress;
   const releases = [...new Set(nodes.map((node) => node.release).filter(Boolean))];
   const howTo = nodes.some((node) => node.installed.length === 0) ? t.noStarterAdvice : t.idleAdvice;
-  if (!upgrade) return ['neutral', releases.length > 0 ? t.idle(releases) : t.noUpgrade, howTo];
+  if (!upgrade) return [releases.length > 0 ? t.idle(releases) : t.noUpgrade, howTo];
   const { from, to, state, paused, why } = upgrade;
-  if (outcome === 'done') return ['ok', t.finished(from, to), undefined];
-  if (!openUpgrade(progress)) return ['neutral', t.rolledBack(from, to), why && t.because(why)];
-  if (state === 'returning') return ['warning', t.rollingBack(from), why && t.because(why)];
-  if (paused) return ['warning', t.paused(from, to), why];
-  if (state === 'soaking') return ['ok', t.soaking(to), t.questions.finalize()];
-  return ['busy', t.upgrading(from, to), why ? t.waits(why) : lookup(t.phaseNotes, state)];
+  if (outcome === 'done') return [t.finished(from, to)];
+  if (!openUpgrade(progress)) return [t.rolledBack(from, to), why && t.because(why)];
+  if (state === 'returning') return [t.rollingBack(from), why && t.because(why)];
+  if (paused) return [t.paused(from, to), why];
+  if (state === 'soaking') return [t.soaking(to), t.questions.finalize()];
+  return [t.upgrading(from, to), why ? t.waits(why) : lookup(t.phaseNotes, state)];
 }
 
 export function Headline({ progress }: { progress: UpgradeProgress }) {
   const t = useTexts();
-  const { question } = progress;
-  const [tone, title, advice] = sentenceOf(t, progress);
+  const { question, state } = progress;
+  const [title, advice = ''] = sentenceOf(t, progress);
+  const tone = question ? lookup(questionTones, question.code) ?? 'warning' : lookup(stateTones, state) ?? 'unknown';
   return (
     <div className="upgrades-headline">
-      <Notice tone={question ? lookup(questionTones, question.code) ?? 'warning' : tone} title={title}>
-        {question ? wordingOf(t.questions, question) : advice}
-      </Notice>
+      <Notice tone={tone} title={title}><Message text={question ? wordingOf(t.questions, question) : advice} /></Notice>
     </div>
   );
 }
