@@ -72,14 +72,19 @@ export interface Finding {
   risk: string;
   fix: string;
   runbook: string | null;
-  /** Whether this unreachable node is the reason why the cluster cannot lose another one. The console sets it. */
-  leavesNoSpare?: boolean;
 }
 
 export interface Doctor {
   verdict: 'healthy' | 'unknown' | 'warning' | 'critical';
+  serving?: boolean;
   counts: { critical: number; warning: number; note: number };
-  fault_tolerance: { voters: number; quorum: number; voters_ready: number | null; failures_tolerated: number | null };
+  fault_tolerance: {
+    voters: number;
+    quorum: number;
+    voters_ready: number | null;
+    voters_draining?: number;
+    failures_tolerated: number | null;
+  };
   findings: Finding[];
   unchecked: { what: string; reason: string; node: number | null; detail: string }[];
 }
@@ -97,23 +102,9 @@ async function loadNodes(signal: AbortSignal): Promise<Nodes> {
   return nodes;
 }
 
-/** A stopped node is also reported as a missing spare and as an unchecked node. Its own finding takes the place of both. */
-function withOneFindingPerStoppedNode(doctor: Doctor): Doctor {
-  const isStopped = (finding: Finding) => finding.code === 'unreachable-node';
-  const stopped = doctor.findings.filter(isStopped).map(({ params }) => params.node);
-  const noSpare = doctor.findings.find(({ code, params: { down } }) =>
-    code === 'one-failure-from-no-quorum' && Array.isArray(down) && down.length > 0 && down.every((node) => stopped.includes(node)));
-  const findings = doctor.findings
-    .filter((finding) => finding !== noSpare)
-    .map((finding) => (noSpare && isStopped(finding) ? { ...finding, leavesNoSpare: true } : finding));
-  const counts = noSpare ? { ...doctor.counts, [noSpare.severity]: doctor.counts[noSpare.severity] - 1 } : doctor.counts;
-  return { ...doctor, findings, counts, unchecked: doctor.unchecked.filter(({ node }) => !stopped.includes(node)) };
-}
-
 export function usePolledCluster(): Cluster {
   const doctor = useApi<Doctor>('v1/doctor?strict=true', { every: 2000 });
-  const data = doctor.data && withOneFindingPerStoppedNode(doctor.data);
-  return { nodes: useLoad('nodes', loadNodes, { every: 2000 }), doctor: { ...doctor, data } };
+  return { nodes: useLoad('nodes', loadNodes, { every: 2000 }), doctor };
 }
 
 export const ClusterContext = createContext<Cluster | undefined>(undefined);

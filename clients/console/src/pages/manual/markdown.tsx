@@ -7,16 +7,17 @@ export type Resolve = (target: string) => string | undefined;
 
 export const anchorOf = (heading: string) => heading.toLowerCase().replace(/[^\p{L}\p{N}_ -]/gu, '').replaceAll(' ', '-');
 
-export function Inline({ text, resolve }: { text: string; resolve?: Resolve }) {
+function Inline({ text, resolve }: { text: string; resolve?: Resolve }) {
   const render = (part: string, index: number) => {
     if (index % 2 === 0) return part;
     if (part.startsWith('`')) return <code key={index}>{part.slice(1, -1)}</code>;
     if (part.startsWith('**')) return <strong key={index}><Inline text={part.slice(2, -2)} resolve={resolve} /></strong>;
+    if (part.startsWith('*')) return <em key={index}><Inline text={part.slice(1, -1)} resolve={resolve} /></em>;
     const [label = '', target = ''] = part.replace(/^!?\[|\)$/g, '').split('](');
     const address = resolve?.(target);
     return address === undefined ? <Inline key={index} text={label} /> : <a key={index} href={address}><Inline text={label} /></a>;
   };
-  return <>{text.split(/(`[^`]+`|\*\*[^*]+\*\*|!?\[[^\]]+\]\([^)]+\))/).map(render)}</>;
+  return <>{text.split(/(`[^`]+`|\*\*.+?\*\*|\*[^*\s][^*]*\*|!?\[[^\]]+\]\([^)]+\))/).map(render)}</>;
 }
 
 const itemStart = /^(?:-|\d+\.) +/;
@@ -31,7 +32,7 @@ function table(rows: string[], resolve: Resolve): ReactNode {
   const [head = [], , ...body] = rows.map((row) => (row.match(/(?:\\\||[^|])+/g) ?? []).map((cell) => cell.replaceAll('\\|', '|')));
   return (
     <table>
-      <thead><tr>{head.map((cell, index) => <th key={index}>{cell}</th>)}</tr></thead>
+      <thead><tr>{head.map((cell, index) => <th key={index}><Inline text={cell} /></th>)}</tr></thead>
       <tbody>
         {body.map((cells, row) => (
           <tr key={row}>{cells.map((cell, index) => <td key={index}><Inline text={cell} resolve={resolve} /></td>)}</tr>

@@ -50,10 +50,10 @@ function FaultTolerance() {
       label={t.tolerance}
       page="nodes"
       of={useCluster().doctor}
-      read={({ fault_tolerance: { voters, voters_ready: ready, failures_tolerated: failures } }) =>
+      read={({ fault_tolerance: { voters, voters_ready: ready, voters_draining: draining = 0, failures_tolerated: failures } }) =>
         failures === null || ready === null
           ? { value: t.unknownValue, note: t.noLeaderReport, tone: 'unknown' }
-          : { value: t.toleranceValue(failures), note: t.votersReady(ready, voters), tone: failures > 0 ? 'ok' : 'warning' }}
+          : { value: t.toleranceValue(failures), note: t.votersReady(ready, voters, draining), tone: failures > 0 ? 'ok' : 'warning' }}
     />
   );
 }

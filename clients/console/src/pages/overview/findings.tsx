@@ -1,10 +1,9 @@
 // The state of the cluster in one sentence, and each finding with its fix.
 import {
-  Ago, Aging, Badge, Card, Copyable, Disclosure, type Doctor, Failure, type Finding, Icon, LinkButton, Row, Status, type Tone,
-  href, lookup, useCluster, useLanguage, useRoute, useTone,
+  Ago, Aging, Badge, Card, Copyable, Disclosure, type Doctor, Failure, type Finding, Icon, LinkButton, Message, Row, Status,
+  type Tone, href, lookup, useCluster, useLanguage, useRoute, useTone,
 } from '../../kit';
 import { manualAddress } from '../manual';
-import { Inline } from '../manual/markdown';
 import * as chinese from './chinese';
 import { type Place, placeOf } from './places';
 import { useTexts } from './texts';
@@ -21,7 +20,7 @@ function Fix({ fix, advice }: { fix: string; advice?: string }) {
     <div className="finding-fix">
       <span className="muted">{t.fix}</span>
       <div className="stack stack-tight">
-        {sentence && <p className="sentence"><Inline text={sentence} /></p>}
+        {sentence && <p className="sentence"><Message text={sentence} /></p>}
         {isCommand(fix) && <Copyable text={fix} />}
       </div>
     </div>
@@ -50,15 +49,14 @@ function FindingRow({ finding, primary = false }: { finding: Finding; primary?: 
       <Badge tone={finding.severity === 'note' ? 'neutral' : finding.severity}>{t.severities[finding.severity]}</Badge>
       <div className="stack stack-tight">
         <div>
-          <p className="sentence"><strong>{found ?? english}</strong></p>
-          <p className="sentence muted">{risk ?? <Inline text={`${finding.risk}.`} />}</p>
-          {finding.leavesNoSpare && <p className="sentence muted">{t.noSpare}</p>}
+          <p className="sentence"><strong><Message text={found ?? english} /></strong></p>
+          <p className="sentence muted"><Message text={risk ?? `${finding.risk}.`} /></p>
         </div>
         <Fix fix={finding.fix} advice={advice} />
         {found && (
           <Disclosure summary={t.original}>
-            <p className="sentence" lang="en">{english}</p>
-            {!isCommand(finding.fix) && <p className="sentence" lang="en"><Inline text={finding.fix} /></p>}
+            <p className="sentence" lang="en"><Message text={english} /></p>
+            {!isCommand(finding.fix) && <p className="sentence" lang="en"><Message text={finding.fix} /></p>}
           </Disclosure>
         )}
       </div>
@@ -89,23 +87,38 @@ export function PageFindings({ page }: { page: Place[0] }) {
   return findings.length === 0 ? null : <Card title={t.findings} of={doctor}><FindingList findings={findings} /></Card>;
 }
 
+const problemsIn = (doctor: Doctor) => doctor.findings.filter((finding) => finding.severity !== 'note');
+
+/** The problems after the worst one. They follow the drawing, so that it stays in view. */
+export function MoreFindings() {
+  const t = useTexts();
+  const { doctor } = useCluster();
+  const more = doctor.data ? problemsIn(doctor.data).slice(1) : [];
+  const folded = more.slice(findingsShown);
+  if (more.length === 0) return null;
+  return (
+    <Card title={t.moreFindings(more.length)}>
+      <Aging stale={doctor.stale}>
+        <FindingList findings={more.slice(0, findingsShown)} />
+        {folded.length > 0 && <Disclosure summary={t.moreFindings(folded.length)}><FindingList findings={folded} /></Disclosure>}
+      </Aging>
+    </Card>
+  );
+}
+
 function Details({ doctor }: { doctor: Doctor }) {
   const t = useTexts();
-  const problems = doctor.findings.filter((finding) => finding.severity !== 'note');
-  const folded = [...problems.slice(findingsShown), ...doctor.findings.filter((finding) => finding.severity === 'note')];
+  const notes = doctor.findings.filter((finding) => finding.severity === 'note');
+  const unchecked = doctor.unchecked.map(({ what, node, reason, detail }) => ` · ${t.uncheckedItem(what, node, reason, detail)}`);
   return (
     <>
-      <FindingList findings={problems.slice(0, findingsShown)} lead />
-      {folded.length > 0 && (
-        <Disclosure summary={(problems.length > findingsShown ? t.moreFindings : t.notes)(folded.length)}>
-          <FindingList findings={folded} />
-        </Disclosure>
-      )}
-      {doctor.unchecked.length > 0 && (
+      <FindingList findings={problemsIn(doctor).slice(0, 1)} lead />
+      {notes.length > 0 && <Disclosure summary={t.notes(notes.length)}><FindingList findings={notes} /></Disclosure>}
+      {unchecked.length > 0 && (
         <p className="verdict-unchecked">
           <Status tone="unknown">
             <strong>{t.unchecked}</strong>
-            {doctor.unchecked.map(({ what, node, reason, detail }) => ` · ${t.uncheckedItem(what, node, reason, detail)}`)}
+            <Message text={unchecked.join('')} />
           </Status>
         </p>
       )}
@@ -115,12 +128,12 @@ function Details({ doctor }: { doctor: Doctor }) {
 
 function useSentence(): [tone: Tone, sentence: string, detail?: string] {
   const t = useTexts();
-  const { doctor, nodes } = useCluster();
+  const { doctor } = useCluster();
   if (!doctor.data) return ['unknown', doctor.error ? t.unknown : t.checking];
-  const { verdict, counts, findings } = doctor.data;
+  const { verdict, serving, counts, findings } = doctor.data;
   if (doctor.stale) return ['unknown', t.unknown, findings.length > 0 ? t.unknownDetail : undefined];
   if (verdict === 'critical') return ['critical', t.critical(counts.critical)];
-  if (verdict === 'warning') return ['warning', (nodes.data?.leader ? t.serving : '') + t.warnings(counts.warning)];
+  if (verdict === 'warning') return ['warning', (serving ? t.serving : '') + t.warnings(counts.warning)];
   return verdict === 'healthy' ? ['ok', t.healthy, findings.length === 0 ? t.healthyDetail : undefined] : ['unknown', t.partial];
 }
 

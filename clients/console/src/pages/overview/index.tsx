@@ -5,7 +5,7 @@ import { useFlows } from '../integration/api';
 import { LoadCharts } from './charts';
 import { EventsPage, RecentEvents, useRecentEvents } from './events';
 import { Figures } from './figures';
-import { Verdict } from './findings';
+import { MoreFindings, Verdict } from './findings';
 import { Plant } from './plant';
 import { useTexts } from './texts';
 
@@ -17,6 +17,7 @@ function Summary() {
     <Stack>
       <Verdict />
       <Plant flows={flows} />
+      <MoreFindings />
       <Figures flows={flows} />
       <RecentEvents events={events} />
       <LoadCharts events={events} />

@@ -1,7 +1,8 @@
 // Where in the console a finding can be examined.
 import type { Finding } from '../../api/cluster';
 
-export type Place = [page: 'integration' | 'records' | 'nodes' | 'sites' | 'backups' | 'upgrades' | 'services', ...parts: string[]];
+type PlacePage = 'integration' | 'records' | 'nodes' | 'sites' | 'backups' | 'upgrades' | 'services' | 'access';
+export type Place = [page: PlacePage, ...parts: string[]];
 
 export function placeOf({ code, params }: Finding): Place {
   if (code === 'dead-letters' || code === 'declaration-missing') return ['integration', 'letters'];
@@ -10,6 +11,7 @@ export function placeOf({ code, params }: Finding): Place {
   if (params.adapter !== undefined) return ['integration'];
   if (/^(backup|drill)-/.test(code)) return ['backups'];
   if (/^(upgrade|version)-/.test(code)) return ['upgrades'];
+  if (code.startsWith('token-')) return ['access', 'tokens'];
   if (params.service !== undefined) return ['services'];
   if (params.collection !== undefined) return ['records', String(params.collection)];
   return typeof params.node === 'number' ? ['nodes', String(params.node)] : ['nodes'];

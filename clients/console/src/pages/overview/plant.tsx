@@ -4,7 +4,7 @@ import { Aging, Card, type ClusterNode, Icon, Load, type Loaded, href, useCluste
 import { type Flows, links, useReads } from '../integration/api';
 import { FlowPicture } from '../integration/flow_picture';
 import { NodeLink, NodeRole, NodeState } from '../nodes/node_table';
-import { type Service, loadServices } from '../services/service';
+import { type Service, ServiceState, loadServices } from '../services/service';
 import { useTexts } from './texts';
 
 const sorts = ['adapter', 'actor', 'service'] as const;
@@ -26,18 +26,40 @@ function workOf({ runs, report, unknown_reason: reason }: ClusterNode, services:
   return sorts.flatMap((sort) => all.filter((work) => work.sort === sort));
 }
 
-function NodeBox({ node, services }: { node: ClusterNode; services: Service[] }) {
-  const t = useTexts();
-  const chip = ({ sort, name, failing }: Work) => (
+function WorkChip({ work: { sort, name, failing } }: { work: Work }) {
+  return (
     <a
-      key={`${sort} ${name}`}
       className={`overview-work overview-${failing ? 'failing' : sort}`}
       href={sort === 'adapter' ? links.adapter(name) : href(['services', name])}
-      title={t.sorts[sort]}
+      title={useTexts().sorts[sort]}
     >
       {failing && <Icon name="critical" />}{name}
     </a>
   );
+}
+
+/** The services and kinds of actor that no node's box shows. An adapter keeps its own box in any state. */
+function IdleBox({ nodes, services }: { nodes: ClusterNode[]; services: Service[] }) {
+  const t = useTexts();
+  const placed = nodes.flatMap((node) => workOf(node, services)).filter(({ sort }) => sort !== 'adapter').map(({ name }) => name);
+  const idle = services.filter(({ service, state }) => state !== 'running' && !placed.includes(service));
+  if (idle.length === 0) return null;
+  return (
+    <div className="overview-node overview-idle" role="group" aria-label={t.notRunning}>
+      <b>{t.notRunning}</b>
+      {idle.map(({ service, kind, state }) => (
+        <div key={service} className="overview-works">
+          <WorkChip work={{ sort: kind === 'actor' ? 'actor' : 'service', name: service, failing: false }} />
+          <ServiceState state={state} />
+        </div>
+      ))}
+    </div>
+  );
+}
+
+function NodeBox({ node, services }: { node: ClusterNode; services: Service[] }) {
+  const t = useTexts();
+  const chip = (work: Work) => <WorkChip key={`${work.sort} ${work.name}`} work={work} />;
   const style = node.unknown_reason === 'no_link' ? 'overview-node overview-down' : 'overview-node';
   return (
     <div className={style} role="group" aria-label={t.node(node.id)}>
@@ -54,8 +76,14 @@ function NodeBox({ node, services }: { node: ClusterNode; services: Service[] })
 export function Plant({ flows }: { flows: Loaded<Flows> }) {
   const t = useTexts();
   const { nodes } = useCluster();
-  const services = useReads(mayGet(useIdentity(), '/v1/services') ? 'services' : null, loadServices, 10_000);
-  const boxes = nodes.data?.nodes.map((node) => <NodeBox key={node.id} node={node} services={services.data ?? []} />);
+  const services = useReads(mayGet(useIdentity(), '/v1/services') ? 'services' : null, loadServices, 5000).data ?? [];
+  const members = nodes.data?.nodes ?? [];
+  const boxes = (
+    <>
+      {members.map((node) => <NodeBox key={node.id} node={node} services={services} />)}
+      <IdleBox nodes={members} services={services} />
+    </>
+  );
   const keys = sorts.map((sort) => <span key={sort} className={`overview-key overview-${sort}`}>{t.sorts[sort]}</span>);
   const legend = <span className="overview-works">{keys}</span>;
   const picture = () => {
