@@ -1,10 +1,11 @@
 // The audit trail of administrative requests, newest first.
-import { useState } from 'react';
 import {
-  Button, Card, Download, Empty, Form, Load, Mono, Muted, Pager, Status, Table, TextField, Time, type Tone,
-  allRows, lookup, query, setQuery, toCsv, useApi, useLanguage, usePaging, useRoute, withoutSecrets,
+  Card, Download, Empty, Load, Mono, Muted, Pager, Status, Table, Time, type Tone, allRows, lookup, query, toCsv, useLanguage, usePaging,
 } from '../../kit';
-import { chineseActions, useTexts } from './texts';
+import { useTexts as useUiTexts } from '../../ui/texts';
+import { type Read, useReads } from '../records/api';
+import { Filter, useFilter } from './filter';
+import { actionWords, useTexts } from './texts';
 
 interface Entry {
   id: string;
@@ -13,47 +14,78 @@ interface Entry {
   token?: string;
   what: string;
   target: string;
+  /** The name of a revoked token. */
+  name?: string;
   outcome: string;
   from: string;
 }
 
-function Filter({ search }: { search: string }) {
+interface Entries {
+  entries: Entry[];
+  next: string | null;
+}
+
+const pageSize = 50;
+const outcomeTones: Record<string, Tone> = { done: 'ok', asked: 'neutral' };
+
+const targetOf = ({ target, name }: Entry) => (name === undefined ? target : `${target} (${name})`);
+
+/** Reads on until it has a page of wanted entries. */
+async function loadPage(read: Read, after: string | undefined, limit: number, isWanted: (entry: Entry) => boolean): Promise<Entries> {
+  const entries: Entry[] = [];
+  let next: string | null = after ?? '';
+  while (next !== null && entries.length < pageSize) {
+    const page: Entries = await read('v1/audit', { limit, after: next });
+    entries.push(...page.entries.filter(isWanted));
+    next = page.next;
+  }
+  const last = entries[pageSize - 1];
+  return last && entries.length > pageSize ? { entries: entries.slice(0, pageSize), next: last.id } : { entries, next };
+}
+
+/** Words an entry for the reader. The outcome of a failed request ends with the code of its error. */
+function useWords() {
   const t = useTexts();
-  const [text, setText] = useState(search);
-  return (
-    <Form onSubmit={() => setQuery({ search: withoutSecrets(text.trim()), after: undefined })}>
-      <TextField label={t.filter} placeholder={t.filterHint} value={text} onChange={setText} />
-      <Button submit>{t.apply}</Button>
-    </Form>
-  );
+  const { failures } = useUiTexts();
+  const actions = actionWords[useLanguage()];
+  return {
+    actionOf: ({ what }: Entry) => lookup(actions, what) ?? what,
+    outcomeOf: ({ outcome }: Entry) => {
+      const code = outcome.replace(/^refused: /, '');
+      return lookup(t.outcomes, code) ?? lookup(failures, code)?.[0] ?? outcome;
+    },
+  };
 }
 
 export function Audit() {
   const t = useTexts();
-  const translations = useLanguage() === 'zh' ? chineseActions : {};
+  const language = useLanguage();
   const paging = usePaging();
-  const search = useRoute().query.search ?? '';
-  const path = `v1/audit${query({ limit: 50, after: paging.after, search })}`;
-  const audit = useApi<{ entries: Entry[]; next: string | null }>(path, { local: true });
+  const { search, matches } = useFilter();
+  const { actionOf, outcomeOf } = useWords();
+  const isWanted = (entry: Entry) =>
+    matches([entry.who, entry.token, entry.what, actionOf(entry), targetOf(entry), entry.outcome, outcomeOf(entry), entry.from]);
+  const { after } = paging;
+  // A search may read the whole trail, so it is not repeated by itself.
+  const [limit, every] = search ? [1000, 0] : [pageSize, 5000];
+  const audit = useReads(`audit${query({ after, search, language })}`, (read) => loadPage(read, after, limit, isWanted), every);
   const cells = [
     (entry: Entry) => <Time at={entry.time} />,
     (entry: Entry) => <bdi title={entry.token}>{entry.who}</bdi>,
-    ({ what }: Entry) => (lookup(translations, what) ? <>{lookup(translations, what)}<br /><Muted>{what}</Muted></> : what),
-    (entry: Entry) => <Mono>{entry.target}</Mono>,
-    ({ outcome }: Entry) => (
-      <Status tone={lookup<Tone>({ done: 'ok', asked: 'neutral' }, outcome) ?? 'warning'}>{lookup(t.outcomes, outcome) ?? outcome}</Status>
-    ),
+    actionOf,
+    (entry: Entry) => <Mono>{targetOf(entry)}</Mono>,
+    (entry: Entry) => <Status tone={lookup(outcomeTones, entry.outcome) ?? 'warning'}>{outcomeOf(entry)}</Status>,
     (entry: Entry) => <Muted>{entry.from}</Muted>,
   ];
   const columns = (['time', 'who', 'what', 'target', 'outcome', 'from'] as const).map((name, index) => ({
     title: t.auditColumns[index] ?? name,
-    text: (entry: Entry) => entry[name],
+    text: (entry: Entry) => (name === 'target' ? targetOf(entry) : entry[name]),
     date: name === 'time',
   }));
-  const load = async (signal: AbortSignal) => toCsv(await allRows<Entry>('v1/audit', 'entries', { search }, signal), columns);
+  const load = async (signal: AbortSignal) => toCsv((await allRows<Entry>('v1/audit', 'entries', {}, signal)).filter(isWanted), columns);
   return (
     <Card title={t.audit} of={audit} actions={audit.data && <Download name={t.audit} load={load} />}>
-      <Filter key={search} search={search} />
+      <Filter key={search} hint={t.filterHint} />
       <Load of={audit}>
         {(page) => (
           <>

@@ -1,5 +1,6 @@
 // Tokens and the audit trail. A list that the caller may not read is not requested, because each denial is audited.
 import { Card, Empty, Notice, Page, Tabs, href, useDenial, useIdentity, useRoute } from '../../kit';
+import { PageFindings } from '../overview/findings';
 import { Audit } from './audit';
 import { useTexts } from './texts';
 import { Tokens, grantsText } from './tokens';
@@ -16,6 +17,7 @@ export default function AccessPage() {
   return (
     <Page title={t.title} subtitle={identity.auth_enabled && caller}>
       {!identity.auth_enabled && <Notice tone="warning" title={t.open}>{t.openDetail}</Notice>}
+      <PageFindings page="access" />
       <Tabs label={t.title} items={tabs} />
       {denials[tab] ? <Card><Empty title={t.forbidden}>{denials[tab]} {t.forbiddenAdvice}</Empty></Card> : content}
     </Page>

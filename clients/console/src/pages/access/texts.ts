@@ -52,13 +52,14 @@ export const useTexts = defineTexts(
     revoked: 'The token was revoked.',
     filter: 'Filter',
     filterHint: 'Caller, action, target, outcome or address',
+    tokenFilterHint: 'Name, ID, role or collection',
     apply: 'Apply',
     auditColumns: ['Time', 'Caller', 'Action', 'Target', 'Outcome', 'From'],
     outcomes: { done: 'Done', asked: 'Requested', forbidden: 'Denied', unauthorized: 'Not authenticated' },
     noEntries: 'No entries',
     noEntriesAdvice: 'Administrative requests appear here. Ordinary reads and writes of records are not audited.',
-    noMatch: 'No entry on this page matches',
-    noMatchAdvice: 'Change the filter, or go to the next page if there is one.',
+    noMatch: 'Nothing matches',
+    noMatchAdvice: 'Change the filter.',
   },
   {
     title: '访问与审计',
@@ -111,18 +112,18 @@ export const useTexts = defineTexts(
     revoked: '令牌已吊销。',
     filter: '筛选',
     filterHint: '调用方、操作、对象、结果或地址',
+    tokenFilterHint: '名称、ID、角色或集合',
     apply: '应用',
     auditColumns: ['时间', '调用方', '操作', '对象', '结果', '来源'],
     outcomes: { done: '已完成', asked: '已请求', forbidden: '已拒绝', unauthorized: '未通过验证' },
     noEntries: '暂无记录',
     noEntriesAdvice: '管理类请求会显示在这里。普通的记录读写不会被审计。',
-    noMatch: '本页没有匹配的记录',
-    noMatchAdvice: '请修改筛选条件。如果还有下一页，也可以继续查找。',
+    noMatch: '没有匹配的结果',
+    noMatchAdvice: '请修改筛选条件。',
   },
 );
 
-/** The audit trail stores English phrases. The filter matches those, so the Chinese page shows both. */
-export const chineseActions: Record<string, string> = {
+const chineseActions: Record<string, string> = {
   'add member': '添加成员',
   'remove member': '移除成员',
   'promote member': '提升为投票节点',
@@ -184,3 +185,6 @@ export const chineseActions: Record<string, string> = {
   replay: '重放消息',
   denied: '被拒绝的请求',
 };
+
+/** The console's words for the English phrases that the audit trail stores. */
+export const actionWords = { en: { 'make token': 'create token', 'delete token': 'revoke token' }, zh: chineseActions };

@@ -2,9 +2,12 @@
 import { useState } from 'react';
 import { token as ownToken } from '../../api/client';
 import {
-  Action, Badge, Button, Card, CheckField, Copyable, Dialog, Download, Empty, Load, Mono, Muted, Notice, Pager, type Role, SelectField,
-  Status, Table, TextField, Time, allRows, commandWords, formatDateTime, now, query, roles, send, toCsv, url, useApi, usePaging,
+  Action, Badge, Button, Card, CheckField, Copyable, Dialog, Download, Empty, Load, Mono, Muted, Notice, type Role, SelectField,
+  Status, Table, TextField, Time, allRows, commandWords, formatDateTime, now, roles, send, toCsv, url,
 } from '../../kit';
+import { allPages } from '../integration/api';
+import { type Read, useReads } from '../records/api';
+import { Filter, useFilter } from './filter';
 import { useTexts } from './texts';
 
 interface Token {
@@ -112,17 +115,24 @@ function Revoke({ token }: { token: Token }) {
   );
 }
 
+/** The node lists tokens by their random IDs, so only the whole list can be sorted by name. */
+async function loadTokens(read: Read): Promise<Token[]> {
+  const pages = await allPages<{ tokens: Token[]; next: string | null }>(read, 'v1/tokens');
+  return pages.flatMap((page) => page.tokens).sort((left, right) => left.name.localeCompare(right.name, undefined, { numeric: true }));
+}
+
 export function Tokens() {
   const t = useTexts();
-  const paging = usePaging();
-  const tokens = useApi<{ tokens: Token[]; next: string | null }>(`v1/tokens${query({ limit: 50, after: paging.after })}`, { local: true });
+  const { search, matches } = useFilter();
+  const tokens = useReads('tokens', loadTokens, 5000);
   const expiry = ({ expires }: Token) => {
     if (expires === null) return <Muted>{t.never}</Muted>;
     return Date.parse(expires) > now() ? <Time at={expires} /> : <Status tone="warning">{t.expired} <Time at={expires} /></Status>;
   };
   const grants = (token: Token) => [grantsText(token, t.readOnly) ?? t.all, ...(token.calls ?? []).map(t.call)].filter(Boolean).join(', ');
+  const isWanted = (token: Token) => matches([token.name, token.id, token.role, grants(token)]);
   const load = async (signal: AbortSignal) =>
-    toCsv(await allRows<Token>('v1/tokens', 'tokens', {}, signal), [
+    toCsv((await allRows<Token>('v1/tokens', 'tokens', {}, signal)).filter(isWanted), [
       { title: t.name, text: (token) => token.name },
       { title: t.id, text: (token) => token.id },
       { title: t.role, text: (token) => (token.audit ? `${token.role}, ${t.audit}` : token.role) },
@@ -132,26 +142,26 @@ export function Tokens() {
     ]);
   return (
     <Card title={t.tokens} of={tokens} actions={<><Download name={t.tokens} load={load} /><CreateToken /></>}>
+      <Filter key={search} hint={t.tokenFilterHint} />
       <Load of={tokens}>
-        {(page) => (
-          <>
-            <Table
-              label={t.tokens}
-              rows={[...page.tokens].sort((left, right) => left.name.localeCompare(right.name))}
-              rowKey={(token) => token.id}
-              empty={<Empty title={t.noTokens}>{t.noTokensAdvice}</Empty>}
-              columns={[
-                { title: t.name, cell: (token) => <><bdi>{token.name}</bdi> {isOwn(token) && <Badge tone="busy">{t.you}</Badge>}</> },
-                { title: t.id, cell: (token) => <><Mono>{token.id}</Mono> {token.subject && <Badge>{t.singleSignOn}</Badge>}</> },
-                { title: t.role, cell: (token) => <><Badge>{token.role}</Badge> {token.audit && <Badge>{t.audit}</Badge>}</> },
-                { title: t.collections, cell: (token) => (token.collections ? grants(token) : <Muted>{grants(token)}</Muted>) },
-                { title: t.created, cell: (token) => <Time at={token.created} /> },
-                { title: t.expires, cell: expiry },
-                { title: '', cell: (token) => <Revoke token={token} /> },
-              ]}
-            />
-            <Pager paging={paging} next={page.next} />
-          </>
+        {(all) => (
+          <Table
+            key={search}
+            label={t.tokens}
+            rows={all.filter(isWanted)}
+            rowKey={(token) => token.id}
+            pageSize={50}
+            empty={<Empty title={search ? t.noMatch : t.noTokens}>{search ? t.noMatchAdvice : t.noTokensAdvice}</Empty>}
+            columns={[
+              { title: t.name, cell: (token) => <><bdi>{token.name}</bdi> {isOwn(token) && <Badge tone="busy">{t.you}</Badge>}</> },
+              { title: t.id, cell: (token) => <><Mono>{token.id}</Mono> {token.subject && <Badge>{t.singleSignOn}</Badge>}</> },
+              { title: t.role, cell: (token) => <><Badge>{token.role}</Badge> {token.audit && <Badge>{t.audit}</Badge>}</> },
+              { title: t.collections, cell: (token) => (token.collections ? grants(token) : <Muted>{grants(token)}</Muted>) },
+              { title: t.created, cell: (token) => <Time at={token.created} /> },
+              { title: t.expires, cell: expiry },
+              { title: '', cell: (token) => <Revoke token={token} /> },
+            ]}
+          />
         )}
       </Load>
     </Card>
