@@ -1,5 +1,7 @@
 #include "runtime/tool/flow/asked_command.hpp"
 
+#include <fmt/format.h>
+
 namespace mainstay::tool {
 
 namespace {
@@ -28,6 +30,13 @@ Result<int> print_when_started(Run& run, json::Value asked, const std::string& h
                  " has not started the request yet. The adapter may be busy, paused or stopped, "
                  "or it may not support this request. To check, run `mainstay flow status " +
                  adapter + "`");
+  // A repair says why it has left discrepancies open.
+  if (const json::Value* progress = command.find("progress");
+      progress && progress->is(json::Type::object))
+    for (const auto& [name, counts] : progress->members())
+      for (const json::Value& reason : items_at(counts, "reasons"))
+        print_notice(run, fmt::format("{}: {} not repaired, because {}", name,
+                                      number_at(reason, "count"), text_of(reason, "text")));
   asked.set("state", text(state));
   return print(run, asked, state + "; " + hint);
 }

@@ -198,6 +198,13 @@ Result<int> reconciliations(Run& run, const FlowOptions& options) {
   const auto has_undecided = [](const json::Value& row) {
     return row.find("undecided") != nullptr;
   };
+  // The other columns already explain these results. A node of an earlier release gives none.
+  const auto needs_reason = [](const json::Value& row) {
+    const std::string result = text_of(row, "result");
+    return !result.empty() && result != "passed" && result != "discrepancies";
+  };
+  if (std::ranges::any_of(found, needs_reason))
+    columns.insert(columns.end(), {{"RESULT", "result"}, {"DETAIL", "detail"}});
   if (std::ranges::any_of(found, has_undecided)) columns.push_back({"UNDECIDED", "undecided"});
   return print_rows(run, found, columns);
 }

@@ -15,6 +15,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
+#include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
 #include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
@@ -65,9 +66,24 @@ Value progress_of(const ReconciliationRow& row) {
 }
 
 Value progress_of(const RepairCounts& counts) {
+  static const std::map<Repair, std::pair<const char*, const char*>> texts{
+      {Repair::no_operation, {"no_operation", "there is no outbound operation to repeat"}},
+      {Repair::no_source, {"no_source", "the adapter cannot read the object again"}},
+      {Repair::not_repeatable, {"not_repeatable", "a repetition could be applied twice"}},
+      {Repair::dead_letter, {"dead_letter", "the outbound operation is a dead letter"}},
+      {Repair::discarded, {"discarded", "an operator has discarded the outbound operation"}},
+      {Repair::already_received,
+       {"already_received",
+        "the external system already has the file, so it is not written again"}}};
+  json::Array reasons;
+  for (const auto& [reason, count] : counts.reasons)
+    reasons.push_back(Value::object({{"code", Value::string(texts.at(reason).first)},
+                                     {"text", Value::string(texts.at(reason).second)},
+                                     {"count", Value::number(count)}}));
   return Value::object({{"backfills", Value::number(counts.backfills)},
                         {"effects", Value::number(counts.effects)},
-                        {"left", Value::number(counts.left)}});
+                        {"left", Value::number(counts.left)},
+                        {"reasons", Value::array(std::move(reasons))}});
 }
 
 // Keeps only the differences of the second pass that were identical in the first pass, or that
@@ -369,10 +385,10 @@ Result<void> Reconciler::record_failure(const ReconcileDefinition& what, const E
 
 // --- Repairing ---
 
-// Requests that the source read this one object again, unless such a request is still open. Returns
-// false if that is impossible.
-Result<bool> Reconciler::ask_backfill(const ReconcileDefinition& what, const DiscrepancyRow& row) {
-  if (row.difference.id.empty() || !adapter_.traits().has_source) return false;
+// Requests that the source read this one object again, unless such a request is still open.
+Result<Repair> Reconciler::ask_backfill(const ReconcileDefinition& what,
+                                        const DiscrepancyRow& row) {
+  if (row.difference.id.empty() || !adapter_.traits().has_source) return Repair::no_source;
   CommandRow command;
   command.adapter = epoch_.adapter;
   command.id = key_part("repair-" + what.name + "-" + row.difference.key);
@@ -387,22 +403,40 @@ Result<bool> Reconciler::ask_backfill(const ReconcileDefinition& what, const Dis
   {
     TRY_ASSIGN(const auto view, port_.view());
     const auto value = find_value(*view, hub::commands, key);
-    if (value && value->find("open") != nullptr) return true;
+    if (value && value->find("open") != nullptr) return Repair::backfill;
   }
   TRY(write({put_action(hub::commands, key, to_value(command))}));
-  return true;
+  return Repair::backfill;
+}
+
+// Repairs a discrepancy with the stored operation `record`. A discarded operation is sent again
+// only if the operator has named its discrepancy.
+Result<Repair> Reconciler::send_again(const DiscrepancyRow& row, const std::string& key,
+                                      const record::Record& record, bool is_named) {
+  TRY_ASSIGN(const Value value, json::parse(record.value.view()));
+  TRY_ASSIGN(EffectRow effect, effect_row(value));
+  if (effect.state == EffectState::refused && !is_named) return Repair::discarded;
+  if (is_shrunk(value)) {
+    TRY_ASSIGN(const auto view, port_.view());
+    effect.document = remade_document(*view, definition_, value).value_or(Value{});
+    if (effect.document.is(json::Type::null)) return Repair::no_operation;
+  }
+  auto repeated = repeat_effect(row, key, record, std::move(effect));
+  // Another writer has changed the operation meanwhile.
+  if (!repeated && !ended_ && repeated.error().code == Errc::precondition_failed)
+    return Repair::no_operation;
+  return repeated;
 }
 
 // Queues an outbound operation (effect) again without risking a double application. An idempotent
 // adapter simply repeats the call. For any other adapter, the delivery worker first asks the
-// external system whether it has the operation. Returns whether the operation is queued.
-Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::string& key,
-                                       const record::Record& record, EffectRow effect) {
+// external system whether it has the operation.
+Result<Repair> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::string& key,
+                                         const record::Record& record, EffectRow effect) {
   const bool idempotent = adapter_.traits().idempotent;
-  if (row.difference.kind == DifferenceKind::differs && !idempotent) return false;
-  if (is_open(effect.state)) return true;
-  // An operator must decide about an operation that is a dead letter.
-  if (effect.state == EffectState::parked) return false;
+  if (row.difference.kind == DifferenceKind::differs && !idempotent) return Repair::not_repeatable;
+  if (is_open(effect.state)) return Repair::effect;
+  if (effect.state == EffectState::parked) return Repair::dead_letter;
   // Whether the external system may have a later revision of the object, which the hub has
   // forgotten in a restore or take-over. A revision's key is "<object>/<number>".
   const bool may_be_overtaken = [&] {
@@ -432,13 +466,18 @@ Result<bool> Reconciler::repeat_effect(const DiscrepancyRow& row, const std::str
                put_action(hub::letters, letter_key(epoch_.adapter, "export", effect.key),
                           to_value(letter))},
               {unchanged(hub::effects, key, record.version)}));
-    return true;
+    return Repair::effect;
+  }
+  // A file that is still there, or is in the done directory, would not be written again.
+  if (reads_files(definition_) && effect.state == EffectState::acknowledged) {
+    const auto file = adapter_.lookup({effect.key, effect.type, effect.subject, effect.document});
+    if (file && *file) return Repair::already_received;
   }
   effect.state = idempotent ? EffectState::intent : EffectState::unknown;
   effect.detail = "this operation was queued to repair a discrepancy that a reconciliation found";
   TRY(write({put_action(hub::effects, key, to_value(effect))},
             {unchanged(hub::effects, key, record.version)}));
-  return true;
+  return Repair::effect;
 }
 
 Result<RepairCounts> Reconciler::repair(const ReconcileDefinition& what, const std::string& key) {
@@ -473,35 +512,17 @@ Result<RepairCounts> Reconciler::repair(const ReconcileDefinition& what, const s
           });
   }
   for (const auto& [at, row] : open) {
-    if (row.difference.kind == DifferenceKind::missing_here) {
-      TRY_ASSIGN(const bool asked, ask_backfill(what, row));
-      ++(asked ? counts.backfills : counts.left);
-      continue;
-    }
     const auto effect = effects.find(at);
-    const bool is_repairable =
-        effect != effects.end() && row.difference.kind != DifferenceKind::unexpected;
-    if (!is_repairable) {
-      ++counts.left;
-      continue;
+    Repair done = Repair::no_operation;
+    if (row.difference.kind == DifferenceKind::missing_here) {
+      TRY_ASSIGN(done, ask_backfill(what, row));
+    } else if (effect != effects.end() && row.difference.kind != DifferenceKind::unexpected) {
+      TRY_ASSIGN(done, send_again(row, effect->second.first, effect->second.second, !key.empty()));
     }
-    TRY_ASSIGN(const Value value, json::parse(effect->second.second.value.view()));
-    TRY_ASSIGN(EffectRow repeated, effect_row(value));
-    if (is_shrunk(value)) {
-      TRY_ASSIGN(const auto view, port_.view());
-      repeated.document = remade_document(*view, definition_, value).value_or(Value{});
-    }
-    // A discarded operation is sent again only if the operator names its discrepancy.
-    if ((repeated.state == EffectState::refused && key.empty()) ||
-        (is_shrunk(value) && repeated.document.is(json::Type::null))) {
-      ++counts.left;
-      continue;
-    }
-    const auto asked =
-        repeat_effect(row, effect->second.first, effect->second.second, std::move(repeated));
-    if (!asked && (ended_ || asked.error().code != Errc::precondition_failed))
-      return Failure{asked.error()};
-    ++(asked.value_or(false) ? counts.effects : counts.left);
+    ++(done == Repair::backfill ? counts.backfills
+       : done == Repair::effect ? counts.effects
+                                : counts.left);
+    if (done >= Repair::no_operation) ++counts.reasons[done];
   }
   return counts;
 }

@@ -27,6 +27,18 @@
 
 namespace mainstay::integration {
 
+// What a repair has done about one discrepancy. The values from `no_operation` on leave it open.
+enum class Repair : std::uint8_t {
+  backfill,
+  effect,
+  no_operation,
+  no_source,
+  not_repeatable,
+  dead_letter,
+  discarded,
+  already_received,
+};
+
 // The outcome of a repair.
 struct RepairCounts {
   // A backfill is a request to read an object from the external system again.
@@ -34,6 +46,7 @@ struct RepairCounts {
   // Outbound operations queued again for objects that are missing or different externally.
   std::uint64_t effects = 0;
   std::uint64_t left = 0;  // Discrepancies that cannot be repaired automatically.
+  std::map<Repair, std::uint64_t> reasons = {};  // The same discrepancies, by reason.
 };
 
 class Reconciler {
@@ -79,9 +92,11 @@ class Reconciler {
                                           const PassResult& pass_result, Known before,
                                           ReconciliationRow& row) const;
   Result<void> record_failure(const ReconcileDefinition& what, const Error& error);
-  Result<bool> ask_backfill(const ReconcileDefinition& what, const DiscrepancyRow& row);
-  Result<bool> repeat_effect(const DiscrepancyRow& row, const std::string& key,
-                             const record::Record& record, EffectRow effect);
+  Result<Repair> ask_backfill(const ReconcileDefinition& what, const DiscrepancyRow& row);
+  Result<Repair> send_again(const DiscrepancyRow& row, const std::string& key,
+                            const record::Record& record, bool is_named);
+  Result<Repair> repeat_effect(const DiscrepancyRow& row, const std::string& key,
+                               const record::Record& record, EffectRow effect);
 
   const AdapterDefinition& definition_;
   const AdapterEpoch epoch_;

@@ -15,7 +15,9 @@ std::pair<const char*, std::string> planned_repair(const Difference& difference)
         "repair_read_again",
         "read " + difference.id + " again from the external system, if the adapter has a source"};
   if (difference.kind == DifferenceKind::missing_there)
-    return {"repair_send_again", "send the record's last outbound operation again, if it has one"};
+    return {"repair_send_again",
+            "send the record's last outbound operation again, unless the external system has "
+            "already received it"};
   if (difference.kind == DifferenceKind::differs)
     return {"repair_send_if_idempotent",
             "send the record's last outbound operation again, if it has one and the external "

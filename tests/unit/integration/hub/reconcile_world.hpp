@@ -101,6 +101,10 @@ class Counterpart final : public Adapter {
     }
     return page;
   }
+  Result<std::optional<json::Value>> lookup(const Effect& effect) override {
+    if (effect.key != received) return std::optional<json::Value>{};
+    return std::optional{json::Value::object()};
+  }
 
   void put(const std::string& id, const std::string& key, const std::string& value) {
     things[id] = parsed(R"({"key":")" + key + R"(","value":)" + value + "}");
@@ -110,6 +114,7 @@ class Counterpart final : public Adapter {
   std::vector<std::string> kinds;
   std::optional<Error> failure;
   bool idempotent = false;
+  std::string received;  // The key of the operation that lookup() finds.
 };
 
 struct ReconcileWorld {
