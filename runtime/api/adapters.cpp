@@ -263,15 +263,17 @@ PlannedChange plan_repair(const record::StateReader& view, const Asked& asked) {
   return {tool_command({"flow", "reconcile", asked.adapter, "--repair"}),
           {repairs.summary()},
           {},
-          {{"items", Value::array(std::move(items))}}};
+          {{"items", Value::array(std::move(items))}},
+          repairs.text()};
 }
 
 PlannedChange plan_comparison(const Asked& asked) {
-  return {
-      tool_command({"flow", "reconcile", asked.adapter}),
-      {{"reconcile",
-        {{"adapter", text(asked.adapter)}, {"name", text(text_of(asked.arguments, "name"))}},
-        "run reconciliation on adapter " + asked.adapter + ": " + json::to_text(asked.arguments)}}};
+  const std::string name = text_of(asked.arguments, "name");
+  return {tool_command({"flow", "reconcile", asked.adapter}),
+          {{"reconcile",
+            {{"adapter", text(asked.adapter)}, {"name", text(name)}},
+            "run " + (name.empty() ? "all reconciliations" : "reconciliation " + name) +
+                " of adapter " + asked.adapter}}};
 }
 
 PlannedChange plan_reconciliation(const record::StateReader& view, const Asked& asked) {

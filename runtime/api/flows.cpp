@@ -8,6 +8,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/dry_run.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/state_machine.hpp"
 
 namespace mainstay::api {
@@ -74,18 +75,28 @@ void change_rows(const CallPtr& call, std::string what, std::string target, Plan
   if (!is_plan) return call->refuse(is_plan.error());
   if (*is_plan && !describe)
     return call->refuse({Errc::invalid_argument, "this request does not support 'dry_run'"});
-  // From here on, `describe` is set only for a dry run.
-  if (!*is_plan) describe = nullptr;
+  if (!call->request.headers.find("If-Match").value_or("\"").starts_with('"'))
+    return call->refuse({Errc::invalid_argument,
+                         "If-Match must be the field 'etag' of a response, with its quotes"});
   auto operation = operation_for(*call);
   if (!operation) return call->refuse(operation.error());
   const auto go_on = [call, what = std::move(what), target = std::move(target),
                       plan = std::move(plan), render = std::move(render),
-                      describe = std::move(describe), operation = *operation]() {
+                      describe = std::move(describe), operation = *operation,
+                      is_dry_run = *is_plan]() {
     const auto view = call->backend().view();
     if (!view) return call->refuse(view.error());
     auto write = plan(**view, operation);
     if (!write) return call->refuse(write.error(), operation);
-    if (describe) return call->answer(dry_run_response(*call, **view, *write, describe));
+    if (is_dry_run) return call->answer(dry_run_response(*call, **view, *write, describe));
+    // A retry gets the first outcome, although the first attempt has changed the plan.
+    if (describe && call->request.headers.find("If-Match") &&
+        !record::find_outcome(**view, operation)) {
+      const auto current = describe(**view);
+      if (!current) return call->refuse(current.error(), operation);
+      const auto unchanged = check_as_shown(call->request, current->etag());
+      if (!unchanged) return call->refuse(unchanged.error(), operation);
+    }
     write->command.operation = operation;
     // The hash covers only the request, so that a retry matches even if the rows have changed.
     write->command.request_hash =

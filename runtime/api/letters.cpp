@@ -205,6 +205,11 @@ void change_letter(const CallPtr& call, const char* what, const LetterName& name
         if (!record::find_outcome(view, operation)) TRY(check_parked(view, name));
         Write write;
         TRY_ASSIGN(write.command, plan(view, now));
+        // The write is rejected if somebody edits the dead letter before it is committed.
+        if (const auto stored = view.find_record(hub::letters, name.key()))
+          for (record::RecordCheck& check : write.command.checks)
+            if (check.collection == hub::letters && check.key == name.key())
+              check.condition.version_is = stored->version;
         return write;
       },
       {}, std::move(describe));
@@ -219,6 +224,8 @@ DescribeChange letter_plan(const LetterName& name, bool is_replay) {
           {{"adapter", Value::string(name.adapter)}, {"letter", Value::string(name.letter)}},
           verb + " dead letter " + name.letter +
               (is_replay ? "" : ", so that it is never retried")}}};
+    const auto letter = integration::find_letter(view, name.key());
+    if (letter) plan.basis = letter->content_type + '\n' + letter->body + '\n' + letter->reason;
     if (is_replay)
       warn_if_paused(view, placement::adapters, name.adapter, plan);
     else

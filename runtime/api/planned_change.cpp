@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
+#include "runtime/base/checksum.hpp"
+#include "runtime/base/ids.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
@@ -68,6 +70,23 @@ void warn_about_resume(const placement::Placement& placed, PlannedChange& plan) 
 
 }  // namespace
 
+std::string content_etag(std::string_view content) {
+  return '"' + hex_of(xxh3_128(content)) + '"';
+}
+
+Result<void> check_as_shown(const http::Request& request, const std::string& etag) {
+  if (request.headers.find("If-Match").value_or(etag) == etag) return {};
+  return fail(Errc::precondition_failed,
+              "nothing was done, because the subject of this action has changed since it was "
+              "shown. Look at it again");
+}
+
+std::string PlannedChange::etag() const {
+  std::string content = basis;
+  for (const cluster::CodedText& effect : effects) content += json::to_text(effect.to_value());
+  return content_etag(content);
+}
+
 http::Response PlannedChange::response() const {
   using json::Value;
   std::string summary;
@@ -80,6 +99,7 @@ http::Response PlannedChange::response() const {
       all.emplace_back(one.to_value()).set("warning", Value::boolean(list == &warnings));
   Value body = Value::object({{"plan", Value::string(summary)},
                               {"command", Value::string(command)},
+                              {"etag", Value::string(etag())},
                               {"effects", Value::array(std::move(all))}});
   for (const auto& [name, value] : more) body.set(name, value);
   return http::json_response(200, json::to_text(body));

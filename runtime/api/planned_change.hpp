@@ -21,9 +21,19 @@ struct PlannedChange {
   std::vector<cluster::CodedText> effects;
   std::vector<cluster::CodedText> warnings = {};
   json::Object more = {};  // Additional JSON fields of the response.
+  // The stored content on which the action works, if the effects do not state it.
+  std::string basis = {};
 
+  // Identifies the effects and the basis. Warnings do not count, because they may hold figures that
+  // change all the time.
+  std::string etag() const;
   http::Response response() const;
 };
+
+std::string content_etag(std::string_view content);
+// Checks that the request has no If-Match header, or that it has this one. A person then confirms
+// exactly what was shown. Errors: precondition_failed.
+Result<void> check_as_shown(const http::Request& request, const std::string& etag);
 
 // Returns true if the request has ?dry_run=true. Errors: invalid_argument.
 Result<bool> asks_for_plan(const http::Request& request);

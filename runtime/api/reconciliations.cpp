@@ -8,6 +8,8 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/reconcile/comparison.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/placement/quarantine.hpp"
+#include "runtime/record/fences.hpp"
 #include "runtime/record/rows.hpp"
 #include "runtime/record/state_machine.hpp"
 
@@ -35,17 +37,41 @@ Result<FlowList> flow_list_of(const Call& call, const char* collection) {
   return list;
 }
 
+// Returns what a stored run says about the present. Only "passed" means that the systems agree.
+const char* reconciliation_result(const Value& row, bool is_paused, WallTime now) {
+  if (!text_of(row, "detail").empty()) return "failed";
+  if (!json::flag_at(row, "passed")) return "discrepancies";
+  if (is_paused) return "paused";
+  // The doctor's finding `reconciliation-old` allows the same three intervals and one minute.
+  const Millis allowed = 3 * Millis{number_at(row, "every_ms")} + std::chrono::minutes{1};
+  const auto last_run = integration::time_of(text_of(row, "last_run"));
+  if (!last_run || now - *last_run > allowed) return "overdue";
+  const bool has_verified_nothing = number_at(row, "pending") != 0 && number_at(row, "equal") == 0;
+  return row.find("undecided") != nullptr || has_verified_nothing ? "undecided" : "passed";
+}
+
 void list_reconciliations(const CallPtr& call) {
   const auto list = [&]() -> Result<FlowList> {
     TRY(check_query(call->request, {"after", "limit", "level"}));
     return flow_list_of(*call, hub::reconciliations);
   }();
   if (!list) return call->refuse(list.error());
-  read(call, list->page.need, [list = *list](const record::StateReader& view) -> Result<Response> {
-    TRY(check_placed(view, placement::adapters, list.adapter));
-    return row_page(view, "reconciliations", hub::reconciliations, list.prefix, list.page,
-                    [](std::string_view, Value row) { return row; });
-  });
+  read(call, list->page.need,
+       [call, list = *list](const record::StateReader& view) -> Result<Response> {
+         TRY(check_placed(view, placement::adapters, list.adapter));
+         const bool is_paused =
+             placement::find_placement(view, placement::adapters, list.adapter).paused;
+         const auto with_result = [&](std::string_view, Value row) {
+           const std::string result =
+               reconciliation_result(row, is_paused, call->context->clock.wall());
+           row.set("passed", Value::boolean(result == "passed"));
+           row.set("result", Value::string(result));
+           row.erase("pending_hashes");
+           return row;
+         };
+         return row_page(view, "reconciliations", hub::reconciliations, list.prefix, list.page,
+                         with_result);
+       });
 }
 
 Result<FlowList> discrepancies_of(const Call& call) {
@@ -63,6 +89,12 @@ Result<FlowList> discrepancies_of(const Call& call) {
   return list;
 }
 
+// Identifies what differs. It stays the same when another file reports the same values.
+std::string discrepancy_etag(const Value& row) {
+  const Value* fields = row.find("fields");
+  return content_etag(text_of(row, "kind") + (fields != nullptr ? json::to_text(*fields) : ""));
+}
+
 void list_discrepancies(const CallPtr& call) {
   const auto list = discrepancies_of(*call);
   if (!list) return call->refuse(list.error());
@@ -75,6 +107,7 @@ void list_discrepancies(const CallPtr& call) {
                       // The field "open" is internal. It holds the adapter's name while the
                       // discrepancy is open.
                       row.erase("open");
+                      row.set("etag", Value::string(discrepancy_etag(row)));
                       return row;
                     });
   });
@@ -125,7 +158,8 @@ Value patch_of(const Explanation& explanation, const std::string& who, const std
 }
 
 Result<Write> explained_write(const record::StateReader& view, const Explanation& explanation,
-                              const std::string& who, const std::string& now) {
+                              const Call& call, const std::string& operation,
+                              const std::string& now) {
   const std::string key =
       integration::discrepancy_key(explanation.adapter, explanation.name, explanation.key);
   TRY(record::check_record_key(key));
@@ -134,9 +168,12 @@ Result<Write> explained_write(const record::StateReader& view, const Explanation
     return fail(Errc::not_found, "reconciliation '" + explanation.name + "' of adapter '" +
                                      explanation.adapter + "' has no discrepancy '" +
                                      explanation.key + "'");
+  if (!record::find_outcome(view, operation))
+    TRY(check_as_shown(call.request, discrepancy_etag(*row)));
   Write write;
   // The last argument is the state that the discrepancy must have before the change.
-  record::add_patch(write.command, hub::discrepancies, key, patch_of(explanation, who, now),
+  record::add_patch(write.command, hub::discrepancies, key,
+                    patch_of(explanation, call.principal.name, now),
                     explanation.is_explaining() ? "open" : "explained");
   // This condition makes the write fail if a reconciliation has changed the discrepancy since it
   // was read.
@@ -154,9 +191,9 @@ void change_explanation(const CallPtr& call, bool is_explaining) {
   std::string target = explanation->adapter + "/" + explanation->name + "/" + explanation->key;
   if (is_explaining) target += ": " + explanation->reason;
   change_rows(call, is_explaining ? "explain discrepancy" : "reopen discrepancy", std::move(target),
-              [explanation = *explanation, now, who = call->principal.name](
-                  const record::StateReader& view, const std::string&) {
-                return explained_write(view, explanation, who, now);
+              [explanation = *explanation, now, call](const record::StateReader& view,
+                                                      const std::string& operation) {
+                return explained_write(view, explanation, *call, operation, now);
               });
 }
 

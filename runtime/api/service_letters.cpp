@@ -177,7 +177,12 @@ void change_service_letter(const CallPtr& call, bool is_retry) {
         {{verb + "_service_letter",
           {{"service", json::Value::string(service)}, {"letter", json::Value::string(id)}},
           verb + " dead letter " + id + " of service " + service}}};
-    if (is_retry) warn_if_paused(view, placement::services, service, planned);
+    for (const mail::Row& row : actor_letters(view, service, id))
+      planned.basis += row.body + '\n' + row.error.value_or(Error{}).message;
+    if (is_retry)
+      warn_if_paused(view, placement::services, service, planned);
+    else
+      planned.warnings.push_back(discard_warning(true));
     return planned;
   };
   change_rows(call, is_retry ? "retry dead letter" : "discard dead letter", *service + "/" + id,

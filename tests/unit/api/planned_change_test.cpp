@@ -75,6 +75,20 @@ TEST_F(PlannedChangeTest, PlansWarnAboutWhatTheActionWouldMeet) {
   EXPECT_EQ(codes("/v1/adapters/wms/reconcile"), "reconcile is_paused");
 }
 
+TEST_F(PlannedChangeTest, AnActionIsRefusedIfItsSubjectHasChangedSinceThePlan) {
+  const std::string letter = "/v1/adapters/wms/letters/in%2Forder-17";
+  const auto etag = [&](const char* verb) {
+    return at(post(letter + verb + "?dry_run=true"), "/etag");
+  };
+  const std::string replay = etag("/replay"), discard = etag("/discard");
+  ASSERT_EQ(ask(http::Method::put, letter, R"({"body":"{}"})").status, 200);
+  EXPECT_EQ(post(letter + "/replay", "", {{"If-Match", replay}}).status, 412);
+  EXPECT_EQ(post(letter + "/discard", "", {{"If-Match", discard}}).status, 412);
+  const Fields current{{"If-Match", etag("/replay")}, {"Idempotency-Key", "k"}};
+  EXPECT_EQ(post(letter + "/replay", "", current).status, 200);
+  EXPECT_EQ(post(letter + "/replay", "", current).status, 200) << "a retry gets the first outcome";
+}
+
 TEST_F(PlannedChangeTest, APlanFailsWhereTheActionWould) {
   EXPECT_EQ(codes("/v1/adapters/none/pause"), "not_found");
   EXPECT_EQ(codes("/v1/adapters/wms/move", R"({"to":9})"), "conflict");

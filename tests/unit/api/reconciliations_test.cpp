@@ -24,6 +24,49 @@ TEST_F(ReconciliationsTest, TotalsAreShown) {
       items_of(ask(Method::get, "/v1/adapters/erp/reconciliations"), "reconciliations").size(), 0U);
 }
 
+TEST_F(ReconciliationsTest, OnlyARecentRunThatDecidedEverythingHasPassed) {
+  integration::ReconciliationRow run;
+  run.adapter = "wms", run.name = "orders", run.every = "60000", run.equal = 1, run.passed = true;
+  run.last_run = integration::time_text(clock.wall());
+  const auto result = [this](const integration::ReconciliationRow& stored) {
+    put_row(backend, hub::reconciliations, "wms/orders", to_value(stored));
+    const auto row =
+        items_of(ask(Method::get, "/v1/adapters/wms/reconciliations"), "reconciliations").at(0);
+    EXPECT_EQ(row.at("passed"), row.at("result") == "passed");
+    return std::string{row.at("result").as_string()};
+  };
+  EXPECT_EQ(result(run), "passed");
+  auto undecided = run, waiting = run, failed = run;
+  undecided.undecided = {"A-1"};
+  waiting.equal = 0, waiting.pending = 1;
+  failed.detail = "the system is down";
+  EXPECT_EQ(result(undecided), "undecided");
+  EXPECT_EQ(result(waiting), "undecided");
+  EXPECT_EQ(result(failed), "failed");
+  clock.passed += Millis{241'000};
+  EXPECT_EQ(result(run), "overdue");
+  ask(Method::post, "/v1/adapters/wms/pause");
+  EXPECT_EQ(result(run), "paused");
+}
+
+TEST_F(ReconciliationsTest, OnlyTheValuesThatWereShownAreAccepted) {
+  const std::string target = "/v1/adapters/wms/discrepancies";
+  const std::string shown{
+      items_of(ask(Method::get, target), "discrepancies").at(0).at("etag").as_string()};
+  const auto accept = [&](const std::string& id, const std::string& there) {
+    auto row =
+        integration::discrepancy_row(row_of(backend, hub::discrepancies, "wms/orders/A-1")).value();
+    row.difference.id = id;
+    row.difference.fields.front().there = json::parse(there).value();
+    put_row(backend, hub::discrepancies, "wms/orders/A-1", to_value(row));
+    return ask(Method::post, target + "/explain", R"({"name":"orders","key":"A-1","reason":"x"})",
+               {{"If-Match", shown}})
+        .status;
+  };
+  EXPECT_EQ(accept("o-1", "7"), 412);
+  EXPECT_EQ(accept("next-file#1", "null"), 200);
+}
+
 TEST_F(ReconciliationsTest, DifferencesAreSelected) {
   const std::string target = "/v1/adapters/wms/discrepancies";
   const auto open = items_of(ask(Method::get, target), "discrepancies");
