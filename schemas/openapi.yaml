@@ -2077,6 +2077,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -2096,6 +2097,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -2134,6 +2136,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       requestBody:
@@ -2197,6 +2200,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -2218,6 +2222,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -2417,6 +2422,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -2436,6 +2442,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -2456,6 +2463,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -2493,6 +2501,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       requestBody:
@@ -2936,6 +2945,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       requestBody:
@@ -3116,6 +3126,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -3139,6 +3150,7 @@ paths:
       x-role: operator
       parameters:
         - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       responses:
@@ -3545,6 +3557,7 @@ paths:
       tags: [flows]
       x-role: operator
       parameters:
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       requestBody:
@@ -3578,6 +3591,7 @@ paths:
       tags: [flows]
       x-role: operator
       parameters:
+        - $ref: "#/components/parameters/shown_etag"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
       requestBody:
@@ -4179,6 +4193,11 @@ components:
       schema: {type: string}
       description: The ID of a group, from /v1/letter-groups.
       example: 9f2c41d07ab3e655
+    shown_etag:
+      name: If-Match
+      in: header
+      description: The `etag` of the plan or discrepancy that a person has seen. If that has changed, the request fails with status 412.
+      schema: {type: string}
     dry_run:
       name: dry_run
       in: query
@@ -4627,6 +4646,8 @@ components:
         stuck: {type: string, description: The reason why the service makes no progress.}
         rejected_writes: {type: integer, format: int64, description: The writes that were rejected since the service started on its node.}
         last_rejection: {type: string, description: The reason why a write of the last hour was rejected and not repeated.}
+        deferred: {type: object, additionalProperties: {type: string},
+            description: "The reasons of the 20 actors that have waited longest after `retry_later`, by key."}
         prefer: {type: integer, format: int64}
         since: {$ref: "#/components/schemas/Time"}
         candidates:
@@ -4654,6 +4675,7 @@ components:
               rejected_writes: {type: integer, format: int64,
                   description: The writes that were rejected since the service started on its node.}
               last_rejection: {type: string, description: The reason why a write of the last hour was rejected and not repeated.}
+              deferred: {type: object, additionalProperties: {type: string}}
               detail: {type: string}
         mistakes:
           type: array
@@ -4673,6 +4695,7 @@ components:
         after: {type: string}
         plan: {type: string}
         command: {type: string}
+        etag: {type: string}
         effects: {type: array, items: {type: object}}
         states: {type: integer, format: int64}
         timers: {type: integer, format: int64}
@@ -4694,6 +4717,14 @@ components:
         messages: {type: array, items: {$ref: "#/components/schemas/ActorMessage"}}
         dead_letters: {type: array, items: {$ref: "#/components/schemas/ServiceLetter"}}
         truncated: {type: boolean, description: True if a list may be incomplete. Each has at most 100 items.}
+        waiting:
+          type: [object, "null"]
+          description: "Why the actor's messages cannot run now, or null."
+          additionalProperties: false
+          required: [why, detail]
+          properties:
+            why: {type: string, description: "`deferred` after `retry_later`, and otherwise the state of the actor's service."}
+            detail: {type: string}
     ActorMessage:
       type: object
       additionalProperties: false
@@ -5321,10 +5352,11 @@ components:
         explained: {type: integer, format: int64}
         accuracy: {type: string, pattern: "^(1|0\\.[0-9]+)$", description: equal / compared}
         last_run: {type: string}
-        passed: {type: boolean}
+        passed: {type: boolean, description: "True if `result` is `passed`."}
+        result: {enum: [passed, discrepancies, undecided, failed, paused, overdue], description: "`undecided` means that items stay pending
+            from run to run, or that all are pending. `overdue` means that the last run is older than three intervals and a minute."}
         every_ms: {type: integer, format: int64}
         detail: {type: string, description: The reason why the last run failed.}
-        pending_hashes: {type: array, items: {type: string}, description: Hashes of the keys that were pending throughout the run.}
         undecided: {type: array, items: {type: string},
             description: "The first 100 keys that were pending in the previous run too. They block `verified_through`."}
     ReconciliationPage:
@@ -5354,6 +5386,7 @@ components:
         first: {type: string}
         last: {type: string}
         state: {type: string, enum: [open, explained, resolved]}
+        etag: {type: string, description: "Identifies the differing values, for `If-Match`."}
         explained_by: {type: string}
         explained_at: {$ref: "#/components/schemas/Time"}
         explanation: {type: string}
@@ -5592,6 +5625,7 @@ components:
       properties: &PlannedChange
         plan: {type: string, description: "What the action would do."}
         command: {type: string, description: "The equivalent command of the tool."}
+        etag: {type: string, description: "Identifies the plan, for an action that takes it as `If-Match`."}
         effects: {type: array, items: {$ref: "#/components/schemas/CodedText"}}
         items: {type: array, items: {$ref: "#/components/schemas/CodedText"}, description: "For a repair, what it would do with each of
             the first 1,000 discrepancies."}
@@ -5682,7 +5716,7 @@ components:
       required: [outcome, writes, sends, warnings]
       properties:
         outcome: {enum: [accepted, fails, sends, unknown], description: "`sends` is the outcome of an outbound operation, which only the
-            external system can accept or refuse. `unknown` means that the preview is incomplete, for example because of derived fields."}
+            external system can accept or refuse. `unknown` means that the preview is incomplete, because of derived fields or an actor."}
         class: {type: string}
         reason: {type: string, description: "Why the replay would fail."}
         pointer: {type: string, description: "A JSON pointer to the value that would cause the failure."}
@@ -5796,14 +5830,19 @@ components:
       properties:
         time: {type: string}
         until: {type: string, description: "The time of the last item."}
-        kind: {enum: [received, written, dead_letter, sent], description: "`written` is a write that no message caused."}
-        state: {enum: [done, pending, unknown, failed, discarded, resolved]}
+        kind: {enum: [received, written, dead_letter, sent, actor], description: "`written` is a write that no message caused."}
+        state: {enum: [done, pending, unknown, failed, discarded, resolved, left_out, kept], description: "`left_out` means that an export
+            or a follow rule does not select the record. `kept` means that an actor has handled the record, and may hold it back."}
         adapter: {type: string}
+        actor_kind: {type: string}
+        actor: {type: string, description: The key of the actor.}
+        place: {enum: [follow_rule, mailbox], description: Where a change waits for an actor.}
         type: {type: string, description: "The type of the message or operation. If there is none, the collection."}
         count: {type: integer, format: int64}
         text: {type: string}
         items: {type: array, items: {$ref: "#/components/schemas/TraceItem"}, description: "The first 50."}
-        why: {type: string, description: "Why it waits: the state of the adapter, behind_letter, retrying or queued."}
+        why: {type: string, description: "Why it waits: the state of the adapter or service, behind_letter, retrying, deferred or queued.
+            For an export that leaves it out: since, filter, status or mapping. For `kept`: state, or expired if the turn is unknown."}
         detail: {type: string}
         direction: {type: string}
         letter: {type: string}
@@ -6279,6 +6318,12 @@ components:
               version: {$ref: "#/components/schemas/Version"}
               revision: {$ref: "#/components/schemas/Revision"}
               author: {$ref: "#/components/schemas/Author"}
+              turn:
+                type: object
+                description: "For the state of an actor, the call or message that caused the change."
+                additionalProperties: false
+                required: [method]
+                properties: {method: {type: string}, caller: {$ref: "#/components/schemas/Author"}}
               time: {$ref: "#/components/schemas/Time"}
               type: {type: string, enum: [put, delete]}
               value: {oneOf: [{not: {type: "null"}}, {type: "null"}], description: The value of this version. It is absent for a deletion.}

@@ -247,7 +247,8 @@ class Runner final : actor::Records, sys::Clock {
     if (waited > settings_.turn_within)
       host_.show_progress(
           waited,
-          "a turn is held in the process of `mainstay actor run`. Continue or end that process");
+          "a turn is held in the process of `mainstay actor run`. Continue or end that process",
+          {});
     return host_.hold(true);
   }
 
@@ -276,7 +277,7 @@ class Runner final : actor::Records, sys::Clock {
     const actor::Shard::Report news = shard_.take_report();
     for (const std::string& warning : news.warnings) self_.log(LogLevel::warn, warning);
     const actor::Shard::Deferred deferred = shard_.deferred();
-    host_.show_progress(std::max(shard_.lag(), deferred.longest), shard_.stuck());
+    host_.show_progress(std::max(shard_.lag(), deferred.longest), shard_.stuck(), deferred.reasons);
     metrics_.add(news);
     metrics_.show(shard_.lag(), deferred.actors, worker_.restarts());
   }

@@ -60,10 +60,12 @@ void Health::on_leader_check(MonotonicTime now, bool has_leader) {
     leaderless_since_ = now;
 }
 
-void Health::on_reported(Millis lag, std::string stuck) {
+void Health::on_reported(Millis lag, std::string stuck,
+                         std::map<std::string, std::string> deferred) {
   const std::lock_guard lock{mutex_};
   reported_ = {static_cast<std::uint64_t>(std::max(lag, Millis{0}).count() / 1000),
                std::move(stuck)};
+  reported_.deferred = std::move(deferred);
 }
 
 bool Health::on_timer_failed(MonotonicTime now, const std::string& name, const std::string& error) {

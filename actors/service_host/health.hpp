@@ -30,7 +30,7 @@ class Health {
   void on_leader_check(MonotonicTime now, bool has_leader);
   // Records the lag, and the reason for being stuck, that a service reports itself. This is for
   // work other than processing changes.
-  void on_reported(Millis lag, std::string stuck);
+  void on_reported(Millis lag, std::string stuck, std::map<std::string, std::string> deferred);
   // Postpones a timer whose handler has failed, with backoff, so that the service can do its other
   // work. Returns false if too many timers are already failing.
   bool on_timer_failed(MonotonicTime now, const std::string& name, const std::string& error);

@@ -512,8 +512,9 @@ bool Hosted::hold(bool is_held) {
   return instance_->check_open() && !*epoch_.stopping;
 }
 
-void Hosted::show_progress(Millis lag, std::string stuck) {
-  health_->on_reported(lag, std::move(stuck));
+void Hosted::show_progress(Millis lag, std::string stuck,
+                           std::map<std::string, std::string> deferred) {
+  health_->on_reported(lag, std::move(stuck), std::move(deferred));
 }
 
 }  // namespace mainstay::service_host

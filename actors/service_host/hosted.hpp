@@ -124,7 +124,8 @@ class Hosted final : public service::Self, public Supervision {
   cluster::Watches& watches() override { return *parts_.watches; }
   metrics::Registry& registry() override { return *parts_.registry; }
   void show_worker(WorkerProcess worker) override;
-  void show_progress(Millis lag, std::string stuck) override;
+  void show_progress(Millis lag, std::string stuck,
+                     std::map<std::string, std::string> deferred) override;
   bool hold(bool is_held) override;
 
  private:

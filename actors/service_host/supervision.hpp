@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "actors/kit/service.hpp"
@@ -29,8 +30,9 @@ class Supervision {
   virtual void show_worker(WorkerProcess worker) = 0;
   // Reports progress on work other than processing changes. `lag` is the age of the oldest waiting
   // item. A non-empty `stuck` marks the service as stuck, until a later call passes an empty
-  // string.
-  virtual void show_progress(Millis lag, std::string stuck) = 0;
+  // string. `deferred` becomes placement::Progress::deferred.
+  virtual void show_progress(Millis lag, std::string stuck,
+                             std::map<std::string, std::string> deferred) = 0;
   // Declares whether a debugger holds the service's thread, whose silence is then no hang. Returns
   // false if the service must stop waiting, because it or the node is being stopped.
   virtual bool hold(bool is_held) = 0;

@@ -120,7 +120,8 @@ class Shard {
   struct Deferred {
     std::size_t actors = 0;
     Millis longest{0};
-    std::string reason = {};  // That of the longest wait.
+    std::string reason = {};                          // That of the longest wait.
+    std::map<std::string, std::string> reasons = {};  // Those of the longest waits, by actor key.
   };
   Deferred deferred() const;
   Report take_report();

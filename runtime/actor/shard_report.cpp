@@ -1,16 +1,20 @@
 // The part of Shard (shard.hpp) that reports its counters, warnings and problems to its owner.
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "runtime/actor/shard.hpp"
+#include "runtime/base/utf8.hpp"
 
 namespace mainstay::actor {
 
 namespace {
 
 constexpr std::size_t warnings_max = 100;
+// The reasons of deferred actors are stored in the node's status row.
+constexpr std::size_t deferred_reasons_max = 20, deferred_reason_bytes_max = 512;
 // Once a scan has compared this many timers with the methods, it leaves further slots to the next.
 constexpr std::size_t checked_timers_max = 20'000;
 
@@ -79,15 +83,22 @@ std::string Shard::stuck() const {
 }
 
 Shard::Deferred Shard::deferred() const {
-  Deferred found;
-  for (const auto& [key, box] : mailboxes_) {
-    if (box.obstacle.empty() || !box.items.back().deferred_since) continue;
-    const auto waited =
-        std::chrono::floor<Millis>(clock_.monotonic() - box.items.back().deferred_since.value());
-    if (++found.actors != 1 && waited <= found.longest) continue;
-    found.longest = waited;
-    found.reason = box.obstacle;
+  std::multimap<MonotonicTime, const Mailboxes::value_type*> waits;
+  for (const auto& actor : mailboxes_) {
+    if (actor.second.obstacle.empty()) continue;
+    for (const Item& item : actor.second.items) {
+      if (!item.deferred_since) continue;
+      waits.emplace(*item.deferred_since, &actor);
+      break;
+    }
   }
+  if (waits.empty()) return {};
+  const auto& [since, first] = *waits.begin();
+  Deferred found{waits.size(), std::chrono::floor<Millis>(clock_.monotonic() - since),
+                 first->second.obstacle};
+  for (const auto* actor : waits | std::views::values | std::views::take(deferred_reasons_max))
+    found.reasons[actor->first] =
+        well_formed(beginning_of(actor->second.obstacle, deferred_reason_bytes_max));
   return found;
 }
 

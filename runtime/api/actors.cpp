@@ -19,6 +19,7 @@
 #include "runtime/api/reading.hpp"
 #include "runtime/api/render.hpp"
 #include "runtime/api/request_parts.hpp"
+#include "runtime/api/services.hpp"
 #include "runtime/api/writing.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_members.hpp"
@@ -308,13 +309,22 @@ json::Value mail_value(const std::string& kind, const mail::Row& row) {
   return value;
 }
 
+// Returns why the actor's messages cannot run now, or null if nothing holds them up.
+json::Value actor_wait_value(const record::StateReader& view, const ActorRequest& actor) {
+  const placement::ActorWait wait =
+      placement::wait_of_actor(services_in(view), actor.kind, actor.key, mail::slot_of(actor.key));
+  if (!wait.is_stalled && wait.why != "deferred") return {};
+  return json::Value::object(
+      {{"why", json::Value::string(wait.why)}, {"detail", json::Value::string(wait.detail)}});
+}
+
 // Shows an actor's state and three lists: its timers, its waiting messages and its dead letters.
 // Three scans fill `items` in turn through `visit`, and take_items() returns each list and resets
 // the limits. The last two scans also meet the rows of other actors, which `visit` skips. The
 // response has the form:
 //
 //   {"kind":…,"key":…,"shard":…,"node":…,"state":…,"version":…,
-//    "timers":[…],"messages":[…],"dead_letters":[…],"truncated":false}
+//    "timers":[…],"messages":[…],"dead_letters":[…],"truncated":false,"waiting":null}
 Result<http::Response> show_actor(const record::StateReader& view, const ActorRequest& actor) {
   const std::string collection = mail::collection_of(actor.kind);
   if (!view.find_collection(collection)) return unknown_actor_kind(actor.kind);
@@ -352,12 +362,13 @@ Result<http::Response> show_actor(const record::StateReader& view, const ActorRe
   const record::Record state = view.find_record(actor.kind, actor.key).value_or(record::Record{});
   const placement::Placement placed = actor_shard(view, actor.kind, actor.key).placed;
   return http::json_response(
-      200, fmt::format(R"({{"kind":{},"key":{},"shard":{},"node":{},"state":{},"version":{},)"
-                       R"("timers":{},"messages":{},"dead_letters":{},"truncated":{}}})",
-                       json_string(actor.kind), json_string(actor.key), json_string(placed.name),
-                       placed.node, state.value.empty() ? "null" : state.value.view(),
-                       state.tombstone ? 0 : state.version, timers, messages, take_items(),
-                       is_truncated));
+      200,
+      fmt::format(R"({{"kind":{},"key":{},"shard":{},"node":{},"state":{},"version":{},)"
+                  R"("timers":{},"messages":{},"dead_letters":{},"truncated":{},"waiting":{}}})",
+                  json_string(actor.kind), json_string(actor.key), json_string(placed.name),
+                  placed.node, state.value.empty() ? "null" : state.value.view(),
+                  state.tombstone ? 0 : state.version, timers, messages, take_items(), is_truncated,
+                  json::to_text(actor_wait_value(view, actor))));
 }
 
 // Shows the status of one call, such as {"id":"c1","state":"done","reply":…}. The state is

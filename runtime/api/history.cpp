@@ -1,6 +1,7 @@
 // The route that lists the retained versions of a record.
 #include "runtime/api/reading.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/cluster/actor_deliveries.hpp"
 #include "runtime/record/author_json.hpp"
 #include "runtime/record/erasure.hpp"
 #include "runtime/record/state_machine.hpp"
@@ -33,11 +34,24 @@ Result<HistoryRequest> history_request_of(const http::Request& request) {
   return history;
 }
 
-void append_version(std::string& out, const record::Record& record, std::uint64_t millis) {
+// Returns the method and the caller of the turn that wrote this state of an actor, or else null.
+json::Value turn_value(const record::StateReader& view, const HistoryRequest& history,
+                       record::Revision revision) {
+  if (!view.find_collection(cluster::mail::collection_of(history.collection))) return {};
+  const auto cause = cluster::cause_of_turn(view, history.collection, history.key, revision);
+  if (!cause) return {};
+  json::Value turn = json::Value::object({{"method", json::Value::string(cause->method)}});
+  cluster::mail::add_caller(turn, history.collection, *cause);
+  return turn;
+}
+
+void append_version(std::string& out, const record::Record& record, std::uint64_t millis,
+                    const json::Value& turn) {
   out += "{\"version\":" + std::to_string(record.version);
   out += ",\"revision\":" + std::to_string(record.revision);
   out += ",\"time\":\"" + time_text(millis) + "\"";
   record::append_author(out, record);
+  if (!turn.is(json::Type::null)) out += ",\"turn\":" + json::to_text(turn);
   out += record.tombstone ? ",\"type\":\"delete\"" : ",\"type\":\"put\",\"value\":";
   out += record.value.view();
   out += '}';
@@ -50,7 +64,8 @@ Result<Response> history_response(const record::StateReader& view, const History
   const record::TimeState times = record::read_time_state(view);
   const auto visit = [&](const record::Record& record) {
     if (!page.take_row()) return false;
-    append_version(page.begin_item(), with_name(view, record), times.time_of(record));
+    append_version(page.begin_item(), with_name(view, record), times.time_of(record),
+                   turn_value(view, history, record.revision));
     last = record.revision;
     return true;
   };

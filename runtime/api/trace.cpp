@@ -72,6 +72,9 @@ Value trace_step_value(const TraceStep& step) {
   record::set_if_any(value, "adapter", step.adapter);
   record::set_if_any(value, "why", step.why);
   record::set_if_any(value, "detail", step.detail);
+  record::set_if_any(value, "actor_kind", step.actor_kind);
+  record::set_if_any(value, "actor", step.actor);
+  record::set_if_any(value, "place", step.place);
   if (step.kind != TraceStep::Kind::dead_letter) return value;
   value.set("direction", Value::string(step.direction));
   value.set("letter", Value::string(step.items.front().name));

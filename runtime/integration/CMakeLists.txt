@@ -26,6 +26,7 @@ mainstay_library(integration
     hub/letters/letter_groups.cpp hub/reconcile/repair_plan.cpp hub/letters/replay_preview.cpp hub/trace/trace_summary.cpp
     hub/trace/trace_verdict.cpp hub/authors.cpp hub/outbound/export_plan.cpp hub/inbound/intake_records.cpp hub/inbound/lost_changes.cpp
     hub/lost_time.cpp hub/inbound/past_messages.cpp hub/inbound/rereading.cpp hub/outbound/reused_keys.cpp hub/outbound/revisions.cpp
+    hub/trace/left_out.cpp hub/trace/trace_actors.cpp
     hub/trace/trace_files.cpp hub/outbound/lane_calls.cpp hub/outbound/lookup_proof.cpp
     hub/name_clashes.cpp hub/outbound/expired_deletions.cpp mapping/clock_changes.cpp
     hub/status/secrets.cpp hub/outbound/postings.cpp canonical/warehouses.cpp

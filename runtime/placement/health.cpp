@@ -61,6 +61,7 @@ HealthVerdict judge_health(Health& health, const RegionRole& role, const Freshne
     all.rejected_writes += one.rejected_writes;
     if (all.stuck.empty()) all.stuck = one.stuck;
     if (all.last_rejection.empty()) all.last_rejection = one.last_rejection;
+    all.deferred.insert(one.deferred.begin(), one.deferred.end());
   }
   return worst;
 }
@@ -103,6 +104,21 @@ std::map<std::string, Health> health_of(const record::StateReader& view, const T
   for (auto& [name, health] : all)
     std::tie(health.state, health.cause, health.detail) = judge_health(health, role, freshness);
   return all;
+}
+
+ActorWait wait_of_actor(const std::map<std::string, Health>& all, const std::string& kind,
+                        const std::string& key, std::uint32_t slot) {
+  std::uint32_t shards = 1;
+  while (all.contains(shard_name(kind, shards))) ++shards;
+  const auto shard = all.find(shard_name(kind, slot % shards));
+  if (shard == all.end()) return {"not defined", "", true};
+  const Health& health = shard->second;
+  if (health.state != Health::State::working)
+    return {health.cause, health.detail,
+            health.state == Health::State::paused || health.state == Health::State::stopped};
+  const auto deferred = health.progress.deferred.find(key);
+  if (deferred == health.progress.deferred.end()) return {};
+  return {"deferred", deferred->second};
 }
 
 }  // namespace mainstay::placement

@@ -60,4 +60,15 @@ struct Health {
 std::map<std::string, Health> health_of(const record::StateReader& view, const Tables& tables,
                                         const Freshness& freshness);
 
+// Why the messages of a durable actor wait.
+struct ActorWait {
+  // "deferred" after retry_later(), the Health::cause of a shard that is not working, or "queued".
+  std::string why = "queued";
+  std::string detail = {};
+  bool is_stalled = false;  // Whether the wait will not end without an operator.
+};
+// `all` is the health of all services, and `slot` is that of the actor's key.
+ActorWait wait_of_actor(const std::map<std::string, Health>& all, const std::string& kind,
+                        const std::string& key, std::uint32_t slot);
+
 }  // namespace mainstay::placement

@@ -41,6 +41,13 @@ Value candidate_value(const Candidate& candidate) {
   return value;
 }
 
+std::map<std::string, std::string> deferred_actors_of(const Value& deferred) {
+  std::map<std::string, std::string> reasons;
+  if (deferred.is(Type::object))
+    for (const auto& [key, reason] : deferred.members()) reasons[key] = reason.text();
+  return reasons;
+}
+
 Candidate candidate_of(const std::string& name, const Value& value) {
   RowReader in{value, "a candidate"};
   return {name,
@@ -50,7 +57,7 @@ Candidate candidate_of(const std::string& name, const Value& value) {
           in.text("state"),
           in.text("detail"),
           {in.number("lag_seconds"), in.text("stuck"), in.number("rejected_writes"),
-           in.text("last_rejection")},
+           in.text("last_rejection"), deferred_actors_of(in.any("deferred"))},
           in.text("zone"),
           in.text("declines"),
           content_of(value)};
@@ -87,6 +94,10 @@ void add_progress(Value& object, const Progress& progress) {
   if (progress.rejected_writes != 0)
     object.set("rejected_writes", Value::number(progress.rejected_writes));
   record::set_if_any(object, "last_rejection", progress.last_rejection);
+  json::Object deferred;
+  for (const auto& [key, reason] : progress.deferred)
+    deferred.emplace_back(key, Value::string(reason));
+  if (!deferred.empty()) object.set("deferred", Value::object(std::move(deferred)));
 }
 
 Value to_value(const Tables& tables, const Placement& row) {

@@ -51,6 +51,8 @@ struct Progress {
   std::string stuck = {};             // The reason why it makes no progress, or empty.
   std::uint64_t rejected_writes = 0;  // Counted since the service started on this node.
   std::string last_rejection = {};    // The reason why a recent write was rejected, or empty.
+  // The reasons of the durable actors that have waited longest after retry_later(), by actor key.
+  std::map<std::string, std::string> deferred = {};
 
   bool operator==(const Progress&) const = default;
 };

@@ -101,6 +101,12 @@ Result<int> show_actor(Run& run, const ActorOptions& options) {
   std::vector<Row> rows{
       {"state", number_at(actor, "version") == 0 ? "none" : cell_of(actor.find("state"))},
       {"shard", text_of(actor, "shard") + (node == 0 ? "" : fmt::format(" on node {}", node))}};
+  if (const json::Value* wait = actor.find("waiting"); wait && wait->is(json::Type::object)) {
+    const std::string why = text_of(*wait, "why"), detail = text_of(*wait, "detail");
+    std::string line = why == "deferred" ? "later messages wait" : "its service is " + why;
+    if (!detail.empty()) line += ": " + on_one_line(detail);
+    rows.push_back({"waiting", line});
+  }
   for (const json::Value& one : items_at(actor, "timers"))
     rows.push_back({"timer", text_of(one, "id") + " is due at " + text_of(one, "time")});
   for (const json::Value& one : items_at(actor, "messages"))
@@ -204,7 +210,7 @@ Result<int> delete_actors(Run& run, const ActorOptions& options, bool is_one) {
   TRY_ASSIGN(json::Value counts,
              delete_actor_page(run, target + (is_one ? "&" : "?") + "dry_run=true"));
   if (!run.plan)
-    for (const char* name : {"plan", "command", "effects"}) counts.erase(name);
+    for (const char* name : {"plan", "command", "etag", "effects"}) counts.erase(name);
   // When a whole kind is deleted, a response can carry a cursor, with which the next request
   // continues.
   std::string after;

@@ -35,12 +35,13 @@ std::string verdict_line(const json::Value& summary) {
   return status + ": " + (verdict != nullptr ? on_one_line(text_of(*verdict, "text")) : "");
 }
 
-// Returns true if the document is blocked, or is delayed for a reason that the verdict gives in
-// `detail`. An outbound operation that is merely queued has no `detail`, and does not count.
+// Returns true if the document is blocked, is with an actor, or is delayed for a reason that the
+// verdict gives in `detail`. An outbound operation that is merely queued does not count.
 bool is_held_up(const json::Value& summary) {
   const json::Value* params = json::find(summary, "/verdict/params");
   return text_of(summary, "status") == "blocked" ||
-         (params != nullptr && !text_of(*params, "detail").empty());
+         (params != nullptr &&
+          (!text_of(*params, "detail").empty() || params->find("actor_kind") != nullptr));
 }
 
 int print_trace_summary(const Run& run, const json::Value& summary) {

@@ -444,6 +444,8 @@ TEST_F(ActorMailTest, RetryLaterIsAWaitAndNotAProblem) {
   EXPECT_EQ(shard.stuck(), "");
   EXPECT_EQ(shard.deferred().actors, 1U);
   EXPECT_GT(shard.deferred().longest, Millis{1'000});
+  EXPECT_THAT(shard.deferred().reasons, testing::ElementsAre(testing::Pair(
+                                            testing::_, testing::HasSubstr("cannot run now"))));
   on_effect("pay", R"({"do":"put","collection":"absent","key":"A","value":"1"})");
   settle(250);
   EXPECT_THAT(shard.stuck(), testing::HasSubstr("'absent' does not exist"));

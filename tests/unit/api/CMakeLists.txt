@@ -14,4 +14,5 @@ mainstay_test(api_test
 mainstay_test(removal_test SOURCES actor_deletion_test.cpp erasure_test.cpp DEPENDS mainstay_api Boost::json)
 mainstay_test(questions_test
   SOURCES questions_test.cpp partial_answers_test.cpp recall_test.cpp recall_output_test.cpp preview_warnings_test.cpp actors_test.cpp
-  DEPENDS mainstay_api Boost::json)
+          trace_actors_test.cpp
+  DEPENDS mainstay_actor mainstay_api Boost::json)

@@ -140,6 +140,21 @@ TEST_F(FlowPictureTest, AChangeThatTheExportHasPassedOverWaitsForNothing) {
   EXPECT_EQ(traced("/steps/0/kind"), "written");
 }
 
+TEST_F(FlowPictureTest, ASystemThatGotOnlyTheProductionOrderOfAShippedLotIsNoReceiver) {
+  for (const char* name : {"shipments", "production_orders"}) backend.declare(name);
+  ask(http::Method::put, "/v1/collections/orders/records/SO-417", R"({"order":"SO-417"})");
+  ask(http::Method::put, "/v1/collections/production_orders/records/M",
+      R"({"order":"M","lot":"L"})");
+  ask(http::Method::put, "/v1/collections/shipments/records/S",
+      R"({"order":"SO-417","lines":[{"lot":"L"}]})");
+  send("SO-417", EffectState::acknowledged);
+  integration::EffectRow job = effect_named("job/M", "M", EffectState::acknowledged);
+  job.source_collection = "production_orders";
+  put_effect(backend, job);
+  EXPECT_THAT(traced("/steps"), testing::HasSubstr("sent order to wms"));
+  EXPECT_EQ(traced("/verdict/params/adapters"), R"(["erp"])");
+}
+
 TEST_F(FlowPictureTest, AnOperationIsFoundByItsRecordWhateverItsSubject) {
   ask(http::Method::put, "/v1/collections/orders/records/SO-417", "{}");
   heartbeat("export");

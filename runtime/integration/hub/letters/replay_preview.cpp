@@ -14,10 +14,12 @@
 #include "runtime/integration/hub/letters/replay_preview.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
 #include "runtime/base/exceptions.hpp"
+#include "runtime/cluster/actor_deliveries.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
@@ -25,7 +27,9 @@
 #include "runtime/integration/hub/outbound/exporter.hpp"
 #include "runtime/integration/hub/outbound/postings.hpp"
 #include "runtime/integration/hub/status/adapter_health.hpp"
+#include "runtime/integration/hub/trace/left_out.hpp"
 #include "runtime/integration/mapping/names.hpp"
+#include "runtime/placement/health.hpp"
 #include "runtime/record/dry_run.hpp"
 
 namespace mainstay::integration {
@@ -84,7 +88,7 @@ class Previewer {
     return std::move(preview_);
   }
 
-  // Previews a client's write. Any warning about an adapter makes the outcome unknown.
+  // Previews a client's write. Any warning about an adapter or an actor makes the outcome unknown.
   ReplayPreview run(const record::Action& action) && {
     Intake::Preview planned;
     planned.inbox.records.emplace_back(action.collection, action.key);
@@ -101,7 +105,9 @@ class Previewer {
       if (const auto found = all.find(exporter->name); found != all.end())
         warn_about_state(exporter->name, found->second.state);
     for (const auto& definition : definitions_.usable) warn_about_derived(*definition, action);
-    if (preview_.warnings.size() > certain) preview_.outcome = Outcome::unknown;
+    if (preview_.warnings.size() > certain ||
+        std::ranges::contains(preview_.warnings, "actor_follows", &cluster::CodedText::code))
+      preview_.outcome = Outcome::unknown;
     return std::move(preview_);
   }
 
@@ -216,6 +222,23 @@ class Previewer {
              {{"adapter", json::Value::string(exporter->name)},
               {"reason", json::Value::string(*reason)}},
              fmt::format("adapter {} could not export the change: {}", exporter->name, *reason)});
+    warn_about_actors(action.collection);
+  }
+
+  // A preview runs no actor, so it cannot tell what an actor would write or send.
+  void warn_about_actors(const std::string& collection) {
+    std::set<std::string> kinds;
+    for (const cluster::FollowedCollection& rule : cluster::followed_collections(view_))
+      if (rule.collection == collection) kinds.insert(rule.kind);
+    if (kinds.empty() || !followed_.insert(collection).second) return;
+    const auto services = placement::health_of(view_, placement::services, {});
+    for (const std::string& kind : kinds)
+      if (services.contains(kind))
+        preview_.warnings.push_back(
+            {"actor_follows",
+             {{"kind", json::Value::string(kind)}, {"collection", json::Value::string(collection)}},
+             fmt::format("the actors of {} follow {}, and may write records that an adapter sends",
+                         kind, collection)});
   }
 
   // Adds the operations that one adapter would send for this record version. Returns the reason if
@@ -224,6 +247,7 @@ class Previewer {
                                        const std::string& collection, const std::string& key,
                                        const record::Record& record) {
     std::optional<std::string> reason;
+    const std::size_t earlier_sends = preview_.sends.size();
     Exporter exporter{definition, {definition.name}, port_};
     for (const record::Action& action : exporter.preview(view_, collection, key, record)) {
       const json::Value row = json::parse(action.value.view()).value_or(json::Value{});
@@ -232,7 +256,16 @@ class Previewer {
       else if (auto effect = effect_row(row); effect && action.collection == hub::effects)
         preview_.sends.push_back(*std::move(effect));
     }
-    return reason;
+    if (reason || preview_.sends.size() != earlier_sends) return reason;
+    const std::string rule =
+        rule_leaving_out(view_, definition, {collection, key, record}, port_.wall());
+    if (!rule.empty())
+      preview_.warnings.push_back(
+          {"left_out",
+           {{"adapter", json::Value::string(definition.name)}, {"why", json::Value::string(rule)}},
+           fmt::format("adapter {} does not send {}/{}: {}", definition.name, collection, key,
+                       explain_leaving_out(rule))});
+    return std::nullopt;
   }
 
   // Previews the dead letter of a failed export. Its `type` is the record's collection, and its
@@ -343,6 +376,7 @@ class Previewer {
   const record::ClusterVersion version_;
   PreviewPort port_;
   ReplayPreview preview_;
+  std::set<std::string> followed_;  // The collections whose actors already have a warning.
 };
 
 }  // namespace

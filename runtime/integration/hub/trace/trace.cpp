@@ -69,7 +69,8 @@ class Tracer {
 
   TraceParts parts() && {
     gather();
-    return {std::move(records_), std::move(found_), complete_};
+    return {std::move(records_), std::move(found_), complete_, std::move(starts_),
+            std::move(lot_origins_)};
   }
 
   Value build() {
@@ -101,8 +102,9 @@ class Tracer {
     for (const Name& lot : used_)
       for (const std::string& key : keys_at(lot.field, lot.text)) {
         const RecordName job{lot.field.collection, key};
-        if (!is_full() && records_.insert(job).second)
-          take_rows(text_of(value_of(job.first, key).value_or(Value{}), "order"), &job);
+        if (is_full() || !records_.insert(job).second) continue;
+        lot_origins_.insert(job);
+        take_rows(text_of(value_of(job.first, key).value_or(Value{}), "order"), &job);
       }
   }
 
@@ -112,8 +114,12 @@ class Tracer {
     std::set<NameField> fields;
     for (const Relation& relation : canonical_relations()) fields.insert(relation.to);
     for (const NameField& field : fields)
-      if (!keys_at(field, key_).empty()) climb({field, key_});
+      for (const std::string& key : keys_at(field, key_)) {
+        starts_.emplace(field.collection, key);
+        climb({field, key_});
+      }
     for (const RecordName& record : namesakes()) {
+      starts_.insert(record);
       climb_from(record);
       take(record);
     }
@@ -492,6 +498,7 @@ class Tracer {
   // The business records and the hub's rows that are in the trace. `found_` has the rows' values.
   std::set<RecordName> records_, rows_;
   std::vector<TraceParts::Row> found_;
+  std::set<RecordName> starts_, lot_origins_;  // TraceParts::named and TraceParts::lot_origins.
   json::Array events_;
 };
 

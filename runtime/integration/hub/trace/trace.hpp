@@ -33,6 +33,9 @@ struct TraceParts {
   std::set<std::pair<std::string, std::string>> records;  // Pairs of collection and key.
   std::vector<Row> rows;
   bool complete = true;
+  // Two subsets of `records`: those that the key itself names, and the production orders that only
+  // made a lot which the document uses.
+  std::set<std::pair<std::string, std::string>> named = {}, lot_origins = {};
 };
 TraceParts trace_parts(const record::StateReader& view, const MaySee& may_see,
                        const std::string& key);

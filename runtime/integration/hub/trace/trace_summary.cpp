@@ -15,6 +15,7 @@
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/cluster/actor_deliveries.hpp"
 #include "runtime/integration/canonical/relations.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/inbound/unreadable.hpp"
@@ -23,6 +24,7 @@
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/rows.hpp"
+#include "runtime/integration/hub/trace/left_out.hpp"
 #include "runtime/integration/hub/trace/trace_files.hpp"
 #include "runtime/record/time_state.hpp"
 
@@ -84,8 +86,10 @@ class TraceReader {
   // Returns one step for each inbound message, outbound operation and dead letter, and for each
   // record version that no message of the trace wrote.
   std::vector<TraceStep> read() {
-    const TraceParts parts = trace_parts(hub_.view, may_see_, key_);
+    TraceParts parts = trace_parts(hub_.view, may_see_, key_);
+    steps_ = trace_actors(hub_, may_see_, parts);
     complete_ = parts.complete;
+    lot_origins_ = std::move(parts.lot_origins);
     for (const TraceParts::Row& row : parts.rows) take(row);
     for (const auto& [adapter, subject] : subjects_) add_letters_about(adapter, subject);
     for (const auto& [adapter, health] : hub_.adapters) search_letters(adapter);
@@ -243,11 +247,30 @@ class TraceReader {
       const bool is_covered = has_effect(exporter->name, item, *newest);
       add_export_letters(exporter->name, collection, key, is_covered);
       if (is_covered || is_purged_at(hub_.view, collection, key, newest->revision)) continue;
-      if (has_exported(*exporter, item, newest->revision))
+      if (has_exported(*exporter, item, newest->revision)) {
         compare_with_sent(*exporter, {collection, key, *newest});
-      else
+        add_left_out(*exporter, {collection, key, *newest});
+      } else {
         set_waiting(add(Kind::sent, exporter->name, collection, std::move(item)), "queued");
+      }
     }
+  }
+
+  // Names the export's rule that keeps the record from an adapter which has never sent it.
+  void add_left_out(const AdapterDefinition& exporter, const RecordVersion& version) {
+    const auto is_own = [&](const EffectRow& effect) {
+      return effect.adapter == exporter.name && effect.source_collection == version.collection &&
+             effect.source_key == version.key;
+    };
+    if (std::ranges::any_of(effects_, is_own) ||
+        lot_origins_.contains({version.collection, version.key}))
+      return;
+    std::string rule = rule_leaving_out(hub_.view, exporter, version, hub_.now);
+    if (rule.empty()) return;
+    TraceStep& step = add(Kind::sent, exporter.name, version.collection,
+                          item_of(version.collection, version.key, version.record));
+    step.state = State::left_out;
+    step.why = std::move(rule);
   }
 
   // Checks whether the record has changed since it was sent. Releases before 0.7.0 dropped a change
@@ -391,6 +414,7 @@ class TraceReader {
                            {{effect.source_collection, effect.source_key}},
                            {},
                            effect.attempt});
+    step.is_about_lot = lot_origins_.contains({effect.source_collection, effect.source_key});
     if (effect.state == EffectState::acknowledged) {
       if (!undelivered_) undelivered_ = verdict_of_uncollected(hub_.view, effect);
       const auto created = time_of(effect.created), finished = time_of(effect.finished);
@@ -453,6 +477,7 @@ class TraceReader {
   const record::TimeState times_;
   bool complete_ = true;
   std::optional<TraceVerdict> unsearched_, undelivered_;
+  RecordNames lot_origins_;
   std::vector<InboxRow> messages_;
   // The adapter and ordering key of each message.
   std::set<std::pair<std::string, std::string>> subjects_;
@@ -475,14 +500,15 @@ class TraceReader {
 // each needs an operator's decision.
 bool can_fold(const TraceStep& a, const TraceStep& b) {
   const auto identity = [](const TraceStep& step) {
-    return std::tie(step.kind, step.state, step.adapter, step.type, step.why, step.detail);
+    return std::tie(step.kind, step.state, step.adapter, step.type, step.why, step.detail,
+                    step.actor_kind, step.actor, step.place);
   };
   return identity(a) == identity(b) && a.state != TraceStep::State::failed;
 }
 
 // Returns whether the caller is denied access to any collection that a trace can involve. These are
-// the exported collections and those that link documents. The result does not depend on any record,
-// so it reveals nothing about hidden records.
+// the exported collections, those that link documents, and the actor kinds that follow any. The
+// result does not depend on any record, so it reveals nothing about hidden records.
 bool has_hidden_collection(const HubSnapshot& hub, const MaySee& may_see) {
   const auto is_hidden = [&](const std::string& collection) {
     return !may_see(collection) && hub.view.find_collection(collection).has_value();
@@ -490,6 +516,8 @@ bool has_hidden_collection(const HubSnapshot& hub, const MaySee& may_see) {
   for (const auto& definition : hub.definitions.usable)
     for (const ExportDefinition& exported : definition->exports)
       if (is_hidden(exported.collection)) return true;
+  for (const cluster::FollowedCollection& rule : cluster::followed_collections(hub.view))
+    if (is_hidden(rule.kind)) return true;
   const auto& relations = canonical_relations();
   return std::any_of(relations.begin(), relations.end(), [&](const Relation& relation) {
     return is_hidden(relation.from.collection) || is_hidden(relation.to.collection);

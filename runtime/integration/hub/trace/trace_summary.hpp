@@ -16,8 +16,17 @@
 namespace mainstay::integration {
 
 struct TraceStep {
-  enum class Kind : std::uint8_t { received, written, dead_letter, sent };
-  enum class State : std::uint8_t { done, pending, unknown, failed, discarded, resolved };
+  enum class Kind : std::uint8_t { received, written, dead_letter, sent, actor };
+  enum class State : std::uint8_t {
+    done,
+    pending,
+    unknown,
+    failed,
+    discarded,
+    resolved,
+    left_out,  // An export or a follow rule does not select the record.
+    kept,      // An actor has handled the record, and may hold it back.
+  };
   struct Item {
     std::string time, name, subject;
     std::vector<std::pair<std::string, std::string>> records = {};  // Pairs of collection and key.
@@ -31,6 +40,7 @@ struct TraceStep {
   std::string type;         // The type of the message or operation, or otherwise the collection.
   std::vector<Item> items;  // In time order, and never empty.
   // Why the step is waiting: the name of an AdapterState, "behind_letter", "retrying" or "queued".
+  // For an actor it is ActorWait::why, and for `left_out` the result of rule_leaving_out().
   std::string why = {};
   std::string detail = {};
   bool is_stalled = false;  // Whether the wait will not end without intervention.
@@ -41,6 +51,12 @@ struct TraceStep {
   bool is_mention = false;
   // The adapters whose external systems lack the document because of this dead letter.
   std::vector<std::string> not_sent_to = {};
+
+  // These fields are set only for an actor. A pending step waits in the `place` "follow_rule" or
+  // "mailbox".
+  std::string actor_kind = {}, actor = {}, place = {};
+  // Whether an operation concerns only the production order of a lot that the document uses.
+  bool is_about_lot = false;
 };
 std::string_view to_string(TraceStep::Kind kind);
 std::string_view to_string(TraceStep::State state);
@@ -58,6 +74,11 @@ struct TraceSummary {
 };
 
 TraceSummary summarize_trace(const HubSnapshot& hub, const MaySee& may_see, const std::string& key);
+
+// Returns the steps of the durable actors that follow the records of `parts`. The records that
+// these actors have written in response are added to `parts`.
+std::vector<TraceStep> trace_actors(const HubSnapshot& hub, const MaySee& may_see,
+                                    TraceParts& parts);
 
 // Computes the verdict for summarize_trace(). It takes the steps before they are merged.
 TraceVerdict judge_trace(const HubSnapshot& hub, const std::vector<TraceStep>& steps,

@@ -2,10 +2,10 @@
 // describes each step in a sentence. This file defines judge_trace(), sentence_of() and to_string()
 // from trace_summary.hpp.
 //
-// A TraceStep is a received message, a record write, a dead letter or an outbound operation
-// (`kind`). Its `items` are the occurrences that were merged into it. `why` is a code for the
-// reason of a wait, `is_stalled` means that the wait needs an operator, and `is_mention` marks a
-// dead letter that only mentions the document in its text.
+// A TraceStep is a received message, a record write, a dead letter, an outbound operation or an
+// actor's turn (`kind`). Its `items` are the occurrences that were merged into it. `why` is a code
+// for the reason of a wait, `is_stalled` means that the wait needs an operator, and `is_mention`
+// marks a dead letter that only mentions the document in its text.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "runtime/integration/hub/trace/left_out.hpp"
 #include "runtime/integration/hub/trace/trace_summary.hpp"
 
 namespace mainstay::integration {
@@ -57,9 +58,33 @@ std::string operation_sentence(const TraceStep& step) {
   const std::string what = counted_type(step) + " to " + step.adapter;
   if (step.state == StepState::done) return "sent " + what;
   if (step.state == StepState::discarded) return what + " was discarded";
+  if (step.state == StepState::left_out)
+    return fmt::format("{} is not sent: {}", what, explain_leaving_out(step.why));
   if (step.state == StepState::unknown)
     return what + " may or may not have arrived: " + wait_reason(step);
   return what + " has not been sent yet: " + wait_reason(step);
+}
+
+std::string actor_sentence(const TraceStep& step) {
+  const std::string what = counted_type(step), actor = step.actor_kind + "/" + step.actor;
+  if (step.state == StepState::done) return fmt::format("actor {} handled {}", actor, what);
+  if (step.state == StepState::failed)
+    return fmt::format("{} is a dead letter of actor {}: {}", what, actor, step.detail);
+  if (step.state == StepState::discarded)
+    return fmt::format("{} to actor {} was discarded", what, actor);
+  if (step.state == StepState::left_out)
+    return fmt::format("{} reaches no actor of {}, because the follow rule's key field is empty",
+                       what, step.actor_kind);
+  if (step.state == StepState::kept)
+    return fmt::format("actor {} handled {}, and {}. Its state shows whether it holds the document",
+                       actor, what,
+                       step.why == "expired" ? "this region has no record of that turn"
+                                             : "has passed nothing on since");
+  const std::string place = step.place == "mailbox" ? "in the mailbox of actor " + actor
+                                                    : "at the follow rule of " + step.actor_kind;
+  std::string sentence = what + " waits " + place;
+  if (step.is_stalled) sentence += ", whose service is " + step.why;
+  return step.detail.empty() ? sentence : sentence + ": " + step.detail;
 }
 
 // Returns the reason of a verdict that `step` has caused: `code`, the step's details as parameters,
@@ -67,7 +92,13 @@ std::string operation_sentence(const TraceStep& step) {
 cluster::CodedText verdict_about(const char* code, const TraceStep& step) {
   using json::Value;
   json::Object params{{"adapter", Value::string(step.adapter)}, {"type", Value::string(step.type)}};
-  if (step.kind == StepKind::dead_letter) {
+  const bool is_actor = step.kind == StepKind::actor;
+  if (is_actor) {
+    params.emplace_back("actor_kind", Value::string(step.actor_kind));
+    params.emplace_back("actor", Value::string(step.actor));
+    params.emplace_back("place", Value::string(step.place));
+  }
+  if (step.kind == StepKind::dead_letter || (is_actor && step.state == StepState::failed)) {
     params.emplace_back("direction", Value::string(step.direction));
     params.emplace_back("letter", Value::string(step.items.front().name));
     params.emplace_back("reason", Value::string(step.detail));
@@ -97,36 +128,48 @@ int urgency_of(const TraceStep& step) {
 // Returns the verdict for a step that delays the document: "blocked" if the step has failed or is
 // stalled, and "in_progress" otherwise.
 TraceVerdict verdict_of_open(const TraceStep& step) {
+  if (step.kind == StepKind::actor && step.state == StepState::failed)
+    return {"blocked", verdict_about("actor_dead_letter", step)};
   if (step.state == StepState::failed)
     return {"blocked",
             verdict_about(step.is_mention ? "mentioned_in_dead_letter" : "dead_letter", step)};
   const char* code = step.state == StepState::unknown ? "outcome_unknown" : "waiting";
   if (step.kind == StepKind::dead_letter && !step.is_stalled) code = "replaying";
+  if (step.kind == StepKind::actor) code = "actor_waiting";
   return {step.is_stalled ? "blocked" : "in_progress", verdict_about(code, step)};
 }
 
 // Returns whether a later message or operation with the same adapter, type and ordering key
 // succeeded.
 bool is_superseded(const TraceStep& discarded, const std::vector<TraceStep>& steps) {
-  const StepKind kind = discarded.direction == "in" ? StepKind::received : StepKind::sent;
+  StepKind kind = discarded.direction == "in" ? StepKind::received : StepKind::sent;
+  if (discarded.kind == StepKind::actor) kind = StepKind::actor;
   const TraceStep::Item& lost = discarded.items.front();
   return std::any_of(steps.begin(), steps.end(), [&](const TraceStep& step) {
-    return step.kind == kind && step.state == StepState::done && step.type == discarded.type &&
-           step.adapter == discarded.adapter && step.items.front().subject == lost.subject &&
-           step.items.front().time > lost.time;
+    const bool has_arrived = step.state == StepState::done || step.state == StepState::kept;
+    return step.kind == kind && has_arrived && step.type == discarded.type &&
+           step.actor_kind == discarded.actor_kind && step.adapter == discarded.adapter &&
+           step.items.front().subject == lost.subject && step.items.front().time > lost.time;
   });
 }
 
 // Returns the verdict for a trace in which nothing is waiting: "discarded" if a step was discarded
-// and not superseded, and "done" otherwise.
+// and not superseded, "unknown" if an actor may hold the document, and "done" otherwise.
 TraceVerdict verdict_of_finished(const std::vector<TraceStep>& steps) {
   std::set<std::string> receivers;
   for (const TraceStep& step : steps) {
     if (step.state == StepState::discarded && !is_superseded(step, steps))
-      return {"discarded", verdict_about("discarded", step)};
-    if (step.kind == StepKind::sent && step.state == StepState::done)
+      return {"discarded",
+              verdict_about(step.kind == StepKind::actor ? "actor_discarded" : "discarded", step)};
+    if (step.kind == StepKind::sent && step.state == StepState::done && !step.is_about_lot)
       receivers.insert(step.adapter);
   }
+  if (const auto kept = std::ranges::find(steps, StepState::kept, &TraceStep::state);
+      kept != steps.end())
+    return {"unknown", verdict_about("with_actor", *kept)};
+  if (const auto left = std::ranges::find(steps, StepState::left_out, &TraceStep::state);
+      left != steps.end() && receivers.empty())
+    return {"done", verdict_about(left->kind == StepKind::actor ? "no_actor" : "left_out", *left)};
   if (receivers.empty())
     return {"done", {"stored", {}, "it is stored in Mainstay, and nothing waits to be sent"}};
   return {"done",
@@ -139,19 +182,21 @@ TraceVerdict verdict_of_finished(const std::vector<TraceStep>& steps) {
 }  // namespace
 
 std::string_view to_string(TraceStep::Kind kind) {
-  constexpr std::array<std::string_view, 4> names{"received", "written", "dead_letter", "sent"};
+  constexpr std::array<std::string_view, 5> names{"received", "written", "dead_letter", "sent",
+                                                  "actor"};
   return names.at(static_cast<std::size_t>(kind));
 }
 
 std::string_view to_string(TraceStep::State state) {
-  constexpr std::array<std::string_view, 6> names{"done",   "pending",   "unknown",
-                                                  "failed", "discarded", "resolved"};
+  constexpr std::array<std::string_view, 8> names{"done",      "pending",  "unknown",  "failed",
+                                                  "discarded", "resolved", "left_out", "kept"};
   return names.at(static_cast<std::size_t>(state));
 }
 
 std::string sentence_of(const TraceStep& step) {
   if (step.kind == StepKind::dead_letter) return letter_sentence(step);
   if (step.kind == StepKind::sent) return operation_sentence(step);
+  if (step.kind == StepKind::actor) return actor_sentence(step);
   if (step.kind == StepKind::written)
     return step.items.size() == 1 ? "one write to " + step.type
                                   : fmt::format("{} writes to {}", step.items.size(), step.type);
