@@ -27,6 +27,11 @@ def tool(lab, *words):
     return lab.cluster.run_tool(*words, seconds=console_lab.PATIENCE_SECONDS)
 
 
+def status_text(lab):
+    """Returns the output of `mainstay status`, which exits with an error if a node is not ready."""
+    return lab.cluster.run_tool("status", check=False).stdout
+
+
 def leader(lab):
     return lab.cluster.leader(console_lab.PATIENCE_SECONDS)
 

@@ -21,6 +21,7 @@ test('access: an administrator creates and revokes a token, and the audit trail 
   const identity = (await api('GET', 'v1/identity', undefined, { Authorization: `Bearer ${token}` })).json;
   assert.deepEqual([identity.name, identity.role, identity.collections], [name, 'writer', ['orders', 'wms-*']]);
   assert.equal(Math.round((Date.parse(identity.expires) - Date.now()) / 86_400_000), 30);
+  assert.ok(!(await api('GET', 'v1/doctor')).json.findings.some(({ params }) => params.id === token.slice(4, 12)));
 
   const holder = await open('#/access/tokens', { token });
   await see(holder, 'This requires the admin role. Your token has the writer role.');
@@ -34,8 +35,60 @@ test('access: an administrator creates and revokes a token, and the audit trail 
   await page.getByLabel('Filter').fill(token);
   await page.keyboard.press('Enter');
   await page.waitForURL(new RegExp(`search=${id}$`));
-  await page.getByRole('row', { name: /lab-admin delete token .* Done/ }).waitFor();
+  const revocation = (words) => page.getByRole('row', { name: words }).filter({ hasText: `${id} (${name})` });
+  await revocation(/lab-admin revoke token .* Done/).waitFor();
   await see(page, `${id} (${name}, writer)`);
+  await visit(page, '#/access/audit?search=Revoke');
+  await gone(page, 'create token');
+  await revocation('revoke token').waitFor();
+  await page.getByRole('button', { name: '中文' }).click();
+  for (const words of ['吊销令牌', '已完成']) {
+    await visit(page, `#/access/audit?search=${words}`);
+    await until(async () => (await page.getByLabel('筛选').inputValue()) === words);
+    await revocation(words).waitFor();
+  }
+});
+
+test('access: Enter submits a complete dialog, and an error names its field in words', async () => {
+  const page = await open('#/access');
+  await page.getByRole('button', { name: 'Create token' }).click();
+  const dialog = page.getByRole('dialog');
+  const names = [];
+  page.on('request', (request) => request.method() === 'POST' && names.push(request.postDataJSON().name));
+  await page.keyboard.press('Enter');
+  await dialog.getByLabel('Name').fill('access-enter');
+  await dialog.getByLabel('Collections').fill('orders, Wrong');
+  await page.keyboard.press('Enter');
+  await see(dialog, 'collections › 2: must be a collection name, or a prefix followed by *, such as wms-*');
+  await dialog.getByLabel('Collections').fill('orders');
+  await page.keyboard.press('Enter');
+  await see(dialog, 'Token for access-enter');
+  assert.deepEqual(names, ['access-enter', 'access-enter']);
+});
+
+test('access: all tokens are sorted by name across the pages, and can be filtered', async () => {
+  const names = Array.from({ length: 60 }, (_, index) => `sorted-${index + 1}`);
+  const made = await Promise.all(names.map((name) => api('POST', 'v1/tokens', { name, role: 'reader' })));
+  const page = await open('#/access/tokens?search=SORTED-');
+  const shows = (wanted) => until(async () => String(await page.locator('tbody td:first-child bdi').allInnerTexts()) === String(wanted));
+  await shows(names.slice(0, 50));
+  await page.getByRole('button', { name: 'Next' }).click();
+  await shows(names.slice(50));
+  await page.getByLabel('Filter').fill(made[6].json.token);
+  await page.keyboard.press('Enter');
+  await shows(['sorted-7']);
+  await Promise.all(made.map(({ json }) => api('DELETE', `v1/tokens/${json.id}`)));
+});
+
+test('access: a token that is about to expire is a finding of this page', async () => {
+  const expires = new Date(Date.now() + 2 * 86_400_000).toISOString();
+  const { id } = (await api('POST', 'v1/tokens', { name: 'access-expiring', role: 'reader', expires })).json;
+  const page = await open('#/access');
+  await page.locator('.finding', { hasText: 'access-expiring' }).getByText('mainstay token create', { exact: true }).waitFor();
+  await visit(page, '#/nodes');
+  await see(page, 'Members');
+  await gone(page, 'access-expiring');
+  await api('DELETE', `v1/tokens/${id}`);
 });
 
 test('access: a write whose response was lost is sent again with the same idempotency key', async () => {

@@ -82,7 +82,7 @@ test('sign-in: a response to an attempt of a closed tab is explained', () => wit
   await see(await open('?code=old&state=old', { token: '', provider }), 'did not start in this tab');
 }));
 
-test('sign-in: an expiring API token does not discard a draft', async () => {
+test('sign-in: an expired API token keeps a draft for a token with the same name and rights', async () => {
   const page = await open(await store('plans', 'P-2'), { role: 'writer' });
   await startDraft(page);
   // The node gets the brief token only now, so that a slow machine has time to open the editor.
@@ -95,10 +95,27 @@ test('sign-in: an expiring API token does not discard a draft', async () => {
   await see(page, 'Your session has ended');
   await checkAccessibility(page);
   await page.keyboard.press('Escape');
-  for (const text of ['', 'mistyped', lab.tokens.operator]) {
+  const successor = (await api('POST', 'v1/tokens', { name: 'lab-writer', role: 'writer' })).json.token;
+  for (const text of ['', 'mistyped', successor]) {
     await see(page, 'This token is unknown, expired or revoked');
     await page.getByLabel('API token').fill(text);
     await page.keyboard.press('Enter');
   }
   await saveDraft(page, 'P-2');
+});
+
+test('sign-in: a token with another name or other rights clears the page', async () => {
+  const make = async (body) => (await api('POST', 'v1/tokens', { name: 'sign-in-first', role: 'admin', ...body })).json;
+  const address = await store('plans', 'P-3');
+  for (const [change, shown] of [[{ collections: ['orders'] }, 'Your token does not permit this'], [{ name: 'sign-in-other' }, 'Edit']]) {
+    const first = await make({});
+    const page = await open(address, { token: first.token });
+    await startDraft(page);
+    await api('DELETE', `v1/tokens/${first.id}`);
+    await page.getByLabel('API token').fill((await make(change)).token);
+    await page.keyboard.press('Enter');
+    await gone(page, 'Your session has ended');
+    await see(page, shown);
+    assert.equal(await editor(page).count(), 0);
+  }
 });

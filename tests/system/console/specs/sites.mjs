@@ -3,6 +3,19 @@ import { act, checkAccessibility, confirmDialog, lab, open, see, test, until, vi
 
 const exactValue = '{"price":1.10,"serial":12345678901234567890}';
 
+/** The page reloads the record after a failed action, but the open dialog must not replace that version. */
+async function refuseUnseenVersion(north) {
+  await north.getByRole('button', { name: 'Take the losing version' }).click();
+  const take = north.getByRole('dialog').getByRole('button', { name: 'Take the losing version', disabled: false });
+  await take.waitFor();
+  await lab.call('region_tool', 'north', 'put', 'parts', 'P-1', '{"price":333}');
+  await take.click();
+  await north.getByRole('dialog').getByRole('alert').first().waitFor();
+  await north.locator('main').getByText('333').first().waitFor();
+  await take.waitFor({ state: 'detached' });
+  await north.keyboard.press('Escape');
+}
+
 async function settleConflicts(north) {
   await act(north, 'Pause the link', { command: 'mainstay region link pause --seconds 600' });
   await see(north, 'Link paused');
@@ -13,6 +26,7 @@ async function settleConflicts(north) {
 
   await north.getByRole('link', { name: 'P-1' }).click();
   await see(north.getByRole('region', { name: 'Losing version', exact: true }), '12345678901234567890');
+  await refuseUnseenVersion(north);
   await act(north, 'Take the losing version', { command: /^mainstay conflict take \S+$/, axe: true });
   await until(async () => (await lab.call('region_tool', 'south', 'get', 'parts', 'P-1')).trim() === exactValue);
   await north.getByRole('link', { name: 'P-2' }).click();
@@ -27,7 +41,9 @@ async function moveHomes(north) {
   await see(north.getByRole('dialog'), 'mainstay region home orders south');
   await confirmDialog(north, 'Move a home');
   await north.getByRole('row', { name: 'orders south south' }).waitFor();
+  const handOver = north.waitForRequest(/\/hand-over$/);
   await act(north, 'Hand over', { command: 'mainstay region hand-over' });
+  assert.ok((await handOver).headers()['if-match'], 'the request is bound to the plan that was shown');
   await see(north.getByRole('group', { name: 'Peer', exact: true }), 'Primary');
 }
 

@@ -32,7 +32,9 @@ async function startAndPause(page) {
   await page.getByLabel('Monitoring period per node, in seconds').fill('86400');
   await see(page, `mainstay upgrade run --to ${fresh} --watch 86400s`);
   await see(page, `The nodes go from ${old} to ${fresh} one at a time`);
+  const start = page.waitForRequest((sent) => sent.method() === 'POST' && sent.url().endsWith('/v1/upgrade'));
   await confirmDialog(page, 'Start upgrade');
+  assert.ok((await start).headers()['if-match'], 'the request is bound to the plan that was shown');
   await act(page, 'Pause', { command: 'mainstay upgrade pause' });
   await see(page, `The upgrade from ${old} to ${fresh} is paused.`);
   assert.equal((await progress()).upgrade.paused, true);
