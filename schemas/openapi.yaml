@@ -5543,6 +5543,7 @@ components:
         action: {type: string}
         plan: {type: string}
         command: {type: string}
+        etag: {type: string, description: "If the request has this value in `If-Match`, it fails with 412 when its effects have changed."}
         allowed: {type: boolean}
         refusal:
           type: [object, "null"]

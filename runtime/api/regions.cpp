@@ -143,6 +143,9 @@ void plan_and_act(const CallPtr& call, const PlannedAction& action, bool is_dry_
   view->reset();
   if (!plan) return call->refuse(plan.error());
   if (is_dry_run) return call->answer(region_plan_response(action, *plan));
+  const std::string etag = PlannedChange{action.command, plan->effects}.etag();
+  if (auto shown = check_as_shown(call->request, etag); !shown && !plan->refusal)
+    return call->refuse(shown.error());
   submit_plan(call, action, *std::move(plan), identity);
 }
 

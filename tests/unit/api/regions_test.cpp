@@ -38,6 +38,21 @@ TEST_F(RegionsTest, ATakeOverMustBeConfirmed) {
   EXPECT_EQ(backend.commands.back().actions.at(0).collection, record::system_collection::audit);
 }
 
+TEST_F(RegionsTest, AHandOverAppliesOnlyAsItsDryRunShowedIt) {
+  const auto shown = [this] {
+    return Fields{
+        {"If-Match", text_of(ask(Method::post, "/v1/region/hand-over?dry_run=true"), "etag")}};
+  };
+  ASSERT_EQ(ask(Method::put, "/v1/region/homes/counters", R"({"region":"south"})").status, 200);
+  const Fields one_home = shown();
+  pair.exchange();
+  pair.south.must(record::move_home("counters", "north"));
+  pair.exchange();
+  EXPECT_EQ(problem_of(ask(Method::post, "/v1/region/hand-over", "", one_home)),
+            "precondition_failed");
+  EXPECT_EQ(ask(Method::post, "/v1/region/hand-over", "", shown()).status, 200);
+}
+
 TEST_F(RegionsTest, ARetriedActionSucceedsAgain) {
   const Fields key{{"Idempotency-Key", "once"}};
   const auto first = ask(Method::post, "/v1/region/hand-over", "", key);
