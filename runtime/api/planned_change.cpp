@@ -83,7 +83,7 @@ Result<void> check_as_shown(const http::Request& request, const std::string& eta
 
 std::string PlannedChange::etag() const {
   std::string content = basis;
-  for (const cluster::CodedText& effect : effects) content += json::to_text(effect.to_value());
+  for (const cluster::CodedText& effect : effects) content += effect.text;
   return content_etag(content);
 }
 
