@@ -63,6 +63,6 @@ export function FieldView({ text, name, wording, depth = 0 }: Props): JSX.Elemen
 export function leavesOf(text: string | undefined, path: string[] = []): [path: string, text: string][] {
   if (text === undefined) return [];
   const children = jsonFields(text) ?? jsonItems(text)?.map((item, at) => [`${at + 1}`, item] as const);
-  if (!children || path.length === depthMax) return [[path.join(' › '), text]];
+  if (!children || (children.length === 0 && path.length > 0) || path.length === depthMax) return [[path.join(' › '), text]];
   return children.flatMap(([name, value]) => leavesOf(value, [...path, name]));
 }

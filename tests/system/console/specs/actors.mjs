@@ -62,8 +62,15 @@ test('a killed worker appears in the supervision tree and as a crash, in both la
   await see(page.getByRole('region', { name: 'Recent crashes' }), /The worker of 'packing' crashed on node \d/);
   await checkAccessibility(page);
   await page.getByRole('button', { name: '中文' }).click();
-  await visit(page, '#/services/packing/A');
-  await see(page, /packing 的工作进程在节点 \d 上崩溃/);
+  const actors = await Promise.all([...'ABCDEFGH'].map(async (name) => (await api('GET', `v1/actors/packing/${name}`)).json));
+  const crash = /packing 的工作进程在节点 \d 上崩溃/;
+  await visit(page, `#/services/packing/${actors.find(({ shard }) => shard === 'packing').key}`);
+  await see(page, crash);
+  const elsewhere = actors.find(({ shard }) => shard !== 'packing');
+  await Promise.all([page.waitForResponse(/v1\/events/), visit(page, `#/services/packing/${elsewhere.key}`)]);
+  await see(page, elsewhere.shard);
+  await page.waitForResponse(/v1\/events/);
+  assert.equal(await page.getByText(crash).count(), 0, 'an actor shows only the crashes of its own shard');
 });
 
 test('a standard record is shown as fields, with exact numbers and its text as text', async () => {

@@ -108,6 +108,26 @@ test('an edit keeps line endings and does not overwrite the edit of somebody els
   await see(panel, 'The message has been processed');
 });
 
+test('a replay is refused if somebody has edited the message since the dialog opened', async () => {
+  const { letter } = await failedOrder('unseen', 'V-1', 'tube');
+  const page = await open(`#/integration/letters?adapter=shop&letter=${encodeURIComponent(letter)}`, { role: 'operator' });
+  await button(region(page, 'Dead letter'), 'Replay').click();
+  await see(page.getByRole('dialog'), 'A replay would fail again');
+  await api('PUT', letterPath(letter), { body: order('V-1') });
+  await assert.rejects(confirmDialog(page, 'Replay'), /"Replay" failed/);
+  assert.equal((await read(letterPath(letter))).state, 'parked');
+  await api('POST', letterPath(letter, '/discard'));
+});
+
+test('a message that contradicts stored data is explained as in the manual', async () => {
+  const page = await open('#/nodes', { role: 'reader' });
+  const letter = { letter: 'in/C-1', adapter: 'shop', direction: 'in', id: 'C-1', class: 'conflict', reason: 'differs', state: 'parked' };
+  await openShop();
+  await page.route(/\/letters\/-\?/, (route) => route.fulfill({ json: letter }));
+  await visit(page, '#/integration/letters?adapter=shop&letter=in%2FC-1');
+  for (const advice of ['correction, replay it', 'give it a new number', 'discard it', 'post a reversal']) await see(page, advice);
+});
+
 test('a replay overwrites a later change only after a confirmation', async () => {
   const { letter } = await failedOrder('overtaken', 'O-1', 'sack');
   const note = async () => (await read('v1/collections/shop_orders/records/O-1')).note;
@@ -299,6 +319,7 @@ test('a discrepancy shows both exact values, and can be accepted, reopened and r
   await checkAccessibility(page);
 
   await button(row, 'Accept').click();
+  await see(page.getByRole('dialog'), theirs);
   await page.getByLabel('Reason').fill('- 电话确认 <b>');
   await see(page.getByRole('dialog'), `mainstay flow explain -- shop orders '${number}' '- 电话确认 <b>'`);
   await confirmDialog(page, 'Accept');
@@ -308,6 +329,7 @@ test('a discrepancy shows both exact values, and can be accepted, reopened and r
   await page.getByLabel('Show').selectOption('open');
   await act(row, 'Repair', { command: `mainstay flow reconcile shop --repair --name orders --key '${number}'` });
   await see(page, 'orders: started 0 repairs, and left 1 for you to correct');
+  await see(page, '1 left, because there is no outbound operation to repeat');
 
   await lab.call('shop_reports', [order(number, 'pcs', 'audited')]);
   await act(rowOf(page, 'shop · orders'), 'Reconcile', { command: 'mainstay flow reconcile shop --name orders' });

@@ -13,6 +13,7 @@ export interface Fact {
 
 export interface Plan {
   effects: (Fact & { warning: boolean })[];
+  etag?: string;
   items?: Fact[];
   count?: number;
   revision?: number;
@@ -204,6 +205,9 @@ export interface TraceStep {
   direction?: string;
   letter?: string;
   not_sent_to?: string[];
+  actor_kind?: string;
+  actor?: string;
+  place?: string;
 }
 
 export interface Trace {
@@ -233,6 +237,8 @@ export const links = {
   reconciliation: (adapter?: string) => href(['integration', 'reconciliation'], { adapter }),
   trace: (key: string) => href(['integration', 'trace', key]),
   record: (collection: string, key: string) => href(['records', collection, key]),
+  /** Without a key, the link leads to the kind. */
+  actor: (kind: string, key?: string) => href(key ? ['services', kind, key] : ['services', kind]),
   node: (node: number) => href(['nodes', String(node)]),
 };
 

@@ -2,7 +2,7 @@
 import { useState } from 'react';
 import { Action, Ago, Card, Download, Empty, Load, Mono, Pager, Row, SelectField, Status, Table, TextField } from '../../kit';
 import { allRows, formatDateTime, jsonLabel, toCsv } from '../../kit';
-import { commandWords, compactJson, lookup, query, send, setQuery, url, usePaging, useRoute } from '../../kit';
+import { commandWords, compactJson, ifMatch, lookup, query, send, setQuery, url, usePaging, useRoute } from '../../kit';
 import { findPage, useReads } from './api';
 import { planned } from './plan';
 import { useReconciliationTexts } from './reconciliation_texts';
@@ -17,6 +17,7 @@ interface Discrepancy {
   fields: { pointer: string; here: string; there: string }[];
   first: string;
   state: string;
+  etag?: string;
   explained_by?: string;
   explanation?: string;
 }
@@ -54,8 +55,12 @@ function Repair({ adapter, one, onAsked }: { adapter: string; one?: Discrepancy;
   );
 }
 
-function Accept({ discrepancy: { adapter, name, key } }: { discrepancy: Discrepancy }) {
+function Accept({ discrepancy }: { discrepancy: Discrepancy }) {
   const t = useReconciliationTexts();
+  // The dialog keeps the values with which it opened, and the node accepts only those.
+  const [shown, setShown] = useState(discrepancy);
+  const { adapter, name, key, etag } = shown;
+  const path = url`v1/adapters/${adapter}/discrepancies/explain`;
   const [reason, setReason] = useState('');
   return (
     <Action
@@ -66,9 +71,11 @@ function Accept({ discrepancy: { adapter, name, key } }: { discrepancy: Discrepa
       small
       invalid={reason.trim() === ''}
       command={commandWords(['flow', 'explain'], [adapter, name, key, reason])}
-      run={(id) => send('POST', url`v1/adapters/${adapter}/discrepancies/explain`, { body: { name, key, reason }, key: id })}
+      onOpen={() => setShown(discrepancy)}
+      run={(id) => send('POST', path, { body: { name, key, reason }, key: id, headers: ifMatch(etag) })}
       done={t.accepted}
     >
+      <div><Difference discrepancy={shown} /></div>
       <p>{t.acceptHelp}</p>
       <TextField label={t.reason} hint={t.reasonHint} value={reason} onChange={setReason} />
     </Action>

@@ -1,7 +1,7 @@
 // One dead letter: why it failed, how to fix it, and the actions that do so.
 import { useEffect, useRef, useState } from 'react';
 import { Action, Badge, Button, Card, Disclosure, Empty, JsonView, Load, Mono, Notice, Row, Status, Time } from '../../kit';
-import { commandWords, formatBytes, formatNumber, lookup, send, useApi, useDenial, useRoute } from '../../kit';
+import { commandWords, formatBytes, formatNumber, ifMatch, lookup, send, useApi, useDenial, useRoute } from '../../kit';
 import type { Tone } from '../../kit';
 import { letterPath, links } from './api';
 import type { Letter, LetterName } from './api';
@@ -46,8 +46,8 @@ function Diagnosis({ letter }: { letter: Letter }) {
       </Notice>
     );
   }
-  const rejectedOutside = letter.direction === 'out' && letter.class === 'refused';
-  const fix = letter.direction === 'export' ? t.fixExport : rejectedOutside ? t.fixOutbound : lookup(t.fixes, letter.class);
+  const fixes = letter.direction === 'out' ? { ...t.fixes, refused: t.fixOutbound, conflict: t.fixOutboundConflict } : t.fixes;
+  const fix = letter.direction === 'export' ? t.fixExport : lookup(fixes, letter.class);
   return (
     <div className="integration-diagnosis">
       <p className="integration-reason">
@@ -75,7 +75,9 @@ function LetterActions({ letter, onEdit }: { letter: Letter; onEdit(): void }) {
   const confirms = needsConfirmation(letter);
   const replay = letterPath(letter, '/replay');
   const planReplay = async () => {
-    const [plan, preview] = await Promise.all([dryRun(replay), truncation ?? loadPreview(letter)]);
+    // The plan comes first, so that an edit which the preview has missed makes the replay fail.
+    const plan = await dryRun(replay);
+    const preview = truncation ?? (await loadPreview(letter));
     const content = (
       <div className="integration-plan">
         <PlanView plan={plan} />
@@ -83,7 +85,7 @@ function LetterActions({ letter, onEdit }: { letter: Letter; onEdit(): void }) {
         {preview}
       </div>
     );
-    return { content };
+    return { content, condition: ifMatch(plan.etag) };
   };
   return (
     <>
@@ -104,7 +106,7 @@ function LetterActions({ letter, onEdit }: { letter: Letter; onEdit(): void }) {
           unavailable={letter.direction === 'in' ? notParked : unreadable}
           command={commandWords(['flow', 'replay'], [letter.adapter, letter.letter])}
           plan={planReplay}
-          run={(key) => send('POST', replay, { key })}
+          run={(key, _, headers) => send('POST', replay, { key, headers })}
           done={t.replaying}
           onDone={() => setPreviews(0)}
         />

@@ -1,6 +1,7 @@
 // Edits the message of a dead letter.
 import { useRef, useState } from 'react';
-import { Action, Button, JsonDiff, JsonEditor, Notice, Row, TextField, commandWords, jsonError, send, useLeaveWarning } from '../../kit';
+import { Action, ApiError, Button, JsonDiff, JsonEditor, Notice, Row, TextField } from '../../kit';
+import { commandWords, get, ifMatch, jsonError, send, useLeaveWarning } from '../../kit';
 import { letterPath } from './api';
 import type { Letter } from './api';
 import { useLetterTexts } from './letter_texts';
@@ -19,10 +20,22 @@ function SaveActions({ letter, draft, onDone }: SaveProps) {
   const t = useLetterTexts();
   // If the edit succeeds and the replay fails, another attempt must not collide with its own edit.
   const stored = useRef({ body: letter.body, revision: letter.revision });
+  const replayed = useRef<{ key: string; etag?: string }>();
   const save = async (key: string) => {
     if (stored.current.body === draft) return;
     await send('PUT', letterPath(letter), { body: { body: draft, revision: stored.current.revision }, key: `${key}-edit` });
     stored.current = { body: draft, revision: stored.current.revision + 1 };
+  };
+  // Somebody else may edit the message between the two requests.
+  const saveAndReplay = async (key: string) => {
+    await save(key);
+    const path = letterPath(letter, '/replay');
+    if (replayed.current?.key !== key) {
+      const { etag } = await dryRun(path);
+      if ((await get<Letter>(letterPath(letter))).body !== draft) throw new ApiError(412, 'precondition_failed', t.changedMeanwhile);
+      replayed.current = { key, etag };
+    }
+    await send('POST', path, { key, headers: ifMatch(replayed.current.etag) });
   };
   const plan = async (replays: boolean) => {
     const [preview, replay] = await Promise.all([loadPreview(letter, draft), replays ? dryRun(letterPath(letter, '/replay')) : undefined]);
@@ -60,10 +73,7 @@ function SaveActions({ letter, draft, onDone }: SaveProps) {
         kind="primary"
         command={[edit, commandWords(['flow', 'replay'], [letter.adapter, letter.letter])]}
         plan={() => plan(true)}
-        run={async (key) => {
-          await save(key);
-          await send('POST', letterPath(letter, '/replay'), { key });
-        }}
+        run={saveAndReplay}
         done={t.replaying}
       />
     </>

@@ -48,7 +48,9 @@ export const useLetterTexts = defineTexts(
       unparsable: 'Edit the message, or correct the settings of the adapter. Then replay the message.',
       refused:
         'If the message is wrong, edit it. If the message is right, correct the mapping or the data that it refers to. Then replay it.',
-      conflict: 'A message with this ID but different content was already processed. Send any correction as a new message.',
+      conflict:
+        'The message contradicts stored data. If it is a correction, replay it. If it is another document with the same number, give it ' +
+        'a new number and replay it. If it is wrong or old, discard it. To correct a ledger entry, post a reversal instead.',
       drift: 'Check that the mapping handles the new structure, and replay the message.',
       sequence: 'The message looks older than the stored record. If the message is current, replay it. If it is old, discard it.',
       transient: 'Replay the operation when the external system is available again.',
@@ -56,6 +58,10 @@ export const useLetterTexts = defineTexts(
     },
     fixMissing: (setting: string) => `Add the setting ${setting} to the definition of the adapter. The message then continues by itself.`,
     fixOutbound: 'Fix the problem in the external system, or edit the message. Then replay it.',
+    fixOutboundConflict: 'Check what the external system has. If it needs this operation, replay it. Otherwise, discard it.',
+    ofService: (count: number, name: string) => `${name} has ${plural(count, 'dead letter')}`,
+    ofServiceHelp: 'The dead letters of actors and services are listed on their own pages.',
+    openService: (name: string) => `Open ${name}`,
     fixExport: 'Correct the record or the export mapping. A replay exports the current version of the record.',
     original: 'Original text',
     howToFix: 'How to fix it',
@@ -156,7 +162,9 @@ export const useLetterTexts = defineTexts(
     fixes: {
       unparsable: '编辑消息或修正适配器的设置，然后重放。',
       refused: '如果消息有误，请编辑消息。如果消息无误，请修正映射或它引用的数据。然后重放。',
-      conflict: '已处理过一条 ID 相同但内容不同的消息。如需更正，请作为新消息发送。',
+      conflict:
+        '该消息与已保存的数据冲突。如果它是更正，请重放。如果它是单号相同的另一份单据，请改用新单号后重放。' +
+        '如果它有误或已过时，请丢弃。如需更正台账分录，请改为过账一笔冲销。',
       drift: '请确认映射能够处理新的结构，然后重放消息。',
       sequence: '该消息看起来比已存储的记录更旧。如果它是最新的，请重放；如果确已过时，请丢弃。',
       transient: '等外部系统恢复可用后再重放。',
@@ -164,6 +172,10 @@ export const useLetterTexts = defineTexts(
     },
     fixMissing: (setting) => `请在适配器的定义中添加配置项 ${setting}，随后该消息会自动继续处理。`,
     fixOutbound: '在外部系统中排除问题，或编辑消息，然后重放。',
+    fixOutboundConflict: '请先查看外部系统中已有的数据。如果对方需要此操作，请重放，否则请丢弃。',
+    ofService: (count, name) => `${name} 有 ${formatNumber(count)} 条死信`,
+    ofServiceHelp: 'Actor 和服务的死信列在各自的页面上。',
+    openService: (name) => `查看 ${name}`,
     fixExport: '请修正记录或导出映射。重放会导出记录的当前版本。',
     original: '英文原文',
     howToFix: '如何修复',

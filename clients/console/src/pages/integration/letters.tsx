@@ -3,6 +3,7 @@ import { useRef, useState } from 'react';
 import { Ago, Button, Card, Empty, Form, Grid, LinkButton, Load, Notice, Pager, SelectField, Table, TextField } from '../../kit';
 import { href, navigate, query, url, useApi, usePaging, useRoute } from '../../kit';
 import type { Loaded } from '../../kit';
+import { loadServices } from '../services/service';
 import { findPage, links, useReads } from './api';
 import type { Flows, Letter, LetterGroups, LetterName, Read } from './api';
 import { FlowNotice } from './flow_state';
@@ -159,6 +160,26 @@ function Groups({ adapter, all }: { adapter?: string; all: string[] }) {
   );
 }
 
+/** A document may also be stuck in an actor between two adapters. */
+function ServiceLetterNotices() {
+  const t = useLetterTexts();
+  const services = useReads('services', loadServices, 3000).data ?? [];
+  return (
+    <>
+      {services.map(({ service, dead_letters: count = 0 }) => count > 0 && (
+        <Notice
+          key={service}
+          tone="warning"
+          title={t.ofService(count, service)}
+          actions={<LinkButton href={links.actor(service)}>{t.openService(service)}</LinkButton>}
+        >
+          {t.ofServiceHelp}
+        </Notice>
+      ))}
+    </>
+  );
+}
+
 function Filters({ adapters }: { adapters: string[] }) {
   const t = useLetterTexts();
   const common = useTexts();
@@ -201,6 +222,7 @@ export function LettersView({ flows }: { flows: Loaded<Flows> }) {
     <>
       {adapter && group ? <GroupSummary adapter={adapter} id={group} /> : <Filters adapters={all} />}
       {flow && <FlowNotice flow={flow} resume />}
+      {!adapter && <ServiceLetterNotices />}
       {results()}
     </>
   );

@@ -1,5 +1,5 @@
 // Shows what an action would do.
-import { Disclosure, Notice, send } from '../../kit';
+import { Disclosure, Notice, ifMatch, send } from '../../kit';
 import type { Fact, Plan } from './api';
 import { useFactText, usePlanTexts } from './plan_texts';
 
@@ -43,10 +43,13 @@ export function dryRun(path: string, body?: unknown): Promise<Plan> {
   return send<Plan>('POST', `${path}${path.includes('?') ? '&' : '?'}dry_run=true`, { body });
 }
 
-/** The properties `plan` and `run` of an Action that is one POST request. */
+/** The properties `plan` and `run` of an Action that is one POST request. The node rejects it if the plan has changed meanwhile. */
 export function planned<T = unknown>(path: string, body?: unknown) {
   return {
-    plan: async () => ({ content: <PlanView plan={await dryRun(path, body)} /> }),
-    run: (key: string) => send<T>('POST', path, { body, key }),
+    plan: async () => {
+      const plan = await dryRun(path, body);
+      return { content: <PlanView plan={plan} />, condition: ifMatch(plan.etag) };
+    },
+    run: (key: string, _: AbortSignal, headers: Record<string, string>) => send<T>('POST', path, { body, key, headers }),
   };
 }

@@ -59,6 +59,13 @@ export function paramsOf(params: Params, separator: string): Param {
   };
 }
 
+export const leftOutInChinese = {
+  since: '该记录早于导出的 since 设置。',
+  filter: '导出的筛选条件排除了该记录。',
+  status: '导出不发送处于此状态的记录。',
+  mapping: '导出的映射没有为该记录生成操作。',
+};
+
 const moveTo = (what: string, p: Param) => (p('to') === '0' ? `取消${what} 的首选节点。` : `把${what} 迁移到节点 ${p('to')}。`);
 
 const chinese: Record<string, (p: Param) => string> = {
@@ -72,7 +79,7 @@ const chinese: Record<string, (p: Param) => string> = {
   reconcile: (p) => (p('name') === '' ? `立即运行 ${p('adapter')} 的全部对账。` : `立即运行 ${p('adapter')} 的对账 ${p('name')}。`),
   repair: (p) => `尝试修复 ${p('adapter')} 的 ${p('count')} 项对账差异。`,
   repair_read_again: (p) => `${p('key')}：从外部系统重新读取。`,
-  repair_send_again: (p) => `${p('key')}：重新发送到外部系统。`,
+  repair_send_again: (p) => `${p('key')}：如果外部系统尚未收到，则重新发送。`,
   repair_send_if_idempotent: (p) => `${p('key')}：如果适配器是幂等的，则重新发送。`,
   repair_impossible: (p) => `${p('key')}：无法自动修复，请手工更正数据。`,
   replay_letter: (p) => `重放 ${p('adapter')} 的死信 ${p('letter')}。`,
@@ -102,6 +109,8 @@ const chinese: Record<string, (p: Param) => string> = {
   adapter_elsewhere: (p) => `适配器 ${p('adapter')} 在另一个地域运行，那里的定义可能不同。`,
   adapter_stalled: (p) => `适配器 ${p('adapter')} 已暂停或出现故障。恢复后，它会先处理已在排队的变更，再处理此变更。`,
   derived: (p) => `随后会重新计算 ${p('collection')} 中的派生字段，适配器 ${p('adapter')} 可能也会发送这一变化。`,
+  actor_follows: (p) => `${p('kind')} 的 Actor 订阅了集合 ${p('collection')}，可能写入由适配器发送的记录。`,
+  left_out: (p) => `适配器 ${p('adapter')} 不会发送此记录。${lookup(leftOutInChinese, p('why')) ?? ''}`,
   exports_hidden: () => '适配器可能会发送此变更。如需查看发送的内容，你的令牌必须能访问 hub-* 集合。',
   edit_ignored: () => '重放会根据记录的当前版本重新导出，对消息的修改不会生效。',
 };

@@ -17,21 +17,27 @@ interface Reconciliation {
   equal: number;
   pending: number;
   open: number;
-  passed: boolean;
+  result: string;
   verified_through?: string;
   last_run?: string;
   detail?: string;
   undecided?: string[];
 }
 
+interface Progress extends Partial<Record<'compared' | 'open' | 'backfills' | 'effects' | 'left', number>> {
+  /** Why a repair has left discrepancies open. */
+  reasons?: { code: string; text: string; count: number }[];
+}
+
 interface Command {
   command: string;
   state: string;
   detail?: string;
-  progress?: Record<string, Partial<Record<'compared' | 'open' | 'backfills' | 'effects' | 'left', number>>> | null;
+  progress?: Record<string, Progress> | null;
 }
 
 const undecidedShown = 10;
+const resultTones: Record<string, Tone> = { passed: 'ok', discrepancies: 'warning' };
 const commandTones: Record<string, Tone> = { asked: 'busy', running: 'busy', done: 'neutral', failed: 'critical' };
 
 async function loadReconciliations(read: Read, adapters: string[]): Promise<Reconciliation[]> {
@@ -51,8 +57,13 @@ function CommandProgress({ asked }: { asked: AskedCommand }) {
   const show = ({ command, state, detail, progress }: Command) => (
     <Notice tone={lookup(commandTones, state) ?? 'unknown'} title={lookup(t.commandStates, state) ?? state}>
       {detail}
-      {Object.entries(progress ?? {}).map(([name, { compared = 0, open = 0, backfills = 0, effects = 0, left = 0 }]) => (
-        <div key={name}>{command === 'repair' ? t.repaired(name, backfills + effects, left) : t.compared(name, compared, open)}</div>
+      {Object.entries(progress ?? {}).map(([name, { compared = 0, open = 0, backfills = 0, effects = 0, left = 0, reasons = [] }]) => (
+        <div key={name}>
+          {command === 'repair' ? t.repaired(name, backfills + effects, left) : t.compared(name, compared, open)}
+          {reasons.map(({ code, text, count }) => (
+            <span key={code} className="integration-detail">{t.left(count, lookup(t.leftBecause, code) ?? text)}</span>
+          ))}
+        </div>
       ))}
     </Notice>
   );
@@ -62,24 +73,15 @@ function CommandProgress({ asked }: { asked: AskedCommand }) {
 function Result({ row }: { row: Reconciliation }) {
   const t = useReconciliationTexts();
   const common = useTexts();
-  if (row.detail) {
-    return (
-      <>
-        <Status tone="unknown">{t.cannotRun}</Status>
-        <span className="integration-detail">{row.detail}</span>
-      </>
-    );
-  }
-  if (row.passed && row.undecided) {
-    return (
-      <>
-        <Status tone="unknown">{t.undecided}</Status>
-        <span className="integration-detail">{t.undecidedHelp(row.undecided.slice(0, undecidedShown).join(', '))}</span>
-      </>
-    );
-  }
-  if (row.passed) return <Status tone="ok">{t.passed}</Status>;
-  return <Status tone="warning">{row.open > 0 ? common.discrepancyCount(row.open) : t.notPassed}</Status>;
+  const { result, open, undecided } = row;
+  const label = result === 'discrepancies' ? common.discrepancyCount(open) : lookup(t.results, result);
+  const detail = row.detail ?? (undecided && t.undecidedHelp(undecided.slice(0, undecidedShown).join(', ')));
+  return (
+    <>
+      <Status tone={lookup(resultTones, result) ?? 'unknown'}>{label ?? result}</Status>
+      {detail && <span className="integration-detail">{detail}</span>}
+    </>
+  );
 }
 
 function ReconciliationTable({ rows, onAsked }: { rows: Reconciliation[]; onAsked(asked: AskedCommand): void }) {

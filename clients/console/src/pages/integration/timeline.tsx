@@ -2,19 +2,35 @@
 import { useState } from 'react';
 import { Badge, Icon, Mono, Time, formatDuration, href, lookup } from '../../kit';
 import type { Tone } from '../../kit';
+import { useTexts as useServiceTexts } from '../services/texts';
 import { links } from './api';
 import type { LetterName, TraceItem, TraceStep } from './api';
 import { splitReason, useCause } from './reason';
 import { useTexts } from './texts';
 import { useTraceTexts } from './trace_texts';
 
-const tones: Record<string, Tone> = { done: 'ok', resolved: 'ok', pending: 'busy', failed: 'warning', discarded: 'neutral' };
+const tones: Record<string, Tone> = {
+  done: 'ok',
+  resolved: 'ok',
+  pending: 'busy',
+  failed: 'warning',
+  discarded: 'neutral',
+  left_out: 'neutral',
+};
 
-/** Explains why an operation has not been delivered. */
-export function useWhy(): (why: string | undefined) => string | undefined {
+/** Explains why an operation has not been delivered, or why a change has not passed an actor. */
+export function useWhy(ofActor: boolean): (why: string | undefined) => string | undefined {
   const t = useTraceTexts();
   const common = useTexts();
+  const services = useServiceTexts();
+  if (ofActor) return (why = '') => lookup(t.actorWhy, why) ?? lookup(services.stateHelp, why);
   return (why = '') => lookup(t.why, why) ?? lookup(common.stateHelp, why);
+}
+
+/** The actor that a step or a verdict is about. A change that still waits at the follow rule concerns the whole kind. */
+export function actorLink(kind: string, key = '', place = ''): { name: string; href: string } {
+  const actor = place === 'follow_rule' ? '' : key;
+  return { name: actor ? `${kind}/${actor}` : kind, href: links.actor(kind, actor) };
 }
 
 function useHeadline(step: TraceStep): string {
@@ -23,7 +39,10 @@ function useHeadline(step: TraceStep): string {
   if (step.kind === 'received') return t.received(type, adapter);
   if (step.kind === 'written') return t.written(type);
   if (step.kind === 'dead_letter') return (step.direction === 'in' ? t.notProcessed : t.notDelivered)(type, adapter);
-  const sending = { done: t.sent, pending: t.pending, unknown: t.unknown, failed: t.notSent, discarded: t.notSent };
+  if (step.actor_kind) {
+    return lookup(t.actorSteps, step.place ?? step.state)?.(type, actorLink(step.actor_kind, step.actor, step.place).name) ?? step.text;
+  }
+  const sending = { done: t.sent, pending: t.pending, unknown: t.unknown, failed: t.notSent, discarded: t.notSent, left_out: t.leftOut };
   return (step.kind === 'sent' ? lookup(sending, step.state)?.(type, adapter) : undefined) ?? step.text;
 }
 
@@ -42,7 +61,8 @@ function Item({ item }: { item: TraceItem }) {
 
 function Step({ step, number, open }: { step: TraceStep; number: string; open?: LetterName }) {
   const t = useTraceTexts();
-  const why = useWhy()(step.kind === 'dead_letter' && step.why === 'retrying' ? undefined : step.why);
+  const actor = step.actor_kind ? actorLink(step.actor_kind, step.actor, step.place) : undefined;
+  const why = useWhy(actor !== undefined)(step.kind === 'dead_letter' && step.why === 'retrying' ? undefined : step.why);
   const headline = useHeadline(step);
   const detail = useCause()(step.detail ?? '');
   const [unfolded, setUnfolded] = useState(false);
@@ -81,6 +101,7 @@ function Step({ step, number, open }: { step: TraceStep; number: string; open?: 
         {step.detail && (
           <span className="integration-detail">{step.kind === 'dead_letter' ? splitReason(detail).problem : detail}</span>
         )}
+        {actor && step.state !== 'done' && <a className="integration-step-link" href={actor.href}>{t.openActor(actor.name)}</a>}
         {step.letter && !(step.letter === open?.letter && step.adapter === open.adapter) && (
           <a
             className="integration-step-link"

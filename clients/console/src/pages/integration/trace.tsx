@@ -10,7 +10,7 @@ import { LetterPanel } from './letter';
 import { PauseOrResume } from './placement';
 import { paramsOf } from './plan_texts';
 import { useTexts } from './texts';
-import { Timeline, useWhy } from './timeline';
+import { Timeline, actorLink, useWhy } from './timeline';
 import { useTraceTexts } from './trace_texts';
 
 const tones: Record<string, Tone> = { done: 'ok', in_progress: 'busy', blocked: 'warning', discarded: 'warning' };
@@ -36,18 +36,21 @@ function Verdict({ trace }: { trace: Trace }) {
   const common = useTexts();
   const { code, params, text } = trace.verdict;
   const param = paramsOf(params, t.separator);
-  const why = useWhy()(param('why'));
-  const adapter = param('adapter');
-  const actions = param('why') !== '' && code !== 'replaying' && (
+  const [adapter, kind] = [param('adapter'), param('actor_kind')];
+  const why = useWhy(kind !== '')(param('why'));
+  const actor = actorLink(kind, param('actor'), param('place'));
+  const actions = (kind !== '' || (param('why') !== '' && code !== 'replaying')) && (
     <>
-      <LinkButton href={links.adapter(adapter)}>{t.openAdapter(adapter)}</LinkButton>
-      {isPaused(param('why')) && <PauseOrResume family="adapter" name={adapter} paused />}
+      <LinkButton href={kind ? actor.href : links.adapter(adapter)}>{kind ? t.openActor(actor.name) : t.openAdapter(adapter)}</LinkButton>
+      {isPaused(param('why')) && <PauseOrResume family={kind ? 'service' : 'adapter'} name={kind || adapter} paused />}
     </>
   );
+  // Nothing waits in these cases, but nothing has arrived anywhere either.
+  const tone = code === 'left_out' || code === 'no_actor' ? 'neutral' : lookup(tones, trace.status);
   return (
     <div className="integration-verdict" aria-live="polite">
       <Notice
-        tone={lookup(tones, trace.status) ?? 'unknown'}
+        tone={tone ?? 'unknown'}
         title={lookup(t.verdicts, code)?.(param, trace.key) ?? text}
         actions={actions}
       >
@@ -62,7 +65,7 @@ function useOpenLetter(trace: Trace): LetterName | undefined {
   const asked = useRoute().query;
   const blocking = useRef<LetterName>();
   const { adapter, letter } = trace.verdict.params;
-  if (typeof adapter === 'string' && typeof letter === 'string') blocking.current = { adapter, letter };
+  if (adapter && typeof adapter === 'string' && typeof letter === 'string') blocking.current = { adapter, letter };
   return asked.adapter && asked.letter ? { adapter: asked.adapter, letter: asked.letter } : blocking.current;
 }
 

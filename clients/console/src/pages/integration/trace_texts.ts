@@ -1,7 +1,8 @@
 import { defineTexts, formatNumber, plural } from '../../kit';
-import type { Param } from './plan_texts';
+import { type Param, leftOutInChinese } from './plan_texts';
 
 const named = (type: string, fallback: string) => type || fallback;
+const actorOf = (p: Param) => (p('place') === 'follow_rule' ? p('actor_kind') : `${p('actor_kind')}/${p('actor')}`);
 
 export const useTraceTexts = defineTexts(
   {
@@ -19,6 +20,7 @@ export const useTraceTexts = defineTexts(
     stoppedAdapters: 'These adapters are not running normally, so the document may still be in the sending system.',
     incomplete: 'This trace may be incomplete, because it is too long, or because a file or a queue could not be searched.',
     openAdapter: (adapter: string) => `Open adapter ${adapter}`,
+    openActor: (actor: string) => `Open ${actor}`,
     showLetter: 'Show the message',
     verdicts: {
       dead_letter: (p: Param, number: string) =>
@@ -43,6 +45,12 @@ export const useTraceTexts = defineTexts(
       changed_after_sending: (p: Param, number: string) => `${number} has changed since it was sent to ${p('adapter')}.`,
       delivered: (p: Param, number: string) => `${number} has been delivered to ${p('adapters')}.`,
       stored: (_: Param, number: string) => `${number} is stored in Mainstay.`,
+      left_out: (p: Param, number: string) => `${number} is stored in Mainstay, but is not sent to ${p('adapter')}.`,
+      no_actor: (p: Param, number: string) => `${number} is stored in Mainstay, but reaches no actor of ${p('actor_kind')}.`,
+      actor_dead_letter: (p: Param, number: string) => `${number} is stuck. The actor ${actorOf(p)} could not process it.`,
+      actor_waiting: (p: Param, number: string) => `${number} is waiting for the actor ${actorOf(p)}.`,
+      actor_discarded: (p: Param, number: string) => `A change of ${number} was discarded before the actor ${actorOf(p)} processed it.`,
+      with_actor: (p: Param, number: string) => `The actor ${actorOf(p)} may be holding ${number} back.`,
     },
     advice: {
       dead_letter: 'The message is safe in the dead-letter queue. Fix the cause, and then replay the message.',
@@ -59,17 +67,40 @@ export const useTraceTexts = defineTexts(
       changed_after_sending: 'The change was not sent. Compare the record with the external system.',
       delivered: 'Every outbound operation has been acknowledged, and nothing is waiting.',
       stored: 'Nothing has been sent to an external system.',
+      no_actor: 'The field that selects the actor is missing or empty.',
+      actor_dead_letter: 'Fix the cause, and then retry or discard the dead letter on the page of the actor.',
+      actor_discarded: 'If the actor still needs the change, save the record again with a correction.',
+    },
+    actorWhy: {
+      queued: 'The actor should handle it shortly.',
+      deferred: 'The actor has asked to try a message later. Its later messages wait too.',
+      state: 'The actor has changed its state, and has passed nothing on since. Its state shows whether it holds the document.',
+      expired: 'This region has no record of that turn. The state of the actor shows whether it holds the document.',
+    },
+    actorSteps: {
+      done: (type: string, actor: string) => `${actor} handled a change in ${type}`,
+      kept: (type: string, actor: string) => `${actor} handled a change in ${type}`,
+      mailbox: (type: string, actor: string) => `A change in ${type} waits in the mailbox of ${actor}`,
+      follow_rule: (type: string, kind: string) => `A change in ${type} waits at the follow rule of ${kind}`,
+      failed: (type: string, actor: string) => `${actor} could not process a change in ${type}`,
+      discarded: (type: string, actor: string) => `A change in ${type} for ${actor} was discarded`,
+      left_out: (type: string, kind: string) => `A change in ${type} reached no actor of ${kind}`,
     },
     why: {
       queued: 'The operation is in the queue and should be sent shortly.',
       retrying: 'The last attempt failed. The adapter retries automatically.',
       behind_letter: 'An earlier operation of this document is a dead letter. Resolve that dead letter first.',
+      since: 'The record is older than the setting "since" of the export.',
+      filter: 'The filter of the export excludes the record.',
+      status: 'The export does not send a record with this status.',
+      mapping: 'The mapping of the export makes no operation from the record.',
     },
     received: (type: string, adapter: string) => `Received ${named(type, 'a message')} from ${adapter}`,
     sent: (type: string, adapter: string) => `Delivered ${named(type, 'a message')} to ${adapter}`,
     pending: (type: string, adapter: string) => `Waiting to send ${named(type, 'a message')} to ${adapter}`,
     unknown: (type: string, adapter: string) => `Sent ${named(type, 'a message')} to ${adapter}, outcome unknown`,
     notSent: (type: string, adapter: string) => `Did not deliver ${named(type, 'a message')} to ${adapter}`,
+    leftOut: (type: string, adapter: string) => `Not sending ${type} to ${adapter}`,
     written: (collection: string) => `Changed a record in ${collection}`,
     notProcessed: (type: string, adapter: string) => `Could not process ${named(type, 'a message')} from ${adapter}`,
     notDelivered: (type: string, adapter: string) => `Could not deliver ${named(type, 'a message')} to ${adapter}`,
@@ -93,6 +124,7 @@ export const useTraceTexts = defineTexts(
     stoppedAdapters: '以下适配器运行不正常，单据可能仍在发送方系统中。',
     incomplete: '链路过长，或有文件、队列未能搜索，显示的内容可能不完整。',
     openAdapter: (adapter) => `查看适配器 ${adapter}`,
+    openActor: (actor) => `查看 ${actor}`,
     showLetter: '查看消息',
     verdicts: {
       dead_letter: (p, number) =>
@@ -115,6 +147,12 @@ export const useTraceTexts = defineTexts(
       changed_after_sending: (p, number) => `${number} 在发往 ${p('adapter')} 之后又被修改。`,
       delivered: (p, number) => `${number} 已送达 ${p('adapters')}。`,
       stored: (_, number) => `${number} 已存入 Mainstay。`,
+      left_out: (p, number) => `${number} 已存入 Mainstay，但不会发往 ${p('adapter')}。`,
+      no_actor: (p, number) => `${number} 已存入 Mainstay，但没有到达 ${p('actor_kind')} 的任何 Actor。`,
+      actor_dead_letter: (p, number) => `${number} 卡住了：Actor ${actorOf(p)} 无法处理它。`,
+      actor_waiting: (p, number) => `${number} 正在等待 Actor ${actorOf(p)}。`,
+      actor_discarded: (p, number) => `${number} 的一次变更在 Actor ${actorOf(p)} 处理之前被丢弃。`,
+      with_actor: (p, number) => `${number} 可能被 Actor ${actorOf(p)} 暂扣。`,
     },
     advice: {
       dead_letter: '消息已保存在死信队列中，没有丢失。请排除原因后重放。',
@@ -131,17 +169,37 @@ export const useTraceTexts = defineTexts(
       changed_after_sending: '该修改没有发送。请将记录与外部系统核对。',
       delivered: '所有出站操作均已确认，没有等待中的内容。',
       stored: '未向任何外部系统发送内容。',
+      no_actor: '用于选择 Actor 的字段缺失或为空。',
+      actor_dead_letter: '请排除原因，然后在该 Actor 的页面上重试或丢弃这条死信。',
+      actor_discarded: '如果 Actor 仍需要该变更，请更正记录后重新保存。',
+    },
+    actorWhy: {
+      queued: 'Actor 即将处理。',
+      deferred: 'Actor 要求稍后重试一条消息，其后续消息也在等待。',
+      state: 'Actor 修改了自己的状态，此后没有向下游传递任何内容。请查看其状态，确认单据是否被暂扣。',
+      expired: '本地域没有这次处理的记录。请查看 Actor 的状态，确认单据是否被暂扣。',
+    },
+    actorSteps: {
+      done: (type, actor) => `${actor} 处理了 ${type} 中的变更`,
+      kept: (type, actor) => `${actor} 处理了 ${type} 中的变更`,
+      mailbox: (type, actor) => `${type} 中的变更正在 ${actor} 的邮箱中等待`,
+      follow_rule: (type, kind) => `${type} 中的变更正在 ${kind} 的订阅规则处等待`,
+      failed: (type, actor) => `${actor} 未能处理 ${type} 中的变更`,
+      discarded: (type, actor) => `${type} 中发给 ${actor} 的变更已被丢弃`,
+      left_out: (type, kind) => `${type} 中的变更没有到达 ${kind} 的任何 Actor`,
     },
     why: {
       queued: '该操作已在队列中，即将发送。',
       retrying: '上一次尝试失败，适配器会自动重试。',
       behind_letter: '该单据更早的一个操作已转入死信队列。请先解决那条死信。',
+      ...leftOutInChinese,
     },
     received: (type, adapter) => `从 ${adapter} 收到 ${named(type, '消息')}`,
     sent: (type, adapter) => `${named(type, '消息')} 已送达 ${adapter}`,
     pending: (type, adapter) => `${named(type, '消息')} 等待发往 ${adapter}`,
     unknown: (type, adapter) => `${named(type, '消息')} 已发往 ${adapter}，结果未知`,
     notSent: (type, adapter) => `${named(type, '消息')} 未送达 ${adapter}`,
+    leftOut: (type, adapter) => `${type} 不会发往 ${adapter}`,
     written: (collection) => `修改了 ${collection} 中的记录`,
     notProcessed: (type, adapter) => `未能处理来自 ${adapter} 的 ${named(type, '消息')}`,
     notDelivered: (type, adapter) => `未能把 ${named(type, '消息')} 送达 ${adapter}`,

@@ -19,11 +19,13 @@ function Consequences({ preview }: { preview?: Preview }) {
   if (outcome === 'fails') return <Notice tone="warning" title={t.rejected}>{cause(reason)}</Notice>;
   const failures = warnings.filter(({ code }) => code === 'export_fails');
   const receivers = [...new Set(sends.map(({ adapter }) => adapter))];
-  const doubts = warnings.filter((warning) => !failures.includes(warning));
+  const leftOut = warnings.filter(({ code }) => code === 'left_out');
+  const doubts = warnings.filter((warning) => !failures.includes(warning) && !leftOut.includes(warning));
   return (
     <section className="integration-plan" aria-label={t.systems}>
-      {sends.length + warnings.length === 0 && <p>{t.nothingSent}</p>}
+      {sends.length + failures.length + doubts.length === 0 && <p>{t.nothingSent}</p>}
       {sends.length > 0 && <strong>{(doubts.length === 0 ? t.sentTo : t.probablySentTo)(receivers)}</strong>}
+      {leftOut.map((fact, index) => <p key={index}>{factText(fact)}</p>)}
       {failures.map(({ params }, index) => (
         <Notice key={index} tone="warning" title={t.notSent(String(params.adapter))}>
           {splitReason(cause(String(params.reason))).problem}

@@ -29,6 +29,7 @@ interface Actor {
   messages: Mail[];
   dead_letters: ServiceLetter[];
   truncated: boolean;
+  waiting?: { why: string; detail: string } | null;
 }
 
 const previewFields = 4;
@@ -114,6 +115,17 @@ function MailTable({ rows, lane }: { rows: Mail[]; lane: 'timers' | 'messages' }
   );
 }
 
+/** An actor whose handler has called retry_later. */
+export function Deferral({ name, reason, link }: { name: string; reason: string; link?: string }) {
+  const t = useActorTexts();
+  return (
+    <Notice tone="busy" title={t.deferred(name)} actions={link && <LinkButton href={link}>{t.open}</LinkButton>}>
+      {t.deferredHelp}
+      <span className="services-detail">{reason}</span>
+    </Notice>
+  );
+}
+
 function Placement({ actor, services }: { actor: Actor; services: Service[] | undefined }) {
   const t = useActorTexts();
   const shared = useTexts();
@@ -140,6 +152,7 @@ export function ActorPage({ kind, actorKey, services }: { kind: string; actorKey
       <Load of={loaded} missing={<Empty title={t.missing(kind)}>{shared.missingHelp}</Empty>}>
         {(actor) => (
           <Stack>
+            {actor.waiting?.why === 'deferred' && <Deferral name={actorKey} reason={actor.waiting.detail} />}
             {actor.truncated && <Notice tone="warning">{t.truncated}</Notice>}
             <Grid columns={2}>
               <Card title={t.state} note={actor.version ? shared.version(actor.version) : undefined} of={loaded}>
@@ -147,7 +160,7 @@ export function ActorPage({ kind, actorKey, services }: { kind: string; actorKey
               </Card>
               <Card title={shared.placement} of={loaded}><Placement actor={actor} services={services} /></Card>
             </Grid>
-            <RecentCrashes service={kind} />
+            <RecentCrashes shard={actor.shard} />
             <ActorHistory name={{ collection: kind, key: actorKey }} />
             <Grid columns={2}>
               <Card title={t.messages.title} of={loaded}><MailTable lane="messages" rows={actor.messages} /></Card>

@@ -6,12 +6,15 @@ import { useTreeTexts } from './tree_texts';
 
 const crashesShown = 5;
 
-/** With `service`, it lists only the crashes of that service or kind of actors, including its shards and children. */
-export function RecentCrashes({ service }: { service?: string }) {
+/** `service` selects the crashes of a service or kind of actors, with all its shards and children. `shard` selects one shard. */
+export function RecentCrashes({ service, shard }: { service?: string; shard?: string }) {
   const t = useTreeTexts();
   const { allEvents } = useTexts();
   const events = useApi<Events>('v1/events?limit=1000', { every: 3000 });
-  const isOwn = (name: string) => service === undefined || name.split('/')[0]?.replace(/\.\d$/, '') === service;
+  const isOwn = (name: string) => {
+    const [owner = ''] = name.split('/');
+    return shard === undefined ? service === undefined || owner.replace(/\.\d$/, '') === service : owner === shard;
+  };
   const crashes = events.data?.events.filter(({ code, parameters }) => code.endsWith('_crashed') && isOwn(String(parameters.name)));
   if (!crashes?.length) return null;
   return (

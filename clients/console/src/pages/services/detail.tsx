@@ -19,7 +19,7 @@ import {
 } from '../../kit';
 import type { Loaded } from '../../kit';
 import { ConfigurationErrors, NodeLink, usePlacementFacts } from '../integration/placement';
-import { ActorList } from './actors';
+import { ActorList, Deferral } from './actors';
 import { RecentCrashes } from './crashes';
 import { ServiceLetters } from './letters';
 import { Lag, ServiceActions, ServiceState, toneOf } from './service';
@@ -87,11 +87,15 @@ function NodeTable({ service }: { service: Service }) {
   );
 }
 
+const deferralsShown = 3;
+
 export function ServicePage({ name, loaded }: { name: string; loaded: Loaded<Service[]> }) {
   const t = useTexts();
   const service = loaded.data?.find((each) => each.service === name);
   const ofActors = service?.kind === 'actor';
   const definition = name.replace(/\.\d$/, ''); // The shards order and order.1 show the same actors and letters.
+  const shards = loaded.data?.filter((each) => each.service.replace(/\.\d$/, '') === definition) ?? [];
+  const deferrals = shards.flatMap((shard) => Object.entries(shard.deferred ?? {})).slice(0, deferralsShown);
   const list = href(['services']);
   return (
     <Page title={name} crumbs={[{ label: t.title, href: list }]} actions={service && <ServiceActions service={service} />}>
@@ -100,6 +104,9 @@ export function ServicePage({ name, loaded }: { name: string; loaded: Loaded<Ser
           service ? (
             <Stack>
               <Problems service={service} />
+              {deferrals.map(([key, reason]) => (
+                <Deferral key={key} name={key} reason={reason} link={href(['services', definition, key])} />
+              ))}
               <Grid columns={2}>
                 <Card title={t.service} of={loaded}>
                   <ServiceFacts service={service} />

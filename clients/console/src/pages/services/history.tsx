@@ -1,17 +1,34 @@
 // How an actor's state has changed, one turn in each row. A turn that left the state as it was is not listed.
 import { useMemo } from 'react';
-import { Badge, Card, Empty, Load, Muted, Pager, PlainValue, Table, Time, leavesOf, useApi, usePaging } from '../../kit';
-import { type History, type RecordName, type Version, isFirstWrite, recordHref, recordPath } from '../records/api';
-import { useAuthorColumn } from '../records/author';
+import { Badge, Card, Empty, Load, Mono, Muted, Pager, PlainValue, Table, Time, leavesOf, useApi, usePaging } from '../../kit';
+import { type RecordName, type Version, isFirstWrite, recordHref, recordPath } from '../records/api';
+import { type Author, useAuthorColumn } from '../records/author';
 import { useActorTexts } from './actor_texts';
+
+/** `turn` is missing for a timer, and after the turn has left the change feed. */
+type State = Version & { turn?: { method: string; caller?: Author } };
+
+interface History {
+  versions: State[];
+  next: number | null;
+}
 
 const pageSize = 10;
 const changesShown = 6;
 
 function changesOf(before: string | undefined, after: string | undefined) {
   const [old, fresh] = [new Map(leavesOf(before)), new Map(leavesOf(after))];
-  const paths = [...new Set([...fresh.keys(), ...old.keys()])];
+  const all = [...new Set([...fresh.keys(), ...old.keys()])];
+  // The items show that an empty list was filled or emptied.
+  const isEmpty = (text = '') => /^[[{]\s*[\]}]$/.test(text);
+  const paths = all.filter((path) => !(isEmpty(old.get(path) ?? fresh.get(path)) && all.some((inner) => inner.startsWith(`${path} › `))));
   return paths.map((path) => ({ path, from: old.get(path), to: fresh.get(path) })).filter(({ from, to }) => from !== to);
+}
+
+/** If a value changes its type, both sides are shown as JSON, because 1 and "1" would look the same. */
+function Side({ text, other }: { text: string; other?: string }) {
+  const typeOf = (json: string) => /^["[{]/.exec(json)?.[0];
+  return other !== undefined && typeOf(text) !== typeOf(other) ? <Mono>{text}</Mono> : <PlainValue text={text} />;
 }
 
 function Changes({ version, previous }: { version: Version; previous?: Version }) {
@@ -25,8 +42,8 @@ function Changes({ version, previous }: { version: Version; previous?: Version }
       {changes.slice(0, changesShown).map(({ path, from, to }) => (
         <li key={path}>
           {path && <Muted><bdi>{path}</bdi>{t.colon}</Muted>}
-          {from !== undefined && <><del><PlainValue text={from} /></del> → </>}
-          {to === undefined ? <Muted>{t.removed}</Muted> : <PlainValue text={to} />}
+          {from !== undefined && <><del><Side text={from} other={to} /></del> → </>}
+          {to === undefined ? <Muted>{t.removed}</Muted> : <Side text={to} other={from} />}
         </li>
       ))}
       {changes.length > changesShown && <li><Muted>{t.moreChanges(changes.length - changesShown)}</Muted></li>}
@@ -55,7 +72,8 @@ export function ActorHistory({ name }: { name: RecordName }) {
           columns={[
             { title: t.time, cell: ({ time }) => <span className="nowrap"><Time at={time} precise /></span> },
             { title: t.changes, cell: (row) => <Changes version={row} previous={versions[versions.indexOf(row) + 1]} /> },
-            { ...author, secondary: true },
+            { title: t.method, secondary: true, cell: ({ turn }) => turn?.method ?? <Muted /> },
+            { title: author.title, secondary: true, cell: (row) => author.cell({ author: row.turn?.caller ?? row.author }) },
             { title: t.version, numeric: true, cell: link },
           ]}
         />

@@ -31,8 +31,10 @@ interface LetterPage {
 
 type Verb = 'retry' | 'discard';
 
-function LetterAction({ letter: { service, id, state }, verb }: { letter: ServiceLetter; verb: Verb }) {
+function LetterAction({ letter, verb }: { letter: ServiceLetter; verb: Verb }) {
   const t = useTexts();
+  const cause = useCause();
+  const { service, id, state } = letter;
   const retries = verb === 'retry';
   return (
     <Action
@@ -46,7 +48,10 @@ function LetterAction({ letter: { service, id, state }, verb }: { letter: Servic
       command={['service', verb, service, id]}
       {...planned(url`v1/services/${service}/letters/${id}/${verb}`)}
       done={retries ? t.retried(1) : t.discarded(1)}
-    />
+    >
+      <Change letter={letter} />
+      <p>{cause(letter.error)}</p>
+    </Action>
   );
 }
 

@@ -20,6 +20,8 @@ export interface Service extends Placed, Progress {
   dead_letters?: number;
   rejected_writes?: number;
   last_rejection?: string;
+  /** The reasons of the actors that wait after retry_later, by key. */
+  deferred?: Record<string, string>;
   candidates: (Candidate & Progress)[];
 }
 
