@@ -62,13 +62,13 @@ test('a killed worker appears in the supervision tree and as a crash, in both la
   await see(page.getByRole('region', { name: 'Recent crashes' }), /The worker of 'packing' crashed on node \d/);
   await checkAccessibility(page);
   await page.getByRole('button', { name: '中文' }).click();
-  const actors = await Promise.all([...'ABCDEFGH'].map(async (name) => (await api('GET', `v1/actors/packing/${name}`)).json));
   const crash = /packing 的工作进程在节点 \d 上崩溃/;
-  await visit(page, `#/services/packing/${actors.find(({ shard }) => shard === 'packing').key}`);
+  await visit(page, '#/services/packing/A');
   await see(page, crash);
-  const elsewhere = actors.find(({ shard }) => shard !== 'packing');
-  await Promise.all([page.waitForResponse(/v1\/events/), visit(page, `#/services/packing/${elsewhere.key}`)]);
-  await see(page, elsewhere.shard);
+  const elsewhere = { ...(await api('GET', 'v1/actors/packing/B')).json, shard: 'packing.1' };
+  await page.route(/v1\/actors\/packing\//, (route) => route.fulfill({ json: elsewhere }));
+  await visit(page, '#/services/packing/B');
+  await see(page, 'packing.1');
   await page.waitForResponse(/v1\/events/);
   assert.equal(await page.getByText(crash).count(), 0, 'an actor shows only the crashes of its own shard');
 });
