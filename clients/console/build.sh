@@ -16,11 +16,7 @@ cat src/pages/integration/causes/*.txt > "$output/causes-zh.txt"
 # The pages of the manual that findings name as their runbooks. A plant's network often has no way to the internet.
 # The console has its own language switch, so the pages' links to each other's language are left out.
 copy_page() { sed '/^\[*English.* | \[*简体中文/d' "../../docs/$1.md" > "$output/manual-$2.txt"; }
-for page in disaster-recovery doctor integration/definition integration/reconciliation operations runbooks sites troubleshooting upgrade \
-  upgrade-notes zones alerts monitoring backup site-incidents operations-reference integration/api integration/dead-letters; do
+cut -s -d '"' -f 2 src/pages/manual/pages.json | while read -r page; do
   copy_page "$page" "${page##*/}"
-done
-for page in backup disaster-recovery monitoring operations operations-reference site-incidents sites troubleshooting upgrade \
-  upgrade-notes integration/dead-letters; do
   copy_page "zh-CN/$page" "${page##*/}-zh"
 done

@@ -1,7 +1,6 @@
 # Prometheus alert rules for Mainstay, as printed by `mainstay metrics alerts`. For the setup, see docs/monitoring.md.
 # Use one Prometheus job for each cluster, with a job name that starts with "mainstay".
 # The annotation `runbook` names the section of the manual that explains how to respond to the alert.
-# That section is generated from the alert's comment "Procedure".
 # Add new alerts at the end of the first group, because scripts may rely on the order.
 # Ranges such as [1m] catch conditions that come and go between two evaluations.
 groups:
@@ -9,16 +8,14 @@ groups:
     rules:
       # Cluster
       - alert: MainstayDown
-        # Procedure: docs/troubleshooting.md#no-node-responds
         expr: sum by (job) (up{job=~"mainstay.*"}) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: >-
             Prometheus cannot reach any node of cluster {{ $labels.job }}. Run `mainstay status` to check whether the cluster is down.
-          runbook: docs/runbooks.md#mainstaydown
+          runbook: docs/troubleshooting.md#no-node-responds
       - alert: MainstayNoLeader
-        # Procedure: docs/troubleshooting.md#the-cluster-has-no-leader
         expr: max by (job) (mainstay_consensus_leader) == 0
         for: 30s
         labels: {severity: critical}
@@ -26,9 +23,8 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} has no leader and cannot accept writes. Too few nodes are running, or they cannot reach each other.
             Run `mainstay status` to see which nodes respond.
-          runbook: docs/runbooks.md#mainstaynoleader
+          runbook: docs/troubleshooting.md#the-cluster-has-no-leader
       - alert: MainstayNodeUnreachable
-        # Procedure: docs/troubleshooting.md#a-node-is-down
         expr: min by (job, peer) (min_over_time(mainstay_link_up[1m])) == 0
         for: 2m
         labels: {severity: warning}
@@ -36,47 +32,42 @@ groups:
           summary: >-
             Node {{ $labels.peer }} of cluster {{ $labels.job }} is down, or another node cannot reach it. One more failure may stop the
             cluster. Run `mainstay doctor` to find the cause.
-          runbook: docs/runbooks.md#mainstaynodeunreachable
+          runbook: docs/troubleshooting.md#a-node-is-down
       - alert: MainstayReplicaDiffers
-        # Procedure: docs/troubleshooting.md#a-node-has-diverged
         expr: sum by (job) (increase(mainstay_replicas_differed_total[1h])) > 0
         labels: {severity: warning}
         annotations:
           summary: >-
             A node of cluster {{ $labels.job }} held different data from the other nodes, and is being rebuilt automatically. Its disk or
             memory may be faulty. Run `mainstay doctor` to check the cluster.
-          runbook: docs/runbooks.md#mainstayreplicadiffers
+          runbook: docs/troubleshooting.md#a-node-has-diverged
       - alert: MainstayNoHashMajority
-        # Procedure: docs/troubleshooting.md#no-majority-has-the-same-data
         expr: max by (job) (mainstay_state_hash_no_majority) == 1
         labels: {severity: critical}
         annotations:
           summary: >-
             The nodes of cluster {{ $labels.job }} hold different data, and no majority agrees. Stop all writes and keep every data
             directory. Run `mainstay debug bundle --config /etc/mainstay/mainstayd.toml` on each host.
-          runbook: docs/runbooks.md#mainstaynohashmajority
+          runbook: docs/troubleshooting.md#no-majority-has-the-same-data
       - alert: MainstayWritesUnknown
-        # Procedure: docs/troubleshooting.md#the-outcome-of-a-write-is-unknown
         expr: sum by (job) (increase(mainstay_writes_unknown_total[5m])) > 0
         labels: {severity: warning}
         annotations:
           summary: >-
             Writes to cluster {{ $labels.job }} timed out before their outcome was known. The cluster may have lost its quorum, or a disk
             may have stalled. Run `mainstay doctor` to find the cause.
-          runbook: docs/runbooks.md#mainstaywritesunknown
+          runbook: docs/troubleshooting.md#the-outcome-of-a-write-is-unknown
 
       # Upgrades
       - alert: MainstayUpgradeWaits
-        # Procedure: docs/troubleshooting.md#an-upgrade-does-not-finish
         expr: max by (job) (mainstay_upgrade_waits) == 1
         labels: {severity: warning}
         annotations:
           summary: >-
             An upgrade of cluster {{ $labels.job }} was rolled back or needs a decision from an operator. Run `mainstay upgrade status` to
             see the reason.
-          runbook: docs/runbooks.md#mainstayupgradewaits
+          runbook: docs/troubleshooting.md#an-upgrade-does-not-finish
       - alert: MainstayReleasesMixed
-        # Procedure: docs/troubleshooting.md#an-upgrade-does-not-finish
         expr: count by (job) (count by (job, version) (mainstay_build_info)) > 1
         for: 1h
         labels: {severity: warning}
@@ -84,11 +75,10 @@ groups:
           summary: >-
             The nodes of cluster {{ $labels.job }} have been running different releases for an hour. Run `mainstay upgrade status`, and then
             finish or roll back the upgrade.
-          runbook: docs/runbooks.md#mainstayreleasesmixed
+          runbook: docs/troubleshooting.md#an-upgrade-does-not-finish
 
       # Backups
       - alert: MainstayBackupOld
-        # Procedure: docs/troubleshooting.md#backups-fail
         expr: time() - max by (job, service) (mainstay_service_backup_restorable_until_timestamp_seconds) > 60
         for: 1m
         labels: {severity: critical}
@@ -97,9 +87,8 @@ groups:
             The backup service {{ $labels.service }} has not saved the writes to cluster {{ $labels.job }}
             {{ if gt $value 1e9 }}at all{{ else }}for {{ $value | humanizeDuration }}{{ end }}. Run `mainstay backup status` to see the
             reason.
-          runbook: docs/runbooks.md#mainstaybackupold
+          runbook: docs/troubleshooting.md#backups-fail
       - alert: MainstayDrillFailed
-        # Procedure: docs/troubleshooting.md#restore-drills-fail
         expr: >-
           max by (job, service) (mainstay_service_drill_failed_timestamp_seconds)
           unless max by (job, service) (mainstay_service_drill_failed_timestamp_seconds)
@@ -109,11 +98,10 @@ groups:
           summary: >-
             The drill service {{ $labels.service }} could not restore cluster {{ $labels.job }} from its backup. The backup may be unusable.
             Run `mainstay backup status` to see the reason.
-          runbook: docs/runbooks.md#mainstaydrillfailed
+          runbook: docs/troubleshooting.md#restore-drills-fail
 
       # Hosts
       - alert: MainstayDiskLow
-        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: mainstay_disk_low == 1
         for: 1m
         labels: {severity: critical}
@@ -121,9 +109,8 @@ groups:
           summary: >-
             The data disk of node {{ $labels.instance }} is almost full. If a majority of the nodes run out of space, the cluster rejects
             writes. Run `df -h /var/lib/mainstay` on that host and free some space.
-          runbook: docs/runbooks.md#mainstaydisklow
+          runbook: docs/troubleshooting.md#the-disk-is-full
       - alert: MainstayDiskSlow
-        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: rate(mainstay_log_write_seconds_sum[5m]) / rate(mainstay_log_write_seconds_count[5m]) > 0.1
         for: 2m
         labels: {severity: warning}
@@ -131,27 +118,24 @@ groups:
           summary: >-
             Disk flushes on node {{ $labels.instance }} take {{ $value | humanizeDuration }} on average, which can delay every write. Run
             `iostat -x 1` on that host to check the disk load.
-          runbook: docs/runbooks.md#mainstaydiskslow
+          runbook: docs/troubleshooting.md#requests-are-slow
       - alert: MainstayDiskStalls
-        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: max_over_time(mainstay_log_write_slowest_seconds[5m]) > 0.3
         labels: {severity: warning}
         annotations:
           summary: >-
             A disk flush on node {{ $labels.instance }} took {{ $value | humanizeDuration }}. The disk may be failing or overloaded. Run
             `journalctl -k` on that host to look for disk errors.
-          runbook: docs/runbooks.md#mainstaydiskstalls
+          runbook: docs/troubleshooting.md#requests-are-slow
       - alert: MainstayStorageDamaged
-        # Procedure: docs/troubleshooting.md#a-data-directory-is-corrupted
         expr: mainstay_storage_damaged == 1
         labels: {severity: critical}
         annotations:
           summary: >-
             Node {{ $labels.instance }} found corrupted data on its disk. If the other nodes are healthy, it rebuilds its data
             automatically. Run `mainstay status` to check, and then test the disk.
-          runbook: docs/runbooks.md#mainstaystoragedamaged
+          runbook: docs/troubleshooting.md#a-data-directory-is-corrupted
       - alert: MainstayHostStarved
-        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: rate(mainstay_ticks_late_total[5m]) / rate(mainstay_tick_lateness_seconds_count[5m]) > 0.25
         for: 2m
         labels: {severity: warning}
@@ -159,18 +143,16 @@ groups:
           summary: >-
             Node {{ $labels.instance }} is not getting enough CPU time, which can cause unnecessary leader elections. Run `top` on that host
             to see what uses the CPU.
-          runbook: docs/runbooks.md#mainstayhoststarved
+          runbook: docs/troubleshooting.md#requests-are-slow
       - alert: MainstayActorRestarts
-        # Procedure: docs/troubleshooting.md#a-node-or-a-component-keeps-restarting
         expr: increase(mainstay_actor_restarts_total[15m]) > 2
         labels: {severity: warning}
         annotations:
           summary: >-
             The component {{ $labels.actor }} on node {{ $labels.instance }} keeps failing and restarting. Run `journalctl -u mainstayd` on
             that host to see the error.
-          runbook: docs/runbooks.md#mainstayactorrestarts
+          runbook: docs/troubleshooting.md#a-node-or-a-component-keeps-restarting
       - alert: MainstayCertificateExpires
-        # Procedure: docs/security.md#renew-a-node-certificate
         expr: >-
           (mainstay_certificate_expires_timestamp_seconds > 0) - time() < 30 * 86400
           unless mainstay_certificate_expires_timestamp_seconds == mainstay_ca_certificate_expires_timestamp_seconds
@@ -179,49 +161,44 @@ groups:
           summary: >-
             The node certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. Run
             `mainstay certs rotate NODE --directory DIR` to renew it, and copy the new files to the node.
-          runbook: docs/runbooks.md#mainstaycertificateexpires
+          runbook: docs/security.md#renew-a-node-certificate
       - alert: MainstayApiCertificateExpires
-        # Procedure: docs/security.md#renew-the-api-certificate
         expr: (mainstay_api_certificate_expires_timestamp_seconds > 0) - time() < 30 * 86400
         labels: {severity: warning}
         annotations:
           summary: >-
             The API certificate of node {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. Run
             `mainstay certs api NAME --directory DIR --renew` to renew it, and copy the new files to every node.
-          runbook: docs/runbooks.md#mainstayapicertificateexpires
+          runbook: docs/security.md#renew-the-api-certificate
 
       # Clients
       - alert: MainstayClientsSlow
-        # Procedure: docs/troubleshooting.md#clients-exhaust-a-node
         expr: increase(mainstay_http_timeouts_total[10m]) > 10
         labels: {severity: warning}
         annotations:
           summary: >-
             Node {{ $labels.instance }} is disconnecting clients that send requests or read responses too slowly. Run
             `ss -tn 'sport = :7400'` on that host to list the clients.
-          runbook: docs/runbooks.md#mainstayclientsslow
+          runbook: docs/troubleshooting.md#clients-exhaust-a-node
       - alert: MainstayHandshakesFail
-        # Procedure: docs/troubleshooting.md#a-client-cannot-connect
         expr: increase(mainstay_http_handshakes_failed_total[10m]) > 10
         labels: {severity: warning}
         annotations:
           summary: >-
             TLS handshakes with node {{ $labels.instance }} are failing. Clients may be using plain HTTP, or may not trust the certificate.
             Run `openssl s_client -connect {{ $labels.instance }}` to inspect the certificate.
-          runbook: docs/runbooks.md#mainstayhandshakesfail
+          runbook: docs/troubleshooting.md#a-client-cannot-connect
       - alert: MainstayConnectionsRefused
-        # Procedure: docs/troubleshooting.md#clients-exhaust-a-node
         expr: increase(mainstay_http_connections_refused_total[10m]) > 0
         labels: {severity: warning}
         annotations:
           summary: >-
             Node {{ $labels.instance }} has reached its connection limit and is rejecting new clients. Run `ss -tn 'sport = :7400'` on that
             host to list the clients.
-          runbook: docs/runbooks.md#mainstayconnectionsrefused
+          runbook: docs/troubleshooting.md#clients-exhaust-a-node
 
       # Services and adapters
       - alert: MainstayServiceDown
-        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (max_over_time(mainstay_service_down[1m])) == 1
         for: 2m
         labels: {severity: warning}
@@ -229,9 +206,8 @@ groups:
           summary: >-
             The service {{ $labels.service }} in cluster {{ $labels.job }} is failing, cannot start or is not responding. Run
             `mainstay service list` to see the reason.
-          runbook: docs/runbooks.md#mainstayservicedown
+          runbook: docs/troubleshooting.md#a-service-fails
       - alert: MainstayCounterpartDown
-        # Procedure: docs/troubleshooting.md#an-adapter-exchanges-no-data
         expr: min by (job, adapter) (mainstay_adapter_source_up) == 0
         for: 5m
         labels: {severity: warning}
@@ -239,18 +215,16 @@ groups:
           summary: >-
             The adapter {{ $labels.adapter }} in cluster {{ $labels.job }} cannot read from its external system, so no new data is arriving.
             Run `mainstay flow status {{ $labels.adapter }}` to see the reason.
-          runbook: docs/runbooks.md#mainstaycounterpartdown
+          runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
       - alert: MainstayEffectsWait
-        # Procedure: docs/troubleshooting.md#an-adapter-exchanges-no-data
         expr: max by (job, adapter) (mainstay_adapter_effects_oldest_seconds) > 600
         labels: {severity: warning}
         annotations:
           summary: >-
             The adapter {{ $labels.adapter }} in cluster {{ $labels.job }} has been unable to deliver an outbound operation for
             {{ $value | humanizeDuration }}. Run `mainstay flow status {{ $labels.adapter }}` to see the reason.
-          runbook: docs/runbooks.md#mainstayeffectswait
+          runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
       - alert: MainstayDeadLetters
-        # Procedure: docs/troubleshooting.md#an-adapter-exchanges-no-data
         # Releases up to 0.6.0 have only the counters.
         expr: >-
           (max by (job, adapter) (mainstay_adapter_dead_letters)
@@ -262,11 +236,10 @@ groups:
           summary: >-
             The adapter {{ $labels.adapter }} in cluster {{ $labels.job }} could not process some messages and moved them to the dead-letter
             queue. Run `mainstay flow dead-letters {{ $labels.adapter }}` to list them.
-          runbook: docs/runbooks.md#mainstaydeadletters
+          runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
 
       # Missing data. The other rules are silent if their series are missing, so these rules require them.
       - alert: MainstayNotMonitored
-        # Procedure: docs/troubleshooting.md#prometheus-has-no-data
         expr: |-
           max by (job) (max_over_time(up{job=~"mainstay.*"}[1d])) unless max by (job) (up)
           or absent_over_time(up{job=~"mainstay.*"}[1d])
@@ -276,9 +249,8 @@ groups:
           summary: >-
             Prometheus has no scrape target for {{ or $labels.job "any Mainstay cluster" }}, so no other alert can fire. Run
             `mainstay status` to check the cluster, and correct the scrape configuration.
-          runbook: docs/runbooks.md#mainstaynotmonitored
+          runbook: docs/troubleshooting.md#prometheus-has-no-data
       - alert: MainstayNodeNotMonitored
-        # Procedure: docs/troubleshooting.md#prometheus-has-no-data
         expr: max by (job) (mainstay_voters) > count by (job) (up)
         for: 10m
         labels: {severity: warning}
@@ -286,9 +258,8 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} has {{ $value }} voters, but Prometheus has fewer scrape targets. Run `mainstay status` to list the
             nodes, and add the missing ones to the scrape configuration.
-          runbook: docs/runbooks.md#mainstaynodenotmonitored
+          runbook: docs/troubleshooting.md#prometheus-has-no-data
       - alert: MainstayScrapeFails
-        # Procedure: docs/troubleshooting.md#prometheus-has-no-data
         expr: up{job=~"mainstay.*"} == 0 and on (job) max by (job) (up) == 1
         for: 5m
         labels: {severity: warning}
@@ -296,9 +267,8 @@ groups:
           summary: >-
             Prometheus cannot scrape node {{ $labels.instance }}, so alerts about this node cannot fire. Run `mainstay status` to check
             whether the node is down.
-          runbook: docs/runbooks.md#mainstayscrapefails
+          runbook: docs/troubleshooting.md#prometheus-has-no-data
       - alert: MainstayMetricsMissing
-        # Procedure: docs/troubleshooting.md#prometheus-has-no-data
         expr: |-
           up{job=~"mainstay.*"} == 1 unless on (job, instance) (
             mainstay_consensus_leader and mainstay_consensus_role and mainstay_consensus_commit_index and mainstay_applied_index
@@ -320,20 +290,18 @@ groups:
           summary: >-
             Prometheus can scrape {{ $labels.instance }}, but does not receive all the metrics that the alerts need. Run `mainstay status`
             to check that this address is a node, and check the relabeling rules.
-          runbook: docs/runbooks.md#mainstaymetricsmissing
+          runbook: docs/troubleshooting.md#prometheus-has-no-data
 
       # Redundancy
       - alert: MainstayLostWrites
-        # Procedure: docs/troubleshooting.md#acknowledged-writes-were-lost
         expr: mainstay_lost_writes == 1
         labels: {severity: critical}
         annotations:
           summary: >-
             Node {{ $labels.instance }} holds acknowledged writes that the rest of cluster {{ $labels.job }} has lost, and has stopped
             serving. Keep its data directory. Run `mainstay doctor` for the recovery steps.
-          runbook: docs/runbooks.md#mainstaylostwrites
+          runbook: docs/troubleshooting.md#acknowledged-writes-were-lost
       - alert: MainstayLogConflict
-        # Procedure: docs/troubleshooting.md#acknowledged-writes-were-lost
         expr: mainstay_log_conflict == 1
         for: 1m
         labels: {severity: critical}
@@ -341,9 +309,8 @@ groups:
           summary: >-
             The log of node {{ $labels.instance }} contradicts the leader's log, so acknowledged writes may be lost. Start all nodes and
             keep every data directory. Run `mainstay doctor` to check the cluster.
-          runbook: docs/runbooks.md#mainstaylogconflict
+          runbook: docs/troubleshooting.md#acknowledged-writes-were-lost
       - alert: MainstayNoFaultTolerance
-        # Procedure: docs/troubleshooting.md#a-node-is-down
         expr: min by (job) (mainstay_voter_failures_tolerated and mainstay_voters > 1) < 1
         for: 10m
         labels: {severity: warning}
@@ -351,19 +318,17 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} will stop accepting writes if one more voter fails. Do not restart any node. Run `mainstay status` to
             see which voters do not take part.
-          runbook: docs/runbooks.md#mainstaynofaulttolerance
+          runbook: docs/troubleshooting.md#a-node-is-down
       - alert: MainstayNodeNotReady
-        # Procedure: docs/troubleshooting.md#a-node-is-not-ready
         expr: mainstay_ready == 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: >-
             Node {{ $labels.instance }} is running but is not ready, so it does not serve clients. Run `mainstay doctor` to find the cause.
-          runbook: docs/runbooks.md#mainstaynodenotready
+          runbook: docs/troubleshooting.md#a-node-is-not-ready
       # A follower's own commit index lags with it, so the comparison uses the leader's.
       - alert: MainstayFollowerLags
-        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           mainstay_applied_index + 10
           < on (job) group_left max by (job) (mainstay_consensus_commit_index offset 1m and mainstay_consensus_role offset 1m == 3)
@@ -373,10 +338,9 @@ groups:
           summary: >-
             Node {{ $labels.instance }} is more than a minute behind the leader. Its disk or network may be too slow. Run `mainstay status`
             to see whether it is catching up.
-          runbook: docs/runbooks.md#mainstayfollowerlags
+          runbook: docs/troubleshooting.md#requests-are-slow
       # An election usually counts twice. Each restart of a node explains three changes.
       - alert: MainstayLeaderChangesOften
-        # Procedure: docs/troubleshooting.md#the-leader-changes-often
         expr: |-
           max by (job) (increase(mainstay_leader_changes_total[30m])) > 6
           unless max by (job) (increase(mainstay_leader_changes_total[30m])) <= 6 + 3 * sum by (job) (resets(mainstay_uptime_seconds[30m]))
@@ -386,20 +350,18 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} keeps electing new leaders, and each election delays requests. Run `mainstay doctor` to look for a
             slow disk, a CPU shortage or network problems.
-          runbook: docs/runbooks.md#mainstayleaderchangesoften
+          runbook: docs/troubleshooting.md#the-leader-changes-often
       - alert: MainstayNodeRestarts
-        # Procedure: docs/troubleshooting.md#a-node-or-a-component-keeps-restarting
         expr: resets(mainstay_uptime_seconds[30m]) > 3
         labels: {severity: warning}
         annotations:
           summary: >-
             Node {{ $labels.instance }} has restarted {{ $value }} times in 30 minutes. Run `journalctl -u mainstayd` on that host to see
             why it exits.
-          runbook: docs/runbooks.md#mainstaynoderestarts
+          runbook: docs/troubleshooting.md#a-node-or-a-component-keeps-restarting
 
       # Clocks
       - alert: MainstayStoredTimeAhead
-        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: max by (job) (mainstay_stored_time_ahead_seconds) > 60
         for: 1m
         labels: {severity: critical}
@@ -407,18 +369,16 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} has stored timestamps that are {{ $value | humanizeDuration }} in the future, so new writes get wrong
             times. Run `mainstay time status` to compare the clocks.
-          runbook: docs/runbooks.md#mainstaystoredtimeahead
+          runbook: docs/troubleshooting.md#timestamps-are-wrong
       - alert: MainstayClocksJumped
-        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: max by (job) (abs(mainstay_clock_jump_seconds)) > 0
         labels: {severity: warning}
         annotations:
           summary: >-
             Most clocks in cluster {{ $labels.job }} jumped by {{ $value | humanizeDuration }}, so writes may have wrong times. Run
             `mainstay time status` to compare the clocks.
-          runbook: docs/runbooks.md#mainstayclocksjumped
+          runbook: docs/troubleshooting.md#timestamps-are-wrong
       - alert: MainstayTimeDiffers
-        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: |-
           max by (job) (
             abs(mainstay_cluster_time_seconds - timestamp(mainstay_cluster_time_seconds)) and changes(mainstay_cluster_time_seconds[5m]) > 0
@@ -429,9 +389,8 @@ groups:
           summary: >-
             The time of cluster {{ $labels.job }} differs from the time of Prometheus by {{ $value | humanizeDuration }}. Run
             `mainstay time status` to see which is wrong.
-          runbook: docs/runbooks.md#mainstaytimediffers
+          runbook: docs/troubleshooting.md#timestamps-are-wrong
       - alert: MainstayTimeUnconfirmed
-        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: |-
           max by (job) (mainstay_clock_confirmed) == 0
           and max by (job) (mainstay_consensus_leader) > 0 unless on (job) mainstay_build_info{version=~"0[.]5[.].*"}
@@ -440,9 +399,8 @@ groups:
         annotations:
           summary: >-
             No majority of the clocks in cluster {{ $labels.job }} agrees on the time. Run `mainstay time status` to compare the clocks.
-          runbook: docs/runbooks.md#mainstaytimeunconfirmed
+          runbook: docs/troubleshooting.md#timestamps-are-wrong
       - alert: MainstayClockSkew
-        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: abs(mainstay_clock_difference_seconds) > 2
         for: 5m
         labels: {severity: warning}
@@ -450,11 +408,10 @@ groups:
           summary: >-
             The clock of node {{ $labels.instance }} differs from the cluster time by {{ $value | humanizeDuration }}. Run
             `mainstay time status`, and repair time synchronization on that host.
-          runbook: docs/runbooks.md#mainstayclockskew
+          runbook: docs/troubleshooting.md#timestamps-are-wrong
 
       # Backups that are missing or untested
       - alert: MainstayBackupMissing
-        # Procedure: docs/troubleshooting.md#backups-fail
         expr: |-
           max by (job) (up{job=~"mainstay.*"}) == 1
           unless on (job) mainstay_service_backup_restorable_until_timestamp_seconds
@@ -464,9 +421,8 @@ groups:
           summary: >-
             No backup service is running in cluster {{ $labels.job }}, so new writes are not backed up. Run `mainstay service list` to see
             whether the service is defined.
-          runbook: docs/runbooks.md#mainstaybackupmissing
+          runbook: docs/troubleshooting.md#backups-fail
       - alert: MainstayBackupProblem
-        # Procedure: docs/troubleshooting.md#backups-fail
         expr: max by (job, service) (mainstay_service_backup_problem) == 1
         for: 5m
         labels: {severity: warning}
@@ -474,9 +430,8 @@ groups:
           summary: >-
             The backup service {{ $labels.service }} in cluster {{ $labels.job }} reports a problem. Run `mainstay backup status` to read
             it.
-          runbook: docs/runbooks.md#mainstaybackupproblem
+          runbook: docs/troubleshooting.md#backups-fail
       - alert: MainstayDrillMissing
-        # Procedure: docs/troubleshooting.md#restore-drills-fail
         expr: |-
           max by (job) (mainstay_service_backup_restorable_until_timestamp_seconds)
           unless on (job) mainstay_service_drill_passed_timestamp_seconds
@@ -486,9 +441,8 @@ groups:
           summary: >-
             No drill service tests the backup of cluster {{ $labels.job }}, so the backup is not known to be restorable. Run
             `mainstay service list` to see whether the service is defined.
-          runbook: docs/runbooks.md#mainstaydrillmissing
+          runbook: docs/troubleshooting.md#restore-drills-fail
       - alert: MainstayDrillOld
-        # Procedure: docs/troubleshooting.md#restore-drills-fail
         expr: |-
           time() - max by (job, service) (mainstay_service_drill_passed_timestamp_seconds) > 8 * 86400
           or max by (job, service) (mainstay_service_drill_passed_timestamp_seconds) == 0
@@ -498,11 +452,10 @@ groups:
           summary: >-
             The drill service {{ $labels.service }} has not restored the backup of cluster {{ $labels.job }} successfully in the last 8
             days. Run `mainstay backup status` to see the reason.
-          runbook: docs/runbooks.md#mainstaydrillold
+          runbook: docs/troubleshooting.md#restore-drills-fail
 
       # Forecasts. The short range ignores a single drop in free space, such as a snapshot transfer, because it is shorter than `for`.
       - alert: MainstayDiskFullSoon
-        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: predict_linear(mainstay_disk_free_bytes[1h], 4 * 3600) < 0 and predict_linear(mainstay_disk_free_bytes[10m], 4 * 3600) < 0
         for: 15m
         labels: {severity: critical}
@@ -510,9 +463,8 @@ groups:
           summary: >-
             At the current rate, the data disk of node {{ $labels.instance }} will be full within 4 hours. Run `df -h /var/lib/mainstay` on
             that host and free some space.
-          runbook: docs/runbooks.md#mainstaydiskfullsoon
+          runbook: docs/troubleshooting.md#the-disk-is-full
       - alert: MainstayDiskFillingUp
-        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: predict_linear(mainstay_disk_free_bytes[6h], 24 * 3600) < 0 and predict_linear(mainstay_disk_free_bytes[1h], 24 * 3600) < 0
         for: 70m
         labels: {severity: warning}
@@ -520,9 +472,8 @@ groups:
           summary: >-
             At the current rate, the data disk of node {{ $labels.instance }} will be full within 24 hours. Run `df -h /var/lib/mainstay` on
             that host and free some space.
-          runbook: docs/runbooks.md#mainstaydiskfillingup
+          runbook: docs/troubleshooting.md#the-disk-is-full
       - alert: MainstayDiskAlmostFull
-        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: mainstay_disk_free_bytes / (mainstay_disk_size_bytes > 0) < 0.05
         for: 10m
         labels: {severity: warning}
@@ -530,9 +481,8 @@ groups:
           summary: >-
             Only {{ $value | humanizePercentage }} of the data disk of node {{ $labels.instance }} is free. Run `df -h /var/lib/mainstay` on
             that host and free some space.
-          runbook: docs/runbooks.md#mainstaydiskalmostfull
+          runbook: docs/troubleshooting.md#the-disk-is-full
       - alert: MainstayStoreNearLimit
-        # Procedure: docs/troubleshooting.md#the-disk-is-full
         expr: |-
           mainstay_records_used_bytes / (mainstay_records_map_bytes > 0) > 0.6
           or mainstay_log_used_bytes / (mainstay_log_map_bytes > 0) > 0.5
@@ -542,9 +492,8 @@ groups:
           summary: >-
             The record store or the log of node {{ $labels.instance }} has reached {{ $value | humanizePercentage }} of its maximum size.
             Run `mainstay doctor`, and raise storage.record_map_max or storage.log_map_max.
-          runbook: docs/runbooks.md#mainstaystorenearlimit
+          runbook: docs/troubleshooting.md#the-disk-is-full
       - alert: MainstayFileDescriptorsLow
-        # Procedure: docs/troubleshooting.md#clients-exhaust-a-node
         expr: mainstay_process_open_fds / (mainstay_process_max_fds > 0) > 0.8
         for: 10m
         labels: {severity: warning}
@@ -552,29 +501,26 @@ groups:
           summary: >-
             Node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors. Run `ss -tn 'sport = :7400'` on that
             host to list the clients.
-          runbook: docs/runbooks.md#mainstayfiledescriptorslow
+          runbook: docs/troubleshooting.md#clients-exhaust-a-node
       - alert: MainstayBuffersFull
-        # Procedure: docs/troubleshooting.md#clients-exhaust-a-node
         expr: increase(mainstay_http_buffer_refusals_total[10m]) > 0
         labels: {severity: warning}
         annotations:
           summary: >-
             Node {{ $labels.instance }} is rejecting large requests or responses, because slow clients use up its transfer memory. Run
             `ss -tn 'sport = :7400'` on that host to list the clients.
-          runbook: docs/runbooks.md#mainstaybuffersfull
+          runbook: docs/troubleshooting.md#clients-exhaust-a-node
       - alert: MainstayCaCertificateExpires
-        # Procedure: docs/security.md#replace-the-certificate-authority
         expr: (min by (job) (mainstay_ca_certificate_expires_timestamp_seconds > 0)) - time() < 90 * 86400
         labels: {severity: warning}
         annotations:
           summary: >-
             The certificate authority (CA) of cluster {{ $labels.job }} expires in {{ $value | humanizeDuration }}. After that, the nodes
             cannot connect to each other. Run `mainstay certs init-ca` to start replacing it.
-          runbook: docs/runbooks.md#mainstaycacertificateexpires
+          runbook: docs/security.md#replace-the-certificate-authority
 
       # Error budget for the availability target of 99.99%. The limits are 14.4 and 6 times the budget of 0.01%.
       - alert: MainstayErrorBudgetBurnsFast
-        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           max by (job) (
             sum_over_time(job_cause:mainstay_requests_failed:rate5m[1h]) / sum_over_time(job_cause:mainstay_requests:rate5m[1h]) > 0.00144
@@ -587,9 +533,8 @@ groups:
           summary: >-
             In the last hour, {{ $value | humanizePercentage }} of the requests to cluster {{ $labels.job }} failed or took more than a
             second. At this rate, a month's error budget lasts two days or less. Run `mainstay doctor` to find the cause.
-          runbook: docs/runbooks.md#mainstayerrorbudgetburnsfast
+          runbook: docs/troubleshooting.md#requests-are-slow
       - alert: MainstayErrorBudgetBurnsSlowly
-        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           max by (job) (
             sum_over_time(job_cause:mainstay_requests_failed:rate5m[6h]) / sum_over_time(job_cause:mainstay_requests:rate5m[6h]) > 0.0006
@@ -603,10 +548,9 @@ groups:
           summary: >-
             In the last 6 hours, {{ $value | humanizePercentage }} of the requests to cluster {{ $labels.job }} failed or took more than a
             second. At this rate, a month's error budget lasts five days or less. Run `mainstay doctor` to find the cause.
-          runbook: docs/runbooks.md#mainstayerrorbudgetburnsslowly
+          runbook: docs/troubleshooting.md#requests-are-slow
       # The baseline is the hour around this time last week (167h30m ago). Without data for that hour, it is the previous day.
       - alert: MainstayWriteLatencyUnusual
-        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           (histogram_quantile(0.95, sum by (job, le) (rate(mainstay_write_seconds_bucket[10m]))) > 0.005)
           > 3 * (
@@ -620,9 +564,8 @@ groups:
           summary: >-
             Writes to cluster {{ $labels.job }} take more than three times as long as usual. The 95th percentile is
             {{ $value | humanizeDuration }}. Run `mainstay doctor` to find the cause.
-          runbook: docs/runbooks.md#mainstaywritelatencyunusual
+          runbook: docs/troubleshooting.md#requests-are-slow
       - alert: MainstayReadLatencyUnusual
-        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           (histogram_quantile(0.95, sum by (job, le) (rate(mainstay_read_barrier_seconds_bucket[10m]))) > 0.005)
           > 3 * (
@@ -636,9 +579,8 @@ groups:
           summary: >-
             Reads from cluster {{ $labels.job }} wait more than three times as long as usual. The 95th percentile is
             {{ $value | humanizeDuration }}. Run `mainstay doctor` to find the cause.
-          runbook: docs/runbooks.md#mainstayreadlatencyunusual
+          runbook: docs/troubleshooting.md#requests-are-slow
       - alert: MainstayFlushTimeUnusual
-        # Procedure: docs/troubleshooting.md#requests-are-slow
         expr: |-
           (histogram_quantile(0.95, sum by (job, instance, le) (rate(mainstay_log_write_seconds_bucket[10m]))) > 0.005)
           > 3 * (
@@ -652,47 +594,42 @@ groups:
           summary: >-
             Disk flushes on node {{ $labels.instance }} take more than three times as long as usual. The 95th percentile is
             {{ $value | humanizeDuration }}. Run `iostat -x 1` on that host to check the disk load.
-          runbook: docs/runbooks.md#mainstayflushtimeunusual
+          runbook: docs/troubleshooting.md#requests-are-slow
 
       # Faulty services and adapters
       - alert: MainstayServiceQuarantined
-        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (mainstay_service_quarantined) == 1
         labels: {severity: critical}
         annotations:
           summary: >-
             The service {{ $labels.service }} crashed a node of cluster {{ $labels.job }}, and is now stopped on all nodes. Run
             `mainstay service list` to see the reason.
-          runbook: docs/runbooks.md#mainstayservicequarantined
+          runbook: docs/troubleshooting.md#a-service-fails
       - alert: MainstayAdapterQuarantined
-        # Procedure: docs/troubleshooting.md#an-adapter-exchanges-no-data
         expr: max by (job, adapter) (mainstay_adapter_quarantined) == 1
         labels: {severity: critical}
         annotations:
           summary: >-
             The adapter {{ $labels.adapter }} crashed a node of cluster {{ $labels.job }}, and is now stopped on all nodes. Run
             `mainstay doctor` to see the reason.
-          runbook: docs/runbooks.md#mainstayadapterquarantined
+          runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
       - alert: MainstayServiceDeadLetters
-        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (mainstay_service_dead_letters) > 0
         labels: {severity: warning}
         annotations:
           summary: >-
             The service {{ $labels.service }} in cluster {{ $labels.job }} could not process some changes and has skipped them. Run
             `mainstay service dead-letters {{ $labels.service }}` to list them.
-          runbook: docs/runbooks.md#mainstayservicedeadletters
+          runbook: docs/troubleshooting.md#a-service-fails
       - alert: MainstayServiceWritesRejected
-        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: sum by (job, service) (increase(mainstay_service_rejected_writes_total[15m])) > 0
         labels: {severity: warning}
         annotations:
           summary: >-
             Cluster {{ $labels.job }} has rejected writes of the service {{ $labels.service }}. Run `mainstay service list` to see the
             reason.
-          runbook: docs/runbooks.md#mainstayservicewritesrejected
+          runbook: docs/troubleshooting.md#a-service-fails
       - alert: MainstayServiceStuck
-        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (mainstay_service_stuck) == 1
         for: 5m
         labels: {severity: warning}
@@ -700,9 +637,8 @@ groups:
           summary: >-
             The service {{ $labels.service }} in cluster {{ $labels.job }} is running but makes no progress. Run `mainstay service list` to
             see the reason.
-          runbook: docs/runbooks.md#mainstayservicestuck
+          runbook: docs/troubleshooting.md#a-service-fails
       - alert: MainstayServiceLags
-        # Procedure: docs/troubleshooting.md#a-service-fails
         expr: max by (job, service) (mainstay_service_lag_seconds) > 300
         for: 5m
         labels: {severity: warning}
@@ -710,11 +646,10 @@ groups:
           summary: >-
             The service {{ $labels.service }} in cluster {{ $labels.job }} is {{ $value | humanizeDuration }} behind the change feed. Run
             `mainstay service list` to see the reason.
-          runbook: docs/runbooks.md#mainstayservicelags
+          runbook: docs/troubleshooting.md#a-service-fails
 
       # Zones and regions. Every node reports the state of its region, and the leader's report is the most recent one.
       - alert: MainstayZoneDown
-        # Procedure: docs/site-incidents.md#a-zone-is-lost
         expr: |-
           quantile by (job, zone) (0.5, mainstay_zone_voters_connected) == 0
           and max by (job, zone) (mainstay_zone_voters) > 0
@@ -724,9 +659,8 @@ groups:
           summary: >-
             Most nodes of cluster {{ $labels.job }} cannot reach the zone {{ $labels.zone }}. One more failure may stop the cluster. Run
             `mainstay status` to see which nodes respond.
-          runbook: docs/runbooks.md#mainstayzonedown
+          runbook: docs/site-incidents.md#a-zone-is-lost
       - alert: MainstayZoneLayoutUnsafe
-        # Procedure: docs/sites.md#set-up-zones
         expr: |-
           min by (job, zone) (mainstay_zone_loss_tolerated) == 0
           and on (job) count by (job) (max by (job, zone) (mainstay_zone_voters) > 0) > 1
@@ -736,9 +670,8 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} would lose its quorum with the zone {{ $labels.zone }}. Run `mainstay doctor` to see how the voters
             are distributed.
-          runbook: docs/runbooks.md#mainstayzonelayoutunsafe
+          runbook: docs/sites.md#set-up-zones
       - alert: MainstayZoneLinkSlow
-        # Procedure: docs/site-incidents.md#a-link-between-zones-is-slow-or-down
         expr: |-
           max by (job) (
             (mainstay_link_rtt_seconds > on (job, instance) group_left mainstay_election_timeout_seconds / 5)
@@ -750,9 +683,8 @@ groups:
           summary: >-
             A round trip between two nodes of cluster {{ $labels.job }} takes {{ $value | humanizeDuration }}, which is too long for its
             election timeout. Run `mainstay doctor` to see which zones are affected.
-          runbook: docs/runbooks.md#mainstayzonelinkslow
+          runbook: docs/site-incidents.md#a-link-between-zones-is-slow-or-down
       - alert: MainstayRegionLinkStopped
-        # Procedure: docs/site-incidents.md#the-link-has-stopped
         expr: max by (job) (mainstay_region_link_stopped == 1 and on (job, instance) mainstay_consensus_role == 3)
         for: 1m
         labels: {severity: critical}
@@ -760,9 +692,8 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} has stopped receiving changes from the other region, and will not recover by itself. Run
             `mainstay region status` to see the cause.
-          runbook: docs/runbooks.md#mainstayregionlinkstopped
+          runbook: docs/site-incidents.md#the-link-has-stopped
       - alert: MainstayRegionLags
-        # Procedure: docs/site-incidents.md#the-link-is-cut
         expr: |-
           max by (job) (
             (mainstay_region_lag_seconds > 60 or mainstay_region_unacknowledged_seconds > 60)
@@ -774,9 +705,8 @@ groups:
           summary: >-
             Replication between cluster {{ $labels.job }} and the other region is {{ $value | humanizeDuration }} behind. The link may be
             cut, or the other region may be lost. Run `mainstay region status` to see the reason.
-          runbook: docs/runbooks.md#mainstayregionlags
+          runbook: docs/site-incidents.md#the-link-is-cut
       - alert: MainstayRegionLeaseExpired
-        # Procedure: docs/site-incidents.md#the-lease-has-expired
         expr: |-
           max by (job) (
             mainstay_region_lease_valid == 0
@@ -789,9 +719,8 @@ groups:
           summary: >-
             The lease of cluster {{ $labels.job }} has expired, so it rejects writes to its homes and runs no adapters. Run
             `mainstay region status` to see why the peer does not renew the lease.
-          runbook: docs/runbooks.md#mainstayregionleaseexpired
+          runbook: docs/site-incidents.md#the-lease-has-expired
       - alert: MainstayRegionHoldLow
-        # Procedure: docs/site-incidents.md#the-link-is-cut
         expr: |-
           max by (job) (
             (mainstay_region_hold_remaining_seconds < mainstay_region_unacknowledged_seconds)
@@ -803,18 +732,16 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} keeps its unsent changes for only {{ $value | humanizeDuration }} more. After that, one region must
             join again from a backup. Run `mainstay region status` to see why the link is down.
-          runbook: docs/runbooks.md#mainstayregionholdlow
+          runbook: docs/site-incidents.md#the-link-is-cut
       - alert: MainstayRegionNotJoined
-        # Procedure: docs/site-incidents.md#the-peer-has-not-joined
         expr: max by (job) (mainstay_region_peer_joined == 0 and on (job, instance) mainstay_consensus_role == 3)
         for: 6h
         labels: {severity: warning}
         annotations:
           summary: >-
             Cluster {{ $labels.job }} is still waiting for its second region to join. Run `mainstay region status` to see what is missing.
-          runbook: docs/runbooks.md#mainstayregionnotjoined
+          runbook: docs/site-incidents.md#the-peer-has-not-joined
       - alert: MainstayRegionConflicts
-        # Procedure: docs/site-incidents.md#settle-conflicts
         expr: max by (job) (mainstay_region_conflicts_undecided > 0 and on (job, instance) mainstay_consensus_role == 3)
         for: 5m
         labels: {severity: warning}
@@ -822,9 +749,8 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} has {{ $value }} conflicts between regions that need a decision. Run `mainstay conflict list` to list
             them.
-          runbook: docs/runbooks.md#mainstayregionconflicts
+          runbook: docs/site-incidents.md#settle-conflicts
       - alert: MainstayRegionClockOffset
-        # Procedure: docs/troubleshooting.md#timestamps-are-wrong
         expr: max by (job) (abs(mainstay_region_clock_offset_seconds) > 0.5 and on (job, instance) mainstay_consensus_role == 3)
         for: 10m
         labels: {severity: warning}
@@ -832,9 +758,8 @@ groups:
           summary: >-
             The clocks of cluster {{ $labels.job }} and the other region differ by {{ $value | humanizeDuration }}. Run
             `mainstay time status` in both regions to find the wrong clocks.
-          runbook: docs/runbooks.md#mainstayregionclockoffset
+          runbook: docs/troubleshooting.md#timestamps-are-wrong
       - alert: MainstayRegionArbiterDown
-        # Procedure: docs/site-incidents.md#the-arbiter-is-down
         expr: |-
           max by (job) (
             mainstay_region_arbiter_ready == 0
@@ -846,10 +771,9 @@ groups:
         annotations:
           summary: >-
             Cluster {{ $labels.job }} cannot use its arbiter, so take-over is not automatic. Run `mainstay region status` to see the reason.
-          runbook: docs/runbooks.md#mainstayregionarbiterdown
+          runbook: docs/site-incidents.md#the-arbiter-is-down
       # Every finding of the doctor. A drain and a mix of releases are normal for an hour.
       - alert: MainstayFinding
-        # Procedure: docs/troubleshooting.md#first-steps
         expr: |-
           max by (job, code, severity, subject) (
             mainstay_finding{severity=~"critical|warning", code!~"version-mix|forgotten-drain"}
@@ -861,7 +785,7 @@ groups:
           summary: >-
             Cluster {{ $labels.job }} reports {{ $labels.code }} for {{ $labels.subject }}. Run `mainstay doctor --strict` to see the
             evidence and the fix.
-          runbook: docs/runbooks.md#mainstayfinding
+          runbook: docs/troubleshooting.md#first-steps
 
   # The requests that count toward the error budget, and those of them that failed (cause "error") or took more than a second ("slow").
   # Clients move away from a node that is draining or restarting, so the failures on such a node do not count.

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/utf8.hpp"
+#include "runtime/doctor/runbooks.hpp"
 #include "runtime/doctor/wording.hpp"
 #include "runtime/sys/file.hpp"
 
@@ -169,8 +170,10 @@ std::string summary_of(const doctor::Problem& problem, bool chinese) {
 
 std::string runbook_link(const Message& message, const doctor::Problem& problem) {
   std::string runbook = doctor::runbook_of(problem.code, problem.params);
-  if (message.console_url.empty()) return runbook;
-  // For example, "docs/page.md#section" becomes "CONSOLE/#/manual/page/section".
+  if (message.console_url.empty())
+    return message.chinese ? doctor::chinese_runbook_of(problem.code, problem.params) : runbook;
+  // For example, "docs/page.md#section" becomes "CONSOLE/#/manual/page/section". The console shows
+  // that section in the reader's language.
   const std::size_t hash = runbook.find('#');
   return message.console_url + "/#/manual/" + sys::Path{runbook.substr(0, hash)}.stem().string() +
          (hash == std::string::npos ? "" : "/" + runbook.substr(hash + 1));

@@ -58,7 +58,7 @@ void answer_uncached(const Call& call, std::string body) {
 
 Result<json::Value> sign_in_body(const Call& call, const oidc::Provider* provider) {
   if (provider == nullptr)
-    return fail(Errc::not_found, "single sign-on is not set up on this node. See docs/sign-in.md");
+    return fail(Errc::not_found, "single sign-on is not set up on this node. See docs/security.md");
   if (call.request.body.size() > sign_in_bytes_max)
     return fail(Errc::too_large, fmt::format("the body exceeds {} bytes", sign_in_bytes_max));
   return body_of(call.request);

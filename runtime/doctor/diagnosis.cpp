@@ -11,6 +11,7 @@
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/doctor/runbooks.hpp"
 #include "runtime/doctor/wording.hpp"
 
 namespace mainstay::doctor {

@@ -85,12 +85,6 @@ std::span<const Condition> visibility_conditions();
 // the local host as `host`.
 std::vector<const Condition*> catalogue(std::span<const Condition> host = {});
 
-// Returns the section of the manual that explains how to respond, such as
-// "docs/runbooks.md#mainstaydown".
-std::string runbook_of(std::string_view condition);
-// Returns the section for one finding, whose parameters may select a more specific section.
-std::string runbook_of(std::string_view condition, const json::Value& params);
-
 struct Finding {
   const Condition* condition = nullptr;
   std::string subject, evidence, mend;

@@ -1,6 +1,9 @@
-// Maps each condition of `mainstay doctor` to the page of the manual that explains how to respond.
-// If an alert reports the same problem, the condition uses that alert's runbook.
-#include <utility>
+#include "runtime/doctor/runbooks.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include <fmt/format.h>
 
 #include "runtime/doctor/findings.hpp"
 
@@ -8,136 +11,144 @@ namespace mainstay::doctor {
 
 namespace {
 
-constexpr std::pair<std::string_view, std::string_view> runbooks[] = {
-    {"actor-restarting", "runbooks.md#mainstayactorrestarts"},
-    {"adapter-paused", "operations.md#manage-adapters"},
-    {"adapter-quarantined", "runbooks.md#mainstayadapterquarantined"},
-    {"adapter-renamed", "integration/definition.md#rename-an-adapter"},
-    {"adapter-setup", "integration/dead-letters.md#check-notices"},
-    {"adapter-without-node", "operations.md#manage-adapters"},
-    {"alerts-differ", "monitoring.md#set-up-alerts"},
-    {"alerts-failing", "monitoring.md#when-a-delivery-fails"},
-    {"alerts-invalid", "operations-reference.md#alert-settings"},
-    {"apply-lag", "runbooks.md#mainstayfollowerlags"},
-    {"backup-definitions-differ", "runbooks.md#mainstaybackupproblem"},
-    {"backup-diverged", "runbooks.md#mainstaybackupproblem"},
-    {"backup-gone", "runbooks.md#mainstaybackupmissing"},
-    {"backup-missing", "runbooks.md#mainstaybackupmissing"},
-    {"backup-none", "runbooks.md#mainstaybackupmissing"},
-    {"backup-overdue", "runbooks.md#mainstaybackupold"},
-    {"backup-prune-failed", "backup.md#delete-old-backups"},
-    {"backup-rivals", "backup.md#retire-a-cluster"},
-    {"backup-stands-still", "runbooks.md#mainstaybackupold"},
-    {"certificate-expired", "runbooks.md#mainstaycertificateexpires"},
-    {"certificate-expiring", "runbooks.md#mainstaycertificateexpires"},
-    {"certificate-unusable", "security.md#renew-a-node-certificate"},
-    {"clock-skew", "runbooks.md#mainstayclockskew"},
-    {"clocks-jumped", "runbooks.md#mainstayclocksjumped"},
-    {"counterpart-differs", "integration/dead-letters.md#resolve-a-discrepancy"},
-    {"counterpart-left-alone", "runbooks.md#mainstaycounterpartdown"},
-    {"dead-letters", "runbooks.md#mainstaydeadletters"},
-    {"declaration-missing", "integration/dead-letters.md#add-a-missing-declaration"},
-    {"definition-mistaken", "integration/definition.md"},
-    {"definition-removed", "operations.md#remove-an-adapter-or-a-service"},
-    {"definitions-differ", "integration/definition.md"},
-    {"disk-filling", "runbooks.md#mainstaydiskalmostfull"},
-    {"disk-forecast", "operations.md#free-disk-space"},
-    {"disk-full-soon", "operations.md#free-disk-space"},
-    {"disk-low", "runbooks.md#mainstaydisklow"},
-    {"doubtful-documents", "integration/dead-letters.md#check-notices"},
-    {"drill-failed", "runbooks.md#mainstaydrillfailed"},
-    {"drill-gone", "runbooks.md#mainstaydrillmissing"},
-    {"drill-none", "runbooks.md#mainstaydrillmissing"},
-    {"drill-old", "runbooks.md#mainstaydrillold"},
-    {"even-voters", "operations.md#add-a-node"},
-    {"forgotten-drain", "operations.md#drain-a-node"},
-    {"heartbeat-overdue", "runbooks.md#mainstaycounterpartdown"},
-    {"lane-stuck", "runbooks.md#mainstayeffectswait"},
-    {"lasting-overload", "troubleshooting.md#requests-are-slow"},
-    {"leader-flapping", "runbooks.md#mainstayleaderchangesoften"},
-    {"learner-stuck", "troubleshooting.md#a-membership-change-fails"},
-    {"log-conflict", "runbooks.md#mainstaylogconflict"},
-    {"lost-writes", "runbooks.md#mainstaylostwrites"},
-    {"majority-lost", "disaster-recovery.md"},
-    {"no-hash-majority", "runbooks.md#mainstaynohashmajority"},
-    {"no-leader", "runbooks.md#mainstaynoleader"},
-    {"no-quorum", "runbooks.md#mainstaynoleader"},
-    {"nobody-answers", "runbooks.md#mainstaydown"},
-    {"node-cannot-run", "high-availability.md#access-tests"},
-    {"node-crashing", "runbooks.md#mainstaynoderestarts"},
-    {"node-repaired", "runbooks.md#mainstaystoragedamaged"},
-    {"not-a-member", "troubleshooting.md#a-node-is-not-ready"},
-    {"not-formed", "troubleshooting.md#a-node-is-not-ready"},
-    {"not-ready", "runbooks.md#mainstaynodenotready"},
-    {"one-failure-from-no-quorum", "runbooks.md#mainstaynofaulttolerance"},
-    {"queue-saturated", "troubleshooting.md#requests-are-slow"},
-    {"reconciliation-old", "integration/dead-letters.md#resolve-a-discrepancy"},
-    {"region-arbiter", "runbooks.md#mainstayregionarbiterdown"},
-    {"region-arbiter-certificate", "security.md#renew-the-arbiters-certificates"},
-    {"region-arbiter-unmarked", "sites.md#add-an-arbiter"},
-    {"region-clock-offset", "runbooks.md#mainstayregionclockoffset"},
-    {"region-conflicts", "runbooks.md#mainstayregionconflicts"},
-    {"region-hold-low", "runbooks.md#mainstayregionholdlow"},
-    {"region-definitions-missing", "sites.md#when-homes-can-move"},
-    {"region-homes-away", "site-incidents.md#a-region-returns"},
-    {"region-lag", "runbooks.md#mainstayregionlags"},
-    {"region-lease-expired", "runbooks.md#mainstayregionleaseexpired"},
-    {"region-link-down", "site-incidents.md#the-link-is-cut"},
-    {"region-link-paused", "site-incidents.md#the-link-is-cut"},
-    {"region-link-stopped", "runbooks.md#mainstayregionlinkstopped"},
-    {"region-not-joined", "runbooks.md#mainstayregionnotjoined"},
-    {"region-taken-over", "site-incidents.md#a-region-is-lost"},
-    {"region-unacknowledged", "runbooks.md#mainstayregionlags"},
-    {"region-writes-ahead", "site-incidents.md#writes-are-dated-in-the-future"},
-    {"replica-differs", "runbooks.md#mainstayreplicadiffers"},
-    {"scrub-damage", "runbooks.md#mainstaystoragedamaged"},
-    {"service-dead-letters", "runbooks.md#mainstayservicedeadletters"},
-    {"service-lagging", "runbooks.md#mainstayservicelags"},
-    {"service-paused", "operations.md#manage-services"},
-    {"service-quarantined", "runbooks.md#mainstayservicequarantined"},
-    {"service-stuck", "runbooks.md#mainstayservicestuck"},
-    {"program-cannot-start", "actor-code.md#deploy-and-roll-back"},
-    {"service-code-differs", "actor-code.md#compare-nodes-and-regions"},
-    {"region-code-differs", "actor-code.md#compare-nodes-and-regions"},
-    {"service-writes-rejected", "runbooks.md#mainstayservicewritesrejected"},
-    {"shared-host", "operations.md#replace-a-node"},
-    {"sign-in-failing", "sign-in.md#when-signing-in-fails"},
-    {"single-voter", "operations.md#add-a-node"},
-    {"single-zone", "zones.md#choose-a-layout"},
-    {"slow-disk", "runbooks.md#mainstaydiskslow"},
-    {"starved-host", "runbooks.md#mainstayhoststarved"},
-    {"stored-time-ahead", "runbooks.md#mainstaystoredtimeahead"},
-    {"stuck-peer", "runbooks.md#mainstayfollowerlags"},
-    {"time-differs", "runbooks.md#mainstaytimediffers"},
-    {"time-unconfirmed", "runbooks.md#mainstaytimeunconfirmed"},
-    {"unreachable-node", "runbooks.md#mainstaynodeunreachable"},
-    {"upgrade-waits", "runbooks.md#mainstayupgradewaits"},
-    {"verification-waits", "disaster-recovery.md"},
-    {"version-mix", "runbooks.md#mainstayreleasesmixed"},
-    {"version-not-finalized", "upgrade.md#finalize-the-upgrade"},
-    {"work-stopped", "operations.md#resume-stopped-work"},
-    {"writes-unknown", "runbooks.md#mainstaywritesunknown"},
-    {"zone-down", "site-incidents.md#a-zone-is-lost"},
-    {"zone-holds-majority", "zones.md#choose-a-layout"},
-    {"zone-isolated", "zones.md#run-a-zone-drill"},
-    {"zone-label-missing", "zones.md#label-the-nodes"},
-    {"zone-link-down", "site-incidents.md#a-link-between-zones-is-slow-or-down"},
-    {"zone-link-slow", "zones.md#choose-a-layout"},
+struct Procedure {
+  std::string_view page;  // clients/console/build.sh must copy it.
+  std::string_view anchor;
+  std::string_view chinese_anchor;
+  std::string_view conditions;  // Separated by spaces.
 };
+
+// "certificate:KIND" stands for the findings whose parameter `certificate` is KIND.
+constexpr Procedure procedures[] = {
+    {"actor-code", "compare-nodes-and-regions", "比较节点和地域",
+     "region-code-differs service-code-differs"},
+    {"actor-code", "deploy-and-roll-back", "部署和回滚", "program-cannot-start"},
+    {"backup", "delete-old-backups", "删除旧备份", "backup-prune-failed"},
+    {"backup", "retire-a-cluster", "停用集群", "backup-rivals"},
+    {"data-model", "indexes", "索引", "index-not-ready"},
+    {"disaster-recovery", "choose-a-scenario", "判断故障场景", "majority-lost"},
+    {"disaster-recovery", "what-changes-after-a-restore", "恢复后有哪些变化",
+     "adapter-in-doubt verification-waits"},
+    {"high-availability", "access-tests", "访问测试", "node-cannot-run"},
+    {"install", "host-requirements", "主机要求", "network-disk shared-disk"},
+    {"integration/dead-letters", "add-a-missing-declaration", "补充缺少的声明",
+     "declaration-missing"},
+    {"integration/dead-letters", "check-notices", "核查提示", "adapter-setup doubtful-documents"},
+    {"integration/dead-letters", "resolve-a-discrepancy", "处理对账差异",
+     "counterpart-differs reconciliation-old"},
+    {"monitoring", "set-up-alerts", "配置告警", "alerts-differ"},
+    {"monitoring", "when-a-delivery-fails", "投递失败时", "alerts-failing"},
+    {"operations-reference", "alert-settings", "告警配置项", "alerts-invalid"},
+    {"operations", "add-a-node", "添加节点", "even-voters single-voter"},
+    {"operations", "drain-a-node", "排空节点", "forgotten-drain"},
+    {"operations", "free-disk-space", "释放磁盘空间", "disk-forecast disk-full-soon"},
+    {"operations", "manage-adapters", "管理适配器", "adapter-paused adapter-without-node"},
+    {"operations", "manage-services", "管理服务", "service-paused"},
+    {"operations", "remove-an-adapter-or-a-service", "移除适配器或服务", "definition-removed"},
+    {"operations", "replace-a-node", "替换节点", "shared-host"},
+    {"operations", "resume-stopped-work", "继续已停止的工作", "work-stopped"},
+    {"security", "create-a-token", "创建令牌", "token-expired token-expiring"},
+    {"security", "renew-a-node-certificate", "续期节点证书",
+     "certificate-expired certificate-expiring certificate-mismatch certificate-unusable"},
+    {"security", "renew-the-api-certificate", "续期-api-证书", "certificate:api"},
+    {"security", "renew-the-arbiters-certificates", "续期仲裁节点的证书",
+     "region-arbiter-certificate"},
+    {"security", "replace-the-certificate-authority", "更换证书颁发机构", "certificate:ca"},
+    {"security", "security-model", "安全模型", "auth-off tls-off"},
+    {"security", "when-signing-in-fails", "登录失败时", "sign-in-failing"},
+    {"site-incidents", "a-link-between-zones-is-slow-or-down", "可用区之间的链路缓慢或中断",
+     "zone-link-down zone-link-slow"},
+    {"site-incidents", "a-region-is-lost", "地域故障", "region-taken-over"},
+    {"site-incidents", "a-region-returns", "故障地域恢复", "region-homes-away"},
+    {"site-incidents", "a-zone-is-lost", "可用区故障", "zone-down"},
+    {"site-incidents", "settle-conflicts", "处理冲突", "region-conflicts"},
+    {"site-incidents", "the-arbiter-is-down", "仲裁节点不可用", "region-arbiter"},
+    {"site-incidents", "the-lease-has-expired", "租约过期", "region-lease-expired"},
+    {"site-incidents", "the-link-has-stopped", "链路已停止", "region-link-stopped"},
+    {"site-incidents", "the-link-is-cut", "链路中断",
+     "region-hold-low region-lag region-link-down region-link-paused region-unacknowledged"},
+    {"site-incidents", "the-peer-has-not-joined", "对端尚未加入", "region-not-joined"},
+    {"site-incidents", "writes-are-dated-in-the-future", "写入时间超前", "region-writes-ahead"},
+    {"sites", "add-an-arbiter", "添加仲裁节点", "region-arbiter-unmarked"},
+    {"sites", "set-up-zones", "配置多可用区",
+     "single-zone zone-holds-majority zone-isolated zone-label-missing"},
+    {"sites", "when-homes-can-move", "写入权迁移的条件", "region-definitions-missing"},
+    {"troubleshooting", "a-client-cannot-connect", "客户端无法连接",
+     "node-not-trusted not-for-this-token token-missing token-refused wrong-cluster"},
+    {"troubleshooting", "a-copy-of-a-host-writes-to-the-repository", "主机的副本向备份仓库写入",
+     "backup-diverged"},
+    {"troubleshooting", "a-data-directory-is-corrupted", "数据目录损坏",
+     "directory-damaged node-repaired scrub-damage"},
+    {"troubleshooting", "a-definition-is-invalid-or-differs-between-nodes",
+     "定义无效或各节点不一致", "definition-mistaken definitions-differ"},
+    {"troubleshooting", "a-membership-change-fails", "成员变更失败", "learner-stuck"},
+    {"troubleshooting", "a-node-does-not-start", "节点无法启动",
+     "configuration-wrong directory-locked directory-of-another-cluster directory-of-another-node "
+     "file-missing port-taken"},
+    {"troubleshooting", "a-node-has-diverged", "节点副本不一致", "evidence-kept replica-differs"},
+    {"troubleshooting", "a-node-is-down", "节点宕机",
+     "not-running one-failure-from-no-quorum strangers-at-the-door unreachable-node"},
+    {"troubleshooting", "a-node-is-not-ready", "节点未就绪", "not-a-member not-formed not-ready"},
+    {"troubleshooting", "a-node-or-a-component-keeps-restarting", "节点或组件反复重启",
+     "actor-restarting node-crashing"},
+    {"troubleshooting", "a-service-fails", "服务故障",
+     "service-dead-letters service-lagging service-quarantined service-stuck "
+     "service-writes-rejected"},
+    {"troubleshooting", "acknowledged-writes-were-lost", "已确认的写入丢失",
+     "log-conflict lost-writes"},
+    {"troubleshooting", "an-adapter-exchanges-no-data", "适配器没有交换数据",
+     "adapter-quarantined counterpart-left-alone dead-letters files-uncollected files-unread "
+     "heartbeat-overdue lane-stuck"},
+    {"troubleshooting", "an-adapter-was-renamed", "适配器被改名", "adapter-renamed"},
+    {"troubleshooting", "an-upgrade-does-not-finish", "升级无法完成", "upgrade-waits version-mix"},
+    {"troubleshooting", "backups-fail", "备份失败",
+     "backup-definitions-differ backup-gone backup-missing backup-none backup-overdue "
+     "backup-stands-still"},
+    {"troubleshooting", "clients-exhaust-a-node", "客户端耗尽节点资源", "open-file-limit"},
+    {"troubleshooting", "first-steps", "初步检查", "not-seen permission-denied"},
+    {"troubleshooting", "no-majority-has-the-same-data", "没有多数节点的数据一致",
+     "no-hash-majority"},
+    {"troubleshooting", "no-node-responds", "所有节点都无响应", "nobody-answers"},
+    {"troubleshooting", "requests-are-slow", "请求缓慢",
+     "apply-lag lasting-overload queue-saturated slow-disk starved-host stuck-peer"},
+    {"troubleshooting", "restore-drills-fail", "恢复演练失败",
+     "drill-failed drill-gone drill-none drill-old"},
+    {"troubleshooting", "the-cluster-has-no-leader", "集群没有-leader", "no-leader no-quorum"},
+    {"troubleshooting", "the-disk-is-full", "磁盘已满", "disk-filling disk-low"},
+    {"troubleshooting", "the-leader-changes-often", "leader-频繁切换", "leader-flapping"},
+    {"troubleshooting", "the-outcome-of-a-write-is-unknown", "写入结果未知", "writes-unknown"},
+    {"troubleshooting", "timestamps-are-wrong", "时间戳错误",
+     "clock-skew clocks-jumped region-clock-offset stored-time-ahead time-differs "
+     "time-unconfirmed"},
+    {"upgrade", "finalize-the-upgrade", "确认升级", "version-not-finalized"},
+};
+
+// Returns null for an unknown condition, which a node of a later release can report.
+const Procedure* procedure_of(std::string_view condition) {
+  const auto is_wanted = [condition](auto word) { return std::string_view{word} == condition; };
+  for (const Procedure& procedure : procedures)
+    if (std::ranges::any_of(std::views::split(procedure.conditions, ' '), is_wanted))
+      return &procedure;
+  return nullptr;
+}
+
+const Procedure* procedure_of(std::string_view condition, const json::Value& params) {
+  const Procedure* specific = procedure_of("certificate:" + text_of(params, "certificate"));
+  return specific != nullptr ? specific : procedure_of(condition);
+}
 
 }  // namespace
 
-std::string runbook_of(std::string_view condition) {
-  for (const auto& [name, page] : runbooks)
-    if (name == condition) return "docs/" + std::string{page};
-  return "docs/doctor.md#conditions";
+std::string runbook_of(std::string_view condition, const json::Value& params) {
+  const Procedure* procedure = procedure_of(condition, params);
+  if (procedure == nullptr) return "docs/troubleshooting.md";
+  return fmt::format("docs/{}.md#{}", procedure->page, procedure->anchor);
 }
 
-std::string runbook_of(std::string_view condition, const json::Value& params) {
-  const std::string certificate = text_of(params, "certificate");
-  if (certificate == "api") return "docs/runbooks.md#mainstayapicertificateexpires";
-  if (certificate == "ca") return "docs/runbooks.md#mainstaycacertificateexpires";
-  return runbook_of(condition);
+std::string chinese_runbook_of(std::string_view condition, const json::Value& params) {
+  const Procedure* procedure = procedure_of(condition, params);
+  if (procedure == nullptr) return "docs/zh-CN/troubleshooting.md";
+  return fmt::format("docs/zh-CN/{}.md#{}", procedure->page, procedure->chinese_anchor);
 }
 
 }  // namespace mainstay::doctor

@@ -16,7 +16,7 @@ mainstay_add_test(tidy_site_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tests/tidy
 # The Chinese pages have the commands, figures and structure of the English pages.
 mainstay_add_test(tidy_translation_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tests/tidy/translation_test.py)
 
-# The page of runbooks is made from the alert rules.
+# Findings and alerts link to procedures that exist in both languages.
 mainstay_add_test(tidy_runbooks_test COMMAND ${MAINSTAY_DEBIAN_PYTHON} -B tests/tidy/runbooks_test.py)
 
 # The console translates each cause of a dead letter.

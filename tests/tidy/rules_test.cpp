@@ -334,8 +334,7 @@ TEST(OldReleases, AreNotConfusedWithCodeOrOtherNumbers) {
 
 TEST(OldReleases, AreAllowedInPagesAboutHistory) {
   for (const char* path : {"CHANGELOG.md", "docs/upgrade-notes.md", "docs/zh-CN/upgrade-notes.md",
-                           "docs/contributing/a.md", "docs/decisions/a.md", "docs/formats/a.md",
-                           "tests/compat/README.md"})
+                           "docs/contributing/a.md", "docs/formats/a.md", "tests/compat/README.md"})
     EXPECT_THAT(old_releases_in(path, "Release 0.7.0 differs.\n"), IsEmpty()) << path;
 }
 

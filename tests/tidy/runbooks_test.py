@@ -1,55 +1,54 @@
-"""docs/runbooks.md is made from config/metrics/alerts.yaml. To write the page again, run this test with MAINSTAY_REWRITE=1."""
-import os
+"""Each finding and each Prometheus alert links straight to a procedure that exists in English and in Chinese."""
 import pathlib
 import re
 import unittest
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
-INTRODUCTION = """\
-# Alert runbooks
-
-This page links each [Prometheus alert](monitoring.md#set-up-prometheus) to its procedure. It is generated from the
-[alert rules](../config/metrics/alerts.yaml), which also have the thresholds. The alert itself states the problem.
-
-Respond to a **critical** alert immediately, because the cluster is unavailable or data is at risk. Respond to a **warning** on the same
-working day.
-
-## Alerts
-"""
-SEVERITIES = {"critical": "This alert is critical.", "warning": "This alert is a warning."}
-SEVERITY_OF_A_FINDING = "This alert has the severity of the [finding](doctor.md#conditions) that its label `code` names."
 
 
-def heading_of(procedure: str) -> str:
-    """The heading that an address such as `troubleshooting.md#first-steps` opens."""
-    page, anchor = procedure.split("#")
-    for heading in re.findall(r"^#+ (.*)", (TOP / "docs" / page).read_text(encoding="utf-8"), re.MULTILINE):
-        if re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") == anchor:
-            return str(heading)
-    raise ValueError(f"docs/{page} has no heading with the anchor {anchor}")
+def text_of(path: str) -> str:
+    return (TOP / path).read_text(encoding="utf-8")
 
 
-def entry_of(rule: str) -> str:
-    name = rule.split()[0]
-    procedure = re.search(r"# Procedure: docs/(\S+)", rule)
-    if not procedure:
-        raise ValueError(f"the alert {name} needs a comment such as '# Procedure: docs/troubleshooting.md#first-steps'")
-    severity = re.search(r"labels: \{severity: (critical|warning)\b", rule)
-    urgency = SEVERITIES[severity[1]] if severity else SEVERITY_OF_A_FINDING
-    return f"\n### {name}\n\n{urgency}\nFollow [{heading_of(procedure[1])}]({procedure[1]}).\n"
+def anchors_of(page: str) -> list[str]:
+    prose = re.sub(r"^```.*?^```", "", text_of(page), flags=re.DOTALL | re.MULTILINE)
+    return [re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"^#+ (.*)", prose, re.MULTILINE)]
+
+
+def translations_of(page: str) -> dict[str, str]:
+    """English anchor -> Chinese anchor. Both languages have the same headings in the same order."""
+    return dict(zip(anchors_of(f"docs/{page}.md"), anchors_of(f"docs/zh-CN/{page}.md"), strict=True))
+
+
+def procedures() -> list[list[str]]:
+    """The page, the English anchor, the Chinese anchor and the conditions of each row of the doctor's table."""
+    table = text_of("runtime/doctor/runbooks.cpp").split("procedures[] = {")[1].split("};")[0]
+    return [re.findall(r'"([^"]*)"', re.sub(r'"\s+"', "", row)) for row in re.findall(r"\{(.*?)\}", table, re.DOTALL)]
 
 
 class RunbooksTest(unittest.TestCase):
-    def test_the_page_is_up_to_date(self) -> None:
-        rules = (TOP / "config/metrics/alerts.yaml").read_text(encoding="utf-8").split("- alert: ")[1:]
-        wanted, page = INTRODUCTION + "".join(map(entry_of, rules)), TOP / "docs/runbooks.md"
-        if "MAINSTAY_REWRITE" in os.environ:
-            page.write_text(wanted, encoding="utf-8")
-        self.assertEqual(wanted, page.read_text(encoding="utf-8"), "run this test with MAINSTAY_REWRITE=1")
+    def test_each_condition_has_one_procedure(self) -> None:
+        known = re.findall(r"^\| `([\w-]+)`", text_of("docs/doctor.md"), re.MULTILINE)
+        linked = [name for *_, conditions in procedures() for name in conditions.split() if not name.startswith("certificate:")]
+        self.assertCountEqual(known, linked, "runtime/doctor/runbooks.cpp must name each condition of docs/doctor.md once")
 
-    def test_an_alert_needs_a_procedure_that_exists(self) -> None:
-        self.assertRaisesRegex(ValueError, "MainstayNew needs a comment", entry_of, "MainstayNew\n")
-        self.assertRaisesRegex(ValueError, "no heading", entry_of, "MainstayNew\n# Procedure: docs/troubleshooting.md#nothing\n")
+    def test_each_procedure_exists_in_both_languages(self) -> None:
+        for page, anchor, chinese_anchor, _ in procedures():
+            with self.subTest(f"{page}.md#{anchor}"):
+                self.assertEqual(chinese_anchor, translations_of(page).get(anchor))
+
+    def test_the_console_has_the_page_of_each_procedure(self) -> None:
+        built_in = text_of("clients/console/src/pages/manual/pages.json")
+        for page, *_ in procedures():
+            self.assertIn(f'"{page}"', built_in)
+
+    def test_each_alert_has_a_procedure_in_both_languages(self) -> None:
+        rules = text_of("config/metrics/alerts.yaml").split("- alert: ")[1:]
+        self.assertTrue(rules)
+        for rule in rules:
+            with self.subTest(rule.split()[0]):
+                [(page, anchor)] = re.findall(r"runbook: docs/(\S+)\.md#(\S+)", rule)
+                self.assertIn(anchor, translations_of(page))
 
 
 if __name__ == "__main__":

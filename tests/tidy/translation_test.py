@@ -12,16 +12,6 @@ import urllib.parse
 from markdown_it import MarkdownIt
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
-TRANSLATED = ["docs/install.md", "docs/install-manually.md", "docs/backup.md", "docs/backup-manually.md", "docs/troubleshooting.md",
-              "docs/site-incidents.md", "docs/sites-manually.md", "docs/operations-reference.md",
-              "README.md", "docs/quick-start.md", "docs/high-availability.md", "docs/disaster-recovery.md", "docs/operations.md",
-              "docs/console.md", "docs/integration/README.md", "docs/purge.md", "docs/java.md", "docs/dotnet.md",
-              "docs/upgrade.md", "docs/service-levels.md", "docs/integration/erp.md", "docs/integration/mes.md", "docs/integration/wms.md",
-              "docs/answers.md", "docs/sites.md", "docs/sign-in.md", "docs/monitoring.md", "docs/actors.md", "docs/data-model.md",
-              "docs/actor-reference.md", "docs/answer-reference.md",
-              "docs/integration/csv-to-database.md", "docs/actor-code.md", "docs/integration/reporting.md", "docs/integration/opcua.md",
-              "docs/integration/contracts.md", "docs/integration/dead-letters.md",
-              "docs/integration/remap.md", "docs/upgrade-notes.md", "docs/extending.md", "docs/cpp-actors.md"]
 CONTAINERS = {"bullet_list": "list", "ordered_list": "numbered list", "blockquote": "quote", "table": "table"}
 LEAVES = {"p": "paragraph", "th": "column heading", "td": "cell"}
 
@@ -142,8 +132,8 @@ class TranslationTest(unittest.TestCase):
 
     def test_both_languages_agree(self):
         pages = {english_name(file.relative_to(TOP).as_posix()) for file in [*TOP.glob("*.zh-CN.md"), *TOP.glob("docs/zh-CN/**/*.md")]}
-        self.assertEqual(set(TRANSLATED), pages, "TRANSLATED must list exactly the pages that exist in Chinese")
-        found = [difference for page in TRANSLATED for difference in Comparison(TOP, TRANSLATED).differences(page)]
+        self.assertIn("docs/operations.md", pages)
+        found = [difference for page in sorted(pages) for difference in Comparison(TOP, pages).differences(page)]
         if found:
             self.fail("\n".join(["Change both languages together:", *found]))
 

@@ -13,8 +13,10 @@ OPTIONS = argparse.Namespace(build="build/check")
 ADMIN = "bootstrap-token"
 
 
-def manual_block(language):
-    return textwrap.dedent(pathlib.Path("docs/sign-in.md").read_text(encoding="utf-8").split(f"```{language}\n")[1].split("```")[0])
+def manual_block(heading, language):
+    """The first block in that language after a heading of the security guide."""
+    section = pathlib.Path("docs/security.md").read_text(encoding="utf-8").split(f"# {heading}\n")[1]
+    return textwrap.dedent(section.split(f"```{language}\n")[1].split("```")[0])
 
 
 class AccessCase(unittest.TestCase):

@@ -16,7 +16,8 @@ class RightsTest(AccessCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.shop, cls.auditor = (cls.cluster.run_tool(*shlex.split(line)[2:]).strip() for line in manual_block("console").splitlines())
+        commands = manual_block("Narrow a token's rights", "console").splitlines()
+        cls.shop, cls.auditor = (cls.cluster.run_tool(*shlex.split(line)[2:]).strip() for line in commands)
 
     def client(self, token):
         return self.enterContext(mainstay.Client(self.cluster.endpoints, token=token))

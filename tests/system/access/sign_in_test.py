@@ -14,7 +14,8 @@ from .case import ADMIN, OPTIONS, AccessCase, manual_block
 from .provider import CLIENT, CONSOLE, Provider
 
 PATIENCE = 60 * SLOWNESS
-GROUPS = "[groups." + manual_block("toml").split("[groups.", 1)[1] + '[groups."CN=仓库, OU=工厂"]\nrole = "writer"\ncollections = ["wms-*"]\n'
+EXAMPLE = manual_block("Set up single sign-on", "toml")
+GROUPS = "[groups." + EXAMPLE.split("[groups.", 1)[1] + '[groups."CN=仓库, OU=工厂"]\nrole = "writer"\ncollections = ["wms-*"]\n'
 PLANNER = {"name": "张伟", "preferred_username": "zhang.wei", "groups": ["canteen", "planners"]}
 
 
@@ -212,7 +213,7 @@ class SignInTest(AccessCase):
             self.configure(**{name: value})
             self.assertIn(f"sign-in.conf: {name}", check().stdout)
             self.assertIn("--check-config", self.start(503)["detail"])
-        (self.services / "sign-in.conf").write_text(manual_block("toml"), encoding="utf-8")
+        (self.services / "sign-in.conf").write_text(EXAMPLE, encoding="utf-8")
         self.assertEqual(0, check().returncode)
         (self.services / "sign-in.conf").unlink()
         self.assertEqual({"enabled": False}, self.call(200, "GET /v1/sign-in"))

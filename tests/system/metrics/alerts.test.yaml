@@ -15,7 +15,7 @@ tests:
             exp_annotations:
               summary: >-
                 Prometheus cannot reach any node of cluster mainstay. Run `mainstay status` to check whether the cluster is down.
-              runbook: docs/runbooks.md#mainstaydown
+              runbook: docs/troubleshooting.md#no-node-responds
   - interval: 1m
     input_series:
       - {series: 'mainstay_consensus_leader{job="mainstay",instance="10.0.0.1:7400"}', values: 0x9}
@@ -29,7 +29,7 @@ tests:
               summary: >-
                 Cluster mainstay has no leader and cannot accept writes. Too few nodes are running, or they cannot reach each other. Run
                 `mainstay status` to see which nodes respond.
-              runbook: docs/runbooks.md#mainstaynoleader
+              runbook: docs/troubleshooting.md#the-cluster-has-no-leader
   - interval: 1m
     input_series:
       - {series: 'mainstay_link_up{job="mainstay",instance="10.0.0.1:7400",peer="3"}', values: 1 0 1 0 1 0 1 0 1 0}
@@ -43,7 +43,7 @@ tests:
               summary: >-
                 Node 3 of cluster mainstay is down, or another node cannot reach it. One more failure may stop the cluster. Run
                 `mainstay doctor` to find the cause.
-              runbook: docs/runbooks.md#mainstaynodeunreachable
+              runbook: docs/troubleshooting.md#a-node-is-down
   - interval: 1m
     input_series:
       - {series: 'mainstay_replicas_differed_total{job="mainstay",instance="10.0.0.1:7400"}', values: 0 0 1x9}
@@ -57,7 +57,7 @@ tests:
               summary: >-
                 A node of cluster mainstay held different data from the other nodes, and is being rebuilt automatically. Its disk or memory
                 may be faulty. Run `mainstay doctor` to check the cluster.
-              runbook: docs/runbooks.md#mainstayreplicadiffers
+              runbook: docs/troubleshooting.md#a-node-has-diverged
   - interval: 1m
     input_series:
       - {series: 'mainstay_state_hash_no_majority{job="mainstay",instance="10.0.0.1:7400"}', values: 1x9}
@@ -71,7 +71,7 @@ tests:
               summary: >-
                 The nodes of cluster mainstay hold different data, and no majority agrees. Stop all writes and keep every data directory.
                 Run `mainstay debug bundle --config /etc/mainstay/mainstayd.toml` on each host.
-              runbook: docs/runbooks.md#mainstaynohashmajority
+              runbook: docs/troubleshooting.md#no-majority-has-the-same-data
   - interval: 1m
     input_series:
       - {series: 'mainstay_writes_unknown_total{job="mainstay",instance="10.0.0.1:7400"}', values: 0 0 3x9}
@@ -85,7 +85,7 @@ tests:
               summary: >-
                 Writes to cluster mainstay timed out before their outcome was known. The cluster may have lost its quorum, or a disk may
                 have stalled. Run `mainstay doctor` to find the cause.
-              runbook: docs/runbooks.md#mainstaywritesunknown
+              runbook: docs/troubleshooting.md#the-outcome-of-a-write-is-unknown
   - interval: 1m
     input_series:
       - {series: 'mainstay_upgrade_waits{job="mainstay",instance="10.0.0.1:7400"}', values: 0 1x9}
@@ -99,7 +99,7 @@ tests:
               summary: >-
                 An upgrade of cluster mainstay was rolled back or needs a decision from an operator. Run `mainstay upgrade status` to see
                 the reason.
-              runbook: docs/runbooks.md#mainstayupgradewaits
+              runbook: docs/troubleshooting.md#an-upgrade-does-not-finish
   - interval: 1m
     input_series:
       - {series: 'mainstay_build_info{job="mainstay",instance="10.0.0.1:7400",version="0.5.1"}', values: 1x120}
@@ -115,7 +115,7 @@ tests:
               summary: >-
                 The nodes of cluster mainstay have been running different releases for an hour. Run `mainstay upgrade status`, and then
                 finish or roll back the upgrade.
-              runbook: docs/runbooks.md#mainstayreleasesmixed
+              runbook: docs/troubleshooting.md#an-upgrade-does-not-finish
   - interval: 1m
     input_series:
       - {series: 'mainstay_service_backup_restorable_until_timestamp_seconds{job="mainstay",instance="10.0.0.1:7400",service="backup"}', values: 0+60x2 120x9}
@@ -129,7 +129,7 @@ tests:
               summary: >-
                 The backup service backup has not saved the writes to cluster mainstay for 5m 0s. Run `mainstay backup status` to see the
                 reason.
-              runbook: docs/runbooks.md#mainstaybackupold
+              runbook: docs/troubleshooting.md#backups-fail
   - interval: 1m
     input_series:
       - {series: 'mainstay_service_drill_failed_timestamp_seconds{job="mainstay",instance="10.0.0.1:7400",service="drill"}', values: 200x9}
@@ -145,7 +145,7 @@ tests:
               summary: >-
                 The drill service drill could not restore cluster mainstay from its backup. The backup may be unusable. Run
                 `mainstay backup status` to see the reason.
-              runbook: docs/runbooks.md#mainstaydrillfailed
+              runbook: docs/troubleshooting.md#restore-drills-fail
   - interval: 1m
     input_series:
       - {series: 'mainstay_disk_low{job="mainstay",instance="10.0.0.1:7400"}', values: 1x9}
@@ -159,7 +159,7 @@ tests:
               summary: >-
                 The data disk of node 10.0.0.1:7400 is almost full. If a majority of the nodes run out of space, the cluster rejects writes.
                 Run `df -h /var/lib/mainstay` on that host and free some space.
-              runbook: docs/runbooks.md#mainstaydisklow
+              runbook: docs/troubleshooting.md#the-disk-is-full
   - interval: 1m
     input_series:
       - {series: 'mainstay_log_write_seconds_sum{job="mainstay",instance="10.0.0.1:7400"}', values: 0+15x19}
@@ -175,7 +175,7 @@ tests:
               summary: >-
                 Disk flushes on node 10.0.0.1:7400 take 150ms on average, which can delay every write. Run `iostat -x 1` on that host to
                 check the disk load.
-              runbook: docs/runbooks.md#mainstaydiskslow
+              runbook: docs/troubleshooting.md#requests-are-slow
   - interval: 1m
     input_series:
       - {series: 'mainstay_log_write_slowest_seconds{job="mainstay",instance="10.0.0.1:7400"}', values: 0 0.35 0x9}
@@ -189,7 +189,7 @@ tests:
               summary: >-
                 A disk flush on node 10.0.0.1:7400 took 350ms. The disk may be failing or overloaded. Run `journalctl -k` on that host to
                 look for disk errors.
-              runbook: docs/runbooks.md#mainstaydiskstalls
+              runbook: docs/troubleshooting.md#requests-are-slow
   - interval: 1m
     input_series:
       - {series: 'mainstay_storage_damaged{job="mainstay",instance="10.0.0.1:7400"}', values: 1x9}
@@ -203,7 +203,7 @@ tests:
               summary: >-
                 Node 10.0.0.1:7400 found corrupted data on its disk. If the other nodes are healthy, it rebuilds its data automatically. Run
                 `mainstay status` to check, and then test the disk.
-              runbook: docs/runbooks.md#mainstaystoragedamaged
+              runbook: docs/troubleshooting.md#a-data-directory-is-corrupted
   - interval: 1m
     input_series:
       - {series: 'mainstay_ticks_late_total{job="mainstay",instance="10.0.0.1:7400"}', values: 0+50x19}
@@ -219,7 +219,7 @@ tests:
               summary: >-
                 Node 10.0.0.1:7400 is not getting enough CPU time, which can cause unnecessary leader elections. Run `top` on that host to
                 see what uses the CPU.
-              runbook: docs/runbooks.md#mainstayhoststarved
+              runbook: docs/troubleshooting.md#requests-are-slow
   - interval: 1m
     input_series:
       - {series: 'mainstay_actor_restarts_total{job="mainstay",instance="10.0.0.1:7400",actor="gateway"}', values: 0+1x19}
@@ -233,7 +233,7 @@ tests:
               summary: >-
                 The component gateway on node 10.0.0.1:7400 keeps failing and restarting. Run `journalctl -u mainstayd` on that host to see
                 the error.
-              runbook: docs/runbooks.md#mainstayactorrestarts
+              runbook: docs/troubleshooting.md#a-node-or-a-component-keeps-restarting
   - interval: 1m
     input_series:
       - {series: 'mainstay_certificate_expires_timestamp_seconds{job="mainstay",instance="10.0.0.1:7400"}', values: 1728000x9}
@@ -247,7 +247,7 @@ tests:
               summary: >-
                 The node certificate of 10.0.0.1:7400 expires in 20d 0h 0m 0s. Run `mainstay certs rotate NODE --directory DIR` to renew it,
                 and copy the new files to the node.
-              runbook: docs/runbooks.md#mainstaycertificateexpires
+              runbook: docs/security.md#renew-a-node-certificate
   - interval: 1m
     input_series:
       - {series: 'mainstay_api_certificate_expires_timestamp_seconds{job="mainstay",instance="10.0.0.1:7400"}', values: 1728000x9}
@@ -261,7 +261,7 @@ tests:
               summary: >-
                 The API certificate of node 10.0.0.1:7400 expires in 20d 0h 0m 0s. Run `mainstay certs api NAME --directory DIR --renew` to
                 renew it, and copy the new files to every node.
-              runbook: docs/runbooks.md#mainstayapicertificateexpires
+              runbook: docs/security.md#renew-the-api-certificate
   - interval: 1m
     input_series:
       - {series: 'mainstay_http_timeouts_total{job="mainstay",instance="10.0.0.1:7400"}', values: 0+2x19}
@@ -275,7 +275,7 @@ tests:
               summary: >-
                 Node 10.0.0.1:7400 is disconnecting clients that send requests or read responses too slowly. Run `ss -tn 'sport = :7400'` on
                 that host to list the clients.
-              runbook: docs/runbooks.md#mainstayclientsslow
+              runbook: docs/troubleshooting.md#clients-exhaust-a-node
   - interval: 1m
     input_series:
       - {series: 'mainstay_http_handshakes_failed_total{job="mainstay",instance="10.0.0.1:7400"}', values: 0+2x19}
@@ -289,7 +289,7 @@ tests:
               summary: >-
                 TLS handshakes with node 10.0.0.1:7400 are failing. Clients may be using plain HTTP, or may not trust the certificate. Run
                 `openssl s_client -connect 10.0.0.1:7400` to inspect the certificate.
-              runbook: docs/runbooks.md#mainstayhandshakesfail
+              runbook: docs/troubleshooting.md#a-client-cannot-connect
   - interval: 1m
     input_series:
       - {series: 'mainstay_http_connections_refused_total{job="mainstay",instance="10.0.0.1:7400"}', values: 0 1x19}
@@ -303,7 +303,7 @@ tests:
               summary: >-
                 Node 10.0.0.1:7400 has reached its connection limit and is rejecting new clients. Run `ss -tn 'sport = :7400'` on that host
                 to list the clients.
-              runbook: docs/runbooks.md#mainstayconnectionsrefused
+              runbook: docs/troubleshooting.md#clients-exhaust-a-node
   - interval: 1m
     input_series:
       - {series: 'mainstay_service_down{job="mainstay",instance="10.0.0.1:7400",service="reorder"}', values: 0 1 0 1 0 1 0 1 0 1}
@@ -317,7 +317,7 @@ tests:
               summary: >-
                 The service reorder in cluster mainstay is failing, cannot start or is not responding. Run `mainstay service list` to see
                 the reason.
-              runbook: docs/runbooks.md#mainstayservicedown
+              runbook: docs/troubleshooting.md#a-service-fails
   - interval: 1m
     input_series:
       - {series: 'mainstay_adapter_source_up{job="mainstay",instance="10.0.0.1:7400",adapter="wms"}', values: 0x9}
@@ -331,7 +331,7 @@ tests:
               summary: >-
                 The adapter wms in cluster mainstay cannot read from its external system, so no new data is arriving. Run
                 `mainstay flow status wms` to see the reason.
-              runbook: docs/runbooks.md#mainstaycounterpartdown
+              runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
   - interval: 1m
     input_series:
       - {series: 'mainstay_adapter_effects_oldest_seconds{job="mainstay",instance="10.0.0.1:7400",adapter="wms",lane="0"}', values: 700x9}
@@ -345,7 +345,7 @@ tests:
               summary: >-
                 The adapter wms in cluster mainstay has been unable to deliver an outbound operation for 11m 40s. Run
                 `mainstay flow status wms` to see the reason.
-              runbook: docs/runbooks.md#mainstayeffectswait
+              runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
   - interval: 1m
     input_series:
       - {series: 'mainstay_adapter_dead_letters{job="mainstay",instance="10.0.0.1:7400",adapter="erp"}', values: 1x70}
@@ -360,7 +360,7 @@ tests:
               summary: >-
                 The adapter erp in cluster mainstay could not process some messages and moved them to the dead-letter queue. Run
                 `mainstay flow dead-letters erp` to list them.
-              runbook: docs/runbooks.md#mainstaydeadletters
+              runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
   - interval: 1m
     input_series:
       - {series: 'mainstay_adapter_messages_total{job="mainstay",instance="10.0.0.1:7400",adapter="erp",result="parked"}', values: 0 1x9}
@@ -378,16 +378,16 @@ tests:
               summary: >-
                 The adapter erp in cluster mainstay could not process some messages and moved them to the dead-letter queue. Run
                 `mainstay flow dead-letters erp` to list them.
-              runbook: docs/runbooks.md#mainstaydeadletters
+              runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
           - exp_labels: {severity: warning, job: mainstay, adapter: mes}
             exp_annotations:
               summary: >-
                 The adapter mes in cluster mainstay could not process some messages and moved them to the dead-letter queue. Run
                 `mainstay flow dead-letters mes` to list them.
-              runbook: docs/runbooks.md#mainstaydeadletters
+              runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data
           - exp_labels: {severity: warning, job: mainstay, adapter: wms}
             exp_annotations:
               summary: >-
                 The adapter wms in cluster mainstay could not process some messages and moved them to the dead-letter queue. Run
                 `mainstay flow dead-letters wms` to list them.
-              runbook: docs/runbooks.md#mainstaydeadletters
+              runbook: docs/troubleshooting.md#an-adapter-exchanges-no-data

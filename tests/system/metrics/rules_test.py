@@ -85,17 +85,8 @@ class RulesTest(unittest.TestCase):
             for command in re.findall(r"`(mainstay [a-z]+(?: [a-z-]+)?)", summary):
                 self.assertTrue(f"### {command}\n" in reference or f"### {command.rpartition(' ')[0]}\n" in reference, command)
 
-    def test_each_alert_has_a_runbook_that_links_to_a_procedure(self) -> None:
-        page = pathlib.Path("docs/runbooks.md").read_text(encoding="utf-8")
-        runbooks = dict(re.findall(r"^### (\w+)\n(.*?)(?=^#|\Z)", page, re.DOTALL | re.MULTILINE))
-        self.assertEqual([rule["alert"] for rule in self.alerts], list(runbooks))
-        for rule in self.alerts:
-            with self.subTest(rule["alert"]):
-                self.assertEqual(f"docs/runbooks.md#{rule['alert'].lower()}", rule["annotations"]["runbook"])
-                self.assertRegex(runbooks[rule["alert"]], r"\]\([\w/-]+\.md#", "link to the section with the procedure")
-
     def test_the_commands_that_the_operator_is_told_to_run_exist(self) -> None:
-        for name in ("runbooks", "troubleshooting", "operations", "monitoring", "sites", "site-incidents", "sites-manually"):
+        for name in ("troubleshooting", "operations", "monitoring", "sites", "site-incidents", "sites-manually"):
             page = pathlib.Path(f"docs/{name}.md").read_text(encoding="utf-8")
             if name.startswith("site"):  # No other test runs its blocks of commands.
                 page = re.sub(r"mainstay --context \w+ ([^`\n]*)", r"`mainstay \1`", page)

@@ -39,6 +39,19 @@ TEST(AlertMessage, ChineseParametersHaveUnits) {
             "按当前速度，节点 2 的磁盘将在 10 小时后写满，目前剩余 2.0 KiB");
 }
 
+TEST(AlertMessage, TheRunbookIsTheProcedureInTheLanguageOfTheMessage) {
+  doctor::Problem problem;
+  problem.code = "no-leader";
+  problem.params = to_json(doctor::Params{});
+  Message message;
+  EXPECT_EQ(runbook_link(message, problem), "docs/troubleshooting.md#the-cluster-has-no-leader");
+  message.chinese = true;
+  EXPECT_EQ(runbook_link(message, problem), "docs/zh-CN/troubleshooting.md#集群没有-leader");
+  message.console_url = "https://plant.example";
+  EXPECT_EQ(runbook_link(message, problem),
+            "https://plant.example/#/manual/troubleshooting/the-cluster-has-no-leader");
+}
+
 Message odd_message(Random& random) {
   const std::vector<std::string> pieces{"\r\nBcc: c", "<at user_id=\"all\">",
                                         "<@all>",     "仓库",

@@ -89,7 +89,7 @@ TEST_F(DiagnosisTest, FindingsSurviveTheirJson) {
   ASSERT_THAT(codes_of(problems), ElementsAre("disk-low"));
   EXPECT_EQ(problems[0].severity, Severity::critical);
   EXPECT_EQ(problems[0].fix, diagnosis().problems[0].fix);
-  EXPECT_EQ(problems[0].runbook, "docs/runbooks.md#mainstaydisklow");
+  EXPECT_EQ(problems[0].runbook, "docs/troubleshooting.md#the-disk-is-full");
   EXPECT_FALSE(problems_in(json::Value::object())) << "no list is not an empty list";
 }
 

@@ -1,40 +1,34 @@
-#include <algorithm>
-#include <fstream>
+// tests/tidy/runbooks_test.py checks that the sections exist in both languages and in the console.
+#include "runtime/doctor/runbooks.hpp"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
-#include "runtime/base/ascii.hpp"
 #include "runtime/doctor/findings.hpp"
 
 namespace mainstay::doctor {
 namespace {
 
-bool has_section(const std::string& link) {
-  const std::size_t hash = link.find('#');
-  std::ifstream page{link.substr(0, hash)};
-  if (hash == std::string::npos) return page.good();
-  for (std::string line; std::getline(page, line);) {
-    if (!line.starts_with("##")) continue;
-    std::string anchor = lower(line.substr(line.find(' ') + 1));
-    std::ranges::replace(anchor, ' ', '-');
-    std::erase(anchor, '\'');
-    if (anchor == link.substr(hash + 1)) return true;
+TEST(Runbooks, EachConditionLeadsToASectionInBothLanguages) {
+  const json::Value params = to_json(Params{});
+  for (const Condition* condition : catalogue()) {
+    SCOPED_TRACE(std::string{condition->name});
+    EXPECT_THAT(runbook_of(condition->name, params), ::testing::HasSubstr(".md#"));
+    EXPECT_THAT(chinese_runbook_of(condition->name, params),
+                ::testing::ContainsRegex("^docs/zh-CN/.*[.]md#"));
   }
-  return false;
-}
-
-TEST(Runbooks, EachConditionLeadsToASectionOfTheManual) {
-  for (const Condition* condition : catalogue())
-    EXPECT_TRUE(has_section(runbook_of(condition->name))) << runbook_of(condition->name);
 }
 
 TEST(Runbooks, EachKindOfCertificateHasItsOwn) {
-  for (const char* kind : {"api", "ca"}) {
-    const std::string link =
-        runbook_of("certificate-expiring", to_json(Params{{"certificate", kind}}));
-    EXPECT_TRUE(has_section(link) && link.ends_with(std::string{kind} + "certificateexpires"))
-        << link;
-  }
+  const auto link_for = [](const char* kind) {
+    return runbook_of("certificate-expiring", to_json(Params{{"certificate", kind}}));
+  };
+  EXPECT_EQ(link_for("node"), "docs/security.md#renew-a-node-certificate");
+  EXPECT_EQ(link_for("api"), "docs/security.md#renew-the-api-certificate");
+  EXPECT_EQ(link_for("ca"), "docs/security.md#replace-the-certificate-authority");
+}
+
+TEST(Runbooks, APartOfANameIsAnUnknownCondition) {
+  EXPECT_EQ(runbook_of("disk", to_json(Params{})), "docs/troubleshooting.md");
 }
 
 }  // namespace

@@ -79,8 +79,8 @@ test('failures: the console works behind nginx under a path prefix, and tells a 
   await page.keyboard.press('Enter');
   await act(member(page, 3), 'Drain');
   await act(member(page, 3), 'End drain');
-  await visit(page, '#/manual/runbooks/mainstaynoleader');
-  await see(page, 'This alert is critical');
+  await visit(page, '#/manual/troubleshooting/the-cluster-has-no-leader');
+  await see(page, 'Do not delete or move any data directory');
   await visit(page, '#/integration/trace/SO-000001');
   await see(page, /wms/i);
   await lab.kill(1);

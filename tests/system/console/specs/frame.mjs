@@ -68,8 +68,8 @@ test('frame: a runbook opens at the same section in both languages', async () =>
   await page.getByRole('link', { name: '检查集群健康状况', exact: true }).click();
   await see(page, '每次维护前后都应做以下检查');
   await gone(page, '负载均衡器也不再向它发送请求');
-  await visit(page, '#/manual/runbooks/mainstaynoleader');
-  await see(page, '本页目前只有英文版');
+  await visit(page, '#/manual/security/respond-to-a-leaked-token');
+  await see(page, '处置泄露的令牌');
   const english = await open(`#/manual/operations/${encodeURIComponent('排空节点')}`, { role: 'reader' });
   await see(english, 'the load balancer stops sending requests to it');
   await gone(english, 'Run these checks before and after');

@@ -61,7 +61,7 @@ test('overview: a warning about an adapter marks the integration delay, but a no
   const adapters = [{ adapter: 'wms', state: 'running', delay_ms: 6, out }];
   const finding = {
     code: 'doubtful-documents', subject: 'adapter wms', params: { adapter: 'wms', count: 1, documents: ['A'], detail: 'refused' },
-    meaning: 'doubt', evidence: 'A', risk: 'loss', fix: 'check it', runbook: 'docs/integration/api.md#notices',
+    meaning: 'doubt', evidence: 'A', risk: 'loss', fix: 'check it', runbook: 'docs/integration/dead-letters.md#check-notices',
   };
   for (const [severity, tone] of [['note', 'ok'], ['warning', 'warning']]) {
     const page = await open('#/nodes', { role: 'reader' });
