@@ -33,7 +33,7 @@ def _commit():
 
 
 def generated_by(script: str) -> str:
-    return f"`bench/{script}` generated this report. For the method and terms, see `docs/contributing/benchmarking.md`."
+    return f"`bench/{script}` generated this report. For the method and terms, see `docs/testing.md`."
 
 
 def facts_table(facts):

@@ -179,10 +179,9 @@ std::vector<std::size_t> offsets_of(const std::string& prose, std::string_view p
 }
 
 // The pages and folders of the manual that may name old releases.
-constexpr std::array<std::string_view, 4> pages_with_history{
+constexpr std::array<std::string_view, 3> pages_with_history{
     "docs/upgrade-notes.md",        // Older releases are its subject.
     "docs/zh-CN/upgrade-notes.md",  // It translates that page.
-    "docs/contributing",            // Tests and benchmarks run specific releases.
     "docs/formats",                 // The current release still reads the older formats.
 };
 

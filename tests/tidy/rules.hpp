@@ -74,7 +74,7 @@ Findings check_dead_files(const Tree& tree);
 // Checks that a test runs the commands of every document, unless console.txt gives a reason not to.
 Findings check_console_blocks(const Tree& tree, const Table& console);
 
-// Checks that every `Suite.Test` that docs/contributing/evidence.md names exists.
+// Checks that every `Suite.Test` that docs/testing.md names exists.
 Findings check_evidence(const Tree& tree);
 
 // Runs all the checks above, and omits the findings that exceptions.txt lists. An unused exception

@@ -334,13 +334,13 @@ TEST(OldReleases, AreNotConfusedWithCodeOrOtherNumbers) {
 
 TEST(OldReleases, AreAllowedInPagesAboutHistory) {
   for (const char* path : {"CHANGELOG.md", "docs/upgrade-notes.md", "docs/zh-CN/upgrade-notes.md",
-                           "docs/contributing/a.md", "docs/formats/a.md", "tests/compat/README.md"})
+                           "docs/formats/a.md", "tests/compat/README.md"})
     EXPECT_THAT(old_releases_in(path, "Release 0.7.0 differs.\n"), IsEmpty()) << path;
 }
 
 TEST(Evidence, NamesTestsThatExist) {
   const Tree tree =
-      tree_of({{"docs/contributing/evidence.md",
+      tree_of({{"docs/testing.md",
                 "`Suite.There` and `Suite.Gone`\n`README.md`, `file.hpp`, `Suite.AlsoThere`, "
                 "`Faults.test_it`"},
                {"tests/a_test.cpp",
@@ -349,8 +349,7 @@ TEST(Evidence, NamesTestsThatExist) {
                {"tests/b_test.py", "class Faults(Base):\n    def test_it(self):\n"}});
   const Findings findings = check_evidence(tree);
   ASSERT_EQ(findings.size(), 1u);
-  EXPECT_EQ(to_string(findings[0]),
-            "docs/contributing/evidence.md:1: [evidence] there is no test Suite.Gone");
+  EXPECT_EQ(to_string(findings[0]), "docs/testing.md:1: [evidence] there is no test Suite.Gone");
 }
 
 TEST(Exceptions, TakeOneRuleFromOneFileAndMustBeNeeded) {

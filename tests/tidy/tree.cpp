@@ -200,7 +200,7 @@ Findings check_evidence(const Tree& tree) {
   std::set<std::string> tests;
   for (const SourceFile& file : tree)
     if (in_folder(file.path, "tests")) add_tests_of(file, tests);
-  const SourceFile* page = find(tree, "docs/contributing/evidence.md");
+  const SourceFile* page = find(tree, "docs/testing.md");
   for (std::size_t i = 0; page != nullptr && i < page->lines.size(); ++i)
     for (const std::string& name : code_spans_in(page->lines[i]))
       if (names_test(name) && tests.count(name) == 0)

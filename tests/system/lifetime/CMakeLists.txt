@@ -1,4 +1,4 @@
-# The lifetime test (docs/contributing/lifetime.md).
+# The lifetime test (docs/testing.md).
 mainstay_system_test(lifetime_sequence_test MODULE tests.system.lifetime.sequence_test LABELS system)
 set(run MODULE tests.system.lifetime)
 set(released --released ${PROJECT_SOURCE_DIR}/build/released/0.9.0/build/check)

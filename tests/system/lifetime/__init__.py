@@ -1,1 +1,1 @@
-"""The lifetime test. docs/contributing/lifetime.md describes it."""
+"""The lifetime test. docs/testing.md describes it."""

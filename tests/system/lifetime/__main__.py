@@ -1,4 +1,4 @@
-"""Takes a customized sample plant through months of events, and checks its business results. See docs/contributing/lifetime.md."""
+"""Takes a customized sample plant through months of events, and checks its business results. See docs/testing.md."""
 import argparse
 import itertools
 import pathlib

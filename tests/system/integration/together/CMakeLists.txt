@@ -1,6 +1,6 @@
 mainstay_system_test(integration_together_test MODULE tests.system.integration.together.together_test LABELS integration)
 
-# The oracle (docs/contributing/oracle.md).
+# The oracle (docs/testing.md).
 foreach(owner wms tryton)
   mainstay_system_test(integration_oracle_${owner}_test MODULE tests.system.integration.together.oracle ARGS --owner ${owner}
                        LABELS integration TIMEOUT 2400)

@@ -1,4 +1,4 @@
-"""Runs a seeded, untidy plant through the guides' examples, and lets a real Tryton judge the hub. See docs/contributing/oracle.md."""
+"""Runs a seeded, untidy plant through the guides' examples, and lets a real Tryton judge the hub. See docs/testing.md."""
 import argparse
 import sys
 
