@@ -85,7 +85,7 @@ missing_of() {
 
 explain_other_systems() {
   die "Mainstay is built on Debian or Ubuntu, and this system has no apt-get. Build it on such a system, or in a container of one.
-You can also run the archive of a release, which needs no build. See \"Install from the archive\" in docs/install-manually.md."
+You can also run the archive of a release, which needs no build. See \"Install from the archive\" in docs/install.md."
 }
 
 # Installs them.

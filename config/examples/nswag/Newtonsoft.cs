@@ -1,4 +1,4 @@
-// Keeps the numbers and timestamps inside record values exact in a client from NSwag. See docs/generate-a-client.md.
+// Keeps the numbers and timestamps inside record values exact in a client from NSwag. See docs/api.md.
 using Newtonsoft.Json;
 
 namespace Plant

@@ -1,5 +1,5 @@
 // Makes a client from NSwag's System.Text.Json mode omit unset fields, and spell enums as the API does. It needs .NET 8.
-// See docs/generate-a-client.md.
+// See docs/api.md.
 #nullable disable
 using System;
 using System.Reflection;

@@ -24,9 +24,9 @@ from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, Process, free_ports, wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
-GUIDE, BY_HAND, RUNBOOK = "docs/backup.md", "docs/backup-manually.md", "docs/disaster-recovery.md"
-SET_UP = "Back up to a network share"
-REMOTE = ("Use an S3 bucket", "Back up to S3", "Back up to SFTP")  # The tests in tests/system/s3 follow these.
+GUIDE, RUNBOOK = "docs/backup.md", "docs/disaster-recovery.md"
+SET_UP = "Set up backups manually"
+REMOTE = ("Use an S3 bucket", "Back up to S3 manually", "Back up to SFTP manually")  # tests/system/s3 follows these.
 ALL_AT_ONCE = "Restore all nodes at once"
 MOMENT, END = "2036-05-04 14:05", "2036-05-04 14:10"
 GOOD, BAD = '{"bin":"A4"}', '{"bin":"X9"}'
@@ -46,8 +46,8 @@ class ManualTest(unittest.TestCase):
         self.addCleanup(self.cluster.stop)
         self.cluster.start()
         self.client = Client(self.cluster.endpoints)
-        by_hand = procedures(BY_HAND)
-        in_order = {SET_UP: by_hand[SET_UP]} | procedures(GUIDE) | by_hand
+        page = procedures(GUIDE)
+        in_order = {SET_UP: page[SET_UP]} | page
         self.guide = {heading: procedure for heading, procedure in in_order.items() if heading not in REMOTE}
         home = self.cluster.node_directory(1)
         self.repository = self.place / "backups"

@@ -82,12 +82,10 @@ class ProductionClusterTest(PagesTest):
                     self.fail(f"{path}, on {host}: $ {command}\n{wrong}\n{logs}")
 
     def test_install_and_operate(self):
-        self.follow("docs/install-manually.md")
         self.follow("docs/install.md")
         self.follow("docs/operations.md")
 
     def test_install_and_secure(self):
-        self.follow("docs/install-manually.md")
         self.follow("docs/install.md")
         self.follow("docs/security.md")
 

@@ -58,7 +58,7 @@ class Kustomize(Installer):
         self.save("disks.yaml", shown("Install the cluster", "volumeClaimTemplates")
                   + "  template: {spec: {containers: [{name: mainstayd, %s}]}}\n" % RESOURCES)
         self.save("definitions.yaml", shown("Run backups, services and adapters", "kind: StatefulSet"))
-        self.save("backup.toml", shown("Back up to S3", "[settings]", "backup-manually.md").replace(
+        self.save("backup.toml", shown("Back up to S3 manually", "[settings]", "backup.md").replace(
             "/etc/mainstay/", "/etc/mainstay-credentials/"))
 
     def apply(self):

@@ -86,7 +86,7 @@ class RulesTest(unittest.TestCase):
                 self.assertTrue(f"### {command}\n" in reference or f"### {command.rpartition(' ')[0]}\n" in reference, command)
 
     def test_the_commands_that_the_operator_is_told_to_run_exist(self) -> None:
-        for name in ("troubleshooting", "operations", "monitoring", "sites", "site-incidents", "sites-manually"):
+        for name in ("troubleshooting", "operations", "monitoring", "sites", "site-incidents"):
             page = pathlib.Path(f"docs/{name}.md").read_text(encoding="utf-8")
             if name.startswith("site"):  # No other test runs its blocks of commands.
                 page = re.sub(r"mainstay --context \w+ ([^`\n]*)", r"`mainstay \1`", page)

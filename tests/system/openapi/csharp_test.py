@@ -1,4 +1,4 @@
-"""Generates C# clients as docs/generate-a-client.md says, compiles Program.cs with each, and runs it against a restored cluster.
+"""Generates C# clients as docs/api.md says, compiles Program.cs with each, and runs it against a restored cluster.
 
 It needs dotnet with ASP.NET Core 8, and npm. ./check --stage clients provides them.
 """
@@ -54,7 +54,7 @@ class CSharpTest(unittest.TestCase):
         return done.stdout
 
     def generate_and_run(self, options="", settings=None):
-        manual = pathlib.Path("docs/generate-a-client.md").read_text(encoding="utf-8")
+        manual = pathlib.Path("docs/api.md").read_text(encoding="utf-8").split("## Generate a client\n")[1]
         commands = re.search(r"(?s)```sh\n(.*?)\n```", manual)[1].replace("127.0.0.1:7400", self.cluster.endpoint(1))
         project = self.home / "project"
         project.mkdir()

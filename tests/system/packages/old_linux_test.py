@@ -30,7 +30,7 @@ OLD_SYSTEM_CALLS = "[Service]\nSystemCallFilter=~clone3 close_range faccessat2 o
 
 def from_manual(words, archive=ARCHIVE.name):
     """The first block of commands in "Install from the archive" that has these words."""
-    section = (TOP / "docs/install-manually.md").read_text(encoding="utf-8").partition("\n## Install from the archive\n")[2]
+    section = (TOP / "docs/install.md").read_text(encoding="utf-8").partition("\n## Install from the archive\n")[2]
     block = next(block for block in re.findall(r"```sh\n(.*?)```", section, re.DOTALL) if words in block)
     return re.sub(r"mainstay-\S+\.tar\.gz", archive, block)
 

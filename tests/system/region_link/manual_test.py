@@ -22,7 +22,7 @@ from tests.system.lab.process import wait_until
 from tests.system.lab.regions import PATIENCE_SECONDS, SHORT_LEASE, Regions
 
 OPTIONS = argparse.Namespace(build="build/check")
-PAGE = shell_procedures("docs/sites.md") | shell_procedures("docs/site-incidents.md") | shell_procedures("docs/sites-manually.md")
+PAGE = shell_procedures("docs/sites.md") | shell_procedures("docs/site-incidents.md")
 EXIT_UNHEALTHY = 5
 # These fail without changing anything until the link, the lease or the silence is ready.
 REPEATABLE = re.compile(r"region (status|compare|home|hand-over|take-over|resume)\b")

@@ -1,4 +1,4 @@
-"""Follows docs/backup-manually.md with the S3 stand-in. real_servers_test.py follows it with SeaweedFS and OpenSSH.
+"""Follows docs/backup.md with the S3 stand-in. real_servers_test.py follows it with SeaweedFS and OpenSSH.
 
     python3 -m tests.system.s3.manual_test --build DIR
 """

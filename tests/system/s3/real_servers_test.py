@@ -1,4 +1,4 @@
-"""Backs up to SeaweedFS and OpenSSH and restores from them, as docs/backup-manually.md describes. ./check --integration installs both.
+"""Backs up to SeaweedFS and OpenSSH and restores from them, as docs/backup.md describes. ./check --integration installs both.
 
     python3 -m tests.system.s3.real_servers_test --build DIR [-k name]
 """
@@ -54,7 +54,7 @@ class RealServersTest(remote_case.RemoteStorageCase):
         self.addCleanup(server.stop)
         key, hosts = shutil.copy(server.key, self.place / "sftp.key"), shutil.copy(server.known_hosts, self.place / "sftp-known-hosts")
         url = f"sftp://{getpass.getuser()}@127.0.0.1:{server.port}{self.place / 'vault'}"
-        self.follow("Back up to SFTP", {"sftp://backup@vault.plant.example/srv/mainstay": url})
+        self.follow("Back up to SFTP manually", {"sftp://backup@vault.plant.example/srv/mainstay": url})
         self.write_and_lose_the_cluster()
         self.check_records(self.restore("restored", [url, "--sftp-key", key, "--sftp-known-hosts", hosts])[0])
 

@@ -1,4 +1,4 @@
-"""A test case that follows docs/backup-manually.md, loses the cluster and restores it."""
+"""A test case that follows docs/backup.md, loses the cluster and restores it."""
 import argparse
 import json
 import pathlib
@@ -14,7 +14,7 @@ from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import SLOWNESS, wait_until
 
 OPTIONS = argparse.Namespace(build="build/check")
-PAGE = "docs/backup-manually.md"
+PAGE = "docs/backup.md"
 
 
 class RemoteStorageCase(unittest.TestCase):
@@ -51,8 +51,8 @@ class RemoteStorageCase(unittest.TestCase):
         """`server` is the module that has the access key. Returns the tool's words for the repository."""
         self.stands_for.update({"https://s3.plant.example": endpoint, "plant-backups": bucket, "eu-central-1": server.REGION,
                                 "YOUR_KEY_ID": server.KEY_ID, "YOUR_SECRET": server.SECRET})
-        self.follow("Use an S3 bucket", page="docs/backup.md")
-        self.follow("Back up to S3")
+        self.follow("Use an S3 bucket")
+        self.follow("Back up to S3 manually")
         return [f"s3://{bucket}/mainstay", "--s3-endpoint", endpoint, "--s3-region", server.REGION,
                 "--s3-credentials", self.place / "s3-credentials"]
 

@@ -1,4 +1,4 @@
-"""Follows docs/integration/opcua.md with node-opcua, Node-RED and Mosquitto, and then makes each part fail."""
+"""Follows the OPC UA recipe of docs/integration/mes.md with node-opcua, Node-RED and Mosquitto, and then makes each part fail."""
 import json
 import pathlib
 import shutil
@@ -18,8 +18,8 @@ class OpcUaTest(RecipeTest):
         self.addCleanup(self.broker.stop)
         self.broker.start()
         self.gateway, port = self.home / "gateway", str(free_ports(1)[0])
-        page = pathlib.Path("docs/integration/opcua.md").read_text(encoding="utf-8").replace("4840", port)
-        installation, _, steps = page.partition("## Connect a simulated press")
+        page = pathlib.Path("docs/integration/mes.md").read_text(encoding="utf-8").replace("4840", port)
+        installation, _, steps = page.partition("### Connect a simulated press")
         self.environment["npm_config_prefer_offline"] = "true"
         self.follow(installation)
         definition = self.gateway / "adapter/machines.toml"
