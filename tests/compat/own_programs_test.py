@@ -144,7 +144,7 @@ class MixedTransferTest(unittest.TestCase):
                 self.doCleanups()
 
 
-# These are the limits of older tools that docs/upgrade-notes.md lists:
+# Older tools have these limits:
 # - A tool reads only backups of the cluster versions that it knows, so those transcripts run as before a finalization.
 #   tests/system/upgrade/released_tool_test.py checks how the tool fails afterwards.
 # - Tools before 0.7.0 also need their own version for plans. The command ENDS_PLANS gets the newest version again.

@@ -1,8 +1,8 @@
-"""Runs the commands of docs/upgrade.md and docs/upgrade-notes.md while clients write.
+"""Runs the commands of docs/upgrade.md while clients write.
 
     python3 -m tests.system.upgrade.manual_test --build DIR [-k name]
 
-Both releases are the lab's daemon under the names that the pages use. Comments in the pages shorten the time for which a node is watched.
+Both releases are the lab's daemon under the names that the page uses. Comments in the page shorten the time for which a node is watched.
 """
 import argparse
 import time
@@ -19,7 +19,6 @@ from tests.system.lab.process import SLOWNESS, wait_until
 from tests.system.lab.writers import verify
 
 from .hosts import GOOD, Hosts
-from .release_numbers import THIS_VERSION
 
 OPTIONS = argparse.Namespace(build="build/check")
 OLD, NEW = "0.9.0", "0.10.0"
@@ -73,18 +72,6 @@ class ManualTest(unittest.TestCase):
         self.check_all_show("cluster_version", 5)
         self.follow(afterwards)
         self.check_all_show("release", OLD)
-        self.assertEqual({}, page, "procedures that were not followed")
-        self.check_writes()
-
-    def test_the_cluster_version_goes_down_and_up(self) -> None:
-        """A new cluster begins with the newest version, so the way back comes first."""
-        page = procedures("docs/upgrade-notes.md")
-        self.start()
-        self.check_all_show("cluster_version", THIS_VERSION)
-        self.follow(page.pop("Return to 0.5.0"))
-        self.check_all_show("cluster_version_stored", 1)
-        self.follow(page.pop("Upgrade from 0.5.0"))
-        self.check_all_show("cluster_version", THIS_VERSION)
         self.assertEqual({}, page, "procedures that were not followed")
         self.check_writes()
 

@@ -140,7 +140,7 @@ class Walk:
         self.follow_plan()
 
     def by_hand(self, release: str, fault: Callable[[], None]) -> None:
-        """As docs/upgrade-notes.md tells; the fault comes while releases are mixed."""
+        """Restarts each node with the release. The fault comes while releases are mixed."""
         if release == FIRST:
             wait_until(lambda: self.client.request("POST", "/v1/cluster/version", '{"to":1}').status == 200, PATIENCE, "version 1")
             wait_until(lambda: all((self.cluster.view(node) or {}).get("cluster_version_stored") == 1 for node in self.cluster.ids),
