@@ -69,6 +69,15 @@ void net_moves(Flows& moves, Flows& corrections) {
 
 }  // namespace
 
+// Cumulative reports of one machine, session and step are readings of one counter. Any other report
+// is a counter of its own.
+Decimal& JobUse::reading(const std::string& key, Raw report, bool has_steps) {
+  const std::string segment = report["segment"].text(), machine = report["machine"].text();
+  const std::string counter =
+      report["cumulative"].is_true() ? machine + '\0' + report["session"].text() : key;
+  return readings[segment.empty() && has_steps ? machine : segment][counter];
+}
+
 Decimal JobUse::reported() const {
   Decimal largest;
   for (const auto& [step, counters] : readings) {

@@ -22,6 +22,8 @@ struct JobUse {
   std::map<std::string, std::map<std::string, Decimal>> readings;
   bool is_named = false;  // True if a document names the lot, other than with the quantity 0.
 
+  // Returns the element of `readings` to which the report with this key belongs.
+  Decimal& reading(const std::string& key, Raw report, bool has_steps);
   // Returns the quantity in the reports. Each step may report the same material again, so the
   // largest step counts.
   Decimal reported() const;

@@ -70,6 +70,16 @@ bool lacks_lot(const Job& job, const Job::Part& bare, const Period& in_stock,
 
 }  // namespace
 
+std::optional<std::pair<Lot::Records, std::string>> Lot::next_record(std::size_t& offset) const {
+  if (offset == records.size()) {
+    offset = 0;
+    return std::nullopt;
+  }
+  const std::pair entry{static_cast<Records>(records[offset]), std::string{&records[offset + 1]}};
+  offset += entry.second.size() + 2;
+  return entry;
+}
+
 Period Job::active() const {
   Period period = events;
   if (stated.is_stated() || period.is_empty()) period.add(stated);
@@ -142,17 +152,17 @@ Job::Output& LotGraph::add_maker(Job& job, Lot& lot) {
 
 void LotGraph::add_record(Lot& lot, Lot::Records kind, std::string_view key) {
   const std::string entry = static_cast<char>(kind) + std::string{key} + '\0';
-  if (lot.number.empty() || lot.records.ends_with(entry)) return;
+  if (lot.records.ends_with(entry)) return;
   const std::size_t capacity = lot.records.capacity();
   lot.records += entry;
   if (lot.records.capacity() != capacity) keep_(lot.records.capacity() - capacity);
 }
 
-void LotGraph::add_move(std::string_view key, const StockMove& move) {
+void LotGraph::add_move(const StockMove& move) {
   Lot& source = lot(move.from.item, move.from.lot);
   Lot& target = move.is_relabel() ? lot(move.to.item, move.to.lot) : source;
   for (Lot* one : {&source, &target}) {
-    add_record(*one, Lot::moves, key);
+    add_record(*one, Lot::moves, move.key);
     one->has_moves = true;
     one->events.add(move.period);
   }
@@ -161,11 +171,16 @@ void LotGraph::add_move(std::string_view key, const StockMove& move) {
     if (!source.number.empty() && target.former_names.emplace(source.item, source.number).second)
       keep_(source.item.size() + source.number.size());
   }
+  first_move_ = std::min(first_move_, move.period.is_stated() ? move.period.from : move.period.to);
+  if (!source.number.empty() && move.takes_spare())
+    add_quantity(source.spare, move.quantity.negated(), move.from.unit);
+  if (!target.number.empty() && move.adds_spare())
+    add_quantity(target.spare, move.quantity, move.to.unit);
   add_source(move, source, target);
-  add_target(key, move, target);
+  add_target(move, target);
   if (!move.job.empty()) job(move.job).events.add(move.period);
   if (!move.shipment.empty() && !target.number.empty()) add_shipped(move);
-  if (target.number.empty()) add_bare_departure(key, move);
+  if (target.number.empty()) add_bare_departure(move);
 }
 
 // Records where the goods of a move came from.
@@ -205,7 +220,7 @@ void LotGraph::add_source(const StockMove& move, Lot& source, Lot& target) {
 }
 
 // Records where the goods of a move went.
-void LotGraph::add_target(std::string_view key, const StockMove& move, Lot& target) {
+void LotGraph::add_target(const StockMove& move, Lot& target) {
   if (move.to.role != Role::own) increase(target.taken, move.quantity);
   if (move.to.role == Role::departure) {
     books_departures_ = true;
@@ -216,8 +231,8 @@ void LotGraph::add_target(std::string_view key, const StockMove& move, Lot& targ
   if (move.to.place == Place::supplier) user.contractors.insert(move.to.location);
   Job::Part& known = part(user, target);
   add_quantity(known.issued, move.quantity, move.to.unit);
-  known.use.add(move.period);
-  if (move.job.empty() && target.number.empty()) bare_issues_[target.item] = key;
+  if (!move.quantity.is_negative()) known.use.add(move.period);
+  if (move.job.empty() && target.number.empty()) bare_issues_[target.item] = move.key;
 }
 
 // Adds a move that takes goods out of the plant's stock, or corrects that, to its shipment.
@@ -230,10 +245,10 @@ void LotGraph::add_shipped(const StockMove& move) {
   add_quantity(amounts, leaves ? move.quantity : move.quantity.negated(), move.to.unit);
 }
 
-void LotGraph::add_bare_departure(std::string_view key, const StockMove& move) {
+void LotGraph::add_bare_departure(const StockMove& move) {
   const bool leaves = move.to.role == Role::departure;
   if (!leaves && move.from.role != Role::correction) return;
-  const std::string_view own = move.reverses.empty() ? key : move.reverses;
+  const std::string& own = move.reverses.empty() ? move.key : move.reverses;
   const std::string name{move.shipment.empty() ? own : move.shipment};
   BareDeparture& departure = bare_departures_[{name, move.to.item}];
   if (departure.period.is_empty()) keep_(name.size() + sizeof departure);

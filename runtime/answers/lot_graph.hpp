@@ -10,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -44,9 +45,14 @@ struct Lot {
   // The net quantities that the moves created, and took away. The units are ignored, so only the
   // signs have a meaning.
   Decimal created, taken;
+  // The goods of a numbered lot that came into stock, and never left it under their number.
+  integration::DatedAmounts spare;
   bool has_moves = false, is_bought = false, is_opening = false, is_consumed = false;
   bool is_scrap = false;  // True if the job that made the lot scrapped goods before any output.
 
+  // Returns the entry of `records` at `offset`, and advances `offset`. After the last entry, it
+  // returns nullopt and resets `offset`.
+  std::optional<std::pair<Records, std::string>> next_record(std::size_t& offset) const;
   bool is_made_without_job() const { return made_without_job != WallTime::min(); }
   // Returns true if a move shows that some of the lot was bought, relabeled or opening stock.
   bool is_supplied() const { return is_bought || is_opening || !former_names.empty(); }
@@ -123,7 +129,7 @@ class LotGraph {
   explicit LotGraph(std::function<void(std::size_t)> keep) : keep_{std::move(keep)} {}
 
   // Add the records in the order of these functions, and then call finish().
-  void add_move(std::string_view key, const StockMove& move);
+  void add_move(const StockMove& move);
   void add_job(std::string_view key, const record::Record& stored);
   void add_report(std::string_view key, const record::Record& stored);
   void finish();
@@ -135,6 +141,7 @@ class LotGraph {
   std::vector<Lot*> lots_named(const std::string& number);
   const std::map<std::string, Lot>& lots() const { return lots_; }
 
+  WallTime first_move() const { return first_move_; }
   bool has_orders() const { return has_orders_; }
   bool books_departures() const { return books_departures_; }
   bool is_product(const std::string& item) const { return products_.contains(item); }
@@ -162,9 +169,9 @@ class LotGraph {
   Job::Output& add_maker(Job& job, Lot& lot);
   void add_record(Lot& lot, Lot::Records kind, std::string_view key);
   void add_source(const StockMove& move, Lot& source, Lot& target);
-  void add_target(std::string_view key, const StockMove& move, Lot& target);
+  void add_target(const StockMove& move, Lot& target);
   void add_shipped(const StockMove& move);
-  void add_bare_departure(std::string_view key, const StockMove& move);
+  void add_bare_departure(const StockMove& move);
   std::vector<Lot*> reported_lots(Job& job, const std::string& number);
   void add_scrap(const Waste& waste);
 
@@ -180,6 +187,7 @@ class LotGraph {
   std::vector<Orphan> orphans_;
   BareDepartures bare_departures_;
   std::unordered_map<std::string, integration::DatedAmounts> shipped_with_lot_;
+  WallTime first_move_ = WallTime::max();
   bool has_orders_ = false, books_departures_ = false;
 };
 

@@ -15,9 +15,9 @@ bool lacks_production_type(const StockMove& move, const StockMove::End& end) {
          (end.role == Role::issue || end.role == Role::output);
 }
 
-Flow flow_of(const std::string& key, const StockMove& move) {
+Flow flow_of(const StockMove& move) {
   Flow flow;
-  flow.key = key;
+  flow.key = move.key;
   flow.shipment = move.shipment;
   flow.order = move.order;
   flow.order_key = move.order_key;
@@ -70,15 +70,9 @@ LotTrace::Balance& LotTrace::balance_in(const std::string& unit) {
 
 void LotTrace::read_next_record(Affected& affected) {
   const Lot& named = *reading_->sources.back();
-  std::size_t& offset = reading_->offset;
-  if (offset == named.records.size()) {
-    reading_->sources.pop_back();
-    offset = 0;
-    return;
-  }
-  const auto kind = static_cast<Lot::Records>(named.records[offset]);
-  const std::string key{&named.records[offset + 1]};
-  offset += key.size() + 2;
+  const auto reference = named.next_record(reading_->offset);
+  if (!reference) return reading_->sources.pop_back();
+  const auto& [kind, key] = *reference;
   const auto stored = view().find_record(Lot::collections[kind], key);
   if (!stored || stored->tombstone) return;
   spend(parse_cost_factor * stored->value.size());
@@ -99,7 +93,7 @@ void LotTrace::read_move(Affected& affected, const std::string& key, const recor
   const bool is_lost = move.from.role == Role::own && move.to.role == Role::write_off;
   if (is_lost && move.reason == "consumption" && may_be_in_orphan(lot)) move.to.role = Role::issue;
   affected.first_move = std::min(affected.first_move, move.period.to);
-  Flow flow = flow_of(key, move);
+  Flow flow = flow_of(move);
   for (const StockMove::End* end : {&move.from, &move.to}) {
     if (end->lot != lot.number || end->item != lot.item) continue;
     const auto [unit, amount] =
@@ -234,19 +228,13 @@ void LotTrace::read_document(const Lot& named, bool is_report, const std::string
                                         line["unit"].text(), at, job.number);
     increase(sums[unit], amount);
   });
-  // Cumulative reports of one machine, session and step are readings of one counter. Any other
-  // report is a counter of its own.
-  const std::string segment = document["segment"].text(), machine = document["machine"].text();
-  const std::string step = segment.empty() && job.has_steps ? machine : segment;
-  const bool is_cumulative = document["cumulative"].source() == "true";
-  const std::string counter = is_cumulative ? machine + '\0' + document["session"].text() : key;
   const auto part = job.parts.find(named.id);
   const bool is_denied =
       part != job.parts.end() && part->second.is_denied && !part->second.is_consumed;
   for (const auto& [unit, amount] : sums) {
     JobUse& use = balance_in(unit).jobs[job.number];
     use.is_named = use.is_named || !is_denied;
-    Decimal& largest = is_report ? use.readings[step][counter] : use.listed;
+    Decimal& largest = is_report ? use.reading(key, document, job.has_steps) : use.listed;
     if (is_report || job.has_started) largest = std::max(largest, amount);
   }
 }

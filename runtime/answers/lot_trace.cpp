@@ -33,7 +33,7 @@ LotTrace::LotTrace(Asker who, const std::string& item, const std::string& number
   then_read_locations();
   then_scan("stock_moves", [this](std::string_view key, const record::Record& stored) {
     const StockMove move = classified(view(), "stock_moves", locations(), key, stored);
-    graph_.add_move(key, move);
+    graph_.add_move(move);
     if (units().has_several_factors(move.to.item) &&
         packs_.add(move, integration::fact_time(move.time, stored), units()))
       keep(row_cost);
@@ -45,6 +45,7 @@ LotTrace::LotTrace(Asker who, const std::string& item, const std::string& number
     start(item, number);
   });
   then([this] { return follow(); });
+  then_find_shortages();
   then([this] {
     for (const Link& step : trace_.links)
       if (step.doubt == &shared_job_gap && affected_.at(step.to)->doubt != nullptr)
@@ -77,8 +78,13 @@ void LotTrace::start(const std::string& item, const std::string& number) {
   // The records of an alias are read with those of the lot that it stands for.
   if (!std::ranges::all_of(lots, &Lot::is_alias)) std::erase_if(lots, std::mem_fn(&Lot::is_alias));
   if (lots.empty()) lots.push_back(&graph_.lot(item, number));
-  for (const Lot* lot : lots) reach(*lot, nullptr);
+  for (const Lot* lot : lots) request(*lot);
+}
+
+LotTrace::Affected& LotTrace::request(const Lot& lot) {
+  reach(lot, nullptr);
   trace_.requested = trace_.lots.size();
+  return *affected_.at(&lot);
 }
 
 // Adds the lot to the affected lots, unless it is already among them.

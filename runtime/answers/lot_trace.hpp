@@ -1,9 +1,10 @@
 // The first stage of a recall. It follows a lot through production to all lots made from it, and
 // checks that the quantities of each lot add up. The parts of the class are:
 //
-//   lot_trace.cpp    walks from lot to lot, breadth first, and balances each of them.
-//   lot_records.cpp  reads the moves and documents of one lot into its accounts.
-//   lot_trail.cpp    checks where goods may have escaped the trace.
+//   lot_trace.cpp     walks from lot to lot, breadth first, and balances each of them.
+//   lot_records.cpp   reads the moves and documents of one lot into its accounts.
+//   lot_shortage.cpp  finds arrivals that were booked late.
+//   lot_trail.cpp     checks where goods may have escaped the trace.
 //
 // A "job" is a production order, and an "issue" is a stock move of material into production. A
 // lot's "life" is the period in which it may have been in the plant. A record that names an item
@@ -90,6 +91,9 @@ class LotTrace : public Question {
 
   Trace& trace() { return trace_; }
   LotGraph& graph() { return graph_; }
+  // Adds the lot to the requested lots, unless it is among them.
+  // REQUIRES: no other lots are affected.
+  Affected& request(const Lot& lot);
 
   // Converts a quantity of the lot to its item's common unit. Returns the unit, which is the stated
   // one if a factor is missing, and the quantity. `document` is named in that gap.
@@ -146,6 +150,17 @@ class LotTrace : public Question {
     WallTime first_move = WallTime::max();
     // True if a job got the item without reporting its use, so some may have stayed at the line.
     bool may_be_at_line = false;
+    bool has_spare = false;  // True if some of the lots may have left without their number.
+  };
+  // The goods of an item that came and went before the life of its affected lots. In each amount,
+  // `at` is the time at which that happened.
+  struct EarlyUses {
+    integration::DatedAmounts supplies;
+    // The goods that left without a lot: the moves by their keys, and the documents without moves.
+    std::map<std::string, integration::DatedAmount> moves;
+    integration::DatedAmounts unbooked;
+    std::set<std::string> users;  // The jobs that used the item without a lot, at any time.
+    std::map<std::pair<std::string, std::string>, JobUse> jobs;  // By job and unit.
   };
 
   // lot_trace.cpp
@@ -175,6 +190,17 @@ class LotTrace : public Question {
   void read_document(const Lot& named, bool is_report, const std::string& key,
                      const record::Record& stored);
 
+  // lot_shortage.cpp
+  void then_find_shortages();
+  void begin_early_uses();
+  bool read_bare_record();
+  void read_bare_move(const std::string& item, const StockMove& move);
+  void read_bare_material(const Lot& bare, bool is_report, const std::string& key, Raw document);
+  void read_bare_lines(const record::Record& stored);
+  void add_unbooked_use(const std::string& item, const Period& period,
+                        integration::DatedAmount goods);
+  WallTime first_shortage(const std::string& item, integration::DatedAmounts uses);
+
   // lot_trail.cpp
   void end_life(const Affected& affected);
   void begin_unnamed_life(const Job& job);
@@ -197,6 +223,10 @@ class LotTrace : public Question {
   std::set<std::string> spellings_;  // The plain_spelling() of the affected lots, as purges use it.
   std::size_t followed_ = 0;         // The index in `trace_.lots` of the lot being followed.
   std::optional<Reading> reading_;
+  std::map<std::string, EarlyUses> early_uses_;  // By item.
+  // The bare lots whose records remain to be read, and the offset in those of the last of them.
+  std::vector<const Lot*> bare_sources_;
+  std::size_t bare_offset_ = 0;
 };
 
 }  // namespace mainstay::answers

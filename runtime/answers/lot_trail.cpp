@@ -10,8 +10,6 @@ namespace mainstay::answers {
 
 namespace {
 
-constexpr Period all_times{WallTime::min(), WallTime::max()};
-
 bool is_output(const Orphan& orphan) {
   return orphan.lot->is_made_without_job() || !orphan.lot->makers.empty();
 }
@@ -35,6 +33,7 @@ bool may_come_from(const Orphan& orphan, const Job& job, const std::set<std::str
 // without a lot, whenever that was booked.
 void LotTrace::end_life(const Affected& affected) {
   const Lot& lot = *affected.lot;
+  Life& life = lives_[lot.item];
   Period period = all_times;
   if (affected.origin == Origin::proven) {
     period.from = lot.events.from;
@@ -44,11 +43,12 @@ void LotTrace::end_life(const Affected& affected) {
       for (const Decimal& rest : {account.totals.on_hand, account.totals.in_transit,
                                   account.totals.in_production, account.totals.written_off})
         has_rest = has_rest || !rounded_sum(rest).is_zero();
-    if (!has_rest && !affected.gaps.contains(untraced_gap.code)) period.to = lot.events.to;
+    has_rest = has_rest || affected.gaps.contains(untraced_gap.code);
+    if (!has_rest) period.to = lot.events.to;
+    life.has_spare = life.has_spare || has_rest;
   }
   // A lot that is only planned has never been in the plant.
   if (affected.origin == Origin::never_stored && lot.events.is_empty()) period = {};
-  Life& life = lives_[lot.item];
   life.period.add(period);
   if (lot.has_moves) life.first_move = std::min(life.first_move, lot.events.from);
 }

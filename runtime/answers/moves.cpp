@@ -107,7 +107,6 @@ void read_move_data(Raw data, const record::Record& stored, StockMove& move) {
     if (name == "extension") is_local_day = value["day"].is_string();
   });
   move.period = period_of(move.time, stored);
-  constexpr std::chrono::hours zone_offset_max{14};
   if (is_local_day && move.period.is_stated()) move.period = move.period.widened(zone_offset_max);
 }
 
@@ -146,7 +145,27 @@ void classify(StockMove& move) {
     move.to.role = Role::own;
 }
 
+// Returns true if the goods get another identity that can be traced.
+bool is_renamed(const StockMove& move) {
+  return move.is_relabel() && !(move.to.lot.empty() && move.to.item == move.from.item);
+}
+
 }  // namespace
+
+bool StockMove::adds_spare() const {
+  return to.role == Role::own && (from.role != Role::own || is_renamed(*this));
+}
+
+bool StockMove::takes_spare() const {
+  return from.role == Role::own && to.role != Role::write_off &&
+         (to.role != Role::own || is_renamed(*this));
+}
+
+std::optional<Decimal> quantity_of_line(Raw line) {
+  for (const char* name : {"shipped", "picked", "requested"})
+    if (const auto quantity = Decimal::parse(line[name].text())) return *quantity;
+  return std::nullopt;
+}
 
 // A stored quantity is always positive and has no exponent.
 Decimal entry_quantity(Raw field) {
@@ -258,6 +277,7 @@ StockMove classified(const record::StateReader& view, const std::string& ledger,
                      const Locations& locations, std::string_view key,
                      const record::Record& stored) {
   StockMove move;
+  move.key = key;
   Raw{stored.value.view()}.fields([&](std::string_view name, Raw value) {
     if (name == "quantity") move.quantity = entry_quantity(value);
     if (name == "data") read_move_data(value, stored, move);

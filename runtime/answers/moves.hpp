@@ -6,7 +6,9 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -30,6 +32,8 @@ inline void increase(Decimal& sum, const Decimal& more) {
 inline Decimal amount_of(Raw field) {
   return Decimal::parse(field.text()).value_or(Decimal{});
 }
+// Returns the shipped quantity of a shipment line, or else the picked or the requested one.
+std::optional<Decimal> quantity_of_line(Raw line);
 // Returns the field `quantity` of a ledger entry. It is faster than amount_of().
 Decimal entry_quantity(Raw field);
 // Rounds a sum of converted quantities to six decimal places. Unit conversions keep twelve places,
@@ -131,6 +135,9 @@ struct Period {
   Period widened(Millis margin) const { return {from - margin, to + margin}; }
   bool meets(const Period& other) const { return from <= other.to && other.from <= to; }
 };
+inline constexpr Period all_times{WallTime::min(), WallTime::max()};
+// No time zone is further ahead of UTC.
+inline constexpr Millis zone_offset_max = std::chrono::hours{14};
 // Returns the period in which a record's event happened. That is the `stated` time if there is one,
 // and otherwise any time up to the record's commit. Midnight may stand for the whole day.
 Period period_of(const std::string& stated, const record::Record& stored);
@@ -148,13 +155,18 @@ struct StockMove {
   };
   End from, to;
   Decimal quantity;
-  std::string reason, job, shipment, order, order_key, line, time;
+  std::string key, reason, job, shipment, order, order_key, line, time;
   std::string reverses;  // The key of the move that this one corrects, wholly or in part.
   Period period;
   bool is_owed_again = false;  // True for a return whose goods the customer still expects.
 
   // Returns true if the goods get another item code or lot number.
   bool is_relabel() const { return from.lot != to.lot || from.item != to.item; }
+  // These return whether the move adds to the spare goods of its target, or takes from those of its
+  // source. Goods are spare until they leave under their number, so a write-off or the loss of the
+  // number changes nothing.
+  bool adds_spare() const;
+  bool takes_spare() const;
 };
 
 // Classifies the ledger's entry that has this key.

@@ -23,18 +23,20 @@ struct MovedItem {
   std::set<std::string> lines;           // The order lines that the latter name.
 };
 
+bool counts_for_order(const StockMove& move) {
+  if (move.to.role != Role::departure && move.from.role != Role::correction)
+    return move.is_owed_again;
+  // A correction is usually followed by a new departure, which only the order's name finds.
+  return !move.order.empty() || !move.order_key.empty();
+}
+
 std::map<std::string, MovedItem> moved_items(const std::vector<StockMove>& moves) {
   std::map<std::string, MovedItem> items;
   for (const StockMove& move : moves) {
-    const bool leaves = move.to.role == Role::departure;
-    const bool is_return = !leaves && move.from.role != Role::correction;
-    if (is_return && !move.is_owed_again) continue;
-    // A correction is usually followed by a new departure, which only the order's name finds.
-    if (!is_return && move.order.empty() && move.order_key.empty()) continue;
     MovedItem& item = items[move.to.item];
-    const Decimal change = leaves ? move.quantity : move.quantity.negated();
+    const Decimal change = shipped_by(move);
     item.kept.push_back({change, move.to.unit, move.period.to});
-    if (leaves && !change.is_negative()) continue;
+    if (move.to.role == Role::departure && !change.is_negative()) continue;
     item.taken_back.push_back({change.negated(), move.to.unit, move.period.to});
     item.lines.insert(move.line);
   }
@@ -92,6 +94,10 @@ bool may_have_open_lines(const Value& order) {
 }
 
 }  // namespace
+
+Decimal shipped_by(const StockMove& move) {
+  return move.to.role == Role::departure ? move.quantity : move.quantity.negated();
+}
 
 // The ledger's indexes find the returns, corrections and reversals, and later the other moves of an
 // order. Without them, the whole ledger is scanned.
@@ -153,16 +159,18 @@ std::vector<StockMove> OrderMoves::moves_of(const std::string& key, const Value&
     const bool is_shipped = shipment != is_whole.end();
     const bool is_named = move.order.empty() ? is_shipped && shipment->second
                                              : move.order == number && (is_unique || is_shipped);
-    if (concerns_delivery(move) && (move.order_key.empty() ? is_named : move.order_key == key))
+    if (concerns_delivery(move) && counts_for_order(move) &&
+        (move.order_key.empty() ? is_named : move.order_key == key))
       moves.push_back(std::move(move));
   }
   return moves;
 }
 
-bool OrderMoves::apply_moves(const std::string& key, Value& order,
-                             const integration::Facts& shipments, bool is_unique) {
-  const std::vector<StockMove> moves = moves_of(key, order, shipments, is_unique);
-  if (moves.empty() || items_at(order, "lines").empty()) return false;
+std::vector<StockMove> OrderMoves::apply_moves(const std::string& key, Value& order,
+                                               const integration::Facts& shipments,
+                                               bool is_unique) {
+  std::vector<StockMove> moves = moves_of(key, order, shipments, is_unique);
+  if (moves.empty() || items_at(order, "lines").empty()) return {};
   const Value before = order;
   for (const auto& [item, moved] : moved_items(moves)) {
     std::vector<Value*> lines;
@@ -172,7 +180,8 @@ bool OrderMoves::apply_moves(const std::string& key, Value& order,
     if (!lines.empty())
       static_cast<void>(apply_item(item, moved, std::move(lines), !shipments.empty(), units(key)));
   }
-  return order != before;
+  if (order == before) moves.clear();
+  return moves;
 }
 
 bool OrderMoves::apply_at_once(const record::StateReader& state, const std::string& key,

@@ -15,6 +15,9 @@
 
 namespace mainstay::answers {
 
+// Returns how a move that counts for an order changes the shipped quantity.
+Decimal shipped_by(const StockMove& move);
+
 class OrderMoves : public Question {
  public:
   using Question::Question;
@@ -29,9 +32,10 @@ class OrderMoves : public Question {
   // client's permissions.
   void plan_moves();
   // Changes the field `shipped` of the order's lines. `shipments` are those that the field counts.
-  // `is_unique` is true if no other order has the number. Returns true if a line has changed.
-  bool apply_moves(const std::string& key, json::Value& order, const integration::Facts& shipments,
-                   bool is_unique);
+  // `is_unique` is true if no other order has the number. If a line has changed, it returns
+  // the moves that count.
+  std::vector<StockMove> apply_moves(const std::string& key, json::Value& order,
+                                     const integration::Facts& shipments, bool is_unique);
 
  private:
   std::vector<StockMove> moves_of(const std::string& key, const json::Value& order,

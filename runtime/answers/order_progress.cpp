@@ -45,19 +45,23 @@ void Progress::add(Value line, std::string_view status) {
   if (!added.due.empty() && (first_due.empty() || added.due < first_due)) first_due = added.due;
 }
 
-json::Array Progress::line_rows() const {
+json::Array Progress::line_rows(const std::string& status) const {
+  const bool is_unknown = name(status) == "unknown";
   json::Array rows;
   for (const auto& [line, sums, date, is_overdue] : lines) {
     Value& row = rows.emplace_back(Value::object());
-    for (const char* name : {"line", "item", "unit", "quantity", "shipped", "cancelled", "open"})
-      row.set(name, string_value(text_of(line, name)));
+    for (const char* field : {"line", "item", "unit", "quantity", "shipped", "cancelled", "open"})
+      row.set(field, string_value(text_of(line, field)));
     row.set("due", string_value(date));
     row.set("overdue", Value::boolean(is_overdue));
-    if (!sums) continue;
-    row.set("quantity", quantity_value(sums->quantity));
-    row.set("shipped", quantity_value(sums->shipped));
-    row.set("cancelled", quantity_value(sums->cancelled));
-    row.set("open", quantity_value(sums->open));
+    if (sums) {
+      row.set("quantity", quantity_value(sums->quantity));
+      row.set("shipped", quantity_value(sums->shipped));
+      row.set("cancelled", quantity_value(sums->cancelled));
+      row.set("open", quantity_value(sums->open));
+    }
+    if (is_unknown || !is_known) row.set("shipped", string_value(""));
+    if (is_unknown) row.set("open", string_value(""));
   }
   return rows;
 }

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "runtime/answers/moves.hpp"
 #include "runtime/base/decimal.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/integration/canonical/order_lines.hpp"
@@ -22,7 +23,7 @@ double approximately(const Decimal& number);
 
 // Accumulates the delivery progress of one order. Set `requested`, `today` and `item`, call add()
 // for each order line, and then read name(), due() and percent(). The caller maintains `doubt`,
-// `is_corrected`, `shipments` and `differing`.
+// `moves`, `shipments` and `differing`.
 //
 // A line's "unshipped" quantity is still owed to the customer. Its "open" quantity is the same, but
 // is 0 once the line is closed. For example, a line of 10 with 6 shipped has 4 open. If it is then
@@ -49,16 +50,16 @@ struct Progress {
   std::string first_due;  // The earliest due date of the open lines.
   // True if an open line has no due date.
   bool lacks_due = false;
-  bool erp_counts = false;    // Whether the ERP states delivered quantities.
-  bool is_corrected = false;  // True if stock moves have changed a shipped quantity.
-  std::string doubt;          // The reason why the progress is unknown.
+  bool erp_counts = false;  // Whether the ERP states delivered quantities.
+  std::string doubt;        // The reason why the progress is unknown.
   integration::Facts shipments;
+  std::vector<StockMove> moves;        // It is empty unless they have changed a shipped quantity.
   std::vector<std::string> differing;  // The keys of documents that differ from their copies.
 
   // Adds one order line. If `status` is "closed" or "cancelled", the line has no open quantity.
   void add(json::Value line, std::string_view status);
-  // Returns one result row per order line.
-  json::Array line_rows() const;
+  // Returns one result row per order line. A quantity that is unknown is "".
+  json::Array line_rows(const std::string& status) const;
   // Returns the name of the progress, such as "partial", for an order with this stored status.
   std::string name(const std::string& status) const;
   const std::string& due() const { return first_due.empty() ? requested : first_due; }

@@ -33,13 +33,42 @@ bool has_order_key(const integration::Fact& shipment) {
   return !integration::order_keys_of(shipment.value).empty();
 }
 
-Value shipment_rows(const integration::Facts& shipments) {
+// Lists the shipments, each with those of its lines that belong to the order with this number.
+Value shipment_rows(const integration::Facts& shipments, const std::string& number) {
   json::Array rows;
   for (const integration::Fact& one : shipments) {
-    rows.push_back(Value::object({{"key", string_value(one.key)}}));
-    for (const char* field : {"shipment", "status", "shipped_at"})
-      rows.back().set(field, string_value(text_of(one.value, field)));
+    Value& row = rows.emplace_back(Value::object({{"key", string_value(one.key)}}));
+    for (const char* field : {"shipment", "status", "shipped_at", "carrier", "tracking"})
+      row.set(field, string_value(text_of(one.value, field)));
+    json::Array lines;
+    for (const Value& line : items_at(one.value, "lines")) {
+      if (integration::order_of_line(one.value, line) != number) continue;
+      const auto quantity = quantity_of_line(Raw{json::to_text(line)});
+      lines.push_back(
+          Value::object({{"item", string_value(text_of(line, "item"))},
+                         {"quantity", quantity ? quantity_value(*quantity) : string_value("")},
+                         {"unit", string_value(text_of(line, "unit"))}}));
+    }
+    row.set("lines", Value::array(std::move(lines)));
   }
+  return Value::array(std::move(rows));
+}
+
+const char* kind_of_delivery(const StockMove& move) {
+  if (move.quantity.is_negative() || move.from.role == Role::correction) return "reversal";
+  return move.to.role == Role::departure ? "departure" : "return";
+}
+
+Value delivery_rows(const std::vector<StockMove>& moves) {
+  json::Array rows;
+  for (const StockMove& move : moves)
+    rows.push_back(Value::object({{"key", string_value(move.key)},
+                                  {"kind", string_value(kind_of_delivery(move))},
+                                  {"time", string_value(move.time)},
+                                  {"shipment", string_value(move.shipment)},
+                                  {"item", string_value(move.to.item)},
+                                  {"quantity", quantity_value(shipped_by(move))},
+                                  {"unit", string_value(move.to.unit)}}));
   return Value::array(std::move(rows));
 }
 
@@ -223,7 +252,7 @@ class Orders final : public OrderMoves {
       progress.is_known = uncounted.empty();
       if (!uncounted.empty()) progress.doubt = uncounted.front();
       if (progress.is_known && reads_shipments_ && uses_moves)
-        progress.is_corrected = apply_moves(key, order, progress.shipments, rivals.empty());
+        progress.moves = apply_moves(key, order, progress.shipments, rivals.empty());
     }
     const json::Array& lines = items_at(stored, "lines");
     for (std::size_t i = 0; i < lines.size(); ++i)
@@ -244,7 +273,7 @@ class Orders final : public OrderMoves {
   Progress visible_progress_of(const integration::Fact& counted,
                                const std::optional<integration::Fact>& original) {
     Progress whole = progress_of(counted, original, true);
-    if (!whole.is_corrected || asker().may_see("stock_moves")) return whole;
+    if (whole.moves.empty() || asker().may_see("stock_moves")) return whole;
     Progress visible = progress_of(counted, original, false);
     for (const Progress* one : {&whole, &visible}) {
       const std::string name = one->name(text_of(counted.value, "status"));
@@ -323,7 +352,7 @@ class Orders final : public OrderMoves {
     if (!progress.doubt.empty() && name != "unknown")
       add_gap({"uncounted_shipments", "These orders have shipments that do not fit their lines"},
               key, progress.doubt);
-    list(std::move(row), order, name, progress);
+    list(std::move(row), order, counted.value, progress);
   }
 
   static bool is_open(const std::string& name) {
@@ -374,7 +403,9 @@ class Orders final : public OrderMoves {
   }
 
   // Adds the order to the result. JSON gets one row with nested lines, and CSV one row per line.
-  void list(Value row, const Value& order, const std::string& name, const Progress& progress) {
+  // `counted` is the order or its copy, whichever `progress` describes.
+  void list(Value row, const Value& order, const Value& counted, const Progress& progress) {
+    const std::string name = progress.name(text_of(counted, "status"));
     for (const char* field :
          {"order", "customer", "customer_reference", "ordered", "requested", "status"})
       row.set(field, string_value(text_of(order, field)));
@@ -387,9 +418,11 @@ class Orders final : public OrderMoves {
       row.set("due", string_value(progress.due()));
       row.set("overdue", Value::boolean(is_overdue(name, progress)));
     }
-    if (!query_.key.empty() && !asker().wants_csv)
-      row.set("shipments", shipment_rows(progress.shipments));
-    json::Array lines = progress.line_rows();
+    if (!query_.key.empty() && !asker().wants_csv) {
+      row.set("shipments", shipment_rows(progress.shipments, text_of(counted, "order")));
+      row.set("moves", delivery_rows(progress.moves));
+    }
+    json::Array lines = progress.line_rows(text_of(counted, "status"));
     if (!asker().wants_csv) row.set("lines", Value::array(std::exchange(lines, {})));
     if (lines.empty()) add_row(row);
     for (Value& line : lines) {

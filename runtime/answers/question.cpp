@@ -83,18 +83,19 @@ void Question::then_scan(std::string collection, Visit visit) {
 }
 
 void Question::then_scan_index(std::string collection, std::optional<std::uint16_t> index,
-                               const std::string& value, Visit visit) {
+                               const std::string& value, Visit visit, Values values) {
   const std::string wanted =
       value.empty() ? "" : record::index_key(string_value(value)).value_or("");
   // `from` and `after` are the value and the key at which the previous slice stopped.
-  then([this, name = std::move(collection), index, wanted, take = std::move(visit), from = wanted,
-        after = std::string{}]() mutable {
+  then([this, name = std::move(collection), index, wanted, values, take = std::move(visit),
+        from = wanted, after = std::string{}]() mutable {
     const auto row = view().find_collection(name);
     if (!row || !index) return !row || continue_scan(name, after, take);
     bool has_more = false;
     view().scan_index(row->id, *index, std::string{from}, std::string{after},
                       [&](std::string_view at, std::string_view key) {
-                        if (!wanted.empty() && at != wanted) return false;
+                        if (values == Values::equal && !wanted.empty() && at != wanted)
+                          return false;
                         from = at;
                         after = key;
                         const auto record = view().find_record(name, key);

@@ -114,9 +114,11 @@ class Question {
     });
   }
   // Visits the records that the index lists for the text `value`, or for any value if it is empty.
-  // Without an index, it visits all records. The client's permissions are not checked.
+  // Without an index, it visits all records. The client's permissions are not checked. With
+  // Values::from, all later values count too.
+  enum class Values : std::uint8_t { equal, from };
   void then_scan_index(std::string collection, std::optional<std::uint16_t> index,
-                       const std::string& value, Visit visit);
+                       const std::string& value, Visit visit, Values values = Values::equal);
   void then_read_locations();
   // Like then_read_locations(), but regardless of the client's permissions.
   void then_read_all_locations();

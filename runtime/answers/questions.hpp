@@ -30,6 +30,7 @@ struct StockQuery {
   // True if locations outside the plant, such as suppliers and customers, are included.
   bool all_locations = false;
   bool in_base_units = false;
+  bool lists_entries = false;  // True if past stock also lists the entries that count.
 };
 Result<QuestionPtr> ask_stock(Asker asker, StockQuery query);
 

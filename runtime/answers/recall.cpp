@@ -10,6 +10,7 @@
 #include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lookup.hpp"
+#include "runtime/integration/canonical/lots.hpp"
 
 namespace mainstay::answers {
 
@@ -25,6 +26,9 @@ constexpr Gap unknown_customer_gap{
 // All customers are named then, but one of them has less than its total says.
 constexpr Gap unknown_returner_gap{unknown_customer_gap.code, unknown_customer_gap.text,
                                    Effect::excess};
+constexpr Gap other_item_gap{"other_items",
+                             "These shipments count, but have the lot's number with another item",
+                             Effect::excess};
 
 Value sum_value(const Decimal& sum) {
   return quantity_value(rounded_sum(sum));
@@ -53,11 +57,16 @@ void mark_row(Value& row, const std::set<std::string>& codes) {
 }  // namespace
 
 Recall::Recall(Asker who, const std::string& item, const std::string& number)
-    : LotTrace{std::move(who), item, number}, names_item_{!item.empty()} {
+    : LotTrace{std::move(who), item, number},
+      names_item_{!item.empty()},
+      spelling_{integration::plain_spelling(number)} {
   set_columns({"shipment", "status", "shipped_at", "order", "customer", "item", "lot", "quantity",
                "unit", "collection", "key"});
   then_each(trace().lots, [this](Affected& affected) { index_moves(affected); });
-  then([this] { find_bare_moves(); });
+  then([this] {
+    is_only_listed_ = !trace().is_known;
+    find_bare_moves();
+  });
   then_scan("shipments", [this](std::string_view key, const record::Record& stored) {
     explain_bare_moves(Raw{stored.value.view()});
     name_moves(key, Raw{stored.value.view()});
@@ -66,6 +75,17 @@ Recall::Recall(Asker who, const std::string& item, const std::string& number)
     possible_copies_.emplace_back(key);
   });
   then_each(possible_copies_, [this](const std::string& key) { take_possible_copy(key); });
+  then([this] {
+    if (!trace().is_known)
+      then_scan("receipts", [this](std::string_view key, const record::Record& stored) {
+        take_receipt(key, Raw{stored.value.view()});
+      });
+    plan_entries();
+  });
+}
+
+// Schedules the steps that balance the lots, and find the customers of their entries.
+void Recall::plan_entries() {
   then_each(trace().lots, [this](Affected& affected) { balance(affected); });
   then([this] {
     for (const auto& [shipment, goods] : bare_moves_) without_lot_[goods].insert(shipment);
@@ -147,6 +167,13 @@ void Recall::add_line(Affected& affected, const std::string& unit, Flow& line, D
       entry.gap = &unbooked_gap;
     }
   }
+  // Only a move proves that another code means the lot's item.
+  if (line.item != affected.lot->item && !affected.lot->item.empty() && is_positive(line.rest) &&
+      !has_moves) {
+    entry.doubt = &other_item_gap;
+    affected.gaps.insert(other_item_gap.code);
+    add_gap(other_item_gap, line.shipment.empty() ? line.key : line.shipment, line.item);
+  }
   if (!is_diverted || is_positive(entry.amount)) entries_.push_back(entry);
 }
 
@@ -185,6 +212,8 @@ void Recall::plan_rows() {
     set_customers();
     set_path();
     set("returns", Value::array(std::move(returns_)));
+    if (!receipts_.empty()) set("receipts", Value::array(std::move(receipts_)));
+    if (!trace().is_known) set_similar();
     if (!trace().is_known && asker().wants_csv)
       add_gap({"unknown_lot", "No record names this lot"}, trace().lots.front().lot->number);
     if (!asked_orders_.empty()) then_check_sources({"orders"}, asked_orders_);
@@ -219,14 +248,17 @@ void Recall::count(const Entry& entry) {
   const Decimal change = entry.kind == Kind::passed_on ? entry.amount.negated() : entry.amount;
   if (entry.kind != Kind::in_transit) add_to(account.totals.*total, change);
   const std::string& name = flow.shipment.empty() ? flow.key : flow.shipment;
-  if (flow.customer.empty())
-    return add_gap(is_delivery ? unknown_customer_gap : unknown_returner_gap, name,
-                   sum_value(entry.amount).text() + " " + *entry.unit);
+  if (flow.customer.empty()) {
+    add_gap(is_delivery ? unknown_customer_gap : unknown_returner_gap, name,
+            sum_value(entry.amount).text() + " " + *entry.unit);
+    if (!is_delivery) return;
+  }
   Customer& customer = customers_[flow.customer];
   add_to(customer.totals[{flow.item, *entry.unit}].*total, change);
   if (is_delivery) customer.shipments.insert(name);
-  if (entry.lot->doubt != nullptr) customer.doubts.insert(entry.lot->doubt->code);
-  customer.is_certain = customer.is_certain || entry.lot->doubt == nullptr;
+  const Gap* doubt = entry.doubt != nullptr ? entry.doubt : entry.lot->doubt;
+  if (doubt != nullptr) customer.doubts.insert(doubt->code);
+  customer.is_certain = customer.is_certain || doubt == nullptr;
   Decimal& held = held_[{entry.lot, flow.customer, *entry.unit}];
   add_to(held, is_delivery ? entry.amount : entry.amount.negated());
   // The customer has given back more than it received.
@@ -261,7 +293,7 @@ void Recall::list(const Entry& entry) {
        {"collection", string_value(entry.kind == Kind::line ? "shipments" : "stock_moves")},
        {"key", string_value(flow.key)}});
   std::set<std::string> gaps;
-  for (const Gap* gap : {entry.gap, entry.lot->doubt})
+  for (const Gap* gap : {entry.gap, entry.doubt, entry.lot->doubt})
     if (gap != nullptr) gaps.insert(gap->code);
   if (has_left && flow.customer.empty()) gaps.insert(unknown_customer_gap.code);
   if (!asker().wants_csv) mark_row(row, gaps);
@@ -284,7 +316,21 @@ void Recall::set_customers() {
                                   {"totals", Value::array(std::move(totals))}}));
     if (!customer.is_certain) mark_row(rows.back(), customer.doubts);
   }
+  if (customers_.contains("")) {
+    mark_row(rows.front(), {unknown_customer_gap.code});
+    set("unknown_customer", std::move(rows.front()));
+    rows.erase(rows.begin());
+  }
   set("customers", Value::array(std::move(rows)));
+}
+
+// Writes the lots that a query for an unknown lot may have meant.
+void Recall::set_similar() {
+  for (const auto& [name, lot] : graph().lots())
+    if (&lot != trace().lots.front().lot) note_similar(lot.item, lot.number);
+  json::Array rows;
+  for (const auto& [item, number] : similar_) rows.push_back(lot_row(graph().lot(item, number)));
+  set("similar", Value::array(std::move(rows)));
 }
 
 // Writes the affected lots, their totals, and the places of their remaining goods.
@@ -335,6 +381,8 @@ void Recall::set_path() {
   json::Array requested, links, sources;
   for (std::size_t i = 0; i < trace().requested && trace().is_known; ++i) {
     const Lot& lot = *trace().lots[i].lot;
+    // The lot without an item has only stood in for those that own_lot() has found.
+    if (is_only_listed_ && trace().requested > 1 && lot.item.empty()) continue;
     requested.push_back(lot_row(lot));
     for (const auto& [item, number] : lot.former_names)
       sources.push_back(link_row(graph().lot(item, number), lot, "relabel", ""));

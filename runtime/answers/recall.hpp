@@ -2,7 +2,7 @@
 // base class LotTrace finds the affected lots and reads their stock moves. The parts of this class
 // then work in turn:
 //
-//   recall_shipments.cpp  reads the shipments, and finds the customers of the moves and lines.
+//   recall_shipments.cpp  reads the shipments and receipts, and finds the customers.
 //   recall.cpp            matches the moves with the lines, and writes the answer.
 //
 // A warehouse's shipment (the "original") can also be stored as a "copy" from the ERP. Its goods
@@ -39,7 +39,8 @@ class Recall final : public LotTrace {
     const std::string* unit;
     Flow* flow;
     Decimal amount;
-    const Gap* gap = nullptr;  // A gap that concerns only this entry.
+    const Gap* gap = nullptr;    // A gap that concerns only this entry.
+    const Gap* doubt = nullptr;  // The reason why the entry may have other goods.
   };
   struct Customer {
     std::set<std::string> shipments;
@@ -54,6 +55,9 @@ class Recall final : public LotTrace {
   void explain_bare_moves(Raw shipment);
   void name_moves(std::string_view key, Raw shipment);
   Affected* lot_of_line(const std::string& item, const std::string& number);
+  Affected& own_lot(Affected& affected, const std::string& item);
+  void note_similar(const std::string& item, const std::string& number);
+  void take_receipt(std::string_view key, Raw receipt);
   void take_shipment(std::string_view key, const record::Record& stored);
   void note_untraced_lines(const Flow& head, const record::Record& stored);
   void take_possible_copy(const std::string& key);
@@ -61,6 +65,7 @@ class Recall final : public LotTrace {
   std::string customer_of_order(const Flow& flow);
 
   // recall.cpp
+  void plan_entries();
   bool names_customer(const Flow& flow) const;
   void balance(Affected& affected);
   void add_line(Affected& affected, const std::string& unit, Flow& line, Decimal& unbooked);
@@ -69,6 +74,7 @@ class Recall final : public LotTrace {
   void count(const Entry& entry);
   void list(const Entry& entry);
   void set_customers();
+  void set_similar();
   void set_lots();
   void set_path();
   void set_remainders();
@@ -92,9 +98,14 @@ class Recall final : public LotTrace {
   std::map<std::tuple<const Affected*, std::string, std::string>, Decimal> held_;
   // The numbers of the orders that were needed to find a customer.
   std::set<std::string> asked_orders_;
-  std::map<std::string, Customer> customers_;
-  json::Array returns_;
-  const bool names_item_;  // Whether the query names the item of the lot.
+  std::map<std::string, Customer> customers_;  // The code "" stands for all unknown customers.
+  json::Array returns_, receipts_;
+  // The items and numbers of the lots that differ from the query only in the item or the spelling.
+  std::set<std::pair<std::string, std::string>> similar_;
+  const bool names_item_;       // Whether the query names the item of the lot.
+  const std::string spelling_;  // The plain_spelling() of the query's lot.
+  // True if no move or production record names the lot.
+  bool is_only_listed_ = false;
 };
 
 }  // namespace mainstay::answers

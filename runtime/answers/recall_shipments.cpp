@@ -7,6 +7,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
+#include "runtime/integration/canonical/lots.hpp"
 
 namespace mainstay::answers {
 
@@ -49,11 +50,7 @@ Flow line_of(const Flow& head, Raw line) {
   Flow flow = for_order(head, line["order"].text(), line["extension"]["order_key"].text());
   flow.item = line["item"].text();
   flow.stated_unit = line["unit"].text();
-  for (const char* name : {"shipped", "picked", "requested"})
-    if (const auto quantity = Decimal::parse(line[name].text())) {
-      flow.stated = *quantity;
-      break;
-    }
+  flow.stated = quantity_of_line(line);
   return flow;
 }
 
@@ -134,6 +131,37 @@ Recall::Affected* Recall::lot_of_line(const std::string& item, const std::string
   return names_item_ && last == &trace().lots.front() ? nullptr : last;
 }
 
+// If only shipments and receipts name the lot, each of their items has a lot of its own.
+Recall::Affected& Recall::own_lot(Affected& affected, const std::string& item) {
+  if (!is_only_listed_ || names_item_) return affected;
+  return request(graph().lot(item, affected.lot->number));
+}
+
+void Recall::note_similar(const std::string& item, const std::string& number) {
+  constexpr std::size_t similar_max = 20;
+  if (!trace().is_known && similar_.size() < similar_max && !number.empty() &&
+      integration::plain_spelling(number) == spelling_)
+    similar_.emplace(item, number);
+}
+
+// A receipt shows that the lot exists. Only a move would prove its quantity.
+void Recall::take_receipt(std::string_view key, Raw receipt) {
+  if (receipt["status"].text() == "cancelled") return;
+  receipt["lines"].items([&](Raw line) {
+    const std::string number = named_lot(line["lot"].text()), item = line["item"].text();
+    Affected* affected = lot_of_line(item, number);
+    if (affected == nullptr) return note_similar(item, number);
+    trace().is_known = true;
+    own_lot(*affected, item);
+    keep(row_cost);
+    Value& row = receipts_.emplace_back(Value::object({{"key", string_value(key)}}));
+    for (const char* name : {"receipt", "status", "supplier", "received_at"})
+      row.set(name, string_value(receipt[name].text()));
+    for (const char* name : {"item", "lot", "received", "unit"})
+      row.set(name, string_value(line[name].text()));
+  });
+}
+
 // Books the shipment's lines for the affected lots.
 void Recall::take_shipment(std::string_view key, const record::Record& stored) {
   const Raw shipment{stored.value.view()};
@@ -143,11 +171,13 @@ void Recall::take_shipment(std::string_view key, const record::Record& stored) {
     const std::string number = named_lot(line["lot"].text()), item = line["item"].text();
     Affected* affected = lot_of_line(item, number);
     if (affected == nullptr) {
+      note_similar(item, number);
       has_untraced_lines = has_untraced_lines || number.empty() ||
                            (trace().items.contains(item) && graph().find(item, number) == nullptr);
       return;
     }
     trace().is_known = true;
+    affected = &own_lot(*affected, item);
     if (!head) head = head_of(key, shipment);
     if (head->status == "cancelled") return;
     Flow flow = line_of(*head, line);

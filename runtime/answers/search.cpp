@@ -14,6 +14,7 @@
 // run later, and a step is repeated until it returns true. spend() and keep() account for work and
 // memory. A "gap" marks the answer as incomplete, and gives the reason.
 #include <algorithm>
+#include <functional>
 
 #include "runtime/answers/questions.hpp"
 #include "runtime/base/ascii.hpp"
@@ -51,6 +52,39 @@ std::string_view without_zeros(std::string_view barcode) {
   return barcode.substr(std::min(barcode.find_first_not_of('0'), barcode.size()));
 }
 
+// Returns the runs of ASCII letters and digits in the text, in capitals.
+std::vector<std::string> capital_words(std::string_view text) {
+  std::vector<std::string> words(1);
+  for (const char c : integration::in_ascii_capitals(text))
+    if (is_digit(c) || (c >= 'A' && c <= 'Z'))
+      words.back() += c;
+    else
+      words.emplace_back();
+  std::erase(words, "");
+  return words;
+}
+
+// Returns the tracking number that a search text may be, without separators, or "".
+std::string as_tracking_number(std::string_view text) {
+  const auto is_other_script = [](unsigned char c) { return c >= 0x80; };
+  if (std::ranges::any_of(integration::in_ascii_capitals(text), is_other_script)) return "";
+  return std::ranges::fold_left(capital_words(text), std::string{}, std::plus{});
+}
+
+// Carriers print a tracking number in groups, and one field may list several numbers. The number
+// therefore matches any sequence of whole words.
+bool has_tracking_number(std::string_view text, std::string_view number) {
+  const std::vector<std::string> words = capital_words(text);
+  for (auto first = words.begin(); first != words.end(); ++first) {
+    std::string_view rest = number;
+    for (auto word = first; word != words.end() && rest.starts_with(*word); ++word) {
+      rest.remove_prefix(word->size());
+      if (rest.empty()) return true;
+    }
+  }
+  return false;
+}
+
 bool is_master_data(std::string_view collection) {
   return collection == "items" || collection == "parties" || collection == "locations";
 }
@@ -58,7 +92,8 @@ bool is_master_data(std::string_view collection) {
 // The moves of an order would crowd out its documents, so search skips the ledger's own indexes.
 bool is_move_index(std::string_view collection, std::string_view name) {
   return collection == "stock_moves" &&
-         (name == "reason" || name == "order" || name == "order_key" || name == "reverses");
+         (name == "reason" || name == "order" || name == "order_key" || name == "reverses" ||
+          name == "time");
 }
 
 // The fields that are scanned in each collection, unless they have an index. In a field's path, a
@@ -77,7 +112,8 @@ const std::map<std::string, SearchedFields>& searched_fields() {
       {"purchase_orders", {}},
       {"quality_results", {"lot"}},
       {"receipts", {"delivery_note", "lines/lot"}},
-      {"shipments", {"order", "tracking", "lines/lot"}},
+      {"shipments",
+       {"order", "customer_reference", "tracking", "extension/more_tracking", "lines/lot"}},
       {"stock_moves", {"lot", "from/lot", "to/lot"}},
       {"stock_observations", {"lot"}}};
   return fields;
@@ -86,7 +122,11 @@ const std::map<std::string, SearchedFields>& searched_fields() {
 class Search final : public Question {
  public:
   Search(Asker who, const std::string& number, std::size_t limit)
-      : Question{std::move(who)}, spellings_{number}, name_{folded_name(number)}, limit_{limit} {
+      : Question{std::move(who)},
+        spellings_{number},
+        name_{folded_name(number)},
+        tracking_{as_tracking_number(number)},
+        limit_{limit} {
     spellings_.insert(integration::in_ascii_capitals(number));
     set_columns({"collection", "key", "match", "index", "version", "revision", "time"});
     then([this] {
@@ -94,6 +134,8 @@ class Search final : public Question {
         if (!record::is_internal(name) && asker().may_see(name)) plan(std::string{name});
         return true;
       });
+      // A standard collection that the client may not read is a gap.
+      for (const auto& [collection, fields] : searched_fields()) may_read(collection);
       then([this] { plan_scans(); });
     });
   }
@@ -155,28 +197,30 @@ class Search final : public Question {
   }
 
   // Schedules a scan that compares the search text with `fields` in each record of the collection.
-  // Indexed fields are left out, except in master data.
+  // Indexed fields are left out, unless they also match in other spellings.
   void plan_scan(const std::string& collection, SearchedFields fields) {
     std::erase_if(fields, [&](std::string_view field) {
-      return !is_master_data(collection) && index_of(collection, std::string{field});
+      return !is_master_data(collection) && field != "tracking" &&
+             index_of(collection, std::string{field});
     });
     if (fields.empty()) return;
-    then_scan(collection, [this, collection, fields](std::string_view key,
-                                                     const record::Record& row) {
-      const std::string_view stored = row.value.view();
-      const auto is_in = [stored](std::string_view part) {
-        return stored.find(part) != stored.npos;
-      };
-      // A quick substring test avoids parsing most documents. It is not reliable if the JSON has
-      // escapes, or for the names in master data, which match regardless of case.
-      if (!is_master_data(collection) && !is_in("\\") && std::ranges::none_of(spellings_, is_in))
-        return;
-      spend(fields.size() * stored.size());
-      for (const std::string_view path : fields)
-        if (const auto match = match_at(Raw{stored}, path))
-          return add_scanned(
-              {*match, collection, std::string{key}, std::string{path.substr(path.find('/') + 1)}});
-    });
+    then_scan(collection,
+              [this, collection, fields](std::string_view key, const record::Record& row) {
+                const std::string_view stored = row.value.view();
+                const auto is_in = [stored](std::string_view part) {
+                  return stored.find(part) != stored.npos;
+                };
+                // A quick substring test avoids parsing most documents. It is not reliable if the
+                // JSON has escapes, or for tracking numbers and the names in master data.
+                if (!is_master_data(collection) && !is_in("\\") && !is_in("tracking\"") &&
+                    std::ranges::none_of(spellings_, is_in))
+                  return;
+                spend(fields.size() * stored.size());
+                for (const std::string_view path : fields)
+                  if (const auto match = match_at(Raw{stored}, path))
+                    return add_scanned({*match, collection, std::string{key},
+                                        std::string{path.substr(path.find('/') + 1)}});
+              });
   }
 
   // Returns how the field at `path`, such as "lines/lot", matches the search text. A barcode (GTIN)
@@ -191,7 +235,14 @@ class Search final : public Question {
       });
       return match;
     }
-    const std::string text = object[path].text();
+    const Raw value = object[path];
+    if (path.ends_with("tracking")) {
+      bool is_listed = has_tracking_number(value.text(), tracking_);
+      value.items(
+          [&](Raw one) { is_listed = is_listed || has_tracking_number(one.text(), tracking_); });
+      if (is_listed) return Match::field;
+    }
+    const std::string text = value.text();
     if (text.empty()) return std::nullopt;
     if (spellings_.contains(text) ||
         (path == "gtin" && without_zeros(text) == without_zeros(name_)))
@@ -383,6 +434,7 @@ class Search final : public Question {
   std::set<std::string> spellings_;
   // The search text in folded case, for comparison with names.
   const std::string name_;
+  const std::string tracking_;  // The result of as_tracking_number().
   const std::size_t limit_;
   std::vector<Hit> hits_;
   std::vector<std::string> searched_;

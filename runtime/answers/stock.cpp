@@ -60,7 +60,9 @@ void Stock::plan_rows() {
     set("late", Value::number(late_));
     set("undated", Value::number(undated_));
   }
+  if (query_.lists_entries) set("entries", Value::array(std::move(entries_)));
   report_openings();
+  then_each(future_, [this](const std::string& id) { take_back(id); });
   then_each(holdings_, [this](auto& one) { add_to_rows(one.first, one.second); });
   then_each(sums_, [this](const auto& sum) {
     if (!sum.second.is_zero()) add_row(row_of(sum.first, sum.second));
@@ -292,6 +294,8 @@ Result<QuestionPtr> ask_stock(Asker asker, StockQuery query) {
   if (query.by.empty())
     query.by =
         has("item") && has("location") ? std::vector<std::string>{"item", "location"} : dimensions;
+  if (query.lists_entries && (query.at.empty() || asker.wants_csv))
+    return fail(Errc::invalid_argument, "'entries' needs 'at', and is not available as CSV");
   CutOff cut_off;
   if (!query.at.empty()) {
     TRY_ASSIGN(cut_off, cut_off_of(query.at, query.zone));

@@ -90,6 +90,9 @@ class Stock final : public Question {
   // These functions sum the ledger's entries, and check their times against the cut-off and the
   // opening stock. stock_entries.cpp explains them.
   void plan_entries();
+  void plan_future_entries();
+  void take_back(const std::string& id);
+  void list_end(std::string_view id, Raw end, const Decimal& change, Millis time, Millis committed);
   void note_reversal(std::string_view id, const record::Record& entry);
   bool is_out_of_force(std::string_view id, const Decimal& quantity) const;
   void read_entry(const record::Record& entry);
@@ -130,6 +133,8 @@ class Stock final : public Question {
   std::set<std::string, std::less<>> reversals_;
   std::map<std::string, Decimal, std::less<>> reversed_;  // The net reversed quantity, by entry.
   std::map<std::string, Opening> openings_;               // By lot_location().
+  std::vector<std::string> future_;  // The IDs of the entries that are dated in the future.
+  json::Array entries_;              // The results of list_end().
   Millis last_opening_ = Millis::min();
   // The quantity of each result row, by its dimension values, each followed by a zero byte.
   std::map<std::string, Decimal> sums_;

@@ -11,6 +11,7 @@
 #include <chrono>
 
 #include "runtime/answers/stock.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/record/draft.hpp"
 
 namespace mainstay::answers {
@@ -20,7 +21,7 @@ namespace mainstay::answers {
 // time slice reads the same entries up to `revision_`.
 void Stock::plan_entries() {
   reads_entries_ = !query_.at.empty() || !recounted_.empty();
-  if (reads_entries_ || has_repeated_openings())
+  if (reads_entries_ || has_repeated_openings() || !future_.empty())
     then_scan(query_.ledger, std::bind_front(&Stock::note_reversal, this));
   if (!reads_entries_) return then([this] { plan_rows(); });
   for (auto& [group, holding] : holdings_) {
@@ -39,6 +40,37 @@ void Stock::plan_entries() {
       sum_entry(id, entry);
   });
   then([this] { plan_rows(); });
+}
+
+// Schedules the search for the entries that the balances include although their time has not come.
+// A nearer time may be the local time of a clock that is mistaken for UTC.
+void Stock::plan_future_entries() {
+  const WallTime latest = asker().now + zone_offset_max;
+  const auto note = [this, latest](std::string_view id, const record::Record& entry) {
+    const auto time = time_of(Raw{entry.value.view()}["data"]["time"].text());
+    if (!time || *time <= latest || entry.revision > revision_) return;
+    keep(id.size());
+    future_.emplace_back(id);
+  };
+  then_scan_index(query_.ledger, index_of(query_.ledger, "data/time"), time_text(asker().now), note,
+                  Values::from);
+}
+
+// Subtracts the unreversed part of a future entry from the current stock. The date may be a typing
+// error, so the answer is partial.
+void Stock::take_back(const std::string& id) {
+  const auto entry = view().find_record(query_.ledger, id);
+  if (!entry) return;
+  read_entry(*entry);
+  originals_.clear();
+  if (!is_in_force(id)) return;
+  const Decimal rest = excess_of(quantity_, reversed_[id]);
+  add_end(from_, rest, *entry);
+  add_end(to_, rest.negated(), *entry);
+  add_gap({"future_entries",
+           "These entries are left out, because they are dated in the future. If a date is wrong, "
+           "reverse the entry and post it again"},
+          id);
 }
 
 void Stock::note_reversal(std::string_view id, const record::Record& entry) {
@@ -181,7 +213,8 @@ void Stock::sum_entry(std::string_view id, const record::Record& entry) {
     // does not count without its original.
     if (!time || (!own && posted >= cut_off_.until)) time = own;
   }
-  if ((time ? cut_off_.moment_of(*time) : posted) >= cut_off_.until) {
+  const Millis moment = time ? cut_off_.moment_of(*time) : posted;
+  if (moment >= cut_off_.until) {
     if (!time && !query_.by_commit_time) note_undated(id);
     return;
   }
@@ -191,10 +224,29 @@ void Stock::sum_entry(std::string_view id, const record::Record& entry) {
   if (may_net_locations_ && holding_of(to_) != nullptr && holding_of(to_) == holding_of(from_))
     note_netted_locations();
   const bool has_source = add_end(from_, quantity_.negated(), entry);
-  if (!add_end(to_, quantity_, entry) && !has_source) return;
+  const bool has_target = add_end(to_, quantity_, entry);
+  if (!has_source && !has_target) return;
+  if (has_source) list_end(id, from_, quantity_.negated(), moment, committed);
+  if (has_target) list_end(id, to_, quantity_, moment, committed);
   if (time && latest_moment(*time) < last_opening_) note_earlier_move(id, entry, *time);
   late_ += committed >= cut_off_.until ? 1 : 0;
   undated_ += time ? 0 : 1;
+}
+
+// Lists one end of the current entry, which counts from `time`, if the query asks for that.
+void Stock::list_end(std::string_view id, Raw end, const Decimal& change, Millis time,
+                     Millis committed) {
+  if (!query_.lists_entries) return;
+  json::Value position = json::Value::object();
+  for (const Dimension& one : dimensions_)
+    position.set(one.name, string_value(dimension(end, one.name)));
+  entries_.push_back(json::Value::object({{"id", string_value(id)},
+                                          {"time", string_value(time_text(WallTime{time}))},
+                                          {"posted", string_value(time_text(WallTime{committed}))},
+                                          {"reason", string_value(data_["reason"].text())},
+                                          {"change", quantity_value(change)},
+                                          {"position", std::move(position)}}));
+  keep(parse_cost_factor * row_cost);
 }
 
 std::string Stock::lot_location(Raw end) const {
@@ -215,6 +267,7 @@ void Stock::plan_openings() {
   revision_ = view().counters().revision;
   times_ = record::read_time_state(view());
   if (query_.ledger != "stock_moves") return plan_entries();
+  if (query_.at.empty() && !query_.by_commit_time) plan_future_entries();
   then_scan_index(query_.ledger, index_of(query_.ledger, "data/reason"), "opening",
                   std::bind_front(&Stock::note_opening, this));
   then([this] {

@@ -48,7 +48,7 @@ Result<QuestionPtr> pose_stock(const Call& call, const record::StateReader& view
     else
       request.query.emplace_back(name, value);
   TRY(check_question(request, {"item", "lot", "location", "unit", "by", "at", "zone", "basis",
-                               "all", "units", "ledger", "names", "format", "level"}));
+                               "all", "units", "entries", "ledger", "names", "format", "level"}));
   query.ledger = text_parameter(request, "ledger", "stock_moves");
   TRY(record::check_collection_name(query.ledger));
   TRY(call.principal.need_collection(query.ledger));
@@ -67,6 +67,8 @@ Result<QuestionPtr> pose_stock(const Call& call, const record::StateReader& view
   TRY_ASSIGN(const std::string basis, choice_parameter(request, "basis", {"business", "commit"}));
   TRY_ASSIGN(const std::string all, choice_parameter(request, "all", {"true", "false"}));
   TRY_ASSIGN(const std::string units, choice_parameter(request, "units", {"base"}));
+  TRY_ASSIGN(const std::string entries, choice_parameter(request, "entries", {"true", "false"}));
+  query.lists_entries = entries == "true";
   query.in_base_units = !units.empty();
   query.by_commit_time = basis == "commit";
   query.all_locations = all == "true";

@@ -75,10 +75,20 @@ void print_recall_summary(const Run& run, const json::Value& answer) {
     return name.empty() ? code : code + " (" + name + ")";
   };
   std::vector<Row> customers{{"CUSTOMER", "ITEM", "SHIPPED", "RETURNED", "UNIT"}};
-  for (const json::Value& customer : items_at(answer, "customers"))
+  const auto add_customer = [&](const std::string& name, const json::Value& customer) {
     for (const json::Value& sum : items_at(customer, "totals"))
-      customers.push_back({named(customer, "customer"), named(sum, "item"), text_of(sum, "shipped"),
+      customers.push_back({name, named(sum, "item"), text_of(sum, "shipped"),
                            text_of(sum, "returned"), text_of(sum, "unit")});
+  };
+  if (const json::Value* unknown = answer.find("unknown_customer"))
+    add_customer("(unknown)", *unknown);
+  for (const json::Value& customer : items_at(answer, "customers"))
+    add_customer(named(customer, "customer"), customer);
+  std::vector<Row> receipts{{"RECEIPT", "STATUS", "SUPPLIER", "ITEM", "RECEIVED", "UNIT"}};
+  for (const json::Value& line : items_at(answer, "receipts"))
+    receipts.push_back({text_of(line, "receipt"), text_of(line, "status"),
+                        text_of(line, "supplier"), named(line, "item"), text_of(line, "received"),
+                        text_of(line, "unit")});
   std::vector<Row> lots{{"ITEM", "LOT", "SHIPPED", "RETURNED", "IN_TRANSIT", "ON_HAND", "UNIT",
                          "IN_PRODUCTION", "WRITTEN_OFF"}};
   for (const json::Value& sum : items_at(answer, "totals")) {
@@ -93,12 +103,19 @@ void print_recall_summary(const Run& run, const json::Value& answer) {
     for (const char* field : {"lot", "quantity", "unit", "code", "document"})
       row.push_back(text_of(rest, field));
   }
-  for (const auto* table : {&customers, &lots, &remainders})
+  for (const auto* table : {&customers, &receipts, &lots, &remainders})
     if (table->size() > 1) run.world.err << table_text(*table) << "\n";
   if (items_at(answer, "requested").size() > 1)
     print_notice(run,
                  "Several items have this lot number, and all of them count. To recall only "
                  "one, add --item.");
+}
+
+// Names the lots that a recall of an unknown lot may have meant.
+void print_similar_lots(const Run& run, const json::Value& answer) {
+  for (const json::Value& lot : items_at(answer, "similar"))
+    print_notice(run, on_one_line(fmt::format("The item '{}' has the lot '{}'.",
+                                              text_of(lot, "item"), text_of(lot, "lot"))));
 }
 
 // Inserts a column with the display name after each column of codes, such as "item_name" after
@@ -176,10 +193,14 @@ Result<json::Value> ask_order_pages(Run& run, const std::string& target) {
 // The gap "opening_lots" alone gives 0. It means that some lots were already in stock when the
 // records began, so their history is unknown. Nobody can fix that. If it always failed the command,
 // scripts could not notice the gaps that need a correction.
-int exit_code_of_answer(const json::Value& answer) {
+//
+// A search with results also gives 0 if it lacks only collections that the token may not read.
+int exit_code_of_answer(const json::Value& answer, const QuestionCommand& asked) {
+  if (flag_at(answer, "complete")) return 0;
   const json::Array& gaps = items_at(answer, "gaps");
-  const bool lacks_only_past = gaps.size() == 1 && text_of(gaps.front(), "code") == "opening_lots";
-  return flag_at(answer, "complete") || lacks_only_past ? 0 : 1;
+  const bool has_hits = asked.command->get_name() == "search" && !items_at(answer, "rows").empty();
+  const char* tolerated = has_hits ? "no_access" : "opening_lots";
+  return gaps.size() == 1 && text_of(gaps.front(), "code") == tolerated ? 0 : 1;
 }
 
 Result<int> run_question(Run& run, const QuestionCommand& asked) {
@@ -188,17 +209,19 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
     target.append("&").append(name).append("=").append(http::percent_encode(value));
   if (asked.csv) {
     TRY_ASSIGN(const int code, print_csv(run, target));
-    if (code == 0 || asked.command->get_name() != "recall") return code;
-    // An incomplete recall may still have the exit code 0, depending on the codes of its gaps (see
+    const std::string& command = asked.command->get_name();
+    if (code == 0 || (command != "recall" && command != "search")) return code;
+    // An incomplete answer may still have the exit code 0, depending on the codes of its gaps (see
     // exit_code_of_answer()). The CSV response lacks these codes, so the query is repeated as JSON.
     const auto again = ask_whole(run, target);
-    return again && !flag_at(*again, "complete") ? exit_code_of_answer(*again) : code;
+    return again && !flag_at(*again, "complete") ? exit_code_of_answer(*again, asked) : code;
   }
   auto whole = ask_whole(run, target);
   if (!whole && whole.error().code == Errc::too_large && asked.command->get_name() == "orders" &&
       !asked.query.contains("count"))
     whole = ask_order_pages(run, target);
   TRY_ASSIGN(const json::Value answer, std::move(whole));
+  print_similar_lots(run, answer);
   // A recall sets `known` to false if no record names the lot.
   if (!flag_at(answer, "known", true) && flag_at(answer, "complete"))
     return fail(Errc::not_found, "no move, production record or shipment names the lot '" +
@@ -213,7 +236,7 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
     print_notice(run,
                  fmt::format("The answer is incomplete. {} {}", on_one_line(text_of(gap, "text")),
                              answers::effect_sentence(text_of(gap, "effect"))));
-  return exit_code_of_answer(answer);
+  return exit_code_of_answer(answer, asked);
 }
 
 // Runs the query. For `orders`, it adds the local date as `today`, so that orders become overdue at

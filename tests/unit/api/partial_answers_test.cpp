@@ -152,6 +152,45 @@ TEST_F(PartialAnswerTest, TheMovesOfAnOrderCorrectItsShipments) {
   EXPECT_EQ(gaps("orders") + progress(), "partial 60;");
 }
 
+TEST_F(PartialAnswerTest, AnOrderListsTheMovesThatContradictItsShipments) {
+  order("O");
+  put("shipments", "S", R"({"shipment":"S","status":"shipped","order":"O","tracking":"T1",
+      "lines":[{"order":"P","item":"A","unit":"KG","shipped":"1"},
+               {"item":"A","unit":"KG","shipped":"10"}]})");
+  book("10", "L", "W", "CUSTOMER", R"({"reason":"ship","order":"O","shipment":"S"})");
+  book("2", "L", "CUSTOMER", "W", credited);
+  const auto moves = [this] { return rows("orders?key=O", {"kind", "quantity"}, "rows/0/moves"); };
+  EXPECT_EQ(rows("orders?key=O", {"tracking", "lines/0/quantity"}, "rows/0/shipments") + moves(),
+            "T1 10;");
+  book("4", "L", "CUSTOMER", "W",
+       R"({"reason":"return","order":"O","extension":{"owed_again":true}})");
+  book("1", "L", "CUSTOMER", "W", R"({"extension":{"reverses":"m1"}})");
+  EXPECT_EQ(progress() + moves(), "partial 50;departure 10;return -4;reversal -1;");
+}
+
+TEST_F(PartialAnswerTest, CurrentStockLeavesOutTheMovesOfTheFuture) {
+  book("1", "L", "SUPPLIER", "W", R"({"time":"2023-11-15T06:00:00Z"})");
+  book("8", "L", "SUPPLIER", "W", R"({"time":"2032-11-14T06:00:00Z"})");
+  EXPECT_EQ(stock("") + gaps("stock"), R"(W 1;future_entries ["m2"];)");
+  EXPECT_EQ(stock("basis=commit") + gaps("stock?item=B"), "W 9;");
+  declare_standard_ledger();
+  add_indexes();
+  book("3", "L", "W", "SUPPLIER", R"({"extension":{"reverses":"m2"}})");
+  EXPECT_EQ(stock("") + gaps("stock"), R"(W 1;future_entries ["m2"];)");
+  book("5", "L", "W", "SUPPLIER", R"({"extension":{"reverses":"m2"}})");
+  EXPECT_EQ(stock("") + gaps("stock"), "W 1;");
+}
+
+TEST_F(PartialAnswerTest, SearchFindsATrackingNumberHoweverItIsStored) {
+  put("shipments", "S", R"({"customer_reference":"PO7","tracking":"sf 1234 5678, SF999",
+      "extension":{"more_tracking":["JD-42"]}})");
+  for (const char* text : {"SF12345678", "sf%20999", "JD42", "PO7"})
+    EXPECT_EQ(found(text), "shipments S field;") << text;
+  EXPECT_EQ(found("SF123") + found(http::percent_encode("批1234")), "");
+  hide_the_hub();
+  EXPECT_THAT(csv("search?q=SF999&"), testing::ContainsRegex("INCOMPLETE: The token.*shipments"));
+}
+
 TEST_F(PartialAnswerTest, ALaterDeliveryDoesNotShowThatAReturnIsOwedAgain) {
   order("O");
   ship_part("5");
@@ -182,6 +221,9 @@ TEST_F(PartialAnswerTest, ProgressIsUnknownToATokenThatMayNotReadShipments) {
   ship_part("10");
   caller = new_caller(backend, Role::reader, std::vector<std::string>{"order*"});
   EXPECT_EQ(gaps("orders") + progress(), R"(no_access ["shipments"];unknown 0;)");
+  EXPECT_EQ(rows("orders", {"lines/0/shipped", "lines/0/open", "lines/0/quantity"}), "  10;");
+  order("O", R"(,"status":"closed")");
+  EXPECT_EQ(rows("orders", {"lines/0/shipped", "lines/0/open"}), " 0;");
 }
 
 TEST_F(PartialAnswerTest, HiddenMovesMakeAListPartialOnlyIfTheyChangeIt) {
@@ -239,7 +281,7 @@ TEST_F(PartialAnswerTest, OnlyAStandardLedgerGetsItsMissingIndexesAndKeepsItsSet
   EXPECT_EQ(at(query(target), "/declaration/description"), "Ours");
   EXPECT_EQ(rows(target, {"name", "pointer"}, "declaration/indexes"),
             "order /lot;reason /data/reason;order_key /data/extension/order_key;"
-            "reverses /data/extension/reverses;");
+            "reverses /data/extension/reverses;time /data/time;");
   std::string own = R"({"name":"i0","pointer":"/lot"})";
   for (int i = 1; i < 16; ++i) own += fmt::format(R"(,{{"name":"i{}","pointer":"/lot"}})", i);
   declare_standard_ledger(R"(,"indexes":[)" + own + "]");

@@ -65,6 +65,8 @@ TEST_F(QuestionTest, ALatePostingChangesThePastUnlessTheBasisIsTheCommit) {
   const std::string day = "at=2023-11-14&zone=UTC";
   EXPECT_EQ(stock(day), "W 7;");
   EXPECT_EQ(stock(day + "&basis=commit"), "W 3;");
+  EXPECT_EQ(rows("stock?entries=true&" + day, {"id", "change"}, "entries"), "m1 1;m2 2;m3 4;");
+  EXPECT_EQ(at(query("stock?entries=true&" + day), "/entries/2/time"), "2023-11-14T08:00:00.000Z");
   EXPECT_EQ(at(query("stock?" + day), "/late"), "1");
   EXPECT_EQ(at(query("stock?" + day), "/undated"), "3");
   EXPECT_EQ(gaps("stock?" + day), R"(unreadable_times ["m2"];)");
@@ -79,6 +81,7 @@ TEST_F(QuestionTest, AnUnclearQuestionIsRejectedWithItsReason) {
         {"stock?by=colour", "no dimension 'colour'"},
         {"stock?lot=L&dimensions[lot]=M", "exactly one"},
         {"stock?item=%20", "1 to 400"},
+        {"stock?entries=true", "needs 'at'"},
         {"stock?format=xml", "json, csv"},
         {"orders?from=14.11.2023", "not a date"},
         {"orders?count=true&format=csv", "CSV"},

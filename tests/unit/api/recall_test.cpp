@@ -127,14 +127,15 @@ TEST_F(RecallTest, AFinishedOrderMayHaveMadeASecondLotThatNamesNoOrder) {
 }
 
 TEST_F(RecallTest, ADepartureWithoutALotNeedsAShipmentThatNamesIt) {
+  buy({"1", "OLD"});
   move({"1", "-"}, "W", "CUSTOMER", "ship");
   day = "2023-06-10";
   buy({"10", "L"});
   move({"1", "-", "PALLET"}, "W", "CUSTOMER", "ship");
   EXPECT_EQ(doubts(), "");
   move({"2", "-"}, "W", "CUSTOMER", "ship");
-  EXPECT_EQ(doubts(), R"(shipments_without_lot ["m4"];)");
-  move({"2", "-"}, "CUSTOMER", "W", "correction", R"(,"extension":{"reverses":"m4"})");
+  EXPECT_EQ(doubts(), R"(shipments_without_lot ["m5"];)");
+  move({"2", "-"}, "CUSTOMER", "W", "correction", R"(,"extension":{"reverses":"m5"})");
   move({"2", "-"}, "W", "CUSTOMER", "ship", R"(,"shipment":"S")");
   EXPECT_EQ(doubts(), R"(shipments_without_lot ["S"];)");
   buy({"10", "K"});
@@ -215,6 +216,7 @@ TEST_F(RecallTest, AStartedOrderHasUsedItsInputsUnlessItReportsZero) {
 }
 
 TEST_F(RecallTest, AUseWithoutALotCountsWhileTheLotIsPresentOrAfterAWriteOff) {
+  buy({"1", "OLD"});
   day = "2023-06-10";
   buy({"9", "L"});
   day = "2023-06-12";
@@ -234,6 +236,76 @@ TEST_F(RecallTest, WithoutMovesOnlyTheLinesOfTheRequestedItemCount) {
   list("S1", "C1", {"50", "L", "SALT"});
   list("S2", "C2", {"3", "L", "YEAST"});
   EXPECT_EQ(rows("recall?lot=L&item=SALT", {"customer", "quantity"}), "C1 50;");
+  EXPECT_EQ(rows("recall?lot=L", {"item", "shipped"}, "totals"), "SALT 50;YEAST 3;");
+  EXPECT_EQ(rows("recall?lot=L", {"item"}, "requested"), "SALT;YEAST;");
+}
+
+TEST_F(RecallTest, ALineOfAnotherItemIsDoubtfulUntilAMoveConfirmsIt) {
+  buy({"9", "L"});
+  list("S", "C", {"3", "L", "YEAST"});
+  EXPECT_EQ(doubts(), R"(other_items ["S"];)");
+  EXPECT_EQ(rows("recall?lot=L", {"customer", "gaps/0"}, "customers"), "C other_items;");
+  move({"3", "L"}, "W", "CUSTOMER", "ship", R"(,"shipment":"S")");
+  EXPECT_EQ(doubts() + customers(), "C 3 0;");
+}
+
+TEST_F(RecallTest, AnUnknownLotNamesItsOtherItemsAndSpellings) {
+  buy({"9", "L"});
+  list("S", "C", {"1", "L", "B"});
+  for (const char* target : {"recall?lot=l", "recall?lot=L&item=Salt"})
+    EXPECT_EQ(at(query(target), "/known") + rows(target, {"item", "lot"}, "similar"),
+              "falseA L;B L;");
+  EXPECT_EQ(at(query("recall?lot=K"), "/similar"), "[]");
+}
+
+TEST_F(RecallTest, ALotThatHasOnlyAReceiptIsKnown) {
+  backend.declare("receipts");
+  put("receipts", "R", R"({"receipt":"R","status":"received",
+      "lines":[{"item":"A","lot":"L","received":"5","unit":"KG"}]})");
+  EXPECT_EQ(rows("recall?lot=L", {"key", "item", "received"}, "receipts"), "R A 5;");
+  EXPECT_EQ(at(query("recall?lot=L"), "/known") + doubts(), R"(trueunknown_origins ["L"];)");
+}
+
+TEST_F(RecallTest, GoodsForNobodyKnownHaveTheirOwnTotal) {
+  buy({"9", "L"});
+  deliver("S", "C", {"2", "L"});
+  move({"7", "L"}, "W", "CUSTOMER", "ship");
+  EXPECT_EQ(customers() + at(query("recall?lot=L"), "/unknown_customer/totals/0/shipped"),
+            "C 2 0;7");
+}
+
+TEST_F(RecallTest, AUseThatTheStockCannotCoverMayPrecedeALateReceipt) {
+  buy({"5", "K"});
+  day = "2023-06-02";
+  use({"4", "-"}, "J");
+  day = "2023-09-01";
+  buy({"9", "L"});
+  EXPECT_EQ(doubts(), "");
+  deliver("S", "C", {"2", "K"});
+  EXPECT_EQ(doubts(), R"(uses_without_lot ["J"];)") << "only 3 of K can have gone to J";
+  move({"1", "-"}, "PRODUCTION", "W", "correction", R"(,"extension":{"reverses":"m2"})");
+  move({"3", "K"}, "W", "LOSS", "count");
+  EXPECT_EQ(doubts(), "");
+}
+
+TEST_F(RecallTest, ADocumentThatTheStockCannotCoverMayPrecedeALateReceipt) {
+  day = "2023-05-01";
+  list("BEFORE-THE-LEDGER", "C", {"50", "-"});
+  day = "2023-06-01";
+  buy({"5", "K"});
+  day = "2023-06-10";
+  buy({"9", "L"});
+  day = "2023-06-02";
+  report("J", {"5", "-"});
+  EXPECT_EQ(doubts(), "");
+  report("J", {"6", "-"});
+  EXPECT_EQ(doubts(), R"(uses_without_lot ["J"];)");
+  report("J", {"0", "-"});
+  list("S", "C", {"6", "-"});
+  EXPECT_EQ(doubts(), R"(shipments_without_lot ["S"];)");
+  day = "2023-06-11";
+  deliver("T", "C", {"9", "L"});
+  EXPECT_EQ(doubts(), "") << "all of the lot has left under its number";
 }
 
 TEST_F(RecallTest, AMoveMayNameTheLotThatAReportLacks) {

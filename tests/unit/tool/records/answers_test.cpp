@@ -1,5 +1,7 @@
 #include <string>
 
+#include <gmock/gmock.h>
+
 #include "tests/unit/tool/scripted_node.hpp"
 
 namespace mainstay::tool {
@@ -40,6 +42,23 @@ TEST_F(AnswerCommandTest, ARecallAsCsvFailsOnlyForGapsThatCanBeCorrected) {
           reply(R"({"complete":false,"gaps":[{"code":"opening_lots"},{"code":"other"}]})")});
   EXPECT_EQ(exits(0, {"recall", "L1", "--csv"}).out, "lot\n");
   exits(1, {"recall", "L1", "--csv"});
+}
+
+TEST_F(AnswerCommandTest, ARecallNamesUnknownCustomersAndSimilarLots) {
+  script("GET /v1/recall?level=linearizable&lot=L1", {reply(R"({"complete":false,
+      "unknown_customer":{"totals":[{"item":"GLUE","shipped":"7","returned":"0","unit":"kg"}]}})")});
+  EXPECT_THAT(exits(1, {"recall", "L1"}).err, testing::HasSubstr("(unknown) GLUE 7 0 kg"));
+  script("GET /v1/recall?level=linearizable&lot=l1",
+         {reply(R"({"complete":false,"known":false,"similar":[{"item":"GLUE","lot":"L1"}]})")});
+  EXPECT_THAT(exits(1, {"recall", "l1"}).err, testing::HasSubstr("'GLUE' has the lot 'L1'"));
+}
+
+TEST_F(AnswerCommandTest, ASearchWithANarrowTokenFailsOnlyIfItFindsNothing) {
+  script("GET /v1/search?level=linearizable&q=S",
+         {reply(R"({"complete":false,"gaps":[{"code":"no_access"}],"rows":[{"key":"S"}]})"),
+          reply(R"({"complete":false,"gaps":[{"code":"no_access"}],"rows":[]})")});
+  exits(0, {"search", "S"});
+  exits(1, {"search", "S"});
 }
 
 TEST_F(AnswerCommandTest, TooManyOrdersForOneResponseAreReadInPages) {
