@@ -23,7 +23,9 @@ Result<Declaration> declaration_after(Draft& draft, const Action& action) {
   const ClusterVersion version = draft.context().options.version;
   if (version < declaration_change_version) return parse_declaration(action.value.view());
   const auto& stored = draft.found(action.collection, action.key);
-  if (version < kept_settings_version || is_internal(action.key))
+  const bool keeps_settings = (version >= kept_settings_version || MUTANT(settings_kept_early)) &&
+                              !MUTANT(omitted_settings_dropped);
+  if (!keeps_settings || is_internal(action.key))
     return replaced_declaration(stored, action.value.view());
   return changed_declaration(stored, action.value.view());
 }

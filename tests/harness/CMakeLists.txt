@@ -8,6 +8,8 @@ set(MAINSTAY_HARNESS_SOURCES
     fork.cpp
     invariants.cpp
     model.cpp
+    model_declarations.cpp
+    model_expiry.cpp
     nemesis.cpp
     nemesis_disks.cpp
     nemesis_leadership.cpp

@@ -25,12 +25,22 @@ json::Value read_value(std::string_view text) {
   return std::move(*value);
 }
 
-// The store normalizes ledger entries and adds defaults to declarations, so their bytes differ from
-// the model's. Ledger entries are compared after parsing. Values in system collections, such as
-// declarations, are not compared here.
+// Compares the settings that the model covers. The store adds others, with their defaults.
+bool same_declaration(const json::Value& found, const json::Value& wanted) {
+  const auto at = [](const json::Value& declaration, const char* pointer) {
+    const json::Value* setting = json::find(declaration, pointer);
+    return setting == nullptr ? json::Value{} : *setting;
+  };
+  for (const char* setting : {"/schema", "/indexes", "/limits/records", "/retention", "/conflict"})
+    if (at(found, setting) != at(wanted, setting)) return false;
+  return true;
+}
+
+// The store normalizes ledger entries and declarations, so they are compared after parsing.
 bool same_value(const Model& model, const Model::Key& key, std::string_view found,
                 const std::string& wanted) {
-  if (key.first.front() == '_') return true;
+  if (key.first == record::system_collection::collections)
+    return same_declaration(read_value(found), read_value(wanted));
   const auto home = model.collections().find(key.first);
   if (home == model.collections().end() || !home->second.ledger) return found == wanted;
   return Model::parse_move(*home->second.ledger, found) ==

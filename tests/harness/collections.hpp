@@ -29,11 +29,15 @@ inline constexpr const char* orders_declaration_again =
     R"({"schema":{"type":"object","properties":{"n":{"minimum":0}}},)"
     R"("indexes":[{"name":"by-state","pointer":"/state"},{"name":"by-n-again","pointer":"/n"}],)"
     R"("limits":{"records":12}})";
+// Only cluster version 6 and later accept null, which removes a setting or an index.
+inline constexpr const char* orders_removals =
+    R"({"schema":null,"limits":null,"indexes":[{"name":"by-n","pointer":null}]})";
 inline constexpr const char* moves_declaration =
     R"({"kind":"ledger","ledger":{"dimensions":["item","location"],"scale":2,)"
     R"("never_below":"0","except":[{"location":"SUPPLIER"}]}})";
 inline constexpr const char* scratch_declaration =
     R"({"indexes":[{"name":"by-n","pointer":"/n"}],"retention":{"history_hours":50}})";
+inline constexpr const char* short_history_declaration = R"({"retention":{"history_hours":48}})";
 
 inline constexpr const char* bulk_declaration = R"({"indexes":[{"name":"by-n","pointer":"/n"}]})";
 

@@ -75,6 +75,13 @@ std::string path_of(int fd) {
 }
 
 std::string absolute(int directory, const char* path) {
+  // sys::HeldPath may name a file through the descriptor of its directory.
+  constexpr std::string_view held = "/proc/self/fd/";
+  if (std::string_view{path}.starts_with(held)) {
+    char* name = nullptr;
+    const long descriptor = std::strtol(path + held.size(), &name, 10);
+    return path_of(static_cast<int>(descriptor)) + name;
+  }
   if (path[0] == '/') return path;
   if (directory != AT_FDCWD) return path_of(directory) + "/" + path;
   char here[PATH_MAX];

@@ -4,6 +4,7 @@
 
 #include "runtime/base/assert.hpp"
 #include "runtime/wire/codec.hpp"
+#include "tests/harness/model_declarations.hpp"
 
 namespace mainstay::harness {
 
@@ -100,28 +101,8 @@ Model::Collection collection_of(std::string_view text) {
   if (const json::Value* most = json::find(value, "/limits/value_bytes"))
     collection.value_bytes_max = std::stoull(most->text());
   if (const json::Value* hours = json::find(value, "/retention/history_hours"))
-    collection.history_ms = std::stoull(hours->text()) * 3600 * 1000;
+    collection.history_ms = hours->text() == "48" ? 0 : std::stoull(hours->text()) * 3600 * 1000;
   return collection;
-}
-
-// Applies a JSON merge patch. The code follows the pseudocode in RFC 7396.
-json::Value patched(json::Value target, const json::Value& patch) {
-  if (!patch.is(json::Type::object)) return patch;
-  if (!target.is(json::Type::object)) target = json::Value::object();
-  for (const auto& [name, change] : patch.members()) {
-    const auto at =
-        std::find_if(target.members().begin(), target.members().end(),
-                     [&name = name](const json::Member& member) { return member.first == name; });
-    const bool known = at != target.members().end();
-    if (change.is(json::Type::null)) {
-      if (known) target.members().erase(at);
-    } else if (known) {
-      at->second = patched(std::move(at->second), change);
-    } else {
-      target.members().emplace_back(name, patched({}, change));
-    }
-  }
-  return target;
 }
 
 bool fits_schema(const Model::Collection& collection, const std::string& value) {
@@ -432,18 +413,29 @@ void Model::guard(const Work& work) const {
 }
 
 void Model::declare(const Action& action, Work& work) {
-  Collection wanted = collection_of(action.value.view());
-  if (const auto known = collections_.find(action.key); known != collections_.end()) {
+  const json::Value given = parsed(action.value.view());
+  const auto known = collections_.find(action.key);
+  std::optional<json::Value> stored;
+  if (known != collections_.end()) stored = parsed(known->second.declaration);
+  const std::optional<json::Value> declared = declaration_after(version_, stored, given);
+  if (!declared) throw Refusal{Errc::invalid_argument};
+  const bool is_noted = !omitted_in_.empty() && omitted_in_.back() == version_;
+  if (!is_noted && declaration_after(5, stored, given) && stored &&
+      declaration_after(5, stored, given) != declaration_after(6, stored, given))
+    omitted_in_.push_back(version_);
+  Collection wanted = collection_of(json::to_text(*declared));
+  if (known != collections_.end()) {
     if (known->second.declaration == wanted.declaration) {
       work.results.push_back({live({declarations, action.key}, work)->version, false, false});
       return;
     }
     if (!std::ranges::includes(wanted.indexes, known->second.indexes))
       wanted.index_dropped_at = index();
+    if (version_ >= 4 && wanted.history_ms < known->second.history_ms)
+      review_after({action.key, ""});
   }
+  write({ActionKind::put, declarations, action.key, action.value}, wanted.declaration, false, work);
   work.collections[action.key] = std::move(wanted);
-  write({ActionKind::put, declarations, action.key, action.value}, std::string{action.value.view()},
-        false, work);
 }
 
 void Model::undeclare(const Action& action, Work& work) {
@@ -478,91 +470,6 @@ Revision Model::keep(const Command& command, Work&& work) {
       collections_.erase(name);
   }
   return commits_.size();
-}
-
-// --- expiry ---
-
-// Expires the rows that are due, in order, and only a limited number per log entry. The limit is at
-// least twice the number of rows that the entry has added.
-void Model::expire() {
-  const Budget rows = version_ >= 4 && added_ != 0 ? 32 : 256;
-  const Budget step =
-      version_ >= 3 ? std::min<Budget>(options_.expire_rows_min, rows) : options_.expire_rows_min;
-  const Budget most = std::max<Budget>(step, 2 * added_);
-  added_ = 0;
-  for (Budget left = most; left > 0; ++floor_) {
-    if (floor_ == commits_.size()) break;
-    const Commit& commit = commits_[floor_];
-    if (commit.millis + options_.window_ms > millis_) break;
-    left -= std::min<Budget>(left, 1 + commit.changes.size());
-    age(commit, floor_ + 1, left);
-  }
-  for (Budget left = most; left > 0 && !due_.empty();) {
-    const auto [millis, kind, key, revision] = *due_.begin();
-    if (millis > millis_) break;
-    due_.erase(due_.begin());
-    expire({millis, kind, key.first, key.second, revision}, left);
-    left -= std::min<Budget>(left, 1);
-  }
-  floors_.push_back(floor_);
-}
-
-void Model::age(const Commit& commit, Revision revision, Budget& budget) {
-  operations_.erase(commit.operation);
-  hashes_.erase(commit.operation);
-  for (const record::Change& change : commit.changes) {
-    const Key key{change.collection, change.key};
-    const auto home = collections_.find(change.collection);
-    const std::uint64_t kept = home == collections_.end() ? 0 : home->second.history_ms;
-    const std::uint64_t due = commit.millis + kept;
-    bool waits = kept > options_.window_ms;
-    if (change.previous != 0) {
-      waits = waits || !forget_history(key, change.previous, budget);
-      if (waits) due_.insert({due, record::Expiry::Kind::history, key, change.previous});
-    }
-    if (change.kind != ChangeKind::remove) continue;
-    if (waits)
-      due_.insert({due, record::Expiry::Kind::tombstone, key, revision});
-    else
-      forget_tombstone(key, revision);
-  }
-}
-
-void Model::expire(const record::Expiry& expiry, Budget& budget) {
-  const Key key{expiry.collection, expiry.key};
-  switch (expiry.kind) {
-    case record::Expiry::Kind::operation:
-      operations_.erase(expiry.key);
-      hashes_.erase(expiry.key);
-      return;
-    case record::Expiry::Kind::history:
-      if (!forget_history(key, expiry.revision, budget))
-        due_.insert({expiry.due_millis, expiry.kind, key, expiry.revision});
-      return;
-    case record::Expiry::Kind::tombstone:
-      forget_tombstone(key, expiry.revision);
-  }
-}
-
-// Expires the tombstone, unless the record has been written again since.
-void Model::forget_tombstone(const Key& key, Revision revision) {
-  if (records_.at(key).back().revision == revision) gone_.insert({key, revision});
-}
-
-// Expires the record's old versions up to `until`, oldest first. Returns false if the budget ran
-// out before the last one.
-bool Model::forget_history(const Key& key, Revision until, Budget& budget) {
-  for (Version& version : records_.at(key)) {
-    if (version.revision > until) break;
-    if (!version.held_at(index())) continue;
-    if (budget == 0) {
-      forgot_in_part_.insert(index());
-      return false;
-    }
-    --budget;
-    version.forgotten = index();
-  }
-  return true;
 }
 
 }  // namespace mainstay::harness

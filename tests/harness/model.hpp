@@ -56,7 +56,7 @@ class Model {
     std::vector<std::map<std::string, std::string>> except;
   };
   struct Collection {
-    std::string declaration;  // The declaration as canonical JSON.
+    std::string declaration;  // The declaration with its defaults, as canonical JSON.
     std::optional<Ledger> ledger;
     std::map<std::string, std::string> indexes;  // Maps each index name to its JSON pointer.
     std::optional<std::int64_t> minimum;         // The schema's minimum for the field "n".
@@ -80,6 +80,7 @@ class Model {
   consensus::Index index() const { return outcomes_.size(); }
   // Returns the outcomes of an applied entry's commands, without error messages.
   const Outcomes& outcomes(consensus::Index index) const { return outcomes_[index - 1]; }
+  record::ClusterVersion version() const { return version_; }
   record::Revision revision() const { return commits_.size(); }
   // Returns the last revision that has expired from the timeline of commits after applying the
   // entry `index`.
@@ -110,6 +111,9 @@ class Model {
   static Move parse_move(const Ledger& ledger, std::string_view text);
   // Returns whether any entry has dropped an index and then removed its collection.
   bool removed_after_index_drop() const { return removed_after_index_drop_; }
+  // Returns the cluster versions in which declarations omitted a setting that their collection had.
+  // They are in the order of the log, without immediate repetitions.
+  const std::vector<record::ClusterVersion>& omitted_in() const { return omitted_in_; }
 
  private:
   // The pending changes of one command. They take effect only if the entire command succeeds.
@@ -150,6 +154,12 @@ class Model {
   void expire(const record::Expiry& expiry, Budget& budget);
   void forget_tombstone(const Key& key, record::Revision revision);
   bool forget_history(const Key& key, record::Revision until, Budget& budget);
+  void expire_by_period(const record::Expiry& expiry, Budget& budget);
+  void review_after(const Key& key);
+  void review(const Key& key, record::Revision from, Budget& budget);
+  std::uint64_t period_end(const Key& key, const Version& successor) const;
+  // Returns the record's current and old versions that have not expired, newest first.
+  std::vector<const Version*> stored_versions(const Key& key) const;
 
   const Collection& collection(const std::string& name, const Work& work) const;
   std::optional<Version> row(const Key& key, const Work& work) const;
@@ -161,6 +171,7 @@ class Model {
   std::uint64_t millis_ = 0;  // The replicated time.
   record::ClusterVersion version_ = 1;
   bool removed_after_index_drop_ = false;
+  std::vector<record::ClusterVersion> omitted_in_;
   // The number of rows that the current entry has added and that will expire later.
   std::uint64_t added_ = 0;
   record::Revision floor_ = 0;

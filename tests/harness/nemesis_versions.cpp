@@ -1,5 +1,5 @@
-// The simulator's upgrade faults. The cluster mixes nodes of two releases, "first" and "next", and
-// its version is raised and lowered.
+// The simulator's upgrade faults. The cluster mixes nodes of two releases, and its version is
+// raised and lowered between the newest versions that they support.
 #include <algorithm>
 
 #include "tests/harness/simulation.hpp"
@@ -10,7 +10,9 @@ void Simulation::strike_version() {
   if (random_->between(0, 2) == 0) return swap_release();
   SimNode* leading = leader();
   if (leading == nullptr) return;
-  const record::ClusterVersion to = leading->store().records().version() == 1 ? 2 : 1;
+  const record::ClusterVersion older = record::newest_version(plan_.node.older_forms);
+  const record::ClusterVersion newer = record::newest_version(plan_.node.newer_forms);
+  const record::ClusterVersion to = leading->store().records().version() == newer ? older : newer;
   std::map<NodeId, record::ClusterVersion> linked;
   for (const auto& [id, node] : nodes_)
     if (node->state() != SimNode::State::down) linked[id] = node->version_max();
@@ -24,23 +26,24 @@ void Simulation::strike_version() {
   version_changed_ = std::max(version_changed_, change);
 }
 
-// Restarts a node with the other release. Like an operator, it goes back to the first release only
+// Restarts a node with the other release. Like an operator, it goes back to the older release only
 // if no data of a later cluster version remains.
 void Simulation::swap_release() {
   SimNode* node = random_up();
-  // Prefer a node of the first release, because a single one keeps the cluster at version 1.
+  // Prefer a node of the older release, because a single one keeps the version from rising.
   for (const auto& [id, each] : nodes_)
-    if (each->up() && each->version_max() == 1 && random_->between(0, 2) != 0) node = each.get();
+    if (each->up() && each->runs_older_release() && random_->between(0, 2) != 0) node = each.get();
   if (node == nullptr || node->disk().failure_happened()) return;
-  const bool to_first = node->version_max() > 1;
+  const bool to_older = !node->runs_older_release();
   const auto allows = [this](const auto& entry) {
     SimNode& each = *entry.second;
-    return each.up() && each.applied() >= version_changed_ && each.store().needed_version() == 1;
+    return each.up() && each.applied() >= version_changed_ &&
+           each.store().needed_version() <= record::newest_version(plan_.node.older_forms);
   };
-  if (to_first && !std::all_of(nodes_.begin(), nodes_.end(), allows)) return;
-  trace_.print(node->id().value, "gets the {} release", to_first ? "first" : "next");
+  if (to_older && !std::all_of(nodes_.begin(), nodes_.end(), allows)) return;
+  trace_.print(node->id().value, "gets the {} release", to_older ? "older" : "newer");
   node->stop();
-  node->set_release(to_first ? Release::first : Release::next);
+  node->set_release(to_older ? Release::older : Release::newer);
   restart_later(*node, random_->between(1, 300) * sim_ms);
 }
 

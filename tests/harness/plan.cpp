@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/limits.hpp"
+#include "tests/next/form.hpp"
 
 namespace mainstay::harness {
 
@@ -105,13 +106,22 @@ Plan draw_plan(Random& random, std::uint64_t seed, std::uint32_t nodes, bool liv
     if (!chance(random, calm)) plan.every.at(i) = random.between(150, 1'500) * sim_ms;
   // This is derived from the seed instead of drawn, so that adding a fault kind changes no other
   // draw.
-  plan.every.at(static_cast<std::size_t>(Fault::version)) = seed % 4 == 3 ? 250 * sim_ms : 0;
+  const bool has_own_versions = seed % 5 == 4;
+  plan.every.at(static_cast<std::size_t>(Fault::version)) =
+      seed % 4 == 3 || has_own_versions ? 250 * sim_ms : 0;
   // Only state hash checks can detect a node that has diverged.
   SimTime& checks = plan.every.at(static_cast<std::size_t>(Fault::check));
   if ((plan.on(Fault::differ) || plan.on(Fault::damage)) && checks == 0) checks = 300 * sim_ms;
   plan.network = draw_network(random);
   plan.node = draw_node(random);
   draw_clients(random, plan);
+  // The releases are this one and the previous one. In other seeds, they are one with only version
+  // 1, and a made-up one whose version 2 converts every record.
+  const record::RecordForms own = record::known_forms();
+  plan.node.newer_forms = has_own_versions ? own : record::RecordForms{next::forms};
+  if (has_own_versions) plan.node.older_forms = own.first(own.size() - 1);
+  // From version 4 on, expiring large values costs more, which the model does not cover.
+  if (has_own_versions && plan.short_window) plan.value_bytes_max = Plan{}.value_bytes_max;
   plan.liveness = liveness || seed % 2 == 0;
   // Enable the flood only if the replication windows, the disks and the network can keep up with
   // it.

@@ -90,6 +90,14 @@ void Requests::order(Command& command) {
   if (chance(2))  // Declare the collection again, which may replace one index with another.
     command.actions = {declare(
         names::orders, chance(50) ? names::orders_declaration : names::orders_declaration_again)};
+  // These declarations have different results in cluster versions 5 and 6.
+  if (model_.version() >= 5 && chance(30)) {
+    static const std::vector<const char*> declarations{
+        names::plain_declaration, names::orders_removals, names::orders_declaration,
+        names::orders_declaration_again};
+    command.checks.clear();
+    command.actions = {declare(names::orders, one_of(declarations))};
+  }
 }
 
 Action Requests::order_action(const std::string& key) {
@@ -309,8 +317,11 @@ void Requests::scratch(Command& command) {
 // and one log entry cannot expire that many.
 void Requests::churn(Command& command) {
   if (chance(8)) {
-    command.actions = {declare(names::scratch,
-                               chance(60) ? names::scratch_declaration : names::plain_declaration)};
+    // From cluster version 4 on, a declaration keeps the retention unless it states one.
+    const char* shortening =
+        model_.version() >= 4 ? names::short_history_declaration : names::plain_declaration;
+    command.actions = {
+        declare(names::scratch, chance(60) ? names::scratch_declaration : shortening)};
     return;
   }
   const std::string key = chance(80) ? "s1" : "s2";

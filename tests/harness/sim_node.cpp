@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "tests/harness/describe.hpp"
-#include "tests/next/form.hpp"
 
 namespace mainstay::harness {
 
@@ -33,9 +32,9 @@ void SimNode::guarded(const std::function<void()>& what) {
   } catch (const NodeStopped& stopped) {
     world_.trace.mark("stopped", id_.value);
     world_.trace.print(id_.value, "stops itself: {}", to_string(stopped.error));
-    // If the node's release is too old for the cluster version, it restarts with the next release.
-    const bool is_outdated = stopped.error.code == Errc::wrong_version && version_max() == 1;
-    if (is_outdated) set_release(Release::next);
+    // If the node's release is too old for the cluster version, it restarts with the newer one.
+    const bool is_outdated = stopped.error.code == Errc::wrong_version && runs_older_release();
+    if (is_outdated) set_release(Release::newer);
     if (!is_outdated && !trouble_expected_ && !disk_.cut_happened() && !disk_.failure_happened())
       throw Violation{"a node stops only for a reason", to_string(stopped.error)};
     met_damage_ = met_damage_ || stopped.error.code == Errc::corrupt;
@@ -168,12 +167,12 @@ void SimNode::start() {
 }
 
 void SimNode::set_release(Release release) {
-  settings_.apply.forms = {};
-  if (release == Release::next) settings_.apply.forms = next::forms;
+  settings_.apply.forms = release == Release::older ? settings_.older_forms : settings_.newer_forms;
 }
 
-// Checks that a node of the first release can read its store. That release does not support log
-// entries that change the cluster version, and it finds old record versions only under their key.
+// Checks that a node with only cluster version 1 can read its store. That release does not support
+// log entries that change the cluster version, and it finds old record versions only under their
+// key.
 void SimNode::check_readable() const {
   if (version_max() > 1) return;
   if (const auto view = store_->records().read()) {

@@ -53,6 +53,8 @@ struct NodeSettings {
   bool honour_pins = true;
   SimTime sync_every = 500 * sim_ms;  // The interval between checkpoints of the record store.
   record::ApplyOptions apply;
+  // The cluster versions of the two releases, in a run that changes the cluster version.
+  record::RecordForms older_forms, newer_forms;
   std::uint64_t clock_rate = 1;  // The speed of the wall clock relative to virtual time.
   // On average, one in this many apply steps is followed by a full audit of the records.
   std::uint32_t audit_one_in = 64;
@@ -76,9 +78,8 @@ struct NodeStopped {
   Error error;
 };
 
-// The release that a node runs. `first` supports only cluster version 1, and `next` also supports
-// the version that tests/next defines.
-enum class Release { first, next };
+// The release that a node runs, in a run that changes the cluster version.
+enum class Release { older, newer };
 
 class SimNode final : private replica::Effects {
  public:
@@ -116,6 +117,9 @@ class SimNode final : private replica::Effects {
   void set_release(Release release);
   record::ClusterVersion version_max() const {
     return record::newest_version(settings_.apply.forms);
+  }
+  bool runs_older_release() const {
+    return settings_.apply.forms.size() < settings_.newer_forms.size();
   }
   // Asks the leader to change the cluster version, as an operator would. `linked` maps each running
   // node to the newest version that it supports. Returns the index of the entry that changes the

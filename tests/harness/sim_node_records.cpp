@@ -25,6 +25,12 @@ bool is_plain_put(const record::Command& command) {
          command.actions.front().collection == names::stock;
 }
 
+// Returns whether an older release could read all rows, by the rule of the daemon's applier.
+bool has_older_rows(const store::RecordStore& records, record::ClusterVersion newest) {
+  const record::ClusterVersion rows = records.newest_row_version();
+  return (rows == 1 || rows < newest) && rows <= records.version();
+}
+
 }  // namespace
 
 void SimNode::apply(std::vector<Entry> entries) {
@@ -208,7 +214,7 @@ void SimNode::maintain() {
   const bool wanted = applied_ > 0 && core().role() == consensus::CoreRole::leader &&
                       core().status().snapshot_wanted;
   if (released_keeper_) return maintain_periodically(wanted);
-  log_keeper_->serve_older_releases(store_->records().newest_row_version() == 1, applied_);
+  log_keeper_->serve_older_releases(has_older_rows(store_->records(), version_max()), applied_);
   if (wanted) snapshot_used_until_ = now() + Millis{1'500};
   const bool is_used = now() < snapshot_used_until_;
   if (log_keeper_->snapshot().index != 0 && (!is_used || log_keeper_->snapshot_is_obsolete())) {
@@ -231,7 +237,7 @@ void SimNode::maintain() {
 void SimNode::maintain_periodically(bool wanted) {
   ReleasedLogKeeper& keeper = *released_keeper_;
   const store::RecordStore& records = store_->records();
-  keeper.serve_older_releases(records.newest_row_version() == 1, applied_);
+  keeper.serve_older_releases(has_older_rows(records, version_max()), applied_);
   const bool due = !differs() &&  // Other nodes must not install a snapshot of diverged records.
                    keeper.wants_snapshot(records.durable_applied(), 0, wanted);
   if (due) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include "tests/harness/audit.hpp"
@@ -133,6 +134,9 @@ void Simulation::run() {
   converge();
   if (model_.removed_after_index_drop())
     trace_.print(0, "one entry dropped an index and then its collection");
+  if (!model_.omitted_in().empty())
+    trace_.print(0, "declarations omit settings in versions {}",
+                 fmt::join(model_.omitted_in(), ", "));
   final_checks();
   if (plan_.ends_in_fork) fork();
   if (plan_.ends_with_lone_writer) serve_lone_writer();
@@ -170,7 +174,7 @@ SimNode& Simulation::add_node(NodeId id, const Membership* initial) {
   if (options_.zones) give_labels(id, settings);
   auto& node = nodes_[id];
   node = std::make_unique<SimNode>(world_, id, root_ + "/n" + to_string(id), settings);
-  if (plan_.on(Fault::version)) node->set_release(Release::next);
+  if (plan_.on(Fault::version)) node->set_release(Release::newer);
   node->watch_quarantine([this](SimNode& which) { on_quarantined(which); });
   // A lagging node may reach a cluster version that it does not support only after the chaos phase.
   // The nemesis no longer restarts nodes then, so this callback does.

@@ -77,6 +77,25 @@ TEST(Simulator, RareCases) {
   }
 }
 
+// Every fifth seed moves between the two newest cluster versions. Some of these seeds must declare
+// collections on both sides of a downgrade, and must run the previous release in between.
+TEST(Simulator, TheNewestVersionIsLeftAndReachedAgain) {
+  start_logging({LogLevel::error, false});
+  bool has_declared = false;
+  bool has_rolled_back = false;
+  for (std::uint64_t seed = 4; seed < 500 && !(has_declared && has_rolled_back); seed += 5) {
+    std::ostringstream transcript;
+    const harness::SeedResult result = harness::run_seed({seed, 0, false, &transcript});
+    ASSERT_FALSE(result.failed) << "seed " << seed << ": " << result.what;
+    const std::string text = transcript.str();
+    const std::size_t downgrade = text.find("is asked for version 5");
+    has_rolled_back |= text.find("gets the older release", downgrade) != std::string::npos;
+    has_declared |= text.contains("omit settings in versions 6, 5, 6");
+  }
+  EXPECT_TRUE(has_declared);
+  EXPECT_TRUE(has_rolled_back);
+}
+
 TEST(Simulator, SameSeedSameTrace) {
   RunOptions options;
   options.first = 2'000'000;
