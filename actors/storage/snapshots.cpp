@@ -130,7 +130,13 @@ void Snapshots::begin_pull(const PullSnapshot& request) {
   if (window_ && window_->snapshot().id == request.snapshot.id &&
       window_->source() == request.source)
     return;
-  if (const auto made = make_room(request.snapshot); !made) return fatal_(made.error());
+  if (const auto made = make_room(request.snapshot); !made) {
+    if (made.error().code == Errc::io_error) return fatal_(made.error());
+    log_warn("snapshots", "cannot make room for snapshot {}, so the transfer will be retried: {}",
+             request.snapshot.id, to_string(made.error()));
+    window_.reset();
+    return report(request.snapshot, false);
+  }
   const std::uint64_t staged = store_.records().staged_bytes(request.snapshot.id);
   log_info("snapshots", "fetching snapshot {} ({} MiB) from node {} ({} bytes already received)",
            request.snapshot.id, request.snapshot.bytes >> 20, request.source.value, staged);

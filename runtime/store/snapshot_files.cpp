@@ -42,7 +42,9 @@ Result<std::vector<path>> files_with(const path& directory, const char* ending) 
   for (std::filesystem::directory_iterator at{directory, error}, end; !error && at != end;
        at.increment(error))
     if (at->path().extension() == ending) found.push_back(at->path());
-  if (error) return Failure{sys::system_error("list", directory, error.value())};
+  // A listing changes nothing, so its failure is no `io_error`, which would stop the node.
+  if (error)
+    return fail(Errc::unavailable, sys::system_error("list", directory, error.value()).message);
   return found;
 }
 

@@ -260,6 +260,33 @@ TEST_F(SnapshotsTest, StreamedRowsAreStagedAlthoughFramesGetLost) {
   EXPECT_GT(metrics.snapshot_bytes_received.value(), 0);
 }
 
+TEST_F(SnapshotsTest, AFailedListingOnlyEndsTheTransfer) {
+  ASSERT_TRUE(other->records().apply(std::vector{put_entry(1, NodeId{1}, BootId{7})}));
+  ASSERT_TRUE(other->records().make_snapshot(one_member()));
+  const std::filesystem::path directory = other.snapshots().at(0).parent_path();
+  std::filesystem::remove_all(directory);
+  std::ofstream{directory} << "This file cannot be listed.";
+  connect();
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
+  run_for(1s);
+  pull_rows();
+  run_for(1s);
+  const auto ample = std::exchange(other.disk_bytes, 0);  // The node lists files to remove.
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
+  run_for(1s);
+  EXPECT_EQ(failures, std::vector<std::string>{});
+  ASSERT_EQ(pulled.size(), 3u);
+  EXPECT_FALSE(pulled[0].ok || pulled[1].ok || pulled[2].ok);
+
+  other.disk_bytes = ample;
+  std::filesystem::remove(directory);
+  std::filesystem::create_directory(directory);
+  send_to(target, PullSnapshot{snapshot, NodeId{1}});
+  run_for(5s);
+  ASSERT_EQ(pulled.size(), 4u);
+  EXPECT_TRUE(pulled[3].ok);
+}
+
 TEST_F(SnapshotsTest, ANodeThatDoubtsItsRecordsStreamsNothing) {
   shared->records_doubted = true;
   pull_rows();
