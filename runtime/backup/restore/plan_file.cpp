@@ -48,6 +48,12 @@ std::optional<RestorePlan> restore_plan_in(const json::Value& document) {
   if (const json::Value* token = json::find(document, "token", json::Type::object);
       token != nullptr && plan.format == 3)
     plan.spare_token = {text_of(*token, "id"), text_of(*token, "row")};
+  for (const json::Value& item : json::items_at(document, "successors")) {
+    ClusterSeen& successor = plan.successors.emplace_back();
+    successor.cluster.words = words_of_hex(text_of(item, "cluster")).value_or(Hash128{});
+    successor.end = json::number_at(item, "end");
+    if (!successor.cluster) return std::nullopt;
+  }
   const bool is_known = plan.format == 1 || plan.format == 2 || plan.spare_token;
   const bool has_point = plan.entry != 0 || !plan.at.empty() || !plan.before.empty();
   if (!is_known || !plan.new_cluster || plan.cluster.empty() || plan.set.empty() || !has_point ||
@@ -81,6 +87,12 @@ json::Value to_json(const RestorePlan& plan) {
                  json::Value::object({{"id", json::Value::string(plan.spare_token->id)},
                                       {"row", json::Value::string(plan.spare_token->row)}}));
     document.set("accept_loss", json::Value::boolean(plan.accepts_loss));
+    json::Array successors;
+    for (const ClusterSeen& one : plan.successors)
+      successors.push_back(
+          json::Value::object({{"cluster", json::Value::string(to_string(one.cluster))},
+                               {"end", json::Value::number(one.end)}}));
+    document.set("successors", json::Value::array(std::move(successors)));
   }
   document.set("adapters", array_of_names(plan.defined.adapters));
   document.set("services", array_of_names(plan.defined.services));

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "runtime/backup/lineage.hpp"
 #include "runtime/backup/restore/last_actions.hpp"
 #include "runtime/backup/storage/storage.hpp"
 #include "runtime/base/ids.hpp"
@@ -39,7 +40,8 @@ struct RestorePlan {
   std::string region;
   Position offered = {};  // The end of the archive at the time when the plan was written.
   // Formats 1 and 2 must give the same state as in releases 0.6.0 and 0.9.0. Format 3 is for a
-  // restore that may undo later writes. It repeats later revocations, and has the next two fields.
+  // restore that may undo later writes. It repeats later revocations, and has the next three
+  // fields.
   std::uint64_t format = 2;
   // The admin token that the restore adds if it loses another one. The row holds only its hash.
   struct SpareToken {
@@ -47,6 +49,8 @@ struct RestorePlan {
   };
   std::optional<SpareToken> spare_token = {};
   bool accepts_loss = false;  // Whether the user gave --accept-loss.
+  // The clusters that earlier restores created from `cluster`. Only their IDs and `end` are kept.
+  Clusters successors = {};
 };
 
 json::Value to_json(const RestorePlan& plan);

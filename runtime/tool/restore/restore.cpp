@@ -114,15 +114,21 @@ std::vector<record::Action> pause_actions(const config::Config& config,
   return rest_everything(view, plan->defined);
 }
 
-// Returns the clusters that earlier restores created from `origin`, oldest first.
-backup::Clusters successors_of(backup::Storage& repository, ClusterId origin) {
-  const auto all = backup::survey_clusters(repository).value_or(backup::Clusters{});
-  const auto own = std::ranges::find(all, origin, &backup::ClusterSeen::cluster);
-  backup::Clusters later;
-  for (const backup::ClusterSeen& seen : all)
-    if (own != all.end() && !seen.is_retired && seen.succeeds(*own)) later.push_back(seen);
-  std::ranges::sort(later, {}, &backup::ClusterSeen::last_activity);
-  return later;
+// Returns the later clusters whose logs the restore reads. The repository's list can grow between
+// the restores of several nodes, which would then write different rows, so they use the plan's
+// list.
+Result<backup::Clusters> successors_to_read(const OpenedSource& source,
+                                            const RestoreSource& options, const RestorePlan* plan) {
+  const bool is_shared = plan != nullptr && plan->nodes.size() > 1;
+  if (is_shared && plan->spare_token) return plan->successors;
+  TRY_ASSIGN(backup::Clusters later, successors_of(source, options));
+  if (!is_shared || later.empty()) return later;
+  return fail(Errc::precondition_failed,
+              "cluster " + to_string(later.back().cluster) +
+                  " was restored from these backups, but the plan does not list it. Its revoked "
+                  "tokens would work again, and its outbound operations could be repeated. Nothing "
+                  "was restored. Create a new plan with `mainstay restore plan`, and restore all "
+                  "nodes with that plan");
 }
 
 // Fails if this host defines an adapter or service that the plan would not pause.
@@ -156,21 +162,11 @@ bool has_tokens(const record::StateReader& view) {
 Result<backup::UndoneLog> review_undone_log(const Run& run, const OpenedSource& source,
                                             const RestoreSource& options,
                                             const record::StateReader& restored,
-                                            consensus::Index last, bool is_single_node,
+                                            consensus::Index last, const RestorePlan* plan,
                                             std::string& loss) {
   TRY_ASSIGN(const auto keys, backup::read_key_file(options.selection.identity));
   const ClusterId origin = source.rebuild.plan().set.cluster;
-  backup::Clusters later = successors_of(*source.repository, origin);
-  // `later` lists the clusters that earlier restores created from this one. If several nodes are
-  // restored, the list could grow between their restores, and the nodes would then write different
-  // rows. The list is therefore used only when a single node is restored.
-  if (!is_single_node && !later.empty()) {
-    later.clear();
-    print_notice(run,
-                 "the hub cannot list what the adapters have sent since the earlier restore. "
-                 "Compare the external systems with the records yourself, and repeat the "
-                 "revocations of tokens since then");
-  }
+  TRY_ASSIGN(const backup::Clusters later, successors_to_read(source, options, plan));
   backup::UndoneLog log = backup::read_undone_log(*source.repository, keys, origin, restored,
                                                   source.moment, last, later);
   // All nodes that share a plan file must read the same log, so a temporary error fails the
@@ -256,8 +252,7 @@ Result<RestoredCluster> write_directory(const Run& run, const config::Config& co
   std::vector<record::Action> undone, tokens;
   if (options != nullptr && !joins) {
     TRY_ASSIGN(backup::UndoneLog log,
-               review_undone_log(run, source, *options, *saved, offered.entry,
-                                 plan == nullptr || plan->nodes.size() == 1, loss));
+               review_undone_log(run, source, *options, *saved, offered.entry, plan, loss));
     TRY_ASSIGN(tokens, correct_tokens(run, config, *saved, log, plan));
     undone = undone_operations(run, source, std::move(log));
   }
@@ -442,7 +437,7 @@ Result<int> write_restore_plan(const Run& run, const RestoreOptions& options) {
   TRY(check_loss(options.source, loss));
   for (const std::string& notice : {loss, end_text(source)})
     if (!notice.empty()) print_notice(run, notice);
-  const RestorePlan plan = plan_restore(run, config, options.source, source, loss);
+  TRY_ASSIGN(const RestorePlan plan, plan_restore(run, config, options.source, source, loss));
   const json::Value document = to_json(plan);
   const std::string content = json::to_text(document);
   if (options.plan_file == "-") return print(run, document, content);

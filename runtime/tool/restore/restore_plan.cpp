@@ -40,8 +40,26 @@ bool ends_before_time(const OpenedSource& source) {
 
 }  // namespace
 
-RestorePlan plan_restore(const Run& run, const config::Config& config, const RestoreSource& options,
-                         const OpenedSource& source, std::string loss) {
+Result<backup::Clusters> successors_of(const OpenedSource& source, const RestoreSource& options) {
+  backup::Clusters later;
+  const auto all = backup::survey_clusters(*source.repository);
+  if (!all && options.accept_loss) return later;
+  if (!all)
+    return fail(Errc::precondition_failed,
+                "cannot check whether this cluster was restored before: " + all.error().message +
+                    ". Tokens that were revoked since then could work again. Nothing was restored. "
+                    "To restore anyway, add --accept-loss");
+  const auto own =
+      std::ranges::find(*all, source.rebuild.plan().set.cluster, &backup::ClusterSeen::cluster);
+  for (const backup::ClusterSeen& seen : *all)
+    if (own != all->end() && seen.succeeds(*own)) later.push_back(seen);
+  std::ranges::sort(later, {}, &backup::ClusterSeen::last_activity);
+  return later;
+}
+
+Result<RestorePlan> plan_restore(const Run& run, const config::Config& config,
+                                 const RestoreSource& options, const OpenedSource& source,
+                                 std::string loss) {
   const backup::Plan& files = source.rebuild.plan();
   RestorePlan plan;
   while (!plan.new_cluster)
@@ -72,7 +90,9 @@ RestorePlan plan_restore(const Run& run, const config::Config& config, const Res
                    (moment_text(source.moment).empty() || ends_before_time(source));
   plan.loss = std::move(loss);
   plan.defined = defined_on_host(config);
-  if (plan.region.empty() && (!plan.is_latest || !plan.loss.empty())) {
+  if (!plan.region.empty()) return plan;
+  TRY_ASSIGN(plan.successors, successors_of(source, options));
+  if (!plan.is_latest || !plan.loss.empty() || !plan.successors.empty()) {
     const record::Action token = issue_spare_token(run);
     plan.format = 3;
     plan.spare_token = {token.key, std::string{token.value.view()}};

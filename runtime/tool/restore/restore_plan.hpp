@@ -13,10 +13,15 @@ namespace mainstay::tool {
 
 using backup::RestorePlan;
 
+// Returns the clusters that earlier restores created from the cluster of `source`, oldest first.
+// If the repository cannot be surveyed, only --accept-loss turns the failure into an empty list.
+Result<backup::Clusters> successors_of(const OpenedSource& source, const RestoreSource& options);
+
 // Returns a plan for the backup and the restore point of `source`, with a random ID for the new
 // cluster. `loss` describes the data loss that the user has accepted, or is empty.
-RestorePlan plan_restore(const Run& run, const config::Config& config, const RestoreSource& options,
-                         const OpenedSource& source, std::string loss);
+Result<RestorePlan> plan_restore(const Run& run, const config::Config& config,
+                                 const RestoreSource& options, const OpenedSource& source,
+                                 std::string loss);
 
 // Fails with `not_found`, or with `invalid_argument` if the file is not a plan or is for other
 // nodes.
