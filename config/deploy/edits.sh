@@ -52,10 +52,8 @@ token_is_retired() {
   if [ -e $history ]; then grep -qxF "$hash" $history; return; fi
   [ -n "$(find $configuration -newer $manifest 2>/dev/null)" ] || return 1
   [ -n "$own" ] || return 0
-  say "warning: node-$node.toml replaces the bootstrap token in $configuration, which was edited on this host. If that brings an old \
-token back, run 'mainstay token bootstrap' and deploy the new hash"
-  doubtful=$own # It may be the current one, so it does not count as removed.
-  return 1
+  refuse "node-$node.toml would replace the bootstrap token in $configuration, which was edited on this host. That could bring an old \
+token back. Write the current bootstrap_token_hash into both files, and deploy again"
 }
 
 # Prints the backup services that would get a recipient back which no service on the host has any more.
@@ -72,9 +70,9 @@ backups_with_retired_keys() {
 keep_credentials_retired() {
   sum=$(cd etc && find . -type f \( -path './*/*' -o -name '*.toml' \) -exec sha256sum {} + | LC_ALL=C sort | sha256sum)
   current=$(tail -n 1 $history 2>/dev/null || echo none)
-  is_older=false has_retired_token=false doubtful=none
+  is_older=false has_retired_token=false
   if token_is_retired; then has_retired_token=true; fi
-  credentials_below $settings | awk -v doubtful="$doubtful" '$0 != doubtful' >"$work/credentials"
+  credentials_below $settings >"$work/credentials"
   backups_with_retired_keys >"$work/retired"
   if [ "$sum" != "$current" ] && grep -qsxF "$sum" $history && [ "$sum" != "$(sed '$d' $history | grep ' -$' | tail -n 1)" ]; then
     is_older=true

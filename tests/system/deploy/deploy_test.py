@@ -148,12 +148,15 @@ class DeployTest(unittest.TestCase):
         self.shell(f"sed -i 's/sha256:[0-9a-f]*/sha256:{hashlib.sha256(b'a new token').hexdigest()}/' plant/node-?.toml")
         self.deploy(0, "all nodes are ready")
 
-    def test_a_new_token_reaches_an_edited_host_without_a_history(self):
+    def test_an_edited_host_without_a_history_takes_no_other_token_unconfirmed(self):
         site, new = self.site, hashlib.sha256(b"a new token").hexdigest()
         self.shell(*(f"echo '# edited' >>{host}/{CONFIGURATION} && rm {host}/etc/mainstay/.deploy/history" for host in HOSTS.values()))
         (site.plant / "token").write_text("a new token")
         self.shell(f"sed -i 's/sha256:[0-9a-f]*/sha256:{new}/' plant/node-?.toml")
-        self.deploy(0, "node-1.toml replaces the bootstrap token", "all nodes are ready")
+        self.deploy(4, "node-1.toml would replace the bootstrap token", "into both files")
+        self.assertEqual([False] * 3, [new in self.installed(node) for node in HOSTS])
+        self.shell(*(f"sed -i 's/sha256:[0-9a-f]*/sha256:{new}/' {host}/{CONFIGURATION}" for host in HOSTS.values()))
+        self.deploy(0, "all nodes are ready")
         self.assertEqual([True] * 3, [new in self.installed(node) for node in HOSTS])
 
     def test_added_recipients_are_not_mistaken_for_retired_ones(self):
@@ -201,9 +204,11 @@ class DeployTest(unittest.TestCase):
         site.tool("backup", "run", "--full", "--wait")
         site.close()
         restore = ["--directory", "old", "--restore", "--replace", "--dry-run"]
-        self.deploy(0, "backup.toml has other recipients", "would restore", words=restore)  # with spare.key
-        self.deploy(4, "would lose data", "give the new key with --identity", words=[*restore, "--identity", "old/recovery.key"])
-        self.deploy(0, "has a retired recipient", "restored the cluster plant", words=restore[:-1])
+        self.deploy(4, "backup.toml has other recipients", "Use the current directory", words=restore)
+        self.deploy(0, "would restore", words=restore[2:])
+        self.deploy(0, "would restore", words=[*restore, "--accept-loss"])  # with spare.key
+        self.deploy(4, "would lose data", "give the new key with --identity", words=[*restore[2:], "--identity", "old/recovery.key"])
+        self.deploy(0, "has a retired recipient", "restored the cluster plant", words=[*restore[:-1], "--accept-loss"])
 
     def test_hosts_that_start_without_their_data_are_reported(self):
         site, share = self.site, self.protect()
