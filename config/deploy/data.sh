@@ -21,7 +21,7 @@ as_node() {
   if [ "$(id -u mainstay)" = "$(id -u)" ]; then "$@"; else setpriv --reuid mainstay --regid mainstay --init-groups "$@"; fi
 }
 
-# Root follows no link that another user can change, because it could lead to any file.
+# A link could lead root to any file, so commands that follow links run as the node's user. This check only gives a clear error.
 refuse_foreign_links() {
   for path; do
     while [ "$path" != / ]; do
@@ -71,33 +71,35 @@ survey() {
 
 stop_node() {
   { systemctl --quiet disable mainstayd && systemctl stop mainstayd; } || refuse "cannot stop the service mainstayd" 1
-  [ ! -e "$data/lock" ] || flock --nonblock "$data/lock" true || refuse "a process outside systemd uses $data. Stop that process"
+  [ ! -e "$data/lock" ] || flock --nonblock 8 8<"$data/lock" || refuse "a process outside systemd uses $data. Stop that process"
 }
 
 set_aside() {
   has_data || return 0
-  install -d -m 0700 -o mainstay -g mainstay "$aside"
-  find "$data/" -mindepth 1 -maxdepth 1 ! -name 'replaced-*' ! -name lost+found -exec mv -t "$aside" {} +
+  # A directory can be moved only by its owner.
+  find "$data/" -maxdepth 1 ! -name 'replaced-*' ! -name lost+found -exec chown -h mainstay:mainstay {} +
+  as_node install -d -m 0700 "$aside"
+  as_node find "$data/" -mindepth 1 -maxdepth 1 ! -name 'replaced-*' ! -name lost+found -exec mv -t "$aside" {} +
   kept=$data/replaced-$(date -u +%Y%m%dT%H%M%SZ)
-  mv -T "$aside" "$kept"
+  as_node mv -T "$aside" "$kept"
   sync "$data"
   echo "moved the old data to $kept. Delete it when you no longer need it"
 }
 
 receive() {
   ! has_data || refuse "$data already contains data"
-  install -d -m 0750 -o mainstay -g mainstay "$data" "$incoming"
+  install -d -m 0750 -o mainstay -g mainstay "$data"
+  as_node install -d -m 0750 "$incoming"
   find "$incoming" -mindepth 1 -delete
-  tar -C "$incoming" -x || refuse "cannot unpack the restored data in $data" 1
+  as_node tar -C "$incoming" -xp --no-same-owner || refuse "cannot unpack the restored data in $data" 1
   [ $(($(find "$incoming" -type f -printf '%s+')0)) = "$1" ] || refuse "the restored data did not arrive completely" 1
-  chown -R mainstay:mainstay "$incoming"
   for path in "$incoming"/*; do
     [ "$path" != "$incoming/identity.json" ] || continue
     rm -rf "${data:?}/${path##*/}"
-    mv "$path" "$data"
+    as_node mv "$path" "$data"
   done
   sync --file-system "$data"
-  mv "$incoming/identity.json" "$data"
+  as_node mv "$incoming/identity.json" "$data"
   rm -r "$incoming"
   sync "$data"
 }
@@ -108,6 +110,7 @@ if [ "$action" != survey ] && [ "$action" != locate ] && [ "$action" != check-sh
   exec 9</etc/mainstay
   flock --wait 100 9 || refuse "another deployment is still running on this host. Wait until it has finished"
 fi
+cd / # The node's user may not enter the directory of this script.
 case $action in
   survey) survey "$@" ;;
   locate) locate && printf '%s\n' "$data" ;;

@@ -5,6 +5,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/sys/memory.hpp"
 
 namespace mainstay::store::lmdb {
@@ -15,6 +16,9 @@ Errc kind_of(int code) {
     case MDB_MAP_FULL:
     case ENOSPC:
       return Errc::storage_full;
+    case EMFILE:
+    case ENFILE:
+      return Errc::unavailable;
     case MDB_READERS_FULL:
       return Errc::busy;
     case MDB_VERSION_MISMATCH:
@@ -83,6 +87,8 @@ Error error_of(int code, std::string_view action, const std::filesystem::path& w
 
 Result<Env> Env::open(const EnvOptions& options) {
   if (!options.create) TRY(check_there(options.directory));
+  TRY_ASSIGN(const sys::HeldPath held, sys::HeldPath::of(options.directory));
+  const sys::DirectoryOwner owner{held};
   Env env;
   env.directory_ = options.directory;
   int code = mdb_env_create(&env.env_);
@@ -90,10 +96,10 @@ Result<Env> Env::open(const EnvOptions& options) {
   if (code == 0) code = mdb_env_set_maxdbs(env.env_, options.tables_max);
   if (code == 0) code = mdb_env_set_maxreaders(env.env_, options.readers_max);
   const unsigned flags = options.flags | MDB_NOTLS;
-  if (code == 0) code = mdb_env_open(env.env_, options.directory.c_str(), flags, 0640);
+  if (code == 0) code = mdb_env_open(env.env_, held.path().c_str(), flags, 0640);
   if (code != 0) return Failure{error_of(code, "open the database", options.directory)};
   ASSERT(static_cast<std::size_t>(mdb_env_get_maxkeysize(env.env_)) >= limits::lmdb_key_bytes_max);
-  TRY(fill_up(env.env_, options.directory));
+  TRY(fill_up(env.env_, held.path()));
   return env;
 }
 

@@ -50,18 +50,14 @@ Error system_error(std::string_view action, const Path& path, int error_number) 
     message.append(
         " (if systemd runs the node, add the directory to ReadWritePaths with `systemctl edit "
         "mainstayd`)");
+  if (error_number == EMFILE || error_number == ENFILE)
+    return Error{Errc::unavailable, std::move(message)};
   return Error{error_number == ENOENT ? Errc::not_found : Errc::io_error, std::move(message)};
 }
 
 Result<File> File::open(const Path& path, Mode mode) {
-  TRY(check_links(path));
-  int descriptor = -1;
-  do {
-    descriptor = ::open(path.c_str(), open_flags(mode), 0640);
-  } while (descriptor < 0 && errno == EINTR);
-  if (descriptor < 0) return system_failure("open", path, errno);
   File file;
-  file.descriptor_ = descriptor;
+  TRY_ASSIGN(file.descriptor_, open_descriptor(path, open_flags(mode), 0640));
   file.path_ = path;
   return file;
 }
@@ -192,24 +188,28 @@ Result<void> make_directory(const Path& directory) {
   if (std::filesystem::is_directory(directory, error)) return {};
   const Path parent = parent_of(directory);
   if (parent != directory && !std::filesystem::exists(parent, error)) TRY(make_directory(parent));
-  if (::mkdir(directory.c_str(), 0750) != 0 && errno != EEXIST)
+  TRY_ASSIGN(const HeldPath held, HeldPath::of_name(directory));
+  if (::mkdir(held.path().c_str(), 0750) != 0 && errno != EEXIST)
     return system_failure("create directory", directory, errno);
   return sync_directory(parent);
 }
 
 Result<void> rename_durably(const Path& from, const Path& to) {
-  TRY(check_links(parent_of(from)));
-  TRY(check_links(parent_of(to)));
-  if (::rename(from.c_str(), to.c_str()) != 0) return system_failure("rename", from, errno);
+  TRY_ASSIGN(const HeldPath source, HeldPath::of_name(from));
+  TRY_ASSIGN(const HeldPath target, HeldPath::of_name(to));
+  if (::rename(source.path().c_str(), target.path().c_str()) != 0)
+    return system_failure("rename", from, errno);
   TRY(sync_directory(parent_of(to)));
   if (parent_of(from) != parent_of(to)) TRY(sync_directory(parent_of(from)));
   return {};
 }
 
 Result<void> remove_durably(const Path& path) {
-  TRY(check_links(parent_of(path)));
+  const auto held = HeldPath::of_name(path);
+  if (!held && held.error().code == Errc::not_found) return {};
+  if (!held) return Failure{held.error()};
   std::error_code error;
-  const auto removed = std::filesystem::remove_all(path, error);
+  const auto removed = std::filesystem::remove_all(held->path(), error);
   if (error) return system_failure("remove", path, error.value());
   if (removed == 0) return {};
   return sync_directory(parent_of(path));

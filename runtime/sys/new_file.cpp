@@ -56,8 +56,8 @@ int name_file(const Path& from, const Path& to) {
 }  // namespace
 
 Result<void> write_new_file(const Path& path, std::string_view content, ::mode_t mode) {
-  TRY(check_links(path.parent_path()));
-  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+  TRY_ASSIGN(const HeldPath held, HeldPath::of_name(path));
+  const int fd = ::open(held.path().c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (fd < 0 && errno == EEXIST)
     return fail(Errc::already_exists,
                 "'" + path.string() + "' already exists and was not overwritten");
@@ -68,20 +68,20 @@ Result<void> write_new_file(const Path& path, std::string_view content, ::mode_t
   const int error = errno;
   ::close(fd);
   if (written) return sync_directory(path.has_parent_path() ? path.parent_path() : Path{"."});
-  ::unlink(path.c_str());
+  ::unlink(held.path().c_str());
   return Failure{system_error("write", path, error)};
 }
 
 Result<void> publish_new_file(const Path& path, std::string_view content) {
-  TRY(check_links(path.parent_path()));
-  Path part = path;
+  TRY_ASSIGN(const HeldPath held, HeldPath::of_name(path));
+  Path part = held.path();
   part += "." + std::to_string(system_random().next()) + ".part";
   const int fd = ::open(part.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
   if (fd < 0) return failed_to("create", path, errno);
   int error = write_all(fd, content);
   // A network file system may report a full disk only when the file is closed.
   if (::close(fd) != 0 && error == 0) error = errno;
-  if (error == 0) error = name_file(part, path);
+  if (error == 0) error = name_file(part, held.path());
   ::unlink(part.c_str());
   if (error != 0) return failed_to("write", path, error);
   return sync_directory(path.has_parent_path() ? path.parent_path() : Path{"."});

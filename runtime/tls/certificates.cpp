@@ -107,10 +107,7 @@ struct Pair {
 Result<void> write_new_pair(const Pair& files, EVP_PKEY& key, X509& certificate) {
   TRY(sys::write_new_file(files.key, pem_of(key), 0600));
   auto written = sys::write_new_file(files.certificate, pem_of(certificate), 0644);
-  if (!written) {
-    std::error_code ignored;
-    fs::remove(files.key, ignored);
-  }
+  if (!written) TRY(sys::remove_durably(files.key));
   return written;
 }
 
@@ -118,9 +115,9 @@ Result<void> write_pair(const Pair& files, EVP_PKEY& key, X509& certificate,
                         Existing existing = Existing::refuse) {
   if (existing == Existing::refuse) return write_new_pair(files, key, certificate);
   const Pair beside{files.key.string() + ".new", files.certificate.string() + ".new"};
-  std::error_code ignored;  // An interrupted replacement may have left these files.
-  fs::remove(beside.key, ignored);
-  fs::remove(beside.certificate, ignored);
+  // An interrupted replacement may have left these files.
+  TRY(sys::remove_durably(beside.key));
+  TRY(sys::remove_durably(beside.certificate));
   TRY(write_new_pair(beside, key, certificate));
   TRY(sys::rename_durably(beside.key, files.key));
   return sys::rename_durably(beside.certificate, files.certificate);

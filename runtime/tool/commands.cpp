@@ -215,11 +215,10 @@ Result<std::string> value_of(const Run& run, const std::string& value, const std
     return fail(Errc::invalid_argument,
                 "give the value either as an argument or with --file, not both");
   if (!file.empty()) {
-    TRY(sys::check_links(file));
-    std::ifstream stream{file, std::ios::binary};
-    if (!stream)
-      return fail(Errc::invalid_argument, sys::system_error("open", file, errno).message);
-    return read_all(stream, file);
+    auto stream = sys::open_stream(file);
+    if (stream) return read_all(*stream, file);
+    if (stream.error().code == Errc::forbidden) return Failure{stream.error()};
+    return fail(Errc::invalid_argument, stream.error().message);
   }
   if (value == "-") return read_all(run.world.in, "standard input");
   if (value.empty())

@@ -88,6 +88,7 @@ Result<std::string> DirectoryStorage::get(const std::string& name, std::size_t b
 // Creates the missing directories of `folder` one by one, and syncs the parent of each so that it
 // survives a crash.
 Result<void> DirectoryStorage::make_folder(const sys::Path& folder) const {
+  TRY(sys::check_links(root_ / folder));
   std::error_code error;
   if (fs::is_directory(root_ / folder, error)) return {};
   sys::Path path = root_;
@@ -117,14 +118,16 @@ Result<bool> DirectoryStorage::has_size(const std::string& name, std::size_t byt
 }
 
 Result<void> DirectoryStorage::remove(const std::string& name) {
-  TRY(sys::check_links((root_ / name).parent_path()));
-  std::error_code error;
-  fs::remove(root_ / name, error);
-  if (error) return failure("remove", root_ / name, error);
-  // Removes the parent folders that have become empty, and stops at the first that is not.
-  for (sys::Path folder = sys::Path{name}.parent_path(); !folder.empty() && !error;
-       folder = folder.parent_path())
-    fs::remove(root_ / folder, error);
+  // The folders that become empty are removed too.
+  for (sys::Path entry = name; !entry.empty(); entry = entry.parent_path()) {
+    const auto held = sys::HeldPath::of_name(root_ / entry);
+    if (!held && held.error().code == Errc::not_found) continue;
+    if (!held) return Failure{held.error()};
+    std::error_code error;
+    fs::remove(held->path(), error);
+    if (error && entry == name) return failure("remove", root_ / name, error);
+    if (error) break;
+  }
   return {};
 }
 

@@ -127,10 +127,10 @@ Result<std::string> token_in(const fs::path& folder) {
 }
 
 Result<void> copy_file_to(const fs::path& from, const fs::path& to) {
-  TRY(sys::check_links(from));
-  TRY(sys::check_links(to));
+  TRY_ASSIGN(const sys::HeldPath source, sys::HeldPath::of(from));
+  TRY_ASSIGN(const sys::HeldPath target, sys::HeldPath::of_output(to, 0600));
   std::error_code error;
-  fs::copy_file(from, to, fs::copy_options::overwrite_existing, error);
+  fs::copy_file(source.path(), target.path(), fs::copy_options::overwrite_existing, error);
   if (error) return Failure{sys::system_error("copy to " + to.string(), from, error.value())};
   return {};
 }
@@ -352,11 +352,7 @@ Result<void> pack(const fs::path& folder, const DeployHost& host,
   const fs::path settings = parcel / "etc";
   // With --output, each host's directory of files (`parcel`) stays in the deployment directory for
   // Ansible, so it may still hold the files of an earlier run.
-  for (const fs::path& earlier : {settings, parcel / "packages"}) {
-    std::error_code error;
-    fs::remove_all(earlier, error);
-    if (error) return Failure{sys::system_error("remove", earlier, error.value())};
-  }
+  for (const fs::path& earlier : {settings, parcel / "packages"}) TRY(sys::remove_durably(earlier));
   TRY(sys::make_directory(settings));
   TRY_ASSIGN(const std::string peers, peers_text(folder, host.node));
   TRY(sys::write_file_durably(parcel / "peers", peers));

@@ -70,9 +70,12 @@ Result<std::vector<fs::path>> packages_in(const std::string& folder) {
 Result<void> copy_files(const fs::path& from, const fs::path& to) {
   std::error_code error;
   if (!fs::exists(from)) return {};
-  for (fs::directory_iterator at{from, error}, end; !error && at != end; at.increment(error))
-    TRY(sys::check_links(at->path()));
-  fs::copy(from, to, error);  // This copies only the top-level files.
+  for (fs::directory_iterator at{from, error}, end; !error && at != end; at.increment(error)) {
+    TRY_ASSIGN(const sys::HeldPath file, sys::HeldPath::of(at->path()));
+    if (fs::is_regular_file(file.path(), error))
+      fs::copy_file(file.path(), to / at->path().filename(), error);
+    if (error) break;
+  }
   if (error) return Failure{sys::system_error("copy", from, error.value())};
   return gather_definitions(from, {}, to);
 }

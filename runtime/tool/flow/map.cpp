@@ -7,7 +7,6 @@
 #include "runtime/tool/flow/map.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <istream>
@@ -241,10 +240,7 @@ Result<int> test_mapping(const Run& run, MapOptions options) {
 
 Result<std::string> read_sample(const Run& run, const std::string& file) {
   if (file == "-") return std::string{std::istreambuf_iterator<char>{run.world.in}, {}};
-  TRY(sys::check_links(file));
-  errno = 0;
-  std::ifstream stream{file, std::ios::binary};
-  if (!stream) return Failure{sys::system_error("open", file, errno)};
+  TRY_ASSIGN(std::ifstream stream, sys::open_stream(file));
   return std::string{std::istreambuf_iterator<char>{stream}, {}};
 }
 

@@ -83,13 +83,6 @@ struct Held {
   std::uint64_t bytes = 0;
 };
 
-Result<std::ifstream> open_held(const std::string& path) {
-  errno = 0;
-  std::ifstream file{path, std::ios::binary};
-  if (!file) return Failure{sys::system_error("open", path, errno)};
-  return file;
-}
-
 Failure no_export(const std::string& path) {
   return fail(Errc::invalid_argument, path +
                                           " was not written by `mainstay export`, so --resume "
@@ -99,7 +92,7 @@ Failure no_export(const std::string& path) {
 // Scans an existing CSV export. It also copies the file's columns and its --spreadsheet style into
 // `options`.
 Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
-  TRY_ASSIGN(std::ifstream file, open_held(options.file));
+  TRY_ASSIGN(std::ifstream file, sys::open_stream(options.file));
   std::string beginning(byte_order_mark.size(), '\0');
   file.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
   const auto table_of = [&file](const text::TableForm& form) {
@@ -146,7 +139,7 @@ Result<Held> read_held_table(ExportOptions& options, std::uint64_t file_bytes) {
 
 Result<Held> read_held_lines(const ExportOptions& options) {
   Held held;
-  TRY_ASSIGN(std::ifstream file, open_held(options.file));
+  TRY_ASSIGN(std::ifstream file, sys::open_stream(options.file));
   for (std::string line; std::getline(file, line) && !file.eof();) {
     auto record = json::parse_envelope(line);
     if (!record) return no_export(options.file);
@@ -158,11 +151,11 @@ Result<Held> read_held_lines(const ExportOptions& options) {
 }
 
 // Scans the existing file, and truncates an incomplete last line.
-Result<Held> read_held(ExportOptions& options) {
+Result<Held> read_held(ExportOptions& options, const sys::HeldPath& output) {
   std::error_code error;
-  const std::uint64_t bytes = fs::file_size(options.file, error);
+  const std::uint64_t bytes = fs::file_size(output.path(), error);
   TRY_ASSIGN(Held held, options.csv ? read_held_table(options, bytes) : read_held_lines(options));
-  fs::resize_file(options.file, held.bytes, error);
+  fs::resize_file(output.path(), held.bytes, error);
   if (error) return fail(Errc::io_error, options.file + ": " + error.message());
   return held;
 }
@@ -427,14 +420,14 @@ Result<int> export_file(Run& run, ExportOptions options) {
     return print_plan(run, std::string{there && !options.resume ? "replace " : "write "} +
                                options.file + ": " + cell_of(collection.find("records")) +
                                " records");
-  TRY(sys::check_links(options.file));
+  TRY_ASSIGN(const sys::HeldPath output, sys::HeldPath::of_output(options.file, 0666));
   Held held;
   if (there && options.resume) {
-    TRY_ASSIGN(held, read_held(options));
+    TRY_ASSIGN(held, read_held(options, output));
   }
   errno = 0;
-  std::ofstream file{options.file, options.resume && there ? std::ios::binary | std::ios::app
-                                                           : std::ios::binary | std::ios::trunc};
+  std::ofstream file{output.path(), options.resume && there ? std::ios::binary | std::ios::app
+                                                            : std::ios::binary | std::ios::trunc};
   if (!file) return Failure{sys::system_error("write", options.file, errno)};
   const std::uint64_t goal = options.prefix.empty() ? number_at(collection, "records") : 0;
   TRY_ASSIGN(const std::uint64_t count, Export(run, options, file, goal).all(held));

@@ -4,7 +4,6 @@
 // `beginning` decide. The beginning is the first piece that is read. A pipe cannot be read twice,
 // so that piece is kept and passed on to the reader.
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
 #include <fstream>
 
@@ -33,11 +32,8 @@ Result<std::shared_ptr<std::istream>> open_file(const std::string& path) {
   std::error_code error;
   if (std::filesystem::is_directory(path, error))
     return fail(Errc::invalid_argument, path + " is a directory, not a file");
-  TRY(sys::check_links(path));
-  errno = 0;
-  auto stream = std::make_shared<std::ifstream>(path, std::ios::binary);
-  if (!*stream) return Failure{sys::system_error("open", path, errno)};
-  return std::shared_ptr<std::istream>{std::move(stream)};
+  TRY_ASSIGN(std::ifstream stream, sys::open_stream(path));
+  return std::shared_ptr<std::istream>{std::make_shared<std::ifstream>(std::move(stream))};
 }
 
 text::Source::Read pieces_of(std::shared_ptr<std::istream> stream, std::string name) {

@@ -10,6 +10,7 @@
 
 #include "runtime/store/row_import.hpp"
 #include "runtime/sys/file.hpp"
+#include "runtime/sys/links.hpp"
 #include "runtime/tool/doctor/processes.hpp"
 
 namespace mainstay::tool {
@@ -42,6 +43,12 @@ std::optional<std::pair<::uid_t, ::gid_t>> user_of_node(const fs::path& above,
   ::getpwnam_r("mainstay", &entry, buffer.data(), buffer.size(), &found);
   if (found == nullptr) return std::nullopt;
   return std::pair{entry.pw_uid, entry.pw_gid};
+}
+
+Result<void> change_owner(const fs::path& path, ::uid_t user, ::gid_t group) {
+  TRY_ASSIGN(const sys::HeldPath held, sys::HeldPath::of_name(path));
+  if (::lchown(held.path().c_str(), user, group) == 0) return {};
+  return Failure{sys::system_error("change the owner of", path, errno)};
 }
 
 }  // namespace
@@ -89,9 +96,7 @@ Result<void> make_data_directory(const Run& run, const fs::path& directory,
                      "user with `chown -R`");
     return {};
   }
-  for (const fs::path& made : missing)
-    if (::chown(made.c_str(), user->first, user->second) != 0)
-      return Failure{sys::system_error("change the owner of", made, errno)};
+  for (const fs::path& made : missing) TRY(change_owner(made, user->first, user->second));
   return {};
 }
 
@@ -101,8 +106,7 @@ Result<void> give_to_owner(const fs::path& directory) {
   std::error_code error;
   for (fs::recursive_directory_iterator at{directory, error}, end; !error && at != end;
        at.increment(error))
-    if (::lchown(at->path().c_str(), status.st_uid, status.st_gid) != 0)
-      return Failure{sys::system_error("change the owner of", at->path(), errno)};
+    TRY(change_owner(at->path(), status.st_uid, status.st_gid));
   if (error) return Failure{sys::system_error("list", directory, error.value())};
   return {};
 }

@@ -1,11 +1,15 @@
 #include "runtime/sys/file.hpp"
 
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <thread>
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "runtime/sys/access.hpp"
 #include "runtime/sys/links.hpp"
 #include "runtime/sys/new_file.hpp"
 
@@ -53,6 +57,86 @@ TEST_F(FileTest, RootFollowsNoLinkThatAnotherUserCanChange) {
   EXPECT_EQ(!write_file_durably(theirs / "draft", "keep me"), is_root);
   EXPECT_TRUE(remove_durably(theirs / "link"));
   EXPECT_EQ(read_file(papers / "contract", 100).value(), "keep me");
+}
+
+// The directory "theirs" belongs to another user, who can exchange "way" with a link to "papers".
+class ExchangedLinkTest : public FileTest {
+ protected:
+  ExchangedLinkTest() {
+    std::filesystem::create_directories(way_);
+    std::filesystem::create_directory(papers_);
+    std::ofstream{papers_ / "contract"} << "keep me";
+    std::filesystem::create_directory_symlink("../papers", theirs_ / "link");
+    EXPECT_TRUE(!is_root_ || ::chown(theirs_.c_str(), 54321, 54321) == 0);
+  }
+  void exchange() const {
+    const Path link = theirs_ / "link";
+    EXPECT_EQ(::renameat2(AT_FDCWD, way_.c_str(), AT_FDCWD, link.c_str(), RENAME_EXCHANGE), 0);
+  }
+  bool are_papers_intact() const {
+    return read_file(papers_ / "contract", 100).value_or("") == "keep me" &&
+           std::distance(std::filesystem::directory_iterator{papers_}, {}) == 1;
+  }
+
+  const bool is_root_ = ::geteuid() == 0;
+  const Path papers_ = directory_ / "papers", theirs_ = directory_ / "theirs";
+  const Path way_ = theirs_ / "way";
+};
+
+TEST_F(ExchangedLinkTest, RootKeepsThePlaceThatItHasChecked) {
+  const HeldPath output = HeldPath::of_output(way_ / "contract", 0600).value();
+  const HeldPath name = HeldPath::of_name(way_ / "folder").value();
+  exchange();
+  std::ofstream{output.path()} << "overwritten";
+  std::filesystem::create_directory(name.path());
+  EXPECT_EQ(are_papers_intact(), is_root_);
+  EXPECT_EQ(read_file(theirs_ / "link/contract", 100).value_or("") == "overwritten", is_root_);
+}
+
+// Only root is protected, so for other users the link is never put in place.
+TEST_F(ExchangedLinkTest, NoOperationOfRootLosesARace) {
+  std::jthread owner{[this](const std::stop_token& stop) {
+    while (is_root_ && !stop.stop_requested()) exchange();
+  }};
+  for (int written = 0; written < 300;) {
+    if (auto file = File::open(way_ / "contract", File::Mode::create))
+      written += file->write_at(0, "new") ? 1 : 0;
+    ASSERT_NE(read_file(way_ / "contract", 100).value_or(""), "keep me");
+    std::error_code ignored;
+    create_inheriting_directory(way_ / "folder", ignored);
+    std::ignore = rename_durably(way_ / "contract", way_ / "moved");
+    std::ignore = remove_durably(way_ / "contract");
+    ASSERT_TRUE(are_papers_intact());
+  }
+}
+
+TEST_F(ExchangedLinkTest, ALibraryOpensNamesOnlyWithTheRightsOfTheDirectorysOwner) {
+  std::filesystem::create_symlink(papers_ / "contract", theirs_ / "lock");
+  const HeldPath held = HeldPath::of(theirs_).value();
+  {
+    const DirectoryOwner owner{held};
+    EXPECT_TRUE(std::ofstream{held.path() / "own"});
+    std::ofstream{held.path() / "lock"} << "overwritten";
+  }
+  EXPECT_EQ(are_papers_intact(), is_root_);
+  EXPECT_TRUE(write_file_durably(papers_ / "contract", "the rights are back"));
+}
+
+TEST_F(FileTest, AStreamReadsAPipeThroughItsLink) {
+  int ends[2] = {};
+  ASSERT_EQ(::pipe(ends), 0);
+  ASSERT_EQ(::write(ends[1], "line\n", 5), 5);
+  std::string line;
+  std::getline(open_stream("/dev/fd/" + std::to_string(ends[0])).value(), line);
+  EXPECT_EQ(line, "line");
+  for (const int end : ends) ::close(end);
+}
+
+// An `io_error` would stop a node, although nothing was read or written.
+TEST_F(FileTest, ALackOfDescriptorsIsTemporary) {
+  EXPECT_EQ(system_error("open", directory_, EMFILE).code, Errc::unavailable);
+  EXPECT_EQ(system_error("open", directory_, ENFILE).code, Errc::unavailable);
+  EXPECT_EQ(system_error("open", directory_, EIO).code, Errc::io_error);
 }
 
 TEST_F(FileTest, ReadsBackWhatWasWrittenDurably) {
