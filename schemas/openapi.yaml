@@ -2295,6 +2295,76 @@ paths:
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Problem"}
 
+  /v1/backups/{service}/verify:
+    parameters:
+      - {name: service, in: path, required: true, schema: {type: string, pattern: "^[a-z0-9_-]{1,120}$"}, description: "The name of a backup
+          service.", example: backup}
+    post:
+      operationId: verifyBackups
+      summary: Read backups back now
+      description: >-
+        Asks the service to compare its backups, and the log after each, with their checksums. `GET /v1/recovery` shows `verifying` until
+        it has the results. A new request replaces an earlier request that has not started.
+      tags: [backups]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                set: {type: [string, "null"], not: {type: "null"}, description: "The name of a listed backup. By default, all are read."}
+            examples:
+              all backups: {value: {}}
+      responses:
+        "200": {$ref: "#/components/responses/WrittenOrPlan"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/backups/{service}/acknowledge:
+    parameters:
+      - {name: service, in: path, required: true, schema: {type: string, pattern: "^[a-z0-9_-]{1,120}$"}, description: "The name of a backup
+          service.", example: backup}
+    post:
+      operationId: acknowledgeLostRestorePoints
+      summary: Acknowledge lost restore points
+      description: >-
+        Accepts the periods in `lost_restore_points`, so that they are no longer reported. The repository is not changed.
+      tags: [backups]
+      x-role: operator
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Mainstay-Deadline-Ms"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                number: {type: [integer, "null"], not: {type: "null"}, format: int64, minimum: 1, maximum: 4294967295,
+                    description: "The highest `number` to acknowledge, so that a later loss stays reported. By default, all are
+                    acknowledged."}
+            examples:
+              all losses: {value: {}}
+              the losses that were shown: {value: {number: 1}}
+      responses:
+        "200": {$ref: "#/components/responses/WrittenOrPlan"}
+        "201": {$ref: "#/components/responses/WrittenOrPlan"}
+        "400": {$ref: "#/components/responses/InvalidArgument"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Problem"}
+
   /v1/backups/{service}/forget:
     parameters:
       - {name: service, in: path, required: true, schema: {type: string, pattern: "^[a-z0-9_-]{1,120}$"}, description: "The name of a backup
@@ -4904,6 +4974,7 @@ components:
         unsaved_since: {$ref: "#/components/schemas/Time"}
         hole: {$ref: "#/components/schemas/BackupGap"}
         last_gap: {$ref: "#/components/schemas/BackupGap"}
+        lost_restore_points: {type: array, items: {$ref: "#/components/schemas/LostRestorePoints"}}
         archived_entry: {type: integer, format: int64, description: The last log entry that is in a file of the repository.}
         ancestors:
           type: array
@@ -5023,6 +5094,7 @@ components:
         next: {$ref: "#/components/schemas/Time"}
         passed_at: {$ref: "#/components/schemas/Time"}
         last: {$ref: "#/components/schemas/DrillResult"}
+        outdated: {type: boolean, description: True if the backup that the last drill restored is damaged or gone.}
         history: {type: array, items: {$ref: "#/components/schemas/DrillResult"}, description: "The last 20 results, newest first."}
     DrillResult:
       type: object
@@ -5033,6 +5105,7 @@ components:
         passed: {type: boolean, description: "True if the drill restored both the latest state and a random point in time, and their
             state hashes match the cluster's."}
         problem: {type: string}
+        drawn_set: {type: string, description: "If the restore to a random point in time failed, the backup that it started from."}
         newest: {$ref: "#/components/schemas/Rehearsal"}
         moment: {$ref: "#/components/schemas/Rehearsal"}
     Rehearsal:
@@ -5870,8 +5943,10 @@ components:
       properties:
         state: {enum: [protected, behind, failing, unknown, no_backup], description: "`behind` means that a write has not been saved for
             more than a minute, or that the service has not confirmed its backup."}
-        cause: {type: string, description: "One of none, late, not_confirmed, not_running, stale, repository_error, repository_wrong,
-            repository_diverged, files_lost or definitions_differ."}
+        cause: {type: string, description: "One of none, late, not_confirmed, not_running, stale, repository_error, repository_missing,
+            repository_wrong, repository_diverged, files_lost, definitions_differ or drill_failed."}
+        damaged: {type: boolean, description: "True if backups are damaged or lost, or if the last drill failed. Lost restore points count
+            until they are acknowledged, even in the state `protected`."}
         report_age_ms: {type: [integer, "null"], format: int64,
             description: The age of the service's last report. An idle service reports hourly.}
         service: {type: [string, "null"]}
@@ -5890,6 +5965,19 @@ components:
       properties:
         from: {type: string}
         until: {type: string}
+        first_entry: {type: integer, format: int64}
+        last_entry: {type: integer, format: int64, description: The last log entry of the period when the repository was listed.}
+    LostRestorePoints:
+      type: object
+      description: A period that could once be restored, and has vanished without being pruned. It is shown until it is acknowledged.
+      additionalProperties: false
+      required: [from, until, number]
+      properties:
+        from: {type: string}
+        until: {type: string}
+        first_entry: {type: integer, format: int64}
+        last_entry: {type: integer, format: int64}
+        number: {type: integer, format: int64, description: A loss that is found later has a higher number.}
     RestorableHole:
       type: object
       additionalProperties: false
@@ -5911,6 +5999,8 @@ components:
         until: {type: string, description: "The archived log continues from this backup up to this time."}
         bytes: {type: integer, format: int64}
         damage: {type: string, description: "Why the backup cannot be used."}
+        verified_at: {type: string, description: When the service last read the backup back and compared it with its checksums.}
+        damaged_log: {type: array, items: {type: string}, description: The damaged log files between this backup and the next one.}
     ServiceRecovery:
       type: object
       additionalProperties: false
@@ -5922,8 +6012,14 @@ components:
         listed_at: {type: [string, "null"], description: "When the repository was last listed. If it is null, the lists are not known."}
         listing_problem: {type: string, description: "Why the last attempt to list it failed."}
         windows: {type: array, items: {$ref: "#/components/schemas/RestorableWindow"}}
+        unconfirmed: {type: array, items: {$ref: "#/components/schemas/RestorableWindow"}, description: "The periods that were last listed,
+            if a failed drill, a damaged file or a lost repository contradicts them. `windows` is then empty."}
         holes: {type: array, items: {$ref: "#/components/schemas/RestorableHole"}}
-        sets: {type: array, items: {$ref: "#/components/schemas/ListedBackup"}, description: "The newest 200, newest first."}
+        lost_restore_points: {type: array, items: {$ref: "#/components/schemas/LostRestorePoints"}}
+        verifying: {type: boolean, description: True while a requested verification has no result yet.}
+        next_verification: {type: string, description: When the service will next reread the files of the latest state.}
+        sets: {type: array, items: {$ref: "#/components/schemas/ListedBackup"}, description: "The newest 200 and older damaged ones,
+            newest first."}
         sets_total: {type: integer, format: int64}
     Recovery:
       type: object

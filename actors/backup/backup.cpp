@@ -7,7 +7,8 @@
 //
 // A RepositorySession does the uploads on the log thread, and is replaced after an error.
 // The Guard outlives the sessions, and checks that the repository still belongs to this cluster.
-// The Lister stores a detailed listing of the repository for the status commands.
+// The Lister stores a detailed listing of the repository for the status commands. The Verifier
+// rereads the stored files.
 //
 // The report's field "catalogue" holds what the cluster remembers about the repository, such as its
 // ID and the tokens of the instances that have claimed it. report_.reached() advances the promise,
@@ -94,6 +95,7 @@ Backup::Backup(service::Self& self, Outside outside)
       set_trouble_{set_wait_min, set_wait_max, self.random()},
       report_{self, backups::states, name_of(settings_.storage)},
       lister_{self, outside_, settings_.storage},
+      verifier_{self, outside_, settings_.storage, lister_.listing()},
       pruner_{self, outside_, settings_, report_},
       log_thread_{self, self.service() + "/log", outside_.threads},
       set_thread_{self, self.service() + "/set", outside_.threads},
@@ -136,6 +138,7 @@ caf::behavior Backup::make_behavior() {
       [this](const LogSaved& saved) { on_saved(saved); },
       [this](const SetMade& made) { on_made(made); },
       [this](const RepositoryListed& listed) { lister_.on_listed(listed); },
+      [this](const BackupsVerified& verified) { on_verified(verified); },
       [this](const RepositoryPruned& pruned) { pruner_.on_pruned(pruned); },
       [this](const service::Submitted& written) { on_written(written); },
   };
@@ -168,7 +171,8 @@ void Backup::tend_repository() {
                             report_.find("revision") != nullptr &&
                             report_.find("problem") == nullptr;
   if (is_protected && !order_ && !new_set_ && !lister_.is_listing()) pruner_.start_if_due(*base_);
-  if (!pruner_.is_running()) lister_.on_tick();
+  if (!pruner_.is_running()) lister_.on_tick(verifier_);
+  if (is_log_current_) verifier_.start_if_due(base_);
 }
 
 // Requests have their own faster timer, because a differential backup may take less time than one
@@ -274,6 +278,7 @@ void Backup::accept_new_repository() {
       "--new-repository",
       asked->asked_by);
   guard_->forget();
+  lister_.forget();
   report_.set("archived_entry", {});
   limit_promise(std::nullopt);
   session_.reset();
@@ -334,10 +339,13 @@ void Backup::end_session(const std::string& what, const Error& error) {
   session_.reset();
   inspect_again_ = {};
   log_busy_ = is_log_current_ = false;
-  const Cause conflict =
-      guard_->is_diverged() ? Cause::repository_diverged : Cause::repository_wrong;
-  failed(log_trouble_, what, error,
-         error.code == Errc::conflict ? conflict : Cause::repository_error);
+  Cause cause = error.code == Errc::not_found ? Cause::repository_missing : Cause::repository_error;
+  if (error.code == Errc::conflict)
+    cause = guard_->is_diverged() ? Cause::repository_diverged : Cause::repository_wrong;
+  if (cause != Cause::repository_error) lister_.note_contents("");
+  // A file that was stored wrongly may still be in the repository.
+  if (error.code == Errc::corrupt) verifier_.suspect_newest();
+  failed(log_trouble_, what, error, cause);
   report_.write();
 }
 
@@ -414,6 +422,10 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
     loss = "the end of the archived log is missing";
   if (loss.empty() && seen.sets.empty() && promised_until()) loss = "all backups are missing";
   if (gap) show_gap(gap->until.entry + 1, gap->next - 1);
+  if (!loss.empty() && loss_.text.empty()) {
+    report_loss(loss);
+    verifier_.suspect_newest();
+  }
   // The promise is the reported time up to which the cluster can be restored. The base is the
   // backup from which a restore starts.
   //
@@ -425,11 +437,15 @@ void Backup::note_losses(const backup::RepositorySession::Seen& seen) {
     limit_promise(std::nullopt);
   else if (!loss.empty())
     limit_promise(gap ? gap->until.at : log_.end.at);
-  if (loss.empty() || !loss_.text.empty()) return;
+}
+
+void Backup::report_loss(const std::string& loss) {
+  if (const auto until = promised_until())
+    lister_.note_promised(report_.number("archived_entry"), *until);
+  lister_.hurry();
   loss_ = {"the repository has lost files: " + loss + ". The service is saving the data again",
            self_.wall(), Cause::files_lost};
   self_.log(LogLevel::error, loss_.text);
-  show_trouble();
 }
 
 // Reports the time up to which the cluster can be restored, after the log has been archived up to a
@@ -511,8 +527,8 @@ void Backup::clear_error(RetriedError& trouble) {
 // Reports a problem while a background thread hangs in a call to the repository.
 void Backup::watch_threads(MonotonicTime now) {
   const bool log_hangs = log_watch_.waiting(now) >= log_call_max;
-  const bool set_hangs =
-      std::max(set_watch_.waiting(now), scan_watch_.waiting(now)) >= set_call_max;
+  const bool set_hangs = std::max({set_watch_.waiting(now), scan_watch_.waiting(now),
+                                   verifier_.watch().waiting(now)}) >= set_call_max;
   const bool hangs = (log_hangs || set_hangs) && !MUTANT(hang_not_seen);
   // `hang_.text` is non-empty while a hang is reported. Return if the report already matches
   // `hangs`.
@@ -534,7 +550,7 @@ void Backup::show_trouble() {
   Notice worst = hang_;
   for (const RetriedError* trouble : {&log_trouble_, &set_trouble_})
     if (worst.text.empty()) worst = {trouble->text, trouble->since, trouble->cause};
-  for (const Notice* notice : {&misplaced_, &loss_, &other_keys_})
+  for (const Notice* notice : {&misplaced_, &loss_, &unreadable_, &other_keys_})
     if (worst.text.empty()) worst = *notice;
   const bool any = !worst.text.empty();
   report_.set("problem", any ? Value::string(worst.text) : Value{});

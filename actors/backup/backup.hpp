@@ -3,7 +3,8 @@
 // request. Client writes never wait for it.
 //
 // Background threads do the slow work. One archives the log, and others scan the repository, create
-// backups and delete old ones. The service's actor schedules this work and publishes its status.
+// backups, reread them and delete old ones. The service's actor schedules this work and publishes
+// its status.
 //
 // The code uses these terms:
 //   set        A full or differential backup. An "increment" is a differential backup.
@@ -30,6 +31,7 @@
 #include "actors/backup/pruner.hpp"
 #include "actors/backup/report.hpp"
 #include "actors/backup/settings.hpp"
+#include "actors/backup/verifier.hpp"
 #include "actors/kit/service.hpp"
 #include "runtime/backup/archive/session.hpp"
 #include "runtime/backup/archive/sets.hpp"
@@ -112,6 +114,7 @@ class Backup {
   void on_saved(const LogSaved& saved);
   void on_made(const SetMade& made);
   void on_scanned(const RepositoryScanned& scanned);
+  void on_verified(const BackupsVerified& verified);
   // Handles the outcome of a write of the report or of the repository listing.
   void on_written(const service::Submitted& written);
 
@@ -136,7 +139,7 @@ class Backup {
   void begin_scan();
   void inspect_on_log_thread(std::optional<backup::Scan> scan);
   void note_scan_start();
-  // Prunes and lists the repository when that is due, but never at the same time.
+  // Rereads, prunes and lists the repository when that is due.
   void tend_repository();
   // Fails if another backup service writes to this repository with other keys.
   Result<void> check_other_services(const backup::ClaimsByService& claims);
@@ -148,6 +151,8 @@ class Backup {
   // Reports a problem if a scan shows that files have vanished from the repository, and lowers the
   // reported time up to which the cluster can be restored.
   void note_losses(const backup::RepositorySession::Seen& seen);
+  // Reports missing or damaged files. Call it before the promise is lowered.
+  void report_loss(const std::string& loss);
   void report_restorable(const backup::Archiver::Saved& saved);
   // Limits the reported restorable time to `until`. An empty `until` means that nothing can be
   // restored.
@@ -260,14 +265,15 @@ class Backup {
     WallTime since{};
     cluster::backups::Cause cause{};
   };
-  // The problems are a hanging repository call, lost files, nodes that disagree about the keys, and
-  // a repository inside the data directory.
-  Notice hang_, loss_, other_keys_, misplaced_;
+  // The problems are a hanging repository call, lost files, nodes that disagree about the keys, a
+  // repository inside the data directory, and a base that cannot be read back.
+  Notice hang_, loss_, other_keys_, misplaced_, unreadable_;
   // These measure how long each thread's current repository call has been running.
   backup::CallWatch log_watch_, set_watch_, scan_watch_;
 
   Report report_;
   Lister lister_;
+  Verifier verifier_;
   Pruner pruner_;
 
   // Declared last, because their work uses the other members until they are destroyed.

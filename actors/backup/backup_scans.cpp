@@ -1,5 +1,6 @@
 // The part of the backup service (backup.hpp) that scans the repository. A scan finds the base
-// backup, the end of the archived log, and any lost files.
+// backup, the end of the archived log, and any lost files. It also takes the results of the
+// Verifier, which finds damaged files.
 //
 // While the log is archived up to date, a scan must not interrupt that:
 //
@@ -93,7 +94,11 @@ void Backup::on_seen(const RepositorySeen& message) {
     return end_session("node " + std::to_string(self_.store().identity().node.value) +
                            " cannot use the backup repository",
                        message.seen.error());
-  const backup::RepositorySession::Seen& seen = *message.seen;
+  backup::RepositorySession::Seen seen = *message.seen;
+  // A scan compares only sizes, so it accepts a base that the Verifier has found damaged.
+  if (const std::string damage = seen.base.set ? verifier_.damage_from(*seen.base.set) : "";
+      !damage.empty())
+    seen.base = {std::nullopt, damage, false, std::nullopt};
   if (const auto alone = check_other_services(seen.other_keys); !alone)
     return end_session("cannot use the backup repository", alone.error());
   const MonotonicTime now = kit::now_of(self_);
@@ -110,6 +115,7 @@ void Backup::on_seen(const RepositorySeen& message) {
   // Rivals are other clusters in the repository that share a part of this cluster's history.
   if (seen.rivals) report_.set_clusters("rivals", *seen.rivals);
   base_ = seen.base.set;
+  verifier_.note_sets(seen.sets);
   if (new_set_ == checked_set_) {
     check_new_set(seen);
     note_sets(seen.sets);
@@ -126,6 +132,20 @@ void Backup::on_seen(const RepositorySeen& message) {
   if (!seen.needs_claim) return start_read_barrier();
   is_log_current_ = false;
   claim_ticket_ = report_.insist();
+  report_.write();
+}
+
+// Without a base, next_order() chooses a full backup, which replaces the damaged one.
+void Backup::on_verified(const BackupsVerified& verified) {
+  if (verifier_.on_verified(verified)) lister_.hurry();
+  if (std::string error = verifier_.lasting_error(); error != unreadable_.text)
+    unreadable_ = {std::move(error), self_.wall(), Cause::repository_error};
+  if (const std::string damage = base_ ? verifier_.damage_from(*base_) : ""; !damage.empty()) {
+    base_.reset();
+    report_loss(damage);
+    limit_promise(std::nullopt);
+  }
+  show_trouble();
   report_.write();
 }
 

@@ -6,7 +6,8 @@
 // A backup passes through these steps:
 //
 //   1. next_order() chooses it. An Order describes a backup to make.
-//   2. begin() stores the Order in `order_`, and makes the backup on a background thread.
+//   2. begin() stores the Order in `order_`, and makes the backup on a background thread,
+//      which also reads it back.
 //   3. on_made() receives the result, and stores the backup's name in `new_set_`.
 //   4. check_new_set() runs after the next scan of the repository. The backup counts as done
 //      only if that scan lists it, and is then `base_`.
@@ -241,6 +242,7 @@ void Backup::on_made(const SetMade& made) {
   report_set(*made.made, std::chrono::duration<double>(now - order.began_at).count());
   new_set_order_ = order;
   new_set_ = SetName::of(manifest);
+  verifier_.note_made(*new_set_);
   if (MUTANT(set_answered_before_check)) answer_new_set("done", new_set_->text());
   inspect_again_ = {};
   if (!log_busy_ && is_log_current_) inspect_repository();

@@ -8,9 +8,10 @@
 // status row in the cluster, and `due_` tracks the schedule.
 //
 // A drill fails if a restore fails or finds corruption, if the repository lacks writes that a
-// backup service reported as archived, or if its newest state is too old. A "saver" is a backup
-// service that writes this cluster to the drill's repository. MUTANT(x) is false in production, and
-// lets a test switch on a deliberate bug.
+// backup service reported as archived, or if its newest state is too old. It leaves out older
+// backups that the backup service already reports as damaged. A "saver" is a backup service that
+// writes this cluster to the drill's repository. MUTANT(x) is false in production, and lets a test
+// switch on a deliberate bug.
 #include "actors/backup/drill.hpp"
 
 #include <algorithm>
@@ -26,6 +27,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/time_text.hpp"
+#include "runtime/cluster/backup_listing.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/cluster/repository_name.hpp"
 #include "runtime/placement/rows.hpp"
@@ -98,6 +100,27 @@ std::optional<record::Revision> saved_in(const std::string& repository, service:
   return saved;
 }
 
+// Returns what a backup service last found in the repository. It is empty if none writes there.
+backups::Listing saver_listing(const std::string& repository, service::Self& self) {
+  const auto view = self.view();
+  if (!view) return {};
+  const auto savers = savers_of(repository, **view, self.store().identity().cluster);
+  if (savers.empty()) return {};
+  const auto& [name, row] = *savers.begin();
+  return backups::listing_in(**view, name, text_of(row, "cluster"), text_of(row, "repository"));
+}
+
+std::string newest_set_in(const backups::Listing& listing) {
+  return listing.sets.empty() ? "" : listing.sets.front().name;
+}
+
+std::set<std::string> damaged_sets_in(const backups::Listing& listing) {
+  std::set<std::string> names;
+  for (const backups::Listing::Set& set : listing.sets)
+    if (!set.is_intact()) names.insert(set.name);
+  return names;
+}
+
 // Returns whether a backup service for this repository uses only keys that the drill does not have.
 bool lacks_key(const DrillSettings& settings, service::Self& self) {
   const auto view = self.view();
@@ -123,18 +146,22 @@ Value with_newest(const Value& result, const Value* history) {
   return Value::array(std::move(results));
 }
 
-// Runs one trial restore, either of the newest state or of a random point in time.
+// Runs one trial restore, either of the newest state or of a random point in time. `drawn` receives
+// the name of the backup that is chosen for that point.
 Result<backup::Rehearsed> rehearse(const Outside& outside, const backup::StorageOptions& at,
                                    const backup::CallWatch::Wrap& watched,
-                                   backup::Rehearsal::Parts parts, bool newest) {
+                                   backup::Rehearsal::Parts parts, bool newest,
+                                   std::string& drawn) {
   sys::let_others_to_the_disk_first();
   TRY_ASSIGN(const auto lock, lock_beside(parts.scratch));
   TRY_ASSIGN(auto opened, outside.open_storage(at));
   const auto storage = watched(std::move(opened));
   parts.storage = storage.get();
-  const auto attempt = [&parts, newest]() -> Result<backup::Rehearsed> {
+  const auto attempt = [&parts, newest, &drawn]() -> Result<backup::Rehearsed> {
     TRY_ASSIGN(backup::Rehearsal rehearsal, backup::Rehearsal::prepare(parts));
-    return newest ? rehearsal.newest() : rehearsal.any();
+    auto rehearsed = newest ? rehearsal.newest() : rehearsal.any();
+    drawn = rehearsal.drawn();
+    return rehearsed;
   };
   if (newest) return attempt();
   // Pruning may delete the chosen backup while it is being restored, which is not a failure.
@@ -190,6 +217,9 @@ void Drill::on_tick() {
     again_ = {};
     result_ = Value::object({{"at", Value::string(time_text(now))}});
     promised_ = saved_in(name_of(settings_.storage), self_).value_or(0);
+    const backups::Listing listing = saver_listing(name_of(settings_.storage), self_);
+    newest_set_ = newest_set_in(listing);
+    damaged_sets_ = damaged_sets_in(listing);
     begin(Part::newest);
   }
   report_.set("next", Value::string(time_text(due_.next(now))));
@@ -226,7 +256,20 @@ bool Drill::is_due(WallTime now) {
   // otherwise appear recent until that date.
   if (const Value* last = report_.find("last"); last != nullptr && again_ == MonotonicTime{})
     if (time_of(text_of(*last, "at")).value_or(now) > now + std::chrono::hours{1}) return true;
+  if (const Value* last = report_.find("last"); last != nullptr && is_last_superseded(*last))
+    return true;
   return due_.is_due(now) || (again_ != MonotonicTime{} && kit::now_of(self_) >= again_);
+}
+
+// A failed drill is repeated as soon as there is a new backup, or other backups are known to be
+// damaged. A passed one is repeated if the backup that it restored is gone.
+bool Drill::is_last_superseded(const Value& last) {
+  const std::string repository = name_of(settings_.storage);
+  if (saved_in(repository, self_).value_or(0) == 0) return false;
+  const backups::Listing listing = saver_listing(repository, self_);
+  if (newest_set_in(listing) == newest_set_ && damaged_sets_in(listing) == damaged_sets_)
+    return false;
+  return !json::flag_at(last, "passed") || backups::is_outdated(last, listing);
 }
 
 void Drill::begin(Part part) {
@@ -242,12 +285,15 @@ void Drill::begin(Part part) {
   parts.scratch = self_.store().directory() / "backups" / (self_.service() + ".scratch");
   parts.left_free_bytes = outside_.left_free_bytes;
   parts.random = &self_.random();
+  parts.damaged = damaged_sets_;
   parts.watcher.progress = [&stopping = thread_.stopping()](auto&&...) {
     if (stopping) throw std::runtime_error{"the service is stopping"};
   };
   thread_.give([outside = outside_, at = settings_.storage, watched = watch_.wrapper(),
                 parts = std::move(parts), part, done = AnswerTo<Drilled>{self_}] {
-    done({rehearse(outside, at, watched, parts, part == Part::newest)});
+    std::string drawn;
+    auto rehearsed = rehearse(outside, at, watched, parts, part == Part::newest, drawn);
+    done({std::move(rehearsed), std::move(drawn)});
   });
 }
 
@@ -311,6 +357,8 @@ void Drill::on_drilled(const Drilled& drilled) {
     problem = to_string(drilled.done.error());
   }
   record::set_if_any(result_, "problem", problem);
+  // The backup service rereads this backup, and marks it if it is damaged.
+  if (!problem.empty()) record::set_if_any(result_, "drawn_set", drilled.drawn_set);
   if (problem.empty() && part_ == Part::newest) return begin(Part::moment);
   end();
 }

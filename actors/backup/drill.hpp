@@ -5,6 +5,8 @@
 #pragma once
 
 #include <deque>
+#include <set>
+#include <string>
 #include <utility>
 
 #include "actors/backup/background_thread.hpp"
@@ -22,6 +24,7 @@ struct DrillTick {};
 // The result of one restore, sent by the background thread.
 struct Drilled {
   Result<backup::Rehearsed> done;
+  std::string drawn_set;  // The backup that was chosen for a random point in time, or "".
 };
 
 class Drill {
@@ -41,6 +44,8 @@ class Drill {
   void on_tick();
   void on_drilled(const Drilled& drilled);
   bool is_due(WallTime now);
+  // Returns true if the repository has changed so that the last result no longer applies.
+  bool is_last_superseded(const json::Value& last);
   // begin() starts one restore on the background thread. end() records the result of the whole
   // drill.
   void begin(Part part);
@@ -79,6 +84,9 @@ class Drill {
   WallTime began_wall_{};
   // The revision that the backup service had reported as archived when the drill began.
   record::Revision promised_ = 0;
+  // The listing's newest backup and its damaged backups when the last drill began.
+  std::string newest_set_;
+  std::set<std::string> damaged_sets_;
   // The result of the current drill, which each restore adds to.
   json::Value result_;
   // The cluster's revision at each tick. The list goes back to 15 minutes before the drill, or to

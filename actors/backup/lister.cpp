@@ -1,6 +1,7 @@
 #include "actors/backup/lister.hpp"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -44,15 +45,40 @@ Result<backup::Archive> list_archive(backup::Storage& storage, ClusterId cluster
   return archive;
 }
 
-Result<Listing::Set> inspect_set(backup::Storage& storage, const backup::SetName& name) {
+Result<Listing::Set> inspect_set(backup::Storage& storage, const backup::SetName& name,
+                                 const backup::Verifications& verified) {
   // A backup without `full_entry` is a full backup.
   Listing::Set set{name.text(), time_text(name.taken_at), "", !name.full_entry, name.entry};
   const auto check = backup::check_set(storage, name, backup::Depth::sizes);
   if (!check && check.error().code != Errc::unauthorized) return Failure{check.error()};
   set.damage = check ? check->damage : check.error().message;
+  if (set.damage.empty()) set.damage = backup::damage_of(name, verified);
   if (check && check->contents)
     for (const auto& [file, entry] : check->contents->files) set.bytes += entry.bytes;
+  if (const auto known = verified.find(set.name); known != verified.end()) {
+    set.verified_at = time_text(known->second.at);
+    set.damaged_log = known->second.damaged_log;
+  }
   return set;
+}
+
+// Moves the damaged files of the log to `archive.lost`, so that they show as gaps.
+void drop_damaged_log(const backup::Verifications& verified, backup::Archive& archive) {
+  std::set<std::string> damaged;
+  for (const auto& [name, verification] : verified)
+    damaged.insert(verification.damaged_log.begin(), verification.damaged_log.end());
+  if (damaged.empty()) return;
+  for (const backup::SegmentName& segment : std::exchange(archive.segments, {}))
+    (damaged.contains(segment.path()) ? archive.lost : archive.segments).push_back(segment);
+}
+
+// Keeps the newest backups, and the damaged ones among the others.
+void limit_listed_sets(std::vector<Listing::Set>& sets) {
+  if (sets.size() <= listed_sets_max) return;
+  const auto intact =
+      std::ranges::remove_if(sets.begin() + listed_sets_max, sets.end(), &Listing::Set::is_intact);
+  sets.erase(intact.begin(), intact.end());
+  sets.resize(std::min(sets.size(), 2 * listed_sets_max));
 }
 
 // Computes the restorable time windows and the holes between them. Two backups belong to the same
@@ -78,10 +104,10 @@ void add_windows(const std::vector<backup::LogPoint>& reached,
       if (!listing.windows.empty())
         // The last value says whether files were lost, as opposed to pruned or never written.
         listing.holes.push_back({listing.windows.back().until, set.at, has_gap_before(set.entry)});
-      listing.windows.push_back({set.at, set.until});
+      listing.windows.push_back({set.at, set.until, set.entry});
     }
     listing.windows.back().until = std::max(listing.windows.back().until, set.until);
-    end = std::max(end, reached[i].entry);
+    listing.windows.back().last = end = std::max(end, reached[i].entry);
   }
   if (!listing.windows.empty() && has_gap_before(UINT64_MAX))
     listing.holes.push_back({listing.windows.back().until, listing.at, true});
@@ -89,26 +115,33 @@ void add_windows(const std::vector<backup::LogPoint>& reached,
 
 }  // namespace
 
-Result<Listing> list_repository(backup::Storage& storage, ClusterId cluster, WallTime now,
-                                const std::atomic<bool>& stopping) {
-  TRY_ASSIGN(const backup::Archive archive, list_archive(storage, cluster, stopping));
+Result<ListedRepository> list_repository(backup::Storage& storage, ClusterId cluster, WallTime now,
+                                         const backup::Verifications& verified,
+                                         const std::atomic<bool>& stopping) {
+  TRY_ASSIGN(backup::Archive archive, list_archive(storage, cluster, stopping));
+  drop_damaged_log(verified, archive);
   Listing listing;
   listing.at = time_text(now);
   listing.sets_total = archive.sets.size();
   for (const backup::SetName& name : archive.sets) {
     if (stopping) return fail(Errc::busy, "the service is stopping");
-    TRY_ASSIGN(listing.sets.emplace_back(), inspect_set(storage, name));
+    TRY_ASSIGN(listing.sets.emplace_back(), inspect_set(storage, name, verified));
   }
   TRY_ASSIGN(const auto gaps, backup::find_gaps(storage, archive));
   add_windows(backup::reach_of_sets(archive), gaps, listing);
-  listing.sets.resize(std::min(listing.sets.size(), listed_sets_max));
-  return listing;
+  limit_listed_sets(listing.sets);
+  // This is read last, so that it covers any deletion that has begun during the listing.
+  TRY_ASSIGN(const consensus::Index pruned, backup::read_pruned(storage, cluster));
+  return ListedRepository{std::move(listing), pruned};
 }
 
 Lister::Lister(service::Self& self, const Outside& outside, const backup::StorageOptions& storage)
     : self_{self},
       outside_{outside},
       storage_{storage},
+      listing_{cluster::backups::listing_in(*service::must(self.view()), self.service(),
+                                            to_string(self.store().identity().cluster),
+                                            name_of(storage))},
       thread_{self, self.service() + "/list", outside.threads} {}
 
 void Lister::note_contents(std::string fingerprint) {
@@ -116,23 +149,49 @@ void Lister::note_contents(std::string fingerprint) {
   fingerprint_ = std::move(fingerprint);
 }
 
-void Lister::on_tick() {
+void Lister::note_promised(consensus::Index entry, WallTime until) {
+  if (listing_.windows.empty()) return;
+  Listing::Window& newest = listing_.windows.back();
+  if (newest.last == 0 || newest.last >= entry) return;
+  newest.last = entry;
+  newest.until = std::max(newest.until, time_text(until));
+}
+
+void Lister::forget() {
+  Listing empty;
+  empty.cluster = listing_.cluster;
+  empty.repository = listing_.repository;
+  listing_ = std::move(empty);
+  is_unsaved_ = !listing_.cluster.empty();
+  fingerprint_.clear();
+  hurry();
+}
+
+void Lister::on_tick(const Verifier& verifier) {
   if (std::exchange(is_unsaved_, false))
     self_.submit(ticket,
                  record::single(record::put_action(cluster::backups::listings, self_.service(),
                                                    to_value(listing_))),
                  listing_write_within);
   const MonotonicTime now = kit::now_of(self_);
-  if (!outside_.lists_repository || fingerprint_.empty() || is_listing_ || now < not_before_)
-    return;
-  if (!std::exchange(is_outdated_, false) && now < due_) return;
+  if (!outside_.lists_repository || fingerprint_.empty() || is_listing_) return;
+  const bool is_due = now >= not_before_ && (is_outdated_ || now >= due_);
+  if (!is_due && !is_urgent_) return;
+  is_outdated_ = is_urgent_ = false;
   is_listing_ = true;
   began_ = now;
   thread_.give([open = outside_.open_storage, at = storage_, id = self_.store().identity().cluster,
-                time = self_.wall(), &stopping = thread_.stopping(),
+                time = self_.wall(), verified = verifier.results(), answered = verifier.answered(),
+                next_round = verifier.next_round(), &stopping = thread_.stopping(),
                 done = AnswerTo<RepositoryListed>{self_}] {
     const auto storage = open(at);
-    done({storage ? list_repository(**storage, id, time, stopping) : Failure{storage.error()}});
+    if (!storage) return done({Failure{storage.error()}});
+    auto found = list_repository(**storage, id, time, verified, stopping);
+    if (found) {
+      found->listing.verified_for = answered;
+      found->listing.next_verification = time_text(next_round);
+    }
+    done({std::move(found)});
   });
 }
 
@@ -142,10 +201,17 @@ void Lister::on_listed(const RepositoryListed& listed) {
   is_listing_ = false;
   not_before_ = now + list_share * (now - began_);
   due_ = now + list_every;
-  if (listed.listing)
-    listing_ = *listed.listing;
-  else
-    listing_.problem = to_string(listed.listing.error());
+  if (listed.found) {
+    const auto view = self_.view();
+    const std::uint64_t acknowledged =
+        view ? cluster::backups::acknowledged_in(**view, self_.service()) : 0;
+    auto losses = cluster::backups::find_losses(listing_, listed.found->listing.windows,
+                                                listed.found->pruned, acknowledged);
+    listing_ = listed.found->listing;
+    listing_.losses = std::move(losses);
+  } else {
+    listing_.problem = to_string(listed.found.error());
+  }
   listing_.cluster = to_string(self_.store().identity().cluster);
   listing_.repository = name_of(storage_);
   is_unsaved_ = true;

@@ -60,10 +60,7 @@ Result<backup::Pruning> prune_repository(backup::Storage& storage, ClusterId clu
   TRY_ASSIGN(const backup::SetListing listing, backup::list_sets_of(storage, cluster));
   TRY_ASSIGN(auto pruning, backup::plan_pruning(storage, cluster, listing.sets, now, keep));
   TRY(add_expired_ancestors(storage, cluster, now, keep, pruning));
-  for (const std::string& file : pruning.files) {
-    if (stopping) return fail(Errc::busy, "the service is stopping");
-    TRY(storage.remove(file));
-  }
+  TRY(backup::delete_planned(storage, pruning, [&stopping] { return !stopping; }));
   return pruning;
 }
 

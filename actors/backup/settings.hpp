@@ -52,7 +52,8 @@ struct Outside {
       open_storage = backup::open_storage;
   // If false, background work runs without separate threads.
   bool threads = true;
-  bool lists_repository = true;  // Enables the periodic listing in lister.hpp.
+  // Enables the periodic listing (lister.hpp) and rereading (verifier.hpp).
+  bool lists_repository = true;
   // The disk space that a drill must leave free.
   std::uint64_t left_free_bytes = 2048 * limits::mib;
   // Once a restore would have to replay this many commits after the last backup, the service makes

@@ -100,6 +100,8 @@ constexpr Access table[] = {
     {Method::post, "/v1/services/{service}/letters/{id}/discard", Role::operating},
     {Method::get, "/v1/backups", Role::reader},
     {Method::post, "/v1/backups/{service}/run", Role::operating},
+    {Method::post, "/v1/backups/{service}/verify", Role::operating},
+    {Method::post, "/v1/backups/{service}/acknowledge", Role::operating},
     {Method::post, "/v1/backups/{service}/forget", Role::operating},
     {Method::get, "/v1/drills", Role::reader},
     {Method::get, "/v1/recovery", Role::reader},

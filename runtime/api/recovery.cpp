@@ -3,11 +3,14 @@
 #include "runtime/cluster/recovery.hpp"
 
 #include <cstdint>
+#include <map>
 
 #include "runtime/api/flows.hpp"
 #include "runtime/api/services.hpp"
 #include "runtime/api/times.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/cluster/backups.hpp"
+#include "runtime/cluster/repository_name.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::api {
@@ -23,6 +26,7 @@ Value exposure_value(const backups::Exposure& exposure) {
       {{"state", Value::string(std::string{to_string(exposure.state)})},
        {"cause", Value::string(std::string{
                      backups::cause_names.at(static_cast<std::size_t>(exposure.cause))})},
+       {"damaged", Value::boolean(exposure.is_damaged)},
        {"report_age_ms",
         exposure.report_age ? Value::number(exposure.report_age->count()) : Value{}},
        {"service", cluster::string_or_null(exposure.service)},
@@ -36,16 +40,32 @@ Value exposure_value(const backups::Exposure& exposure) {
 // stored it, including the time windows that can be restored.
 Value service_recovery_value(const record::StateReader& view, const backups::SavedState& saved,
                              const backups::Exposure& exposure) {
-  backups::Listing listing = backups::listing_of(
-      record::find_value(view, backups::listings, exposure.service).value_or(Value::object()));
-  // A listing of another cluster or of a former repository is ignored.
-  if (listing.cluster != saved.cluster || listing.repository != saved.repository) listing = {};
-  backups::extend_newest_window(listing, saved, exposure);
+  backups::Listing listing = backups::listing_in(view, saved.name, saved.cluster, saved.repository);
+  backups::update_listing(listing, saved, exposure);
   Value value = to_value(listing);
-  value.erase("cluster");
+  for (const char* internal : {"cluster", "verified_for"}) value.erase(internal);
+  const auto request = record::find_value(view, backups::requests, backups::verify_key(saved.name));
+  value.set("verifying",
+            Value::boolean(request && text_of(*request, "operation") != listing.verified_for));
   value.set("service", Value::string(exposure.service));
   value.set("exposure", exposure_value(exposure));
   return value;
+}
+
+// Returns why the last run of a drill failed on the service's repository, or "".
+std::string drill_problem_of(const record::StateReader& view,
+                             const std::map<std::string, placement::Health>& defined,
+                             const backups::SavedState& saved) {
+  for (const auto& [name, service] : defined) {
+    if (service.kind != backups::drill_kind) continue;
+    const Value row = record::find_value(view, backups::drills, name).value_or(Value::object());
+    const Value* last = row.find("last");
+    if (last != nullptr && !json::flag_at(*last, "passed") &&
+        text_of(row, "cluster") == saved.cluster &&
+        backups::is_same_repository(text_of(row, "repository"), saved.repository))
+      return text_of(*last, "problem");
+  }
+  return {};
 }
 
 http::Response recovery_response(const record::StateReader& view, const Context& context,
@@ -55,9 +75,11 @@ http::Response recovery_response(const record::StateReader& view, const Context&
   // best backup service.
   backups::Exposure best = backups::exposure_of({}, now);
   json::Array listed;
-  for (const auto& [name, service] : services_in(view, freshness_of(context, level))) {
+  const auto defined = services_in(view, freshness_of(context, level));
+  for (const auto& [name, service] : defined) {
     if (service.kind != backups::kind) continue;
-    const backups::SavedState saved = backup_status(view, cluster, name, service, UINT64_MAX);
+    backups::SavedState saved = backup_status(view, cluster, name, service, UINT64_MAX);
+    saved.drill_problem = drill_problem_of(view, defined, saved);
     const auto exposure = backups::exposure_of(saved, now);
     if (listed.empty() || exposure.is_better_than(best)) best = exposure;
     listed.push_back(service_recovery_value(view, saved, exposure));

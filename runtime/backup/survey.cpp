@@ -20,11 +20,9 @@ const StorageEntry* file_named(const std::vector<StorageEntry>& files, std::stri
 }
 
 Result<bool> has_checksum(Storage& storage, const std::string& path, const FileEntry& expected) {
-  const auto content = storage.get(path, std::max<std::size_t>(expected.bytes, limits::mib));
-  if (content) return FileEntry::of(*content) == expected;
-  const Errc code = content.error().code;
-  if (code == Errc::not_found || code == Errc::too_large || code == Errc::io_error) return false;
-  return Failure{content.error()};
+  const auto damage = read_back(storage, path, expected);
+  if (!damage && damage.error().code != Errc::not_found) return Failure{damage.error()};
+  return damage && damage->empty();
 }
 
 // Checks a backup that has no catalogue file, and thus no recorded sizes or checksums. The row
@@ -99,6 +97,25 @@ Result<std::optional<Hole>> gap_before_log(Storage& storage, const Archive& arch
 
 }  // namespace
 
+Result<std::string> read_back(Storage& storage, const std::string& path,
+                              const FileEntry& expected) {
+  const auto content = storage.get(path, std::max<std::size_t>(expected.bytes, limits::mib));
+  if (!content && content.error().code == Errc::io_error) return content.error().message;
+  if (!content && content.error().code != Errc::too_large) return Failure{content.error()};
+  if (!content || content->size() != expected.bytes) return "'" + path + "' has the wrong size";
+  if (FileEntry::of(*content) != expected) return "'" + path + "' has the wrong checksum";
+  return std::string{};
+}
+
+Result<void> confirm_upload(Storage& storage, const std::string& path, const FileEntry& expected) {
+  const auto damage = read_back(storage, path, expected);
+  if (!damage && damage.error().code != Errc::not_found) return Failure{damage.error()};
+  if (damage && damage->empty()) return {};
+  return fail(Errc::corrupt, "'" + storage.text() + "' accepted the file, but " +
+                                 damage.value_or("'" + path + "' is missing") +
+                                 ". Check the storage server and any proxy in front of it");
+}
+
 Result<SetCheck> check_set(Storage& storage, const SetName& set, Depth depth) {
   TRY_ASSIGN(SetCheck check, check_own_files(storage, set, depth));
   if (!check.is_proven || !check.contents || !check.contents->full) return check;
@@ -115,17 +132,13 @@ Result<bool> is_proven(Storage& storage, const SegmentName& segment) {
 }
 
 Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const FileEntry& file) {
-  const auto is_whole = storage.has_size(segment.path(), file.bytes);
-  if (is_whole && *is_whole) return {};
-  if (!is_whole && is_whole.error().code != Errc::not_found) return Failure{is_whole.error()};
-  // A file with the wrong size is removed, because the backup service would later see its name and
-  // consider its entries archived. If the removal fails, the expected size is recorded in the
+  auto confirmed = confirm_upload(storage, segment.path(), file);
+  // A damaged file is removed, because the backup service would later see its name and consider its
+  // entries archived. If the removal fails, the expected size and checksum are recorded in the
   // catalogue, so that later checks find the mismatch.
-  if (is_whole && !storage.remove(segment.path())) TRY(write_receipt(storage, segment, file));
-  return fail(Errc::corrupt, "'" + storage.text() + "' accepted the file '" + segment.path() +
-                                 "', but the file " +
-                                 (is_whole ? "has the wrong size" : "is missing") +
-                                 ". Check the storage server and any proxy in front of it");
+  if (!confirmed && confirmed.error().code == Errc::corrupt && !storage.remove(segment.path()))
+    TRY(write_receipt(storage, segment, file));
+  return confirmed;
 }
 
 Result<void> add_catalogue(Storage& storage, ClusterId cluster, Archive& archive) {

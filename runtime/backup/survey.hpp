@@ -23,6 +23,14 @@
 
 namespace mainstay::backup {
 
+// --- One file ---
+
+// Reads a whole file, and describes how it differs from the size and checksum that were recorded
+// for it. Returns "" if it is intact. Additional error: not_found if there is no such file.
+Result<std::string> read_back(Storage& storage, const std::string& path, const FileEntry& expected);
+// Reads back a file that was just uploaded. Additional error: corrupt if it differs or is missing.
+Result<void> confirm_upload(Storage& storage, const std::string& path, const FileEntry& expected);
+
 // --- One backup ---
 
 enum class Depth : std::uint8_t { sizes, checksums };
@@ -41,8 +49,7 @@ Result<SetCheck> check_set(Storage& storage, const SetName& set, Depth depth);
 // (its "receipt"). Returns false if there is no receipt. This reads the whole file.
 Result<bool> is_proven(Storage& storage, const SegmentName& segment);
 
-// Checks that a segment that was just uploaded exists with the right size. Additional error:
-// corrupt.
+// Like confirm_upload(), but also removes a segment that was stored wrongly.
 Result<void> confirm_stored(Storage& storage, const SegmentName& segment, const FileEntry& file);
 
 // --- One cluster ---

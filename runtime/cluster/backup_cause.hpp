@@ -15,9 +15,10 @@ enum class Cause : std::uint8_t {
   none,
   // The backup service itself reports the following causes.
   repository_error,     // A call to the repository failed or hangs. A retry may succeed.
+  repository_missing,   // The repository's directory or bucket does not exist.
   repository_wrong,     // The repository was emptied or replaced, or another service writes to it.
   repository_diverged,  // The repository holds writes that are not part of this cluster's history.
-  files_lost,           // The repository has lost files, and the service is saving the data again.
+  files_lost,           // Files are missing or damaged, and the service is saving the data again.
   // The nodes have different definition files for the service.
   definitions_differ,
   // exposure_of() derives the following causes from the service's state and its last report.
@@ -28,9 +29,12 @@ enum class Cause : std::uint8_t {
   late,
   // The information about the service may be out of date.
   stale,
+  // The last restore drill of the repository failed.
+  drill_failed,
 };
-inline constexpr std::array<std::string_view, 10> cause_names{"none",
+inline constexpr std::array<std::string_view, 12> cause_names{"none",
                                                               "repository_error",
+                                                              "repository_missing",
                                                               "repository_wrong",
                                                               "repository_diverged",
                                                               "files_lost",
@@ -38,7 +42,8 @@ inline constexpr std::array<std::string_view, 10> cause_names{"none",
                                                               "not_running",
                                                               "not_confirmed",
                                                               "late",
-                                                              "stale"};
+                                                              "stale",
+                                                              "drill_failed"};
 
 // Returns the JSON that the backup service's status row stores as "problem_cause": the code of the
 // cause, and the time `since` at which the problem began.

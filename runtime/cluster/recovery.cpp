@@ -1,5 +1,4 @@
-// A backup service writes its status to a row, and its last listing of the repository to another
-// row. This file parses both, and evaluates a service in three steps:
+// A backup service writes its status to a row. This file evaluates a service in three steps:
 //
 //   1. saved_state_of() parses the status row.
 //   2. measure_loss() counts the commits that the service has not saved yet.
@@ -32,23 +31,6 @@ constexpr Millis unsaved_time_max{60'000};
 // measure_loss() reads at most this many commits. It counts the later ones without reading them.
 constexpr std::uint64_t commits_read_max = 2'000;
 
-json::Value span_value(const std::string& from, const std::string& until) {
-  return json::Value::object(
-      {{"from", json::Value::string(from)}, {"until", json::Value::string(until)}});
-}
-
-json::Value listed_set_value(const Listing::Set& set) {
-  using json::Value;
-  Value value = Value::object({{"set", Value::string(set.name)},
-                               {"kind", Value::string(set.is_full ? "full" : "increment")},
-                               {"at", Value::string(set.at)},
-                               {"entry", Value::number(set.entry)}});
-  record::set_if_any(value, "until", set.until);
-  if (set.bytes != 0) value.set("bytes", Value::number(set.bytes));
-  record::set_if_any(value, "damage", set.damage);
-  return value;
-}
-
 // Returns the cause of the problem in a service's row. The field "problem_cause" holds a code and
 // the start time of the problem that the code describes. If that time differs from "problem_since",
 // the code belongs to an earlier problem and is ignored. An unknown code counts as
@@ -73,48 +55,19 @@ Cause cause_in(const json::Value& row) {
   return Cause::repository_error;
 }
 
+void extend_newest_window(Listing& listing, const SavedState& saved, const Exposure& exposure) {
+  if (listing.windows.empty() || listing.sets.empty() || !exposure.restorable_until) return;
+  Listing::Window& newest = listing.windows.back();
+  // The newest restorable period is extended only if the listing has the service's newest backup,
+  // undamaged, and no gap follows that period. After a gap in the log, the service continues from
+  // another backup, which the listing may not have yet.
+  const Listing::Set& base = listing.sets.front();
+  if (base.entry != saved.newest_set_entry || !base.damage.empty()) return;
+  if (!listing.holes.empty() && listing.holes.back().from >= newest.until) return;
+  newest.until = std::max(newest.until, time_text(*exposure.restorable_until));
+}
+
 }  // namespace
-
-json::Value to_value(const Listing& listing) {
-  using json::Value;
-  json::Array windows, holes, sets;
-  for (const Listing::Window& window : listing.windows)
-    windows.push_back(span_value(window.from, window.until));
-  for (const Listing::Hole& hole : listing.holes) {
-    holes.push_back(span_value(hole.from, hole.until));
-    holes.back().set("kind", Value::string(hole.is_lost ? "lost" : "not_kept"));
-  }
-  for (const Listing::Set& set : listing.sets) sets.push_back(listed_set_value(set));
-  Value row =
-      Value::object({{"listed_at", listing.at.empty() ? Value{} : Value::string(listing.at)},
-                     {"windows", Value::array(std::move(windows))},
-                     {"holes", Value::array(std::move(holes))},
-                     {"sets", Value::array(std::move(sets))},
-                     {"sets_total", Value::number(listing.sets_total)}});
-  record::set_if_any(row, "cluster", listing.cluster);
-  record::set_if_any(row, "repository", listing.repository);
-  record::set_if_any(row, "listing_problem", listing.problem);
-  return row;
-}
-
-Listing listing_of(const json::Value& row) {
-  Listing listing;
-  listing.cluster = text_of(row, "cluster");
-  listing.repository = text_of(row, "repository");
-  listing.at = text_of(row, "listed_at");
-  listing.problem = text_of(row, "listing_problem");
-  listing.sets_total = json::number_at(row, "sets_total");
-  for (const json::Value& window : json::items_at(row, "windows"))
-    listing.windows.push_back({text_of(window, "from"), text_of(window, "until")});
-  for (const json::Value& hole : json::items_at(row, "holes"))
-    listing.holes.push_back(
-        {text_of(hole, "from"), text_of(hole, "until"), text_of(hole, "kind") == "lost"});
-  for (const json::Value& set : json::items_at(row, "sets"))
-    listing.sets.push_back({text_of(set, "set"), text_of(set, "at"), text_of(set, "until"),
-                            text_of(set, "kind") == "full", json::number_at(set, "entry"),
-                            json::number_at(set, "bytes"), text_of(set, "damage")});
-  return listing;
-}
 
 SavedState saved_state_of(const json::Value& row) {
   SavedState saved;
@@ -144,6 +97,7 @@ SavedState saved_state_of(const json::Value& row) {
   // A row that states `"behind": false` has no unsaved commits.
   if (!json::flag_at(row, "behind", true)) saved.unsaved_commits = 0;
   saved.unsaved_since = time_of(text_of(row, "unsaved_since"));
+  saved.losses = losses_in(row);
   return saved;
 }
 
@@ -194,7 +148,7 @@ std::string Exposure::text() const {
   const std::string why = reason.empty() ? "" : ". Service " + service + ": " + reason;
   if (state == State::unknown) return "what a disaster would lose is unknown" + why;
   // The backups may be intact, for example on a share that only the service's node has lost.
-  if (state == State::failing && cause == Cause::repository_wrong)
+  if (state == State::failing && is_unconfirmed)
     return "what a disaster would lose is unknown, because the backups cannot be confirmed" + why;
   if (!restorable_until)
     return "a disaster could lose all data, because no backup is known to be restorable" + why;
@@ -210,7 +164,7 @@ std::string Exposure::text() const {
 //
 //   unknown    The caller's data may be stale (`now` is empty).
 //   no_backup  The service has reported no restorable time.
-//   failing    The repository is wrong or has diverged.
+//   failing    The repository is missing, wrong or has diverged, or its last drill failed.
 //   unknown    The state of the service is unknown.
 //   failing    The service is not running, or reports a problem.
 //   behind     A write has been unsaved for too long, or the last saved commit is unknown.
@@ -228,7 +182,12 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   const bool is_repository_invalid =
       saved.cause == Cause::repository_wrong || saved.cause == Cause::repository_diverged;
   exposure.service = saved.name;
-  if (!is_repository_invalid) exposure.restorable_until = saved.restorable_until;
+  const bool is_missing = saved.cause == Cause::repository_missing;
+  const bool has_failed_drill = !saved.drill_problem.empty();
+  exposure.is_unconfirmed = is_repository_invalid || is_missing || has_failed_drill;
+  exposure.is_damaged =
+      exposure.is_unconfirmed || saved.cause == Cause::files_lost || !saved.losses.empty();
+  if (!exposure.is_unconfirmed) exposure.restorable_until = saved.restorable_until;
   if (!now) return judged(State::unknown, Cause::stale);
   const auto age_of = [until = *now](std::optional<WallTime> time) {
     return std::max(Millis{}, std::chrono::floor<Millis>(until - time.value_or(until)));
@@ -237,8 +196,12 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   const bool runs = saved.state == "running";
   // If the service is not running, the cause is `not_running` instead of the problem that it last
   // reported. An invalid repository takes precedence over both.
-  const Cause fault = runs || is_repository_invalid ? saved.cause : Cause::not_running;
+  Cause fault = runs || is_repository_invalid ? saved.cause : Cause::not_running;
   exposure.reason = fault == Cause::not_running ? "its state is " + saved.state : saved.problem;
+  if (fault == Cause::none && has_failed_drill) {
+    fault = Cause::drill_failed;
+    exposure.reason = "the last restore drill failed: " + saved.drill_problem;
+  }
   // The age of the oldest unsaved write. If that is unknown, the age of the last restorable time is
   // used.
   const Millis unsaved =
@@ -253,7 +216,7 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
       (saved.cause != Cause::definitions_differ && age_of(saved.problem_since) > unsaved_time_max);
   if (!saved.restorable_until)
     return judged(State::no_backup, fault == Cause::none ? Cause::not_confirmed : fault);
-  if (is_repository_invalid) return judged(State::failing, fault);
+  if (exposure.is_unconfirmed) return judged(State::failing, fault);
   if (saved.state == "unknown") return judged(State::unknown, Cause::stale);
   exposure.lost_commits = saved.unsaved_commits;
   if (saved.unsaved_commits) exposure.lost_time = unsaved;
@@ -266,16 +229,18 @@ Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now) {
   return judged(State::safe, Cause::none);
 }
 
-void extend_newest_window(Listing& listing, const SavedState& saved, const Exposure& exposure) {
-  if (listing.windows.empty() || listing.sets.empty() || !exposure.restorable_until) return;
-  Listing::Window& newest = listing.windows.back();
-  // The newest restorable period is extended only if the listing has the service's newest backup,
-  // undamaged, and no gap follows that period. After a gap in the log, the service continues from
-  // another backup, which the listing may not have yet.
-  const Listing::Set& base = listing.sets.front();
-  if (base.entry != saved.newest_set_entry || !base.damage.empty()) return;
-  if (!listing.holes.empty() && listing.holes.back().from >= newest.until) return;
-  newest.until = std::max(newest.until, time_text(*exposure.restorable_until));
+void update_listing(Listing& listing, const SavedState& saved, const Exposure& exposure) {
+  const bool predates_loss =
+      saved.cause == Cause::files_lost && time_of(listing.at) < saved.problem_since;
+  if (!exposure.is_unconfirmed && !predates_loss)
+    return extend_newest_window(listing, saved, exposure);
+  listing.unconfirmed = std::exchange(listing.windows, {});
+  // The backups were listed in a repository that is no longer there.
+  if (saved.cause == Cause::repository_missing || saved.cause == Cause::repository_wrong) {
+    listing.at.clear();
+    listing.sets.clear();
+    listing.sets_total = 0;
+  }
 }
 
 }  // namespace mainstay::cluster::backups

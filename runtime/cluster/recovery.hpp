@@ -12,44 +12,10 @@
 #include "runtime/base/json.hpp"
 #include "runtime/base/time.hpp"
 #include "runtime/cluster/backup_cause.hpp"
+#include "runtime/cluster/backup_listing.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::cluster::backups {
-
-// The contents of a repository as its backup service last listed them. This is the service's row in
-// `listings`. Times are in RFC 3339 format.
-struct Listing {
-  // A period in which any time can be restored.
-  struct Window {
-    std::string from, until;
-  };
-  // A period that cannot be restored.
-  struct Hole {
-    std::string from, until;
-    // True if log files are missing. False if they were pruned or never written.
-    bool is_lost = false;
-  };
-  // A full or differential backup.
-  struct Set {
-    std::string name, at;
-    std::string until;  // The archived log continues from this backup up to this time.
-    bool is_full = true;
-    std::uint64_t entry = 0;
-    std::uint64_t bytes = 0;  // 0 if an older release made the backup.
-    std::string damage = {};
-  };
-
-  // The cluster's ID and the repository's name.
-  std::string cluster, repository;
-  std::string at;               // Empty if the repository has never been listed.
-  std::string problem;          // Why the last attempt to list the repository failed.
-  std::vector<Window> windows;  // Oldest first. `holes` has the same order.
-  std::vector<Hole> holes;
-  std::vector<Set> sets;  // The most recent backups, newest first.
-  std::uint64_t sets_total = 0;
-};
-json::Value to_value(const Listing& listing);
-Listing listing_of(const json::Value& row);
 
 // The status of one backup service. Most fields come from the service's row in the collection
 // `states` (backups.hpp), where the service reports what it has saved.
@@ -79,6 +45,8 @@ struct SavedState {
   bool definitions_differ = false;
   std::optional<std::uint64_t> unsaved_commits;  // Empty if the commits cannot be counted.
   std::optional<WallTime> unsaved_since;         // The time of the oldest unsaved commit.
+  std::vector<Listing::Loss> losses;             // See Listing::losses.
+  std::string drill_problem;  // Why the last drill of the repository failed, or "".
 };
 // Parses a stored row or an item of GET /v1/backups, as written by any release.
 SavedState saved_state_of(const json::Value& row);
@@ -97,6 +65,11 @@ struct Exposure {
   // True if the service has a problem that has lasted for a minute, or that only an operator can
   // fix.
   bool needs_attention = false;
+  // True if backups are known to be damaged or lost, or if a drill could not restore them. Lost
+  // restore points count until an operator acknowledges them, even in the state `safe`.
+  bool is_damaged = false;
+  // True if it is unknown whether the backups that the service has written can be restored.
+  bool is_unconfirmed = false;
   std::string service;
   std::optional<WallTime> restorable_until;
   // The next two fields are empty if they are unknown.
@@ -113,8 +86,9 @@ std::string_view to_string(Exposure::State state);
 // empty `now` if `saved` may be stale.
 Exposure exposure_of(const SavedState& saved, std::optional<WallTime> now);
 
-// Extends the listing's newest restorable period (Window) to include the data that the service has
-// saved since the listing was made. A listing can be several minutes old.
-void extend_newest_window(Listing& listing, const SavedState& saved, const Exposure& exposure);
+// Brings a listing, which can be several minutes old, in line with the service's current status.
+// The newest restorable period (Window) grows by the data that was saved since. If later evidence
+// contradicts the listing, all its periods become unconfirmed.
+void update_listing(Listing& listing, const SavedState& saved, const Exposure& exposure);
 
 }  // namespace mainstay::cluster::backups

@@ -54,6 +54,40 @@ bool has_other_history(const BackupSeen& backup) {
   return backup.cause == BackupCause::repository_diverged;
 }
 
+// Returns true if files that a restore of the latest state needs are missing or damaged.
+bool has_damaged_files(const BackupSeen& backup) {
+  return backup.cause == BackupCause::files_lost;
+}
+
+void backup_damaged(const Evidence& evidence, Found& found) {
+  for (const BackupSeen& backup : evidence.backups)
+    if (has_damaged_files(backup))
+      found.add(name_of(backup), backup.problem,
+                "wait until `mainstay backup status` shows a new full backup, and find out what "
+                "has changed the repository",
+                {{"service", backup.name}, {"detail", backup.problem}});
+}
+
+void backup_points_lost(const Evidence& evidence, Found& found) {
+  for (const BackupSeen& backup : evidence.backups) {
+    if (backup.losses.empty()) continue;
+    std::string periods;
+    for (const auto& loss : backup.losses)
+      periods +=
+          fmt::format("{}{} to {}", periods.empty() ? "" : ", ", loss.span.from, loss.span.until);
+    found.add(
+        name_of(backup),
+        "these times can no longer be restored, because files are missing or damaged: " + periods,
+        "if you have a copy of the files, put them back and run `mainstay backup reread`. "
+        "Otherwise, run: mainstay backup "
+        "acknowledge " +
+            backup.name,
+        {{"service", backup.name},
+         {"from", backup.losses.front().span.from},
+         {"until", backup.losses.back().span.until}});
+  }
+}
+
 void backup_definitions_differ(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups)
     if (const bool reports = backup.cause == BackupCause::definitions_differ;
@@ -97,7 +131,9 @@ void backup_missing(const Evidence& evidence, Found& found) {
     // During a retry, `problem` still holds the error of the failed attempt.
     const bool is_first_attempt = !backup.running.empty() && backup.problem.empty();
     // `full.at` is the time of the last full backup, and is unset if there is none.
-    if (backup.full.at || is_first_attempt || has_other_history(backup)) continue;
+    if (backup.full.at || is_first_attempt || has_other_history(backup) ||
+        has_damaged_files(backup))
+      continue;
     found.add(
         name_of(backup), "no full backup has finished yet: " + reason(backup),
         backup.state == "paused"
@@ -114,7 +150,7 @@ void backup_missing(const Evidence& evidence, Found& found) {
 // up to which time the data can be restored, and whether that needs attention.
 void backup_stands_still(const Evidence& evidence, Found& found) {
   for (const BackupSeen& backup : evidence.backups) {
-    if (!backup.full.at || has_other_history(backup)) continue;
+    if (!backup.full.at || has_other_history(backup) || has_damaged_files(backup)) continue;
     const auto exposure = exposure_of(backup, evidence.now);
     if (!exposure.needs_attention) continue;
     const std::int64_t until = seconds_or_zero(exposure.restorable_until);
@@ -164,8 +200,8 @@ void drill_failed(const Evidence& evidence, Found& found) {
     if (drill.last != 0 && !drill.passed)
       found.add(
           "drill " + drill.name, time_text(drill.last) + ": " + drill.problem,
-          "run `mainstay backup verify` to find the cause, then `mainstay backup run --full "
-          "--wait`",
+          "run `mainstay backup status`. The backup service replaces a damaged backup, and the "
+          "drill then runs again. If it keeps failing, run `mainstay backup verify`",
           {{"service", drill.name}, {"at", time_value(drill.last)}, {"detail", drill.problem}});
 }
 
@@ -259,6 +295,13 @@ constexpr std::array backup_table{
               "a backup repository contains writes that are not part of the cluster's history",
               "the cluster may have lost acknowledged writes, and new writes are not backed up",
               backup_diverged},
+    Condition{"backup-damaged", Severity::critical,
+              "files that a restore of the latest state needs are missing or damaged",
+              "until the service has made a new full backup, you may lose data if all nodes fail",
+              backup_damaged},
+    Condition{"backup-points-lost", Severity::warning,
+              "restore points have vanished from a backup repository without being pruned",
+              "you cannot restore the cluster to these times", backup_points_lost},
     Condition{"backup-rivals", Severity::warning,
               "two clusters in a backup repository continue the same history, or an empty one has "
               "replaced the other",

@@ -35,6 +35,10 @@ void bypass_page_cache(int descriptor) {
     ::fcntl(descriptor, F_SETFL, flags | O_DIRECT);
 }
 
+void drop_from_page_cache(int descriptor) {
+  ::posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED);
+}
+
 void let_others_go_first() {
   constexpr int first_to_end = 1000;
   let_others_to_the_processor_first();

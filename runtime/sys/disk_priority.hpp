@@ -16,6 +16,9 @@ void let_others_to_the_processor_first();
 // memory addresses, sizes and offsets must be multiples of the page size.
 void bypass_page_cache(int descriptor);
 
+// Makes the next read of this file come from its disk or server, if the file has been synced.
+void drop_from_page_cache(int descriptor);
+
 // Lowers the CPU and I/O priority of this process and of the processes that it starts. Also makes
 // them the first to be killed when the system runs out of memory.
 void let_others_go_first();

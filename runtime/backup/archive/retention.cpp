@@ -140,14 +140,19 @@ Result<void> keep_unreplaced(Storage& storage, const Archive& archive, consensus
   return {};
 }
 
-// Adds the receipts that are older than a day to `files`, except the newest receipt. They are no
-// longer needed once the small segments from their time have been deleted.
+// Adds the receipts that are older than a day to `files`, except the newest receipt and those of
+// the segments that stay. `files` already has the segments that will be deleted.
 Result<void> add_old_receipts(Storage& storage, ClusterId cluster, WallTime now,
+                              const std::vector<SegmentName>& segments,
                               std::vector<std::string>& files) {
+  std::set<std::string> staying;
+  for (const SegmentName& one : segments) staying.insert(one.path());
+  for (const std::string& file : files) staying.erase(file);
   TRY_ASSIGN(std::vector<SegmentName> receipts, list_receipts(storage, cluster));
   if (!receipts.empty()) receipts.pop_back();
   for (const SegmentName& one : receipts)
-    if (one.end.at < now - settling_time) files.push_back(receipt_path(one));
+    if (one.end.at < now - settling_time && !staying.contains(one.path()))
+      files.push_back(receipt_path(one));
   return {};
 }
 
@@ -297,11 +302,12 @@ Result<Pruning> plan_pruning(Storage& storage, ClusterId cluster, const std::vec
   TRY_ASSIGN(Dispensable found, dispensable(archive, now, window, doubtful));
   const SetName* base = base_of(archive, now, window, doubtful);
   TRY(keep_unreplaced(storage, archive, base == nullptr ? 0 : base->entry, found.segments));
+  if (base != nullptr && frees_files(archive, *base)) pruning.kept_from[cluster] = base->entry;
   pruning.sets = found.sets.size();
   pruning.segments = found.segments.size();
   for (const SetName& set : found.sets) TRY(add_files(storage, set, pruning.files));
   for (const SegmentName& one : found.segments) pruning.files.push_back(one.path());
-  TRY(add_old_receipts(storage, cluster, now, pruning.files));
+  TRY(add_old_receipts(storage, cluster, now, archive.segments, pruning.files));
   TRY_ASSIGN(const auto claims, list_old_claims(storage, cluster));
   pruning.files.insert(pruning.files.end(), claims.begin(), claims.end());
 
@@ -327,6 +333,23 @@ Result<Pruning> plan_pruning(Storage& storage, ClusterId cluster, const std::vec
     }
   }
   return pruning;
+}
+
+Result<void> delete_planned(Storage& storage, const Pruning& pruning,
+                            const std::function<bool()>& go_on) {
+  const auto announce = [&storage, &pruning]() -> Result<void> {
+    for (const auto& [cluster, entry] : pruning.kept_from)
+      TRY(write_pruned(storage, cluster, entry));
+    return {};
+  };
+  // The record comes first, so that the backup service never sees files missing without it. A full
+  // repository accepts it only after the deletion.
+  const bool is_announced = announce().has_value();
+  for (const std::string& file : pruning.files) {
+    if (!go_on()) return fail(Errc::busy, "the deletion was interrupted");
+    TRY(storage.remove(file));
+  }
+  return is_announced ? Result<void>{} : announce();
 }
 
 Result<std::optional<Pruning>> plan_expiry(Storage& storage, const Clusters& all,

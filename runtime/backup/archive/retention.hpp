@@ -4,11 +4,13 @@
 // the unencrypted files with their checksums.
 //
 // dispensable() judges by the file names alone. plan_pruning() also verifies the files that remain.
-// plan_expiry() handles a whole cluster that a restored cluster has replaced (lineage.hpp). None of
-// them deletes anything.
+// plan_expiry() handles a whole cluster that a restored cluster has replaced (lineage.hpp). Only
+// delete_planned() deletes anything.
 #pragma once
 
 #include <chrono>
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,7 +45,14 @@ struct Pruning {
   // How many backups, segments and unfinished uploads the `files` belong to.
   std::size_t sets = 0, segments = 0, unfinished = 0;
   std::vector<std::string> damage;  // Reasons why more is kept than the window needs.
+  // For each cluster that loses restore points, the first log entry that stays restorable.
+  std::map<ClusterId, consensus::Index> kept_from;
 };
+// Deletes the files, and records in the catalogue that their restore points are gone on purpose.
+// `go_on` is called before each file. Errors: those of Storage, and busy if `go_on` returns false.
+Result<void> delete_planned(Storage& storage, const Pruning& pruning,
+                            const std::function<bool()>& go_on);
+
 // Applies dispensable() to the repository, and adds the leftovers of uploads that began more than a
 // day ago and never finished. `sets` lists the cluster's finished backups. A file is deleted only
 // if the catalogue proves that the files that replace it are intact. Errors: those of dispensable()

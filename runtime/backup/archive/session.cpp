@@ -269,10 +269,9 @@ Result<RepositorySession::Step> RepositorySession::save() {
   return Step{saved->complete ? Next::promise : Next::save, *saved};
 }
 
-// Writes receipts, the unencrypted files that confirm a segment, for the segments just archived. A
-// large (merged) segment always gets one, because pruning needs its checksum. If the archiver has
-// finished its round (`is_complete`), the last segment also gets one, so that a restore can detect
-// if it is missing.
+// Writes receipts, the unencrypted files with the checksums of the segments just archived. The last
+// segment's receipt waits until the archiver has finished its round (`is_complete`), because it
+// then also gets the mark.
 Result<void> RepositorySession::write_receipts(bool is_complete) {
   const auto write = [this, is_complete](const Archiver::Written& segment) -> Result<void> {
     std::optional<Mark> mark;
@@ -287,6 +286,7 @@ Result<void> RepositorySession::write_receipts(bool is_complete) {
     guard_->note_archived();
     written_.insert(segment.name.text());
     unscanned_.push_back(segment);
+    if (without_receipt_) TRY(write(*without_receipt_));
     without_receipt_ = segment;
     if (segment.is_large) TRY(write(segment));
   }

@@ -278,6 +278,19 @@ Result<std::optional<Index>> read_refusal(Storage& storage, ClusterId cluster) {
   return numbers.empty() ? std::optional<Index>{} : std::optional{numbers.back()};
 }
 
+Result<void> write_pruned(Storage& storage, ClusterId cluster, Index entry) {
+  TRY(put_unless_present(storage, numbered_path(cluster, "pruned-", entry), json::Value::object()));
+  TRY_ASSIGN(const auto numbers, numbered_files(storage, cluster, "pruned-"));
+  for (const Index earlier : numbers)
+    if (earlier < entry) TRY(storage.remove(numbered_path(cluster, "pruned-", earlier)));
+  return {};
+}
+
+Result<Index> read_pruned(Storage& storage, ClusterId cluster) {
+  TRY_ASSIGN(const auto numbers, numbered_files(storage, cluster, "pruned-"));
+  return numbers.empty() ? Index{0} : numbers.back();
+}
+
 json::Value to_value(const Positions& positions) {
   json::Array items;
   for (const auto& [cluster, position] : positions)

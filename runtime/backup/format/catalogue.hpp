@@ -16,6 +16,7 @@
 //   C/ancestors.json               The clusters that this cluster was restored from.
 //   C/copy-<cluster>.json          A cluster was restored from this one while it still ran.
 //   C/retired-N.json               An operator has given up this cluster's data.
+//   C/pruned-N.json                The restore points before this entry were deleted on purpose.
 //   C/receipts/…/<segment>.json    The confirmation that a segment was written.
 #pragma once
 
@@ -112,6 +113,11 @@ Result<void> write_refusal(Storage& storage, ClusterId cluster, consensus::Index
 // Returns the highest entry that write_refusal() has recorded, or nullopt.
 Result<std::optional<consensus::Index>> read_refusal(Storage& storage, ClusterId cluster);
 
+// Records that pruning gives up the restore points before `entry`, and removes the earlier records.
+Result<void> write_pruned(Storage& storage, ClusterId cluster, consensus::Index entry);
+// Returns the highest entry that write_pruned() has recorded, or 0.
+Result<consensus::Index> read_pruned(Storage& storage, ClusterId cluster);
+
 // A position in the history of one cluster.
 struct Position {
   consensus::Index entry = 0;
@@ -151,7 +157,8 @@ struct Mark {
 };
 
 // A receipt is a catalogue file that confirms that a segment was written. The receipt with the
-// highest entry is called the head of the log. Not every segment has a receipt.
+// highest entry is called the head of the log. A segment lacks its receipt if its writer failed
+// in between, or was an older release.
 std::string receipt_path(const SegmentName& segment);
 // Writes the segment's receipt. `file` is the segment's size and checksum. It is unset if another
 // writer stored the segment first.

@@ -4,6 +4,9 @@
 //   contents.json  the unencrypted sizes and checksums of the other files (the "catalogue")
 //   manifest       the encrypted description of the backup, which marks it as complete
 //
+// The row files are read back before the manifest is written, so a backup whose rows the
+// repository has stored wrongly never counts as complete.
+//
 // A node cannot decrypt its own backups. A full backup therefore leaves a "digest" on the local
 // disk, with the key and a hash of each row. A differential backup reads that digest in step with
 // the current rows, and writes only the rows that were added, changed or removed.
@@ -115,6 +118,7 @@ SetWriter::SetWriter(Storage& storage, Manifest about, std::vector<Recipient> re
       folder_{SetName::of(about).folder() + "/"},
       manifest_{std::move(about)},
       recipients_{std::move(recipients)},
+      go_on_{options.spool ? options.spool->go_on : nullptr},
       uploads_{std::make_unique<Uploads>(storage, SetName::of(manifest_).folder(),
                                          std::move(options.spool))},
       file_{std::move(file)},
@@ -250,6 +254,10 @@ Result<Manifest> SetWriter::finish() {
   if (const auto ended = end_file(); !ended && !MUTANT(manifest_without_rows))
     return Failure{ended.error()};
   TRY(uploads_->finish());
+  for (std::size_t i = 0; i < manifest_.files.size(); ++i) {
+    if (go_on_ && !go_on_()) return fail(Errc::busy, "the service is stopping");
+    TRY(confirm_upload(storage_, folder_ + rows_file_name(i), manifest_.files[i]));
+  }
   TRY_ASSIGN(Sealer file, Sealer::begin(recipients_));
   file.write(manifest_.to_text());
   const std::string sealed = file.finish();
@@ -258,6 +266,7 @@ Result<Manifest> SetWriter::finish() {
   // An existing manifest is another writer's, and must not be removed.
   manifest_put_ = put || put.error().code != Errc::already_exists;
   TRY(put);
+  TRY(confirm_upload(storage_, folder_ + std::string{manifest_file}, FileEntry::of(sealed)));
   finished_ = true;
   if (digest_) {
     if (const auto kept = digest_->finish(); !kept)

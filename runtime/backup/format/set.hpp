@@ -91,7 +91,8 @@ class SetWriter {
   Result<void> add_change(const FiledRow& row) { return put(row); }
   // Marks the backup as a rescue, which is a backup taken from the disk of a stopped node.
   void mark_as_rescue() { is_rescue_ = true; }
-  // Completes the backup. On success, it is durably stored in the repository.
+  // Completes the backup. On success, it is durably stored in the repository, and has been read
+  // back from there. Errors: those of Storage, and corrupt if a file was stored wrongly.
   Result<Manifest> finish();
 
  private:
@@ -113,6 +114,7 @@ class SetWriter {
   std::string folder_;
   Manifest manifest_;
   std::vector<Recipient> recipients_;
+  std::function<bool()> go_on_;  // See Spool::go_on. It may be empty.
   std::unique_ptr<Uploads> uploads_;
   Sealer file_;
   std::size_t file_bytes_ = 0;  // The current file's size before compression.

@@ -100,9 +100,14 @@ Result<Rehearsed> Rehearsal::along(const Plan& plan) {
 // Chooses a random backup, and then a random restore point between it and the next backup, so that
 // only a part of the log has to be listed. The point is the last entry of a file, because the state
 // hash is known there.
-Result<Index> Rehearsal::draw(const std::vector<SetName>& sets) const {
-  const std::size_t which = parts_.random->between(0, sets.size() - 1);
+Result<Index> Rehearsal::draw(const std::vector<SetName>& sets) {
+  std::vector<std::size_t> usable;
+  for (std::size_t i = 0; i < sets.size(); ++i)
+    if (!parts_.damaged.contains(sets[i].text())) usable.push_back(i);
+  if (usable.empty()) return fail(Errc::corrupt, "all backups are damaged");
+  const std::size_t which = usable[parts_.random->between(0, usable.size() - 1)];
   const SetName& from = sets[which];
+  drawn_ = from.text();
   // `sets` is sorted newest first, so the next later backup has the preceding index.
   const SetName* const next = which == 0 ? nullptr : &sets[which - 1];
   Archive archive{{from}, {}};

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,9 @@ class Rehearsal {
     std::uint64_t left_free_bytes = 0;  // Disk space that must stay free for the node itself.
     Random* random = nullptr;
     Watcher watcher;  // Its progress() callback may cancel the restore by throwing.
+    // The backups that any() does not start from, because they or their logs are known to be
+    // damaged.
+    std::set<std::string> damaged;
   };
   // Lists the backups. Fails with `not_found` if there is no completed backup, or with an error of
   // the backup storage.
@@ -48,6 +52,8 @@ class Rehearsal {
   Result<Rehearsed> newest() { return rebuild(sets_, {}); }
   // Restores a randomly chosen restore point.
   Result<Rehearsed> any();
+  // Returns the name of the backup that any() has chosen, or "" if it has chosen none.
+  const std::string& drawn() const { return drawn_; }
   // Restores from the backup of `plan` up to the end of its last segment. This may go past the
   // plan's restore point, because a state hash for comparison is stored only at the end of a
   // segment.
@@ -59,12 +65,13 @@ class Rehearsal {
   // Returns the backups that the current keys and release can restore.
   Result<std::vector<SetName>> current_sets() const;
   // Returns the log entry of a random restore point.
-  Result<consensus::Index> draw(const std::vector<SetName>& sets) const;
+  Result<consensus::Index> draw(const std::vector<SetName>& sets);
   // Fails with `storage_full` if the scratch directory is too small for the backup.
   Result<void> check_room(const Manifest& manifest) const;
 
   Parts parts_;
   std::vector<SetName> sets_;  // Sorted with the newest backup first.
+  std::string drawn_;
 };
 
 }  // namespace mainstay::backup

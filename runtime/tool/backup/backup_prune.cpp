@@ -97,6 +97,7 @@ Result<backup::Pruning> pruning_of_all(const Run& run, backup::Storage& reposito
                                        "still restore. Run `mainstay backup "
                                        "verify` to check the repository"});
     all.files.insert(all.files.end(), one->files.begin(), one->files.end());
+    all.kept_from.insert(one->kept_from.begin(), one->kept_from.end());
     all.sets += one->sets;
     all.segments += one->segments;
     all.unfinished += one->unfinished;
@@ -121,11 +122,12 @@ Result<int> prune(const Run& run, const PruneOptions& options) {
   }
   Progress progress{run.world.err, run.world.err_terminal, "files", all.files.size()};
   std::uint64_t count = 0;
-  for (const std::string& file : all.files) {
-    TRY(repository->remove(file));
+  const auto show_progress = [&] {
     ++count;
     progress.show(count, count, run.world.clock.monotonic());
-  }
+    return true;
+  };
+  TRY(backup::delete_planned(*repository, all, show_progress));
   progress.finish(count);
   print(run,
         json::Value::object({{"backups", number(all.sets)},

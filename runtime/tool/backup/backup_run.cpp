@@ -1,6 +1,6 @@
-// Implements `mainstay backup status`, `run` and `forget`, which inspect and control the cluster's
-// backup services. A "set" is one backup, and an "increment" is a differential backup. A "drill" is
-// a service that tests the backups by restoring them.
+// Implements `mainstay backup status`, `run`, `reread`, `acknowledge` and `forget`, which inspect
+// and control the cluster's backup services. A "set" is one backup, and an "increment" is a
+// differential backup. A "drill" is a service that tests the backups by restoring them.
 #include <algorithm>
 #include <ostream>
 
@@ -26,7 +26,7 @@ constexpr Millis set_poll_min{50}, set_poll_max{500};
 constexpr Millis down_max{15'000};
 
 struct RunOptions {
-  std::string service, operation, wait_max = "24h";
+  std::string service, set, operation, wait_max = "24h";
   bool full = false, increment = false, wait = false, new_repository = false;
 };
 
@@ -59,7 +59,9 @@ Result<int> show_drills(Run& run) {
       const json::Value last =
           one.find("last") != nullptr ? *one.find("last") : json::Value::object();
       one.set("tried", text(text_of(last, "at")));
-      one.set("result", text(flag_at(last, "passed") ? "passed" : text_of(last, "problem")));
+      const char* success =
+          flag_at(one, "outdated") ? "outdated, because its backup is damaged or gone" : "passed";
+      one.set("result", text(flag_at(last, "passed") ? success : text_of(last, "problem")));
       if (const json::Value* newest = last.find("newest"))
         one.set("seconds", *newest->find("seconds"));
     }
@@ -85,12 +87,38 @@ void print_invalid_definitions(Run& run) {
                                text_of(mistakes.front(), "mistake")));
 }
 
-// Prints the "exposure", which describes how much data a disaster would lose at this moment. Errors
-// are ignored, because release 0.5 does not provide /v1/recovery.
-void print_exposure(Run& run) {
-  const auto recovery = run.get("/v1/recovery");
-  if (const json::Value* exposure = recovery ? recovery->find("exposure") : nullptr)
-    print_notice(run, text_of(*exposure, "text"));
+// Prints the lost restore points and the damaged backups of one item of GET /v1/recovery.
+void print_repository_damage(Run& run, const json::Value& repository) {
+  const std::string service = text_of(repository, "service");
+  for (const json::Value& loss : items_at(repository, "lost_restore_points"))
+    print_notice(run,
+                 fmt::format("service {0} has lost the restore points from {1} to {2}. If you "
+                             "cannot put the files back, run `mainstay backup acknowledge {0}`",
+                             service, text_of(loss, "from"), text_of(loss, "until")));
+  for (const json::Value& set : items_at(repository, "sets")) {
+    const std::string name = text_of(set, "set");
+    if (const std::string damage = text_of(set, "damage"); !damage.empty())
+      print_notice(run, fmt::format("the backup {} is damaged: {}", name, damage));
+    for (const json::Value& file : items_at(set, "damaged_log"))
+      print_notice(run,
+                   fmt::format("the log after the backup {} is damaged: '{}'", name, file.text()));
+  }
+}
+
+// Prints the "exposure", which describes how much data a disaster would lose at this moment, and
+// returns true if backups are damaged or lost. Errors are ignored, because release 0.5 does not
+// provide /v1/recovery.
+bool show_exposure(Run& run) {
+  const json::Value recovery = run.get("/v1/recovery").value_or(json::Value::object());
+  const json::Value* overall = recovery.find("exposure");
+  if (overall != nullptr && !run.json) print_notice(run, text_of(*overall, "text"));
+  bool is_damaged = false;
+  for (const json::Value& repository : items_at(recovery, "services")) {
+    if (!run.json) print_repository_damage(run, repository);
+    const json::Value* exposure = repository.find("exposure");
+    is_damaged = is_damaged || (exposure != nullptr && flag_at(*exposure, "damaged"));
+  }
+  return is_damaged;
 }
 
 Result<int> show_backups(Run& run) {
@@ -99,8 +127,7 @@ Result<int> show_backups(Run& run) {
   if (all.empty())
     print_notice(run,
                  "no backup service is configured, so the cluster is not backed up automatically");
-  else if (!run.json)
-    print_exposure(run);
+  const bool is_damaged = !all.empty() && show_exposure(run);
   for (const json::Value& one : all)
     if (const json::Value* gap = one.find("last_gap"); gap != nullptr && !run.json)
       print_notice(run, fmt::format("service {} found a gap in the archived log at {}. You cannot "
@@ -116,7 +143,8 @@ Result<int> show_backups(Run& run) {
               {"LAST FULL", "full"},
               {"LAST INCREMENT", "increment"},
               {"PROBLEM", "problem"}});
-  return show_drills(run);
+  TRY(show_drills(run));
+  return is_damaged ? 1 : 0;
 }
 
 // Returns the name of the backup service. Fails unless there is exactly one.
@@ -202,16 +230,24 @@ Result<int> run_backup(Run& run, RunOptions options) {
                    " for a backup. Run `mainstay backup status` to follow it");
 }
 
-Result<int> forget_service(Run& run, const RunOptions& options) {
+// Posts to /v1/backups/<service>/<action>. `plan` describes the request for a dry run, and `done`
+// after it has succeeded. The service's name is appended to both.
+Result<int> act_on_backup_service(Run& run, RunOptions options, const std::string& action,
+                                  const std::string& plan, const std::string& done) {
+  if (options.service.empty()) {
+    TRY_ASSIGN(options.service, only_service(run));
+  }
   Write write{http::Method::post,
-              "/v1/backups/" + http::percent_encode(options.service) + "/forget"};
-  if (run.plan)
-    return print_action_preview(run, write.target, "",
-                                "forget the removed service " + options.service);
+              "/v1/backups/" + http::percent_encode(options.service) + "/" + action};
+  if (!options.set.empty()) {
+    write.body = json::to_text(json::Value::object({{"set", text(options.set)}}));
+    write.content_type = "application/json";
+  }
+  if (run.plan) return print_action_preview(run, write.target, write.body, plan + options.service);
   write.operation = options.operation;
   TRY_ASSIGN(const http::Reply reply, send_write(run, std::move(write)));
   TRY_ASSIGN(const json::Value answer, object_of(reply));
-  return print(run, answer, "forgot service " + options.service);
+  return print(run, answer, done + options.service);
 }
 
 }  // namespace
@@ -220,7 +256,8 @@ void add_backup_service_commands(CLI::App& backup, Run& run) {
   on(run,
      backup.add_subcommand("status",
                            "Show the state of the backup services and drills. The output includes "
-                           "the latest restorable time and any problem."),
+                           "the latest restorable time and any problem. The exit code is 1 if "
+                           "backups are damaged or lost, or if a drill has failed."),
      [&run] { return show_backups(run); });
   const auto options = std::make_shared<RunOptions>();
   CLI::App* now = backup.add_subcommand("run", "Start a backup now.");
@@ -240,13 +277,42 @@ void add_backup_service_commands(CLI::App& backup, Run& run) {
       ->capture_default_str();
   add_operation(run, now, options->operation);
   on(run, now, [&run, options] { return run_backup(run, *options); });
+  CLI::App* reread = backup.add_subcommand(
+      "reread",
+      "Make the backup service read its backups back now, and compare them with their checksums. "
+      "The command needs no recovery key, and does not wait. `backup status` then shows any "
+      "damage.");
+  reread->add_option("service", options->service,
+                     "Name of the backup service. You can omit it if there is only one.");
+  reread->add_option("--backup", options->set,
+                     "Name of a single backup to read. By default, the service reads all backups.");
+  add_operation(run, reread, options->operation);
+  on(run, reread, [&run, options] {
+    return act_on_backup_service(run, *options, "verify", "request a verification from service ",
+                                 "requested a verification from service ");
+  });
+  CLI::App* acknowledge = backup.add_subcommand(
+      "acknowledge",
+      "Accept that restore points are lost. `mainstay doctor` and `backup status` then stop "
+      "reporting the loss. The command does not change the repository.");
+  acknowledge->add_option("service", options->service,
+                          "Name of the backup service. You can omit it if there is only one.");
+  add_operation(run, acknowledge, options->operation);
+  on(run, acknowledge, [&run, options] {
+    return act_on_backup_service(run, *options, "acknowledge",
+                                 "acknowledge the lost restore points of service ",
+                                 "acknowledged the lost restore points of service ");
+  });
   CLI::App* forget = backup.add_subcommand(
       "forget",
       "Confirm that a backup or drill service was removed on purpose. `mainstay doctor` then stops "
       "warning that the service is gone. The command does not change the repository.");
   forget->add_option("service", options->service, "Name of the removed service.")->required();
   add_operation(run, forget, options->operation);
-  on(run, forget, [&run, options] { return forget_service(run, *options); });
+  on(run, forget, [&run, options] {
+    return act_on_backup_service(run, *options, "forget", "forget the removed service ",
+                                 "forgot service ");
+  });
 }
 
 }  // namespace mainstay::tool

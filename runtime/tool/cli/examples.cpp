@@ -117,6 +117,8 @@ constexpr Example examples[] = {
     {"backup status", ""},
     {"backup run", "--wait"},
     {"backup run", "--differential"},
+    {"backup reread", ""},
+    {"backup acknowledge", ""},
     {"backup forget", "offsite"},
     {"backup keygen", "--out recovery.key"},
     {"backup rescue", R"(/var/lib/mainstay --to /mnt/backups --recipient "$RECIPIENT")"},

@@ -321,20 +321,14 @@ TEST_F(AccidentTest, TheClaimOfACopyIsAnsweredInTheRoundThatFindsIt) {
 
 TEST_F(AccidentTest, ABackupThatIsListedLateIsAProblemOnlyUntilThen) {
   const auto before = repository.files;
-  std::map<std::string, std::string> hidden;
-  std::function<void()> hide;
-  hide = [this, &before, &hidden, &hide] {
-    for (const std::string& name : repository.names("manifest"))
-      if (!before.contains(name)) hidden.insert(repository.files.extract(name));
-    repository.during_call = hide;
+  repository.is_unlisted = [&before](const std::string& name) {
+    return name.ends_with(backup::manifest_file) && !before.contains(name);
   };
-  hide();
   request("full");
   wait(3);
-  repository.during_call = nullptr;
   EXPECT_THAT(reported("problem"), HasSubstr("does not list it"));
   EXPECT_THAT(reported("request"), HasSubstr(R"("state":"failed")"));
-  repository.files.merge(hidden);
+  repository.is_unlisted = nullptr;
   wait(40);
   EXPECT_TRUE(is_healthy()) << reported("problem");
 }

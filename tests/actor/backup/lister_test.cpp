@@ -32,7 +32,9 @@ class ListerTest : public PlantTest {
   }
   Listing listed() {
     MemoryStorage storage{repository, false};
-    return list_repository(storage, cluster.id(), clock.wall(), std::atomic<bool>{false}).value();
+    return list_repository(storage, cluster.id(), clock.wall(), {}, std::atomic<bool>{false})
+        .value()
+        .listing;
   }
   // Removes the archived log files that contain this entry.
   void erase_entry(std::uint64_t entry) {

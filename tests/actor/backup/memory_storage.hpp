@@ -25,7 +25,12 @@ struct Repository {
   // The fate of uploaded log files. The upload always reports success, but a `dropped` file is not
   // stored and a `cut` file loses its last byte.
   enum class Uploads : std::uint8_t { kept, dropped, cut } log_uploads = Uploads::kept;
+  // A file whose name contains this string is stored with one changed bit.
+  std::string garbled;
+  // Listings omit the files for which this hook returns true.
+  std::function<bool(const std::string& name)> is_unlisted;
   bool is_write_once = false;
+  std::uint64_t bytes_read = 0;
   std::function<void()> during_call;  // A hook that runs once, inside the next call.
   // A hook that runs after each listing of a folder, before the result is returned.
   std::function<void(const std::string& folder)> after_listing;
@@ -58,7 +63,8 @@ class MemoryStorage final : public backup::Storage {
       const auto& [name, content] = *at;
       const std::string rest = name.substr(start.size());
       const std::string first = rest.substr(0, rest.find('/'));
-      found[first] = {first, content.size(), first != rest};
+      if (!repository_.is_unlisted || !repository_.is_unlisted(name))
+        found[first] = {first, content.size(), first != rest};
       // '0' follows '/' in ASCII, so this skips the remaining files of a subfolder.
       at = first == rest ? std::next(at) : files.lower_bound(start + first + '0');
     }
@@ -72,6 +78,7 @@ class MemoryStorage final : public backup::Storage {
     TRY(check());
     const auto at = repository_.files.find(name);
     if (at == repository_.files.end()) return fail(Errc::not_found, name);
+    repository_.bytes_read += at->second.size();
     return at->second;
   }
   Result<void> put(const std::string& name, std::string_view content) override {
@@ -83,6 +90,8 @@ class MemoryStorage final : public backup::Storage {
       if (repository_.log_uploads == Repository::Uploads::cut) content.remove_suffix(1);
     }
     if (!repository_.files.emplace(name, content).second) return fail(Errc::already_exists, name);
+    if (!repository_.garbled.empty() && name.find(repository_.garbled) != std::string::npos)
+      repository_.files[name].back() ^= 1;
     return {};
   }
   Result<void> remove(const std::string& name) override {

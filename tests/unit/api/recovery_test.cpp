@@ -9,12 +9,41 @@ class RecoveryTest : public FlowFixture {
  protected:
   // Stores a status in which the backup service has saved all writes so far.
   void save_all(const std::string& more = "") {
+    put_row(backend, cluster::backups::drills, "drill", json::Value::object());
     put_row(
         backend, cluster::backups::states, "backup",
         json::parse(R"({"repository":"/mnt","full":{"entry":9,"at":"2023-01-01T00:00:00Z"},)"
                     R"("restorable_until":")" +
                     now() + R"(","revision":)" + std::to_string(backend.revision()) + more + "}")
             .value());
+  }
+  // Stores a listing with one backup, one restorable period and the given losses.
+  void list(std::vector<cluster::backups::Listing::Loss> losses = {}, const char* set = "full-1") {
+    cluster::backups::Listing listing;
+    listing.repository = "/mnt";
+    listing.at = now();
+    listing.windows = {{now(), now()}};
+    listing.sets = {{set, now(), now(), true, 9}};
+    listing.sets_total = 1;
+    listing.losses = std::move(losses);
+    put_row(backend, cluster::backups::listings, "backup", to_value(listing));
+  }
+  void drill(bool passed) {
+    const std::string last = R"({"at":")" + now() + R"(","passed":)" + (passed ? "true" : "false") +
+                             R"(,"problem":"cut off","newest":{"set":"full-1"}})";
+    put_row(backend, cluster::backups::drills, "drill",
+            json::parse(R"({"repository":"/mnt/","last":)" + last + "}").value());
+  }
+  void report_cause(const std::string& cause) {
+    const std::string since = R"(")" + now() + R"(")";
+    save_all(R"(,"problem":"planted","problem_since":)" + since + R"(,"problem_cause":{"code":")" +
+             cause + R"(","since":)" + since + "}");
+  }
+  std::string shown(const std::string& pointer) {
+    return at(get("/v1/recovery"), "/services/0" + pointer);
+  }
+  bool has_finding(const char* condition) {
+    return get("/v1/doctor").body.view().find(condition) != std::string::npos;
   }
   void write_order() {
     clock.passed += Millis{1'000};
@@ -70,6 +99,88 @@ TEST_F(RecoveryTest, TheLossIsUnknownIfTheRepositoryIsNotTheOneThatWasWritten) {
   EXPECT_EQ(report("the disk is full", "earlier"), "failing 0 0 repository_error");
   EXPECT_EQ(report("cannot use it: conflict: empty", "earlier"),
             "failing null null repository_wrong");
+}
+
+TEST_F(RecoveryTest, AFailedDrillWithdrawsEveryPromise) {
+  fill_services(backend);
+  save_all();
+  list();
+  drill(false);
+  EXPECT_EQ(exposure(), "failing null null");
+  EXPECT_EQ(shown("/exposure/cause"), "drill_failed");
+  EXPECT_EQ(shown("/exposure/damaged"), "true");
+  EXPECT_THAT(shown("/exposure/text"), testing::HasSubstr("lose is unknown"));
+  EXPECT_EQ(shown("/windows/0/from"), "");
+  EXPECT_EQ(shown("/unconfirmed/0/from"), now());
+  drill(true);
+  EXPECT_EQ(exposure(), "protected 0 0");
+  EXPECT_EQ(shown("/exposure/damaged"), "false");
+  EXPECT_EQ(shown("/windows/0/from"), now());
+}
+
+TEST_F(RecoveryTest, AnEmptiedOrMissingRepositoryPromisesNothing) {
+  fill_services(backend);
+  list();
+  for (const char* cause : {"repository_wrong", "repository_missing"}) {
+    report_cause(cause);
+    drill(true);
+    EXPECT_EQ(exposure(), "failing null null") << cause;
+    EXPECT_EQ(shown("/windows/0/from"), "") << cause;
+    EXPECT_EQ(shown("/sets/0/set"), "") << cause;
+    EXPECT_EQ(at(get("/v1/drills"), "/drills/0/outdated"), "true") << cause;
+  }
+}
+
+TEST_F(RecoveryTest, AListingFromBeforeTheDamagePromisesNothing) {
+  fill_services(backend);
+  list();
+  clock.passed += Millis{1'000};
+  report_cause("files_lost");
+  EXPECT_EQ(shown("/windows/0/from"), "");
+  EXPECT_TRUE(has_finding("backup-damaged"));
+  list();
+  EXPECT_EQ(shown("/windows/0/from"), now());
+}
+
+TEST_F(RecoveryTest, ADrillCountsOnlyWhileItsBackupIsThere) {
+  fill_services(backend);
+  save_all();
+  const auto outdated = [this] { return at(get("/v1/drills"), "/drills/0/outdated"); };
+  list({}, "full-0");
+  clock.passed += Millis{1'000};
+  drill(true);
+  EXPECT_EQ(outdated(), "") << "the listing is older than the backup";
+  clock.passed += Millis{1'000};
+  list();
+  EXPECT_EQ(outdated(), "");
+  list({}, "full-2");
+  EXPECT_EQ(outdated(), "true");
+}
+
+TEST_F(RecoveryTest, ALossIsAFindingUntilItIsAcknowledged) {
+  fill_services(backend);
+  save_all();
+  list({{{now(), now(), 1, 2}, 1}, {{now(), now(), 5, 6}, 2}});
+  EXPECT_EQ(exposure(), "protected 0 0");
+  EXPECT_EQ(shown("/exposure/damaged"), "true");
+  const char* acknowledge = "/v1/backups/backup/acknowledge";
+  EXPECT_LT(ask(http::Method::post, acknowledge, R"({"number":1})").status, 300);
+  EXPECT_EQ(shown("/lost_restore_points/0/number"), "2") << "the operator has not seen this one";
+  EXPECT_TRUE(has_finding("backup-points-lost"));
+  EXPECT_LT(ask(http::Method::post, acknowledge).status, 300);
+  EXPECT_FALSE(has_finding("backup-points-lost"));
+  EXPECT_EQ(shown("/exposure/damaged"), "false");
+}
+
+TEST_F(RecoveryTest, AListedBackupCanBeVerified) {
+  fill_services(backend);
+  save_all();
+  list();
+  const char* verify = "/v1/backups/backup/verify";
+  EXPECT_EQ(ask(http::Method::post, verify, R"({"set":"full-7"})").status, 404);
+  EXPECT_EQ(shown("/verifying"), "false");
+  EXPECT_EQ(ask(http::Method::post, verify, R"({"set":"full-1"})").status, 201);
+  EXPECT_EQ(shown("/verifying"), "true");
 }
 
 TEST_F(RecoveryTest, AWriteToTheStatusRowsIsReferredToTheirOwner) {

@@ -1,3 +1,4 @@
+#include "runtime/cluster/backup_listing.hpp"
 #include "runtime/cluster/backups.hpp"
 #include "runtime/tool/document.hpp"
 #include "tests/unit/api/hub_rows.hpp"
@@ -35,11 +36,35 @@ TEST_F(BackupRunTest, StatusTellsUpToWhen) {
   EXPECT_THAT(tool({"backup", "status"}).err,
               HasSubstr("the cluster is not backed up automatically"));
   api::fill_services(node_.backend);
-  EXPECT_THAT(ok({"backup", "status"}),
+  const Ran status = tool({"backup", "status"});
+  EXPECT_EQ(status.code, 1) << "the drill has failed";
+  EXPECT_THAT(status.err, HasSubstr("what a disaster would lose is unknown"));
+  EXPECT_THAT(status.out,
               ContainsRegex("backup +running +2026-01-01T00:00:01.000Z +2026-01-01.* +full"));
-  EXPECT_THAT(ok({"backup", "status"}),
-              ContainsRegex("drill +running +2026-01-01T00:00:00.000Z +0.5 +cut off"));
+  EXPECT_THAT(status.out, ContainsRegex("drill +running +2026-01-01T00:00:00.000Z +0.5 +cut off"));
+  api::put_row(node_.backend, backups::drills, "drill", json::Value::object());
   EXPECT_THAT(ok({"backup", "status", "--json"}), HasSubstr(R"("full":{"set":"full-1")"));
+}
+
+TEST_F(BackupRunTest, LostRestorePointsFailTheStatusUntilTheyAreAcknowledged) {
+  api::fill_services(node_.backend);
+  api::put_row(node_.backend, backups::drills, "drill", json::Value::object());
+  backups::Listing listing;
+  listing.cluster = "c";
+  listing.repository = "/mnt";
+  listing.sets = {{"full-1", "", "", true, 9, 7, "a planted fault"}};
+  listing.losses = {{{"Monday", "Tuesday", 1, 8}, 1}};
+  api::put_row(node_.backend, backups::listings, "backup", to_value(listing));
+  const Ran status = tool({"backup", "status"});
+  EXPECT_EQ(status.code, 1);
+  EXPECT_THAT(status.err, HasSubstr("has lost the restore points from Monday to Tuesday"));
+  EXPECT_THAT(status.err, HasSubstr("the backup full-1 is damaged: a planted fault"));
+  ok({"backup", "reread", "--backup", "full-1"});
+  EXPECT_EQ(
+      text_of(api::row_of(node_.backend, backups::requests, backups::verify_key("backup")), "set"),
+      "full-1");
+  ok({"backup", "acknowledge"});
+  EXPECT_EQ(tool({"backup", "status"}).code, 0);
 }
 
 TEST_F(BackupRunTest, ARequestIsMadeAndWaitedFor) {

@@ -291,6 +291,20 @@ std::vector<Case> cluster_cases() {
        [](Evidence& e) { e.nodes[0].metrics["mainstay_state_hash_no_majority"] = 1; },
        {"no-hash-majority"},
        "no majority of the replicas has the same data"},
+      {"a damaged backup",
+       [](Evidence& e) {
+         e.backups[0].problem = "a file has the wrong checksum";
+         e.backups[0].cause = cluster::backups::Cause::files_lost;
+         e.backups[0].restorable_until.reset();
+       },
+       {"backup-damaged"},
+       "a file has the wrong checksum"},
+      {"backups that have vanished",
+       [](Evidence& e) {
+         e.backups[0].losses = {{{"Monday", "Tuesday", 1, 8}, 1}};
+       },
+       {"backup-points-lost"},
+       "missing or damaged: Monday to Tuesday"},
       {"a repository that allows no deletion",
        [](Evidence& e) { e.backups[0].prune_problem = "access denied"; },
        {"backup-prune-failed"},
