@@ -72,8 +72,9 @@ http::Response recovery_response(const record::StateReader& view, const Context&
                                  ReadLevel level, std::optional<WallTime> now) {
   const ClusterView cluster = context.backend.cluster();
   // The cluster's overall exposure, which is the data that a disaster would lose, is that of its
-  // best backup service.
+  // best backup service. Damage to any repository is reported, though.
   backups::Exposure best = backups::exposure_of({}, now);
+  bool is_any_damaged = false;
   json::Array listed;
   const auto defined = services_in(view, freshness_of(context, level));
   for (const auto& [name, service] : defined) {
@@ -82,8 +83,10 @@ http::Response recovery_response(const record::StateReader& view, const Context&
     saved.drill_problem = drill_problem_of(view, defined, saved);
     const auto exposure = backups::exposure_of(saved, now);
     if (listed.empty() || exposure.is_better_than(best)) best = exposure;
+    is_any_damaged = is_any_damaged || exposure.is_damaged;
     listed.push_back(service_recovery_value(view, saved, exposure));
   }
+  best.is_damaged = is_any_damaged;
   return http::json_response(
       200, json::to_text(Value::object({{"exposure", exposure_value(best)},
                                         {"services", Value::array(std::move(listed))}})));

@@ -4,6 +4,7 @@
 #include <system_error>
 
 #include "runtime/sys/access.hpp"
+#include "runtime/sys/disk_priority.hpp"
 #include "runtime/sys/links.hpp"
 #include "runtime/sys/new_file.hpp"
 
@@ -82,6 +83,8 @@ Result<std::string> DirectoryStorage::get(const std::string& name, std::size_t b
     return fail(Errc::too_large, "'" + path.string() + "' has " + std::to_string(bytes) +
                                      " bytes, but the limit is " + std::to_string(bytes_max));
   TRY_ASSIGN(const sys::File file, sys::File::open(path, sys::File::Mode::read));
+  // A cached copy would hide damage to the stored file.
+  sys::drop_from_page_cache(file.descriptor());
   return file.read_at(0, bytes);
 }
 

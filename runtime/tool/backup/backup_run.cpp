@@ -111,14 +111,13 @@ void print_repository_damage(Run& run, const json::Value& repository) {
 bool show_exposure(Run& run) {
   const json::Value recovery = run.get("/v1/recovery").value_or(json::Value::object());
   const json::Value* overall = recovery.find("exposure");
-  if (overall != nullptr && !run.json) print_notice(run, text_of(*overall, "text"));
-  bool is_damaged = false;
-  for (const json::Value& repository : items_at(recovery, "services")) {
-    if (!run.json) print_repository_damage(run, repository);
-    const json::Value* exposure = repository.find("exposure");
-    is_damaged = is_damaged || (exposure != nullptr && flag_at(*exposure, "damaged"));
+  if (overall == nullptr) return false;
+  if (!run.json) {
+    print_notice(run, text_of(*overall, "text"));
+    for (const json::Value& repository : items_at(recovery, "services"))
+      print_repository_damage(run, repository);
   }
-  return is_damaged;
+  return flag_at(*overall, "damaged");
 }
 
 Result<int> show_backups(Run& run) {
