@@ -1,4 +1,4 @@
-"""Follows docs/java.md and docs/dotnet.md in projects outside the checkout, which get only the built jar or NuGet package."""
+"""Follows docs/java.md in projects outside the checkout, which get only the built jar or NuGet package."""
 import os
 import pathlib
 import re
@@ -19,8 +19,8 @@ POM = """<project><modelVersion>4.0.0</modelVersion><groupId>plant</groupId><art
 </project>"""
 
 
-def blocks(page, language):
-    return re.findall(rf"(?ms)^```{language}\n(.*?)^```$", (TOP / "docs" / page).read_text(encoding="utf-8"))
+def blocks(language):
+    return re.findall(rf"(?ms)^```{language}\n(.*?)^```$", (TOP / "docs/java.md").read_text(encoding="utf-8"))
 
 
 def debian_plugin(name):
@@ -60,8 +60,8 @@ class ManualsTest(SiteTest):
 
     def run_java_example(self, **environment):
         shutil.copy(package(f"*-{self.release}.jar"), self.project)
-        expected = self.write_program("Example.java", *blocks("java.md", "java"))
-        self.assertEqual(expected, self.shell(blocks("java.md", "sh")[1], **environment))
+        expected = self.write_program("Example.java", *blocks("java"))
+        self.assertEqual(expected, self.shell(blocks("sh")[2], **environment))
 
     def test_java_8(self):
         self.assertIn('version "1.8.', self.shell(f"'{JAVA_8}/java' -version 2>&1"))
@@ -73,19 +73,19 @@ class ManualsTest(SiteTest):
         repository = self.place / "maven"
         shutil.copytree(DEBIAN_MAVEN, repository, copy_function=os.symlink)
         plugins = "".join(map(debian_plugin, ("install", "resources", "compiler")))
-        (self.project / "pom.xml").write_text(POM.format(dependency=blocks("java.md", "xml")[0], plugins=plugins), encoding="utf-8")
+        (self.project / "pom.xml").write_text(POM.format(dependency=blocks("xml")[0], plugins=plugins), encoding="utf-8")
         (self.project / ".mvn").mkdir()
         (self.project / ".mvn/maven.config").write_text(f"--offline\n-Dmaven.repo.local={repository}\n", encoding="utf-8")
-        self.shell(blocks("java.md", "sh")[0] + "mvn compile", MAVEN_OPTS="-XX:TieredStopAtLevel=1")
+        self.shell(blocks("sh")[0] + "mvn compile", MAVEN_OPTS="-XX:TieredStopAtLevel=1")
         self.assertTrue((self.project / "target/classes/Example.class").exists())
 
     def test_dotnet(self):
-        create, run = blocks("dotnet.md", "sh")
+        _, create, _, run = blocks("sh")
         (self.project / "packages").mkdir()
         shutil.copy(package(f"*.{self.release}.nupkg"), self.project / "packages")
-        (self.project / "nuget.config").write_text(blocks("dotnet.md", "xml")[0], encoding="utf-8")
+        (self.project / "nuget.config").write_text(blocks("xml")[1], encoding="utf-8")
         self.shell(create)
-        expected = self.write_program("Program.cs", *blocks("dotnet.md", "csharp"))
+        expected = self.write_program("Program.cs", *blocks("csharp"))
         self.assertEqual(expected, self.shell(run))
 
 
