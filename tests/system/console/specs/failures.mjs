@@ -17,9 +17,9 @@ test('failures: a killed leader is named, and without a quorum the console still
   const adapter = page.locator('.overview-node').getByRole('link', { name: 'wms', exact: true });
   await adapter.waitFor();
   assert.equal(await box(page, leader).locator('.overview-work').count(), 0);
-  await page.locator('.finding', { hasText: `node ${leader}` }).getByText('If one more node fails').waitFor({ state: 'attached' });
-  assert.equal(await page.locator('.finding', { hasText: '2 of 3 voters are up' }).count(), 0);
-  assert.equal(await page.locator('.verdict-unchecked', { hasText: `node ${leader}` }).count(), 0);
+  for (const text of [`node ${leader}:`, '2 of 3 voters are up']) {
+    await page.locator('.finding', { hasText: text }).first().waitFor({ state: 'attached' });
+  }
   await page.getByRole('link', { name: /Fault tolerance\s*None\s*2 of 3 voters ready/ }).waitFor();
   await page.getByRole('heading', { level: 1, name: /The cluster is serving.*attention/ }).waitFor();
   await visit(page, '#/overview/events');
@@ -53,7 +53,7 @@ test('failures: a killed leader is named, and without a quorum the console still
   }
   await visit(page, '#/access/audit');
   await see(page, 'This is the copy on this node');
-  await see(page, 'make token');
+  await see(page, 'create token');
 
   await lab.start(leader, other);
   await gone(page, 'This is the copy on this node');

@@ -1,5 +1,6 @@
 // What all pages share: signing in, languages, themes, the keyboard, accessibility and the size of the first load.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { api, checkAccessibility, gone, lab, open, see, test, until, visit } from '../harness.mjs';
 
 const pages = [
@@ -73,6 +74,25 @@ test('frame: a runbook opens at the same section in both languages', async () =>
   const english = await open(`#/manual/operations/${encodeURIComponent('排空节点')}`, { role: 'reader' });
   await see(english, 'the load balancer stops sending requests to it');
   await gone(english, 'Run these checks before and after');
+});
+
+test('frame: no page of the manual shows raw marks of Markdown', async () => {
+  const files = JSON.parse(readFileSync('clients/console/src/pages/manual/pages.json', 'utf8'));
+  const proseOf = (text) => {
+    const copy = text.cloneNode(true);
+    copy.querySelectorAll('code, pre').forEach((code) => code.remove());
+    return copy.textContent;
+  };
+  for (const language of ['en', 'zh']) {
+    const page = await open('#/nodes', { language, role: 'reader' });
+    for (const file of files) {
+      const [, title] = /^# (.*)/m.exec(readFileSync(`docs/${language === 'zh' ? 'zh-CN/' : ''}${file}.md`, 'utf8'));
+      await visit(page, `#/manual/${file.split('/').at(-1)}`);
+      await page.getByRole('heading', { level: 1, name: title, exact: true }).waitFor();
+      const prose = await page.locator('.manual-text').first().evaluate(proseOf);
+      assert.deepEqual(prose.match(/.{0,30}([*`]|\]\().{0,30}/g), null, `${file} in ${language}`);
+    }
+  }
 });
 
 test('frame: the keyboard reaches the search, which finds documents, records and pages', async () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { api, checkAccessibility, gone, open, see, test, until, visit } from '../harness.mjs';
+import { api, checkAccessibility, gone, lab, open, see, test, until, visit } from '../harness.mjs';
 
 test('overview: a finding has its fix, its runbook and its event, in both languages', async () => {
   const page = await open('#/', { role: 'reader' });
@@ -11,7 +11,7 @@ test('overview: a finding has its fix, its runbook and its event, in both langua
   await page.getByRole('heading', { level: 1, name: /needs? attention/ }).waitFor();
   const finding = page.locator('.finding', { hasText: 'mainstay drain 3 --end' });
   // A busy machine adds findings of its own, which can push this one into the folded list.
-  const unfold = () => page.evaluate(() => document.querySelectorAll('.verdict details').forEach((details) => (details.open = true)));
+  const unfold = () => page.evaluate(() => document.querySelectorAll('main details').forEach((details) => (details.open = true)));
   await until(async () => (await unfold(), finding.isVisible()));
   await checkAccessibility(page);
   await page.getByRole('button', { name: '中文' }).click();
@@ -71,4 +71,39 @@ test('overview: a warning about an adapter marks the integration delay, but a no
     await page.getByText(severity === 'note' ? '1 note' : 'check it').first().waitFor();
     await page.getByRole('link', { name: /Integration delay\s*6 ms/ }).locator(`.tone-${tone}`).waitFor();
   }
+});
+
+test('overview: a paused service stays in the drawing', async () => {
+  for (const name of ['reorder_levels', 'reorder_proposals']) await api('PUT', `v1/collections/${name}`, {});
+  await lab.call('define_reorder_service');
+  const page = await open('#/overview');
+  const idle = page.getByRole('group', { name: 'Not running on any node' });
+  const onNode = page.getByRole('group', { name: /^Node \d$/ }).getByRole('link', { name: 'reorder' });
+  await onNode.waitFor();
+  await api('POST', 'v1/services/reorder/pause');
+  await see(idle.locator('.overview-works', { hasText: 'reorder' }), 'Paused');
+  await api('POST', 'v1/services/reorder/resume');
+  await onNode.waitFor();
+  await gone(idle, 'reorder');
+});
+
+test('overview: many findings leave the drawing in view, and its chips stay in their boxes', async () => {
+  const doctor = (await api('GET', 'v1/doctor')).json;
+  const findings = [1, 2, 3, 4].map((node) => ({
+    code: 'slow-disk', severity: 'warning', subject: `node ${node}`, params: { node }, meaning: 'slow', evidence: 'see `iostat`',
+    risk: 'writes wait', fix: 'mainstay doctor', runbook: null,
+  }));
+  const out = { pending: 0, parked: 0, complete: true, types: ['order'], collections: [] };
+  const adapters = ['erp', 'wms'].map((adapter) => ({ adapter, state: 'running', delay_ms: 6, discrepancies: 1234, out }));
+  const page = await open('#/nodes');
+  await page.route(/\/v1\/flows/, (route) => route.fulfill({ json: { adapters } }));
+  const json = { ...doctor, verdict: 'warning', counts: { warning: 4 }, findings, unchecked: [] };
+  await page.route(/\/v1\/doctor/, (route) => route.fulfill({ json }));
+  await visit(page, '#/overview');
+  await see(page, 'node 4: see iostat');
+  const system = page.locator('.integration-system').first();
+  const [box, chip] = [await system.boundingBox(), await system.locator('.integration-chip').boundingBox()];
+  assert.ok(chip.x + chip.width <= box.x + box.width, 'the chip is wider than its box');
+  const lastNode = await page.getByRole('group', { name: 'Node 3' }).boundingBox();
+  assert.ok(lastNode.y + lastNode.height <= page.viewportSize().height, 'the drawing ends below the window');
 });
