@@ -36,6 +36,24 @@ class ContextTest(unittest.TestCase):
         found = find_context(["a:1"], environment={"MAINSTAY_TOKEN_FILE": str(self.home / "token"), "MAINSTAY_CA": "/ca.pem"})
         self.assertEqual(("of a file", True), (found.token, found.secure))
 
+    def test_a_token_leaves_this_machine_unencrypted_only_with_http(self) -> None:
+        for address in ("a:1", "10.0.0.1:1", "127.example.org:1", "[2001:db8::1]:1", "a:1/127.0.0.1:1"):
+            for environment in ({"MAINSTAY_TOKEN": "secret"}, {"MAINSTAY_TOKEN_FILE": str(self.home / "token")}):
+                with self.assertRaisesRegex(ValueError, "would reach .* unencrypted"):
+                    find_context(["localhost:1", address], environment=environment)
+                for scheme in ("http://", "https://"):
+                    self.assertFalse(find_context([scheme + address], environment=environment).loopback_only)
+            self.assertFalse(find_context([address], environment={}).loopback_only)
+
+    def test_discovery_leads_a_token_to_no_other_machine_without_http(self) -> None:
+        local = ["localhost:1", "127.0.0.2:1", "[::1]:1"]
+        for seed, known in (("localhost:1", local), ("http://localhost:1", [*local, "10.0.0.1:1"])):
+            with Client(seed, token="secret") as client:
+                client._nodes.learn([*local, "10.0.0.1:1"])
+                self.assertCountEqual(known, client._nodes.all)
+                with Client(client.nodes, token="secret") as other:
+                    self.assertCountEqual(known, other._nodes.all)
+
     def test_sections_are_chosen_by_name(self):
         environment = self.with_file('endpoints = "a:1"\n[plant-b]\nendpoints = "b:2"\nca = "/b.pem"\n')
         for found in (find_context(None, name="plant-b", environment=environment),

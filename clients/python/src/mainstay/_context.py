@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Iterable, Mapping
 
 from . import _toml
-from ._core import address_of
+from ._core import address_of, is_loopback
 
 STANDARD_NODE = "127.0.0.1:7400"
 MEMBERS = ("endpoints", "token", "token_file", "ca")
@@ -38,6 +38,7 @@ class Context:
     token: str | None = None
     ca: str | None = None       # a PEM file; None: the system's authorities
     token_file: pathlib.Path | None = None  # where `token` was read
+    loopback_only: bool = False  # the token would reach other hosts unencrypted, and no address has http://
 
 
 def find_context(nodes: Iterable[str] | None, *, token: str | None = None, ca: str | None = None,
@@ -65,9 +66,15 @@ def find_context(nodes: Iterable[str] | None, *, token: str | None = None, ca: s
         nodes = (listed or file.get("endpoints") or STANDARD_NODE).split(",")
     addresses = [address_of(node) for node in nodes if node.strip()]
     token, token_file = (token, None) if token is not None else _token(environment, file)
-    return Context([address for address, _ in addresses],
-                   _is_secure({scheme for _, scheme in addresses}, wants_tls),
-                   token, _at_home(authority, environment) if authority else None, token_file)
+    schemes = {scheme for _, scheme in addresses}
+    secure = _is_secure(schemes, wants_tls)
+    loopback_only = bool(token or token_file) and not secure and "http" not in schemes
+    for address, _ in addresses:
+        if loopback_only and not is_loopback(address):
+            raise ValueError(f"the token would reach {address} unencrypted. To use TLS, give the CA as `ca`, or write "
+                             "https:// before each address. To send it anyway, write http://")
+    return Context([address for address, _ in addresses], secure, token,
+                   _at_home(authority, environment) if authority else None, token_file, loopback_only)
 
 
 def _without_other_cluster(environment: Mapping[str, str], name: str, file: Mapping[str, str]) -> Mapping[str, str]:

@@ -163,6 +163,12 @@ def split_prefix(node: str) -> tuple[str, str]:
     return authority, slash + rest
 
 
+def is_loopback(node: str) -> bool:
+    """No name is resolved, so any name other than localhost counts as another machine."""
+    host = split_prefix(node)[0].rpartition(":")[0]
+    return host in ("localhost", "[::1]") or re.fullmatch(r"127(\.[0-9]+){3}", host) is not None
+
+
 class Session:
     """The newest state that this client has seen or made, as the servers name it."""
 
@@ -190,7 +196,8 @@ class Nodes:
 
     BEHIND_FIRST, BEHIND_MAX = 0.25, 8.0
 
-    def __init__(self, seeds: Iterable[str], random: Random, shuffle: bool):
+    def __init__(self, seeds: Iterable[str], random: Random, shuffle: bool, loopback_only: bool = False):
+        self._loopback_only = loopback_only
         self._seeds = list(dict.fromkeys(seeds))
         if not self._seeds:
             raise ValueError("pass at least one node address")
@@ -250,7 +257,7 @@ class Nodes:
 
     def learn(self, members: Iterable[str]) -> None:
         """The members' addresses; the seeds stay, in case these cannot be reached from here."""
-        known = [node for node in dict.fromkeys(members) if _is_reachable(node)]
+        known = [node for node in dict.fromkeys(members) if _is_reachable(node) and (is_loopback(node) or not self._loopback_only)]
         if not known:
             return
         with self._lock:

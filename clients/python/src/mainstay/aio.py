@@ -45,10 +45,12 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
         `context` or $MAINSTAY_CONTEXT names a section. If `context` has other addresses and another CA
         than the variables, the variables are ignored, with a warning. `level`: of reads that name none. `discover`:
         ask the cluster for its members. `shuffle`: begin at a random node, so that many clients
-        spread over all. `leader_writes`: send writes to the leader if it is one of `nodes`."""
+        spread over all. `leader_writes`: send writes to the leader if it is one of `nodes`.
+
+        Without TLS, the token goes only to loopback addresses, unless `nodes` are written with http://."""
         found = find_context(nodes.split(",") if isinstance(nodes, str) else nodes, token=token,
                              ca=ca, name=context, own_tls=tls is not None)
-        self._secure = found.secure
+        self._scheme = "https://" if found.secure else "http://" if found.token and not found.loopback_only else ""
         if not found.secure:
             tls = None
         elif tls is None:
@@ -60,7 +62,7 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
         self._discover = discover and not any(split_prefix(node)[1] for node in found.nodes)
         self._token, self._token_file = found.token, found.token_file
         self._random = random.Random()
-        self._nodes = Nodes(found.nodes, self._random, shuffle)
+        self._nodes = Nodes(found.nodes, self._random, shuffle, found.loopback_only)
         self._route = LeaderRoute(found.nodes) if leader_writes else None
         self._session = Session()
         self._transport = AsyncTransport(tls)
@@ -86,7 +88,7 @@ class AsyncClient(AsyncActorCalls, AsyncAdminCalls, AsyncAnswerCalls):
     @property
     def nodes(self) -> list[str]:
         """Known nodes, the one that is asked first in front; for another client, too."""
-        return [f"https://{node}" if self._secure else node for node in self._nodes.all]
+        return [self._scheme + node for node in self._nodes.all]
 
     @property
     def session(self) -> str | None:
