@@ -133,6 +133,37 @@ class LineageTest(unittest.TestCase):
         self.assertNotIn("inherited", self.client.list_all("hub-backups")["backup"]["value"])
         self.assertNotIn("wms", self.cluster.run_tool("restore", "resume"))
 
+    def test_a_plan_for_several_nodes_repeats_the_revocations_of_a_later_cluster(self) -> None:
+        token = self.client.request("POST", "/v1/tokens", json.dumps({"name": "leaked", "role": "admin"})).json()["id"]
+        self.save("P-2", "first")
+        entry = self.backups.status()["entry"]
+        self.backups.lose_site()
+        first = self.backups.saved
+
+        def restore(node: int, file: pathlib.Path) -> subprocess.CompletedProcess[str]:
+            configuration = self.place / f"node-{node}.toml"
+            configuration.write_text(f'node.id = {node}\ndata.directory = "{self.place}/data-{node}"\nstorage.free_min = "16MiB"\n'
+                                     'tls = {ca = "ca", certificate = "certificate", key = "key"}\n'
+                                     'cluster.peers = [{id = 1, peer = "127.0.0.1:1"}, {id = 2, peer = "127.0.0.1:2"}]\n')
+            return self.cluster.run_tool("restore", "cluster", *self.source, "--config", configuration, "--plan-file", file, "--json",
+                                         check=False)
+
+        self.backups.restore_site()
+        self.cluster.run_tool("restore", "resume")
+        self.cluster.run_tool("token", "revoke", token)
+        self.save("P-2", "second")
+        file, earlier = self.place / "plan.json", self.place / "earlier.json"
+        self.cluster.run_tool("restore", "plan", *self.source, "--cluster", first, "--entry", entry, "--nodes", "1,2", "--out", file)
+        earlier.write_text(json.dumps({**json.loads(file.read_text(encoding="utf-8")), "format": 2}), encoding="utf-8")
+        self.assertIn("but the plan does not list it", restore(1, earlier).stderr)
+        hashes = set()
+        for node in (1, 2):
+            done = restore(node, file)
+            self.assertIn(f"token {token} was revoked after the restore point, and stays revoked", done.stderr)
+            hashes.add((json.loads(done.stdout)["state_hash"], json.loads(done.stdout)["revision"]))
+            self.save("P-2", f"after node {node}")
+        self.assertEqual(1, len(hashes))
+
     def define_adapter(self):
         shutil.copytree(ADAPTERS, self.place / "adapters", dirs_exist_ok=True)
         (self.place / "exchange/in").mkdir(parents=True)
