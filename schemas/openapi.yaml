@@ -565,6 +565,7 @@ paths:
         - {name: basis, in: query, schema: {type: string, enum: [business, commit]},
            description: "Whether an entry counts from its `data.time`, which is the default, or from its commit."}
         - {name: all, in: query, schema: {type: boolean}, description: "Include all locations."}
+        - {name: entries, in: query, schema: {type: boolean}, description: "With `at`: also list the entries that count."}
         - {name: ledger, in: query, schema: {type: string}, example: stock, description: "The default is stock_moves."}
         - {name: names, in: query, schema: {type: boolean}, description: "Add columns with names to a CSV file."}
         - $ref: "#/components/parameters/format"
@@ -6177,6 +6178,18 @@ components:
         until: {type: string, description: "The first moment that does not count."}
         late: {type: integer, format: int64, description: "The counted entries that were posted after that moment."}
         undated: {type: integer, format: int64, description: "The entries that were dated by their commit, whether they count or not."}
+        entries: {type: array, items: {$ref: "#/components/schemas/StockEntry"}, description: "Each end of an entry that counts."}
+
+    StockEntry:
+      type: object
+      required: [id, time, posted, reason, change, position]
+      properties:
+        id: {type: string}
+        time: {type: string, description: "The time from which the entry counts."}
+        posted: {type: string}
+        reason: {type: string}
+        change: {type: string}
+        position: {$ref: "#/components/schemas/Dimensions"}
 
     StockRow:
       type: object
@@ -6221,11 +6234,29 @@ components:
         overdue: {type: boolean}
         copy_of: {type: string, description: "The key of the order from which the hub created this one."}
         counted_as: {type: string, description: "With `key`: the ERP's copy, whose progress this row shows."}
-        shipments:
+        shipments: {type: array, items: {$ref: "#/components/schemas/OrderShipment"}, description: "Only with `key`."}
+        moves:
           type: array
-          description: "Only with `key`. Each has `key`, `shipment`, `status` and `shipped_at`."
+          description: >-
+            Only with `key`. It is empty unless stock moves correct the shipments. Each has `key`, `kind` (departure, reversal or return),
+            `time`, `shipment`, `item`, `unit`, and the signed `quantity`.
           items: {type: object, additionalProperties: {type: string}}
         lines: {type: array, items: {$ref: "#/components/schemas/OrderLine"}}
+
+    OrderShipment:
+      type: object
+      required: [key, shipment, status, shipped_at]
+      properties:
+        key: {type: string}
+        shipment: {type: string}
+        status: {type: string}
+        shipped_at: {type: string}
+        carrier: {type: string}
+        tracking: {type: string}
+        lines:
+          type: array
+          description: "The lines of this order. Each has `item`, `quantity` and `unit`."
+          items: {type: object, additionalProperties: {type: string}}
 
     OrderLine:
       type: object
@@ -6235,9 +6266,9 @@ components:
         item: {type: string}
         unit: {type: string}
         quantity: {type: string}
-        shipped: {type: string}
+        shipped: {type: string, description: "It is empty if it is unknown."}
         cancelled: {type: string}
-        open: {type: string}
+        open: {type: string, description: "It is empty if it is unknown."}
         due: {type: string, description: "The requested date of the line, or else that of the order."}
         overdue: {type: boolean}
 
@@ -6250,7 +6281,15 @@ components:
         count: {type: integer, format: int64}
         rows: {type: array, items: {$ref: "#/components/schemas/RecallRow"}}
         names: {$ref: "#/components/schemas/AnswerNames"}
-        known: {type: boolean, description: "Whether a move, a production record or a shipment names the lot."}
+        known: {type: boolean, description: "Whether a move, a production record, a receipt or a shipment names the lot."}
+        similar: {type: array, items: {$ref: "#/components/schemas/RecallLot"}, description: "The lots that an unknown lot may mean."}
+        receipts:
+          type: array
+          description: >-
+            The receipt lines of a lot that no other record names. Each has `key`, `receipt`, `status`, `supplier`, `received_at`, `item`,
+            `lot`, `received` and `unit`.
+          items: {type: object, additionalProperties: {type: string}}
+        unknown_customer: {$ref: "#/components/schemas/RecallCustomer"}
         lots: {type: array, items: {type: string}}
         customers: {type: array, items: {$ref: "#/components/schemas/RecallCustomer"}}
         balanced: {type: boolean, description: "Whether the lots have moves, and documents explain all of them."}

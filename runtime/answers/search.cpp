@@ -142,7 +142,7 @@ class Search final : public Question {
 
  private:
   // How a record matches, from best to worst: by its whole key, an indexed value, a scanned field,
-  // the text of a dead letter, the beginning of its key, or a part of its name.
+  // the text of a dead letter, the beginning of its key, or a part of its name or tracking numbers.
   enum class Match : std::uint8_t { key, index, field, rejected, prefix, part };
   // `index` is the name of the index or field that matched, or "".
   struct Hit {
@@ -212,7 +212,8 @@ class Search final : public Question {
                 };
                 // A quick substring test avoids parsing most documents. It is not reliable if the
                 // JSON has escapes, or for tracking numbers and the names in master data.
-                if (!is_master_data(collection) && !is_in("\\") && !is_in("tracking\"") &&
+                const bool may_be_tracked = !tracking_.empty() && is_in("tracking\"");
+                if (!is_master_data(collection) && !is_in("\\") && !may_be_tracked &&
                     std::ranges::none_of(spellings_, is_in))
                   return;
                 spend(fields.size() * stored.size());
@@ -240,7 +241,8 @@ class Search final : public Question {
       bool is_listed = has_tracking_number(value.text(), tracking_);
       value.items(
           [&](Raw one) { is_listed = is_listed || has_tracking_number(one.text(), tracking_); });
-      if (is_listed) return Match::field;
+      if (is_listed)
+        return as_tracking_number(value.text()) == tracking_ ? Match::field : Match::part;
     }
     const std::string text = value.text();
     if (text.empty()) return std::nullopt;

@@ -49,6 +49,8 @@ void Stock::plan_future_entries() {
   const auto note = [this, latest](std::string_view id, const record::Record& entry) {
     const auto time = time_of(Raw{entry.value.view()}["data"]["time"].text());
     if (!time || *time <= latest || entry.revision > revision_) return;
+    read_entry(entry);
+    if (holding_of(from_) == nullptr && holding_of(to_) == nullptr) return;
     keep(id.size());
     future_.emplace_back(id);
   };

@@ -224,7 +224,7 @@ Result<int> run_question(Run& run, const QuestionCommand& asked) {
   print_similar_lots(run, answer);
   // A recall sets `known` to false if no record names the lot.
   if (!flag_at(answer, "known", true) && flag_at(answer, "complete"))
-    return fail(Errc::not_found, "no move, production record or shipment names the lot '" +
+    return fail(Errc::not_found, "no move, production record, receipt or shipment names the lot '" +
                                      asked.query.at("lot") +
                                      (asked.query.contains("item") ? "' of this item" : "'") +
                                      ". Check its spelling");

@@ -6,6 +6,7 @@ import json
 import pathlib
 import shutil
 import time
+from unittest import mock
 
 from tests.system.answers.answers_test import Plant, cells, gaps, table
 from tests.system.lab.cases import run_tests
@@ -360,7 +361,8 @@ class Recalls(Plant):
         self.assertEqual((gaps(self.client.recall("批1")), gaps(self.client.stock())), ({"stopped_sources": ["wms"]}, {}))
         clerk = self.client_with(self.send("POST", "tokens", {"name": "clerk", "role": "reader", "collections": ["shipments"]})["token"])
         answer = clerk.search("S-9")
-        self.assertEqual((answer.rows, gaps(answer)), ([], {"dead_letters": ["shipments"], "stopped_sources": ["shipments"]}))
+        self.assertEqual((answer.rows, gaps(answer)), ([], {"dead_letters": ["shipments"], "stopped_sources": ["shipments"],
+                                                            "no_access": mock.ANY}))
         self.move("SUPPLIER", "A", 1, lot="5")
         self.assertIn("stopped_sources", gaps(self.client.search("5")))
         self.assertNotIn("dead_letters", gaps(self.client.recall("5")))

@@ -187,6 +187,8 @@ TEST_F(PartialAnswerTest, SearchFindsATrackingNumberHoweverItIsStored) {
   for (const char* text : {"SF12345678", "sf%20999", "JD42", "PO7"})
     EXPECT_EQ(found(text), "shipments S field;") << text;
   EXPECT_EQ(found("SF123") + found(http::percent_encode("批1234")), "");
+  put("shipments", "T", R"({"tracking":"1234"})");
+  EXPECT_EQ(found("1234"), "shipments T field;shipments S field;") << "a whole number comes first";
   hide_the_hub();
   EXPECT_THAT(csv("search?q=SF999&"), testing::ContainsRegex("INCOMPLETE: The token.*shipments"));
 }
