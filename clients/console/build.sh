@@ -1,5 +1,6 @@
 #!/bin/sh
-# Builds the web console into a directory. It needs only Debian's packages esbuild, node-react, node-react-dom and node-chart.js.
+# Builds the web console into a directory. It needs only Debian's packages esbuild, node-react, node-react-dom, node-chart.js and
+# node-dagre-layout.
 set -eu
 
 [ $# = 1 ] || { echo "usage: $0 OUTPUT_DIRECTORY" >&2 && exit 2; }

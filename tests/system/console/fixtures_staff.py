@@ -89,5 +89,6 @@ def staff_plant(lab):
         node = Cluster(lab.directory / "staff", nodes=1, build=lab.cluster.build, token=f"mst_bootstrp_{secrets.token_urlsafe(32)}")
         lab.stack.callback(node.stop)
         node.start(console_lab.PATIENCE_SECONDS)
-        lab.staff = {"origin": f"http://{node.endpoint(1)}", "tokens": fill_staff_plant(Api(node.endpoints, 60, token=node.token))}
+        tokens = fill_staff_plant(Api(node.endpoints, 60, token=node.token))
+        lab.staff = {"origin": f"http://{node.endpoint(1)}", "tokens": {**tokens, "Administrator": node.token}}
     return lab.staff

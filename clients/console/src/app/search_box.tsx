@@ -1,6 +1,7 @@
 // The search field in the top bar. The slash key focuses it.
 import { type KeyboardEvent, useEffect, useRef, useState } from 'react';
 import { useMayTrace } from '../api/identity';
+import { refreshAll } from '../api/polling';
 import { withoutSecrets } from '../base/format';
 import { href, navigate } from '../base/router';
 import { Icon } from '../ui/icon';
@@ -39,7 +40,8 @@ export function SearchBox({ pageNames }: { pageNames: PageName[] }) {
   ];
   const open = focused && wanted !== '';
   const choose = (address?: string) => {
-    if (address !== undefined) navigate(address);
+    if (address === location.hash) refreshAll();
+    else if (address !== undefined) navigate(address);
     setText('');
     setActive(0);
     document.querySelector('main')?.focus();

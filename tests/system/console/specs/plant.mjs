@@ -40,7 +40,7 @@ test('plant: stock on hand leaves out suppliers and customers, and a month ends 
   await page.getByRole('button', { name: '中文' }).click();
   assert.deepEqual(await download(page), {
     name: `库存现存量-${month}.csv`,
-    rows: [{ 物料: `'${item}`, 现存量: '100', 单位: '件', 库存时点: `截至 ${month} 期末（Asia/Shanghai）`, 物料名称: '' }],
+    rows: [{ 物料: `'${item}`, 现存量: '100', 单位: '件', 库存时点: `截至 ${month} 期末（Asia/Shanghai）`, 统计口径: '按业务时间', 物料名称: '' }],
   });
   await page.getByLabel('统计口径').selectOption('commit');
   await see(page, '没有库存');

@@ -2,14 +2,18 @@
 import type { ReactNode } from 'react';
 import {
   Card, Empty, Facts, Failure, Grid, LinkButton, Load, Mono, Notice, Page, Table,
-  formatDateTime, href, jsonItems, jsonFields, mayRead, useApi, useIdentity, useMayTrace,
+  formatDateTime, href, jsonItems, jsonFields, lookup, mayRead, useApi, useIdentity, useMayTrace,
 } from '../../kit';
 import { links } from '../integration/api';
 import { Gaps, useAnswer } from '../plant/answer';
-import { type Field, type Names, columnOf, filled, isZero, nameOf, quantityField, textsOf, useStandardFields } from '../plant/fields';
+import {
+  type Field, ItemAmount, type Names, columnOf, filled, isZero, nameOf, quantityField, textsOf, useStandardFields,
+} from '../plant/fields';
 import { usePlantTexts } from '../plant/texts';
+import { useUnit } from '../plant/units';
 import { type History, recordPath } from '../records/api';
-import { DueDate, type Line, type Order, OrderProgress, type Orders, type Shipment, amounts, today } from './order';
+import { Quantity, standardLedger } from '../stock/ledger';
+import { DueDate, type Line, type Move, type Order, OrderProgress, type Orders, type Shipment, amounts, today } from './order';
 import { useTexts } from './texts';
 
 interface Props {
@@ -50,7 +54,7 @@ function Head({ order, names, stored }: Props) {
 }
 
 function Lines({ order, names, stored }: Props) {
-  type Row = Line & Partial<Record<'description' | 'requested' | 'price' | 'amount', string>>;
+  type Row = Line & Partial<Record<'description' | 'requested' | 'price' | 'amount' | 'extension', string>>;
   const t = useTexts();
   const { named, unit } = useStandardFields();
   const written = (jsonItems(new Map(jsonFields(stored)).get('lines') ?? '[]') ?? []).map(textsOf);
@@ -64,6 +68,7 @@ function Lines({ order, names, stored }: Props) {
     { ...quantityField(t.amounts.quantity, 'quantity'), phone: 'figure' },
     { ...unit, phone: 'figure' },
     ...progress.map((amount) => quantityField(t.amounts[amount], amount)),
+    { title: t.shippedByErp, text: (row) => textsOf(row.extension ?? '{}').shipped, numeric: true },
     { title: t.requested, text: (row) => row.requested },
     { title: t.price, text: (row) => row.price, numeric: true },
     { title: t.amount, text: (row) => row.amount, numeric: true },
@@ -75,13 +80,19 @@ function Lines({ order, names, stored }: Props) {
   );
 }
 
-function Shipments({ rows }: { rows: Shipment[] }) {
+function Shipments({ order: { shipments: rows = [] }, names }: Props) {
   const t = useTexts();
+  const word = useUnit();
+  const goods = ({ lines }: Shipment) => lines?.map(({ item, quantity, unit }, index) => (
+    <ItemAmount key={index} item={item} names={names}><Quantity value={quantity || '?'} /> {word(unit, quantity)}</ItemAmount>
+  ));
   const titles = usePlantTexts().fields;
   const fields: Field<Shipment>[] = [
     { title: titles.shipment, text: (row) => row.shipment || row.key, link: ({ key }) => links.record('shipments', key), phone: 'title' },
     { ...useStandardFields().status, phone: 'figure' },
     { title: titles.shipped_at, text: (row) => formatDateTime(row.shipped_at) },
+    { title: t.tracking, text: (row) => row.tracking },
+    { title: titles.quantity, text: (row) => row.lines?.length, cell: goods, phone: 'line' },
   ];
   const empty = <Empty title={t.noShipments} />;
   return (
@@ -91,16 +102,39 @@ function Shipments({ rows }: { rows: Shipment[] }) {
   );
 }
 
+function Moves({ order: { moves: rows = [] }, names }: Props) {
+  const t = useTexts();
+  const titles = usePlantTexts().fields;
+  const { named, unit } = useStandardFields();
+  if (rows.length === 0) return null;
+  const change = (row: Move) => <Quantity signed value={row.quantity} />;
+  const fields: Field<Move>[] = [
+    { title: t.move, text: (row) => row.key, link: ({ key }) => links.record(standardLedger, key), phone: 'title' },
+    { title: t.moveKind, text: ({ kind }) => lookup(t.moveKinds, kind) ?? kind },
+    named('item', names),
+    { title: t.amounts.shipped, text: (row) => row.quantity, cell: change, numeric: true, phone: 'figure' },
+    { ...unit, phone: 'figure' },
+    { title: titles.shipment, text: (row) => row.shipment },
+    { title: t.moveTime, text: (row) => row.time && formatDateTime(row.time) },
+  ];
+  return (
+    <Card title={t.moves} note={t.movesNote}>
+      <Table label={t.moves} rows={rows} rowKey={(row) => row.key} columns={filled(fields, rows).map(columnOf)} />
+    </Card>
+  );
+}
+
 function Content(props: Props) {
   const t = useTexts();
   const seesShipments = mayRead(useIdentity(), 'shipments');
-  const { counted_as: copy, shipments = [] } = props.order;
+  const { counted_as: copy } = props.order;
   return (
     <>
       {copy && <Notice tone="neutral" actions={<LinkButton small href={href(['orders', copy])}>{copy}</LinkButton>}>{t.countedAs}</Notice>}
       <Head {...props} />
       <Lines {...props} />
-      {seesShipments && <Shipments rows={shipments} />}
+      {seesShipments && <Shipments {...props} />}
+      <Moves {...props} />
     </>
   );
 }

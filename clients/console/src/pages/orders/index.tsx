@@ -28,16 +28,21 @@ function useFilters(): Filters {
   return useMemo(() => ({ customer, item, status, from, to }), [customer, item, status, from, to]);
 }
 
-function FilterForm({ filters }: { filters: Filters }) {
-  const t = useTexts();
-  const plant = usePlantTexts();
+/** `typed` is what the form shows. The tabs apply it too, so that no visible filter is ignored. */
+function useDraft(filters: Filters) {
   const [draft, setDraft] = useState(filters);
   useEffect(() => setDraft(filters), [filters]);
+  return { draft, setDraft, typed: { ...draft, customer: draft.customer.trim(), item: draft.item.trim() } };
+}
+
+function FilterForm({ filters, draft, setDraft, typed }: { filters: Filters } & ReturnType<typeof useDraft>) {
+  const t = useTexts();
+  const plant = usePlantTexts();
   const field = (name: keyof Filters) => ({ value: draft[name], onChange: (value: string) => setDraft({ ...draft, [name]: value }) });
   const options = [{ value: '', label: plant.any }, ...statuses.map((value) => ({ value, label: plant.statuses[value] }))];
   return (
     <div className="filters">
-      <Form onSubmit={() => setQuery({ ...draft, customer: draft.customer.trim(), item: draft.item.trim(), after: '' })}>
+      <Form onSubmit={() => setQuery({ ...typed, after: '' })}>
         <TextField label={plant.fields.customer} placeholder={plant.any} {...field('customer')} />
         <TextField label={plant.fields.item} placeholder={plant.any} {...field('item')} />
         <TextField label={t.from} type="date" {...field('from')} />
@@ -65,6 +70,7 @@ function OrderList() {
   const t = useTexts();
   const plant = usePlantTexts();
   const filters = useFilters();
+  const form = useDraft(filters);
   const paging = usePaging();
   const { view = 'open' } = useRoute().query;
   const parameters = { ...filters, today: today(), ...(lookup(viewParameters, view) ?? { progress: view }) };
@@ -72,7 +78,7 @@ function OrderList() {
   const totals = useAnswer<Orders>('v1/orders', { ...filters, today: today(), count: true });
   const undated = page.data?.gaps.filter(({ code }) => code === 'unknown_due_dates') ?? [];
   const tabs = Object.entries(t.views).flatMap(([name, label]) => {
-    const tab = { label, href: href(['orders'], { ...filters, view: name }), current: name === view };
+    const tab = { label, href: href(['orders'], { ...form.typed, view: name }), current: name === view };
     const count = totals.data && countOf(name, totals.data);
     return count || tab.current || mainViews.includes(name) ? [{ ...tab, count }] : [];
   });
@@ -89,7 +95,7 @@ function OrderList() {
   return (
     <Page title={t.title} subtitle={<span className="wide-only">{t.subtitle}</span>}>
       <FoldedFilters chosen={Object.values({ ...filters, status: lookup(plant.statuses, filters.status) })}>
-        <FilterForm filters={filters} />
+        <FilterForm filters={filters} {...form} />
       </FoldedFilters>
       <Tabs label={t.progress} items={tabs} />
       <Card title={title} note={totals.data && t.count(countOf(view, totals.data))} of={page} actions={actions}>

@@ -6,7 +6,14 @@ import { useTexts } from './texts';
 export const amounts = ['quantity', 'shipped', 'cancelled', 'open'] as const;
 
 export type Line = Record<'line' | 'item' | 'unit' | typeof amounts[number], string>;
-export type Shipment = Record<'key' | 'shipment' | 'status' | 'shipped_at', string>;
+export type Goods = Record<'item' | 'quantity' | 'unit', string>;
+export type Move = Goods & Record<'key' | 'kind' | 'time' | 'shipment', string>;
+
+/** A node of an earlier release omits the optional fields. */
+export interface Shipment extends Record<'key' | 'shipment' | 'status' | 'shipped_at', string> {
+  tracking?: string;
+  lines?: Goods[];
+}
 
 export interface Order extends Record<'key' | 'order' | 'customer' | 'customer_reference' | 'ordered' | 'requested' | 'status', string> {
   progress: string;
@@ -17,6 +24,7 @@ export interface Order extends Record<'key' | 'order' | 'customer' | 'customer_r
   overdue: boolean;
   /** Only an order that was asked for by its key has these. */
   shipments?: Shipment[];
+  moves?: Move[];
   /** These keys link an order to its copy in the ERP, and back. */
   counted_as?: string;
   copy_of?: string;
@@ -31,10 +39,11 @@ export interface Orders extends Answer<Order> {
 /** Orders become overdue at the reader's midnight. */
 export const today = () => formatDate(new Date(now()));
 
-export function DueDate({ order: { due, overdue } }: { order: Order }) {
+export function DueDate({ order: { due, overdue, progress } }: { order: Order }) {
   const t = useTexts();
   const days = Math.round((Date.parse(today()) - Date.parse(due)) / 86_400_000);
   if (!due) return <Muted />;
+  if (overdue && progress === 'unknown') return <><time>{due}</time> <Badge tone="warning">{t.mayBeLate}</Badge></>;
   return <><time>{due}</time> {overdue && <Badge tone="critical">{days > 0 ? t.late(days) : t.views.overdue}</Badge>}</>;
 }
 

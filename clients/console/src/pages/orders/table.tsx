@@ -50,6 +50,7 @@ export function OrderDownload({ name, parameters }: { name: string; parameters: 
   const { fields } = usePlantTexts();
   const { named, status, unit } = useStandardFields();
   const gapLines = useGapLines();
+  const lateness = ({ progress }: Row) => (progress === 'unknown' ? t.mayBeLate : t.yes);
   const columns = (names: Names) => withNames<Row>([
     { title: fields.order, text: (row) => row.order || row.key },
     named('customer', names),
@@ -63,7 +64,7 @@ export function OrderDownload({ name, parameters }: { name: string; parameters: 
     ...amounts.map((amount) => quantityField(t.amounts[amount], amount)),
     unit,
     { title: t.due, text: (row) => row.due, date: true },
-    { title: t.views.overdue, text: (row) => (row.overdue ? t.yes : '') },
+    { title: t.views.overdue, text: (row) => (row.overdue ? lateness(row) : '') },
   ]);
   const load = async (signal: AbortSignal) => {
     try {

@@ -21,6 +21,8 @@ export const usePlantTexts = defineTexts(
         `These locations have no clear type, so they count as on hand: ${names}. Set their type in the locations collection.`,
       before_opening: (names: string) => `These entries are older than the opening stock. If it includes them, reverse them: ${names}.`,
       repeated_openings: (names: string) => `These positions have opening stock of several times. Reverse the outdated entries: ${names}.`,
+      future_entries: (names: string) =>
+        `These entries are dated in the future, so they are left out: ${names}. If a date is wrong, reverse the entry and post it again.`,
       unreadable_times: (names: string) => `These entries have no valid movement time, so their posting time was used: ${names}.`,
       unknown_progress: (names: string) => `The progress of these orders is unknown, so they count as open: ${names}.`,
       uncounted_shipments: (names: string) => `These orders have shipments that do not fit their lines: ${names}.`,
@@ -31,6 +33,7 @@ export const usePlantTexts = defineTexts(
       overdrawn_lots: (names: string) => `More of these lots left a place than had arrived there: ${names}.`,
       lots_at_suppliers: (names: string) => `These lots went to a supplier other than as a return, and did not come back: ${names}.`,
       shared_jobs: (names: string) => `These lots count, but may only have shared a production order with an affected lot: ${names}.`,
+      other_items: (names: string) => `These shipments count, but have the lot’s number with another item: ${names}.`,
       no_locations: (names: string) => `These ledgers have no location, so sources such as suppliers offset the stock: ${names}.`,
       unknown_locations: (names: string) => `These locations have no record, so they are left out: ${names}.`,
       untraced_lots: (names: string) => `These lots were used in production, but the lot of the product is unknown: ${names}.`,
@@ -61,7 +64,7 @@ export const usePlantTexts = defineTexts(
     statuses: {
       draft: 'Draft', confirmed: 'Confirmed', released: 'Released', partial: 'Partial', closed: 'Closed', cancelled: 'Cancelled',
       exception: 'Exception', requested: 'Requested', assigned: 'Assigned', picked: 'Picked', packed: 'Packed', shipped: 'Shipped',
-      delivered: 'Delivered',
+      delivered: 'Delivered', expected: 'Expected', received: 'Received', put_away: 'Put away',
     },
     lotStatuses: { unknown: 'Unknown', released: 'Released', hold: 'On hold', rejected: 'Rejected' },
     records: {
@@ -91,6 +94,7 @@ export const usePlantTexts = defineTexts(
       untyped_locations: (names) => `以下库位的类型不明确，已计入现存量：${names}。请在 locations 集合中设置其类型。`,
       before_opening: (names) => `以下分录早于期初库存。如果期初库存已包含它们，请将其冲销：${names}。`,
       repeated_openings: (names) => `以下库存有多个不同时间的期初分录，均已计入。请冲销过时的分录：${names}。`,
+      future_entries: (names) => `以下分录的业务时间在未来，因此未计入：${names}。如果日期有误，请冲销后重新过账。`,
       unreadable_times: (names) => `以下分录的业务时间无效，已改按过账时间统计：${names}。`,
       unknown_progress: (names) => `以下订单的进度未知，已按未结订单统计：${names}。`,
       uncounted_shipments: (names) => `以下订单有与订单行不符的发货：${names}。`,
@@ -101,6 +105,7 @@ export const usePlantTexts = defineTexts(
       overdrawn_lots: (names) => `以下批次从某处转出的数量多于转入的数量：${names}。`,
       lots_at_suppliers: (names) => `以下批次发给了供应商，既非退货，也未收回：${names}。`,
       shared_jobs: (names) => `以下批次已计入，但可能只是与受影响的批次同属一个生产订单：${names}。`,
+      other_items: (names) => `以下发货单已计入，其批次号相同，但物料不同：${names}。`,
       no_locations: (names) => `以下台账没有库位维度，因此供应商等来源会抵消库存：${names}。`,
       unknown_locations: (names) => `以下库位没有记录，因此未计入：${names}。`,
       untraced_lots: (names) => `以下批次已投入生产，但无法确定产出批次：${names}。`,
@@ -131,7 +136,7 @@ export const usePlantTexts = defineTexts(
     statuses: {
       draft: '草稿', confirmed: '已确认', released: '已下达', partial: '部分完成', closed: '已关闭', cancelled: '已取消',
       exception: '异常', requested: '待处理', assigned: '已分配', picked: '已拣货', packed: '已包装', shipped: '已发货',
-      delivered: '已送达',
+      delivered: '已送达', expected: '待到货', received: '已收货', put_away: '已上架',
     },
     lotStatuses: { unknown: '未知', released: '已放行', hold: '已冻结', rejected: '不合格' },
     records: {

@@ -17,6 +17,7 @@ export type Return = Movement & { time: string };
 export type Remainder = Goods & Record<'code' | 'document', string>;
 export type Total = Marked & Partial<Record<'item' | 'lot' | 'unit' | typeof places[number], string>>;
 export type Position = Goods & { place: 'on_hand' | 'in_transit' | 'in_production'; location?: string; production_order?: string };
+export type Receipt = Lot & Record<'key' | 'receipt' | 'status' | 'supplier' | 'received_at' | 'received' | 'unit', string>;
 export type Link = Lot & Marked & Record<'from_item' | 'from_lot' | 'via' | 'document', string>;
 
 export interface Customer extends Marked {
@@ -33,6 +34,8 @@ export interface Recall extends Answer<Line> {
   balanced?: boolean;
   lots: string[];
   customers: Customer[];
+  /** The goods that went to nobody known. Its code is empty. */
+  unknown_customer?: Customer;
   totals?: Total[];
   returns?: Return[];
   remainders?: Remainder[];
@@ -41,11 +44,19 @@ export interface Recall extends Answer<Line> {
   /** The relabels that led to the requested lots. */
   sources?: Link[];
   stock?: Position[];
+  /** Only a lot that no other record names has them. */
+  receipts?: Receipt[];
+  /** The lots that the question for an unknown lot may have meant. */
+  similar?: Lot[];
 }
 
 export interface Props {
   lot: string;
   recall: Recall;
+  /** The time at which the answer arrived. */
+  at: number;
 }
+
+export const allCustomers = ({ unknown_customer: unknown, customers }: Recall) => (unknown ? [unknown, ...customers] : customers);
 
 export const lotKey = ({ item, lot }: Partial<Lot>) => JSON.stringify([item, lot]);

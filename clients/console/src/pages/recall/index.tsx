@@ -1,12 +1,14 @@
 // #/recall?lot=<lot>&item=<item>: where a lot and its products went.
 import { useState } from 'react';
 import {
-  Button, Card, Empty, Form, LinkButton, Load, Notice, Page, TextField, href, refreshAll, setQuery, useMayTrace, useRoute, withoutSecrets,
+  Button, Card, Empty, Form, LinkButton, Load, Notice, Page, Row, TextField,
+  href, now, refreshAll, setQuery, useMayTrace, useRoute, withoutSecrets,
 } from '../../kit';
 import { Gaps, useAnswer } from '../plant/answer';
+import { nameOf } from '../plant/fields';
 import type { Props, Recall } from './answer';
 import { splitGaps } from './doubts';
-import { Customers, Remainders, Returns, Shipments, Stock, Totals } from './lists';
+import { Customers, Receipts, Remainders, Returns, Shipments, Stock, Totals } from './lists';
 import { Path } from './path';
 import { useTexts } from './texts';
 
@@ -33,6 +35,7 @@ function Lists(props: Props) {
       {gaps.length + remainders.length === 0 && <Notice tone={balanced ? 'ok' : 'neutral'}>{balanced ? t.balanced : t.unbalanced}</Notice>}
       <ItemChoice {...props} />
       <Path {...props} />
+      <Receipts {...props} />
       <Customers {...props} />
       <Totals {...props} />
       <Stock {...props} />
@@ -43,16 +46,27 @@ function Lists(props: Props) {
   );
 }
 
-function Result({ lot, item }: { lot: string; item: string }) {
+function UnknownLot({ lot, recall: { similar = [], gaps, names } }: Props) {
   const t = useTexts();
+  if (similar.length === 0 && gaps.some(({ code }) => code === 'no_access')) return null;
+  if (similar.length === 0) return <Card><Empty title={t.unknown(lot)}>{t.unknownAdvice}</Empty></Card>;
+  const buttons = similar.map((one, index) => (
+    <LinkButton key={index} href={href(['recall'], one)}>
+      {[one.lot, one.item, nameOf(names, 'item', one.item)].filter(Boolean).join(' · ')}
+    </LinkButton>
+  ));
+  return <Card><Empty title={t.inexact} action={<Row>{buttons}</Row>}>{t.inexactAdvice}</Empty></Card>;
+}
+
+function Result({ lot, item }: { lot: string; item: string }) {
   const loaded = useAnswer<Recall>('v1/recall', { lot, item: item || undefined });
-  const unknown = <Card><Empty title={t.unknown(lot)}>{t.unknownAdvice}</Empty></Card>;
+  const View = loaded.data?.known ? Lists : UnknownLot;
   return (
     <Load of={loaded}>
       {(recall) => (
         <>
           <Warnings recall={recall} />
-          {recall.known ? <Lists lot={lot} recall={recall} /> : !recall.gaps.some(({ code }) => code === 'no_access') && unknown}
+          <View lot={lot} recall={recall} at={loaded.at ?? now()} />
         </>
       )}
     </Load>
@@ -83,7 +97,7 @@ export default function RecallPage() {
   return (
     <Page title={t.title} subtitle={<span className="wide-only">{t.subtitle}</span>} actions={lot && trace}>
       <LotForm key={`${lot} ${item}`} lot={lot} item={item} />
-      {lot && <Result lot={lot} item={item} />}
+      {lot ? <Result lot={lot} item={item} /> : <Card><Empty title={t.noLot} /></Card>}
     </Page>
   );
 }

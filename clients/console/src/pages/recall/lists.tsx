@@ -1,6 +1,6 @@
 // The lists of a recall. Each has its own download.
 import type { ReactNode } from 'react';
-import { Card, type Csv, Download, Empty, Table, formatDateTime, href, lookup, mayRead, toCsv, useIdentity } from '../../kit';
+import { Badge, Card, type CsvColumn, Download, Empty, Table, formatDateTime, href, lookup, mayRead, toCsv, useIdentity } from '../../kit';
 import { useGapLines } from '../plant/answer';
 import { type Field, ItemAmount, columnOf, filled, isZero, quantityField, useStandardFields, withNames } from '../plant/fields';
 import { usePlantTexts } from '../plant/texts';
@@ -8,7 +8,8 @@ import { useUnit } from '../plant/units';
 import { recordHref } from '../records/api';
 import { Quantity, standardLedger, stockHref } from '../stock/ledger';
 import {
-  type Customer, type Goods, type Line, type Movement, type Position, type Props, type Remainder, type Return, type Total, lotKey, places,
+  type Customer, type Goods, type Line, type Movement, type Position, type Props, type Receipt, type Remainder, type Return, type Total,
+  allCustomers, lotKey, places,
 } from './answer';
 import { useDoubtField } from './doubts';
 import { useTexts } from './texts';
@@ -20,14 +21,20 @@ interface ListProps<T> extends Props {
   fields: Field<T>[];
   /** Without it, an empty list is left out. */
   empty?: ReactNode;
-  /** Writes a file that has other rows than the table. */
-  file?: (missing: string[]) => Csv;
+  /** The content of a file that differs from the table. */
+  file?: { rows: T[]; fields: Field<T>[] };
 }
 
-function List<T>({ lot, recall, title, note, rows, fields, empty, file }: ListProps<T>) {
+function List<T>({ lot, recall, at, title, note, rows, fields, empty, file = { rows, fields } }: ListProps<T>) {
+  const t = useTexts();
   const missing = useGapLines()(recall.gaps);
   if (rows.length === 0 && !empty) return null;
-  const load = () => file?.(missing) ?? toCsv(rows, withNames(fields), missing);
+  const question: CsvColumn<T>[] = [
+    { title: t.recalledLot, text: () => lot },
+    { title: t.recalledItem, text: () => recall.requested?.map(({ item }) => item).join(', ') },
+    { title: t.answeredAt, text: () => formatDateTime(at), date: 'local' },
+  ];
+  const load = () => toCsv(file.rows, [...withNames(file.fields), ...question], missing);
   const columns = filled(fields, rows).map(columnOf);
   return (
     <Card title={title} note={note} actions={<Download name={`${lot}-${title}`} load={load} />}>
@@ -37,6 +44,7 @@ function List<T>({ lot, recall, title, note, rows, fields, empty, file }: ListPr
 }
 
 const search = (q?: string) => href(['search'], { q });
+const stockOf = ({ item = '', lot = '' }: Total) => stockHref(['item', item], ['lot', lot]);
 
 function useFields(recall: Props['recall']) {
   const { names } = recall;
@@ -64,20 +72,23 @@ export function Customers(props: Props) {
     </ItemAmount>
   ));
   const count: Field<Customer> = { title: t.shipmentCount, text: (row) => row.shipments, numeric: true };
-  const fields: Field<Customer>[] = [
-    { ...customer, phone: 'title' },
-    { title: t.received, text: (row) => row.totals?.length, cell: received, phone: 'line' },
-    count,
-    doubt,
-  ];
-  const file = (missing: string[]) => {
-    const rows = customers.flatMap((row) => (row.totals?.length ? row.totals : [{}]).map((total) => ({ ...row, ...total })));
-    const quantities = places.slice(0, 2).map((place) => quantityField(t.places[place], place));
-    return toCsv(rows, withNames<Customer & Total>([customer, count, item, ...quantities, unit, doubt]), missing);
+  const rows = allCustomers(props.recall);
+  const known = columnOf<Customer>({ ...customer, name: undefined }).cell;
+  const who: Field<Customer> = {
+    ...customer,
+    text: (row) => row.customer || t.unknownCustomer,
+    cell: (row) => (row.customer ? known(row) : <Badge tone="warning">{t.unknownCustomer}</Badge>),
+    phone: 'title',
+  };
+  const goods: Field<Customer> = { title: t.received, text: (row) => row.totals?.length, cell: received, phone: 'line' };
+  const fields = [who, goods, count, doubt];
+  const file = {
+    rows: rows.flatMap((row) => (row.totals?.length ? row.totals : [{}]).map((total) => ({ ...row, ...total }))),
+    fields: [who, count, item, ...places.slice(0, 2).map((place) => quantityField(t.places[place], place)), unit, doubt],
   };
   const empty = <Empty title={gaps.length > 0 ? t.noneFound : t.notShipped} />;
   const note = t.count(customers.length);
-  return <List {...props} title={t.customers} note={note} rows={customers} fields={fields} file={file} empty={empty} />;
+  return <List<Customer & Total> {...props} title={t.customers} note={note} rows={rows} fields={fields} file={file} empty={empty} />;
 }
 
 export function Totals(props: Props) {
@@ -97,7 +108,7 @@ export function Totals(props: Props) {
   };
   const origin = { title: t.origin, text: (row: Total) => (isRequested(row) ? '' : originOf(row)) };
   const fields: Field<Total>[] = [
-    { ...lot, name: origin, link: (row) => (seesStock ? stockHref('lot', row.lot ?? '') : search(row.lot)), phone: 'title' },
+    { ...lot, name: origin, link: (row) => (seesStock ? stockOf(row) : search(row.lot)), phone: 'title' },
     { ...item, phone: 'line' },
     // Only the ledger knows the other places, and a zero would claim that nothing is there.
     ...places.filter((place) => seesStock || place === 'shipped').map((place) => quantityField(t.places[place], place)),
@@ -111,14 +122,31 @@ export function Stock(props: Props) {
   const t = useTexts();
   const { lot, item, amount, location } = useFields(props.recall);
   const fields: Field<Position>[] = [
-    { ...lot, link: (row) => stockHref('lot', row.lot), phone: 'title' },
+    { ...lot, link: stockOf, phone: 'title' },
     { ...item, phone: 'line' },
     { title: t.place, text: (row) => t.places[row.place] },
     location,
     { title: t.productionOrder, text: (row) => row.production_order, link: (row) => search(row.production_order) },
     ...amount,
   ];
-  return <List {...props} title={t.stock} rows={props.recall.stock ?? []} fields={fields} />;
+  const { stock = [], totals = [] } = props.recall;
+  const isCounted = totals.some((total) => total.on_hand !== undefined);
+  return <List {...props} title={t.stock} rows={stock} fields={fields} empty={<Empty title={isCounted ? t.noStock : t.unknownStock} />} />;
+}
+
+export function Receipts(props: Props) {
+  const t = useTexts();
+  const { status, item, unit, titles } = useFields(props.recall);
+  const fields: Field<Receipt>[] = [
+    { title: t.document, text: (row) => row.receipt, link: ({ key }) => recordHref({ collection: 'receipts', key }), phone: 'title' },
+    { title: t.supplier, text: (row) => row.supplier },
+    item,
+    { ...quantityField(titles.quantity, 'received'), phone: 'figure' },
+    { ...unit, phone: 'figure' },
+    status,
+    { title: t.receivedAt, text: (row) => row.received_at && formatDateTime(row.received_at), date: 'local' },
+  ];
+  return <List {...props} title={t.receipts} rows={props.recall.receipts ?? []} fields={fields} />;
 }
 
 export function Remainders(props: Props) {

@@ -1,7 +1,7 @@
 // #/search?q=<text>: finds records by number, name or barcode, and leads to their stock, orders, recall or trace.
 import { useState } from 'react';
 import {
-  Button, Card, Download, Empty, Form, LinkButton, Load, type Loaded, Notice, Page, Table, TextField,
+  Button, Card, Disclosure, Download, Empty, Form, LinkButton, Load, type Loaded, Notice, Page, Table, TextField,
   formatDateTime, get, href, jsonFields, jsonItems, lookup, mayRead, query, refreshAll, setQuery, toCsv,
   useIdentity, useMayTrace, useRoute, withoutSecrets,
 } from '../../kit';
@@ -25,7 +25,7 @@ interface Hit extends RecordName {
 
 /** The most hits that the node returns for one collection. */
 const hitsMax = 1000;
-const shortcutsMax = 8;
+const shortcutsShown = 8;
 
 /** Like the node, this ignores the case and the full-width forms of Chinese input methods. */
 const capitals = (text: string) => text.normalize('NFKC').toUpperCase();
@@ -51,7 +51,7 @@ function Shortcuts({ text, hits }: { text: string; hits: Hit[] }) {
     return [...labels];
   };
   const stock = (field: string, found: [string, string][], label: (what: string) => string) =>
-    (mayRead(identity, standardLedger) ? found.map(([code, what]) => ({ label: label(what), address: stockHref(field, code) })) : []);
+    (mayRead(identity, standardLedger) ? found.map(([code, what]) => ({ label: label(what), address: stockHref([field, code]) })) : []);
   const customers = mayRead(identity, 'orders') ? meant('customer', 'parties', 'party') : [];
   const lots = meant('lot');
   const shortcuts = [
@@ -60,10 +60,17 @@ function Shortcuts({ text, hits }: { text: string; hits: Hit[] }) {
     ...customers.map(([customer, who]) => ({ label: t.orders(who), address: href(['orders'], { customer }) })),
     ...stock('item', meant('item', 'items'), t.stockOf),
     ...stock('location', meant('location', 'locations'), t.stockIn),
-  ].slice(0, shortcutsMax);
+  ];
   if (shortcuts.length === 0) return null;
   const buttons = shortcuts.map(({ label, address }) => <LinkButton key={address} kind="primary" href={address}>{label}</LinkButton>);
-  return <div className="row plant-shortcuts">{buttons}</div>;
+  const row = (some: typeof buttons) => <div className="row plant-shortcuts">{some}</div>;
+  const rest = buttons.slice(shortcutsShown);
+  return (
+    <>
+      {row(buttons.slice(0, shortcutsShown))}
+      {rest.length > 0 && <Disclosure summary={t.moreShortcuts(rest.length)}>{row(rest)}</Disclosure>}
+    </>
+  );
 }
 
 function TraceVerdict({ trace: { key, status, verdict } }: { trace: Trace }) {

@@ -16,9 +16,11 @@ export const useTexts = defineTexts(
     indexes: {
       customer_reference: 'Customer’s reference', sales_order: 'Sales order', supplier: 'Supplier', receipt: 'Goods receipt',
       name: 'Name', description: 'Description', gtin: 'Barcode', gln: 'GLN', tracking: 'Tracking number', delivery_note: 'Delivery note',
+      more_tracking: 'Tracking number',
     },
     changed: 'Changed',
     more: 'Show more',
+    moreShortcuts: (count: number) => plural(count, 'more link'),
     none: (text: string) => `No record was found for ${text}`,
     noneAdvice: 'Enter a number as it appears on the document, a whole barcode, or part of a name.',
     orders: (customer: string) => `Open orders of ${customer}`,
@@ -41,9 +43,11 @@ export const useTexts = defineTexts(
     indexes: {
       customer_reference: '客户单号', sales_order: '销售订单号', supplier: '供应商', receipt: '收货单号',
       name: '名称', description: '描述', gtin: '条码', gln: 'GLN', tracking: '运单号', delivery_note: '送货单号',
+      more_tracking: '运单号',
     },
     changed: '修改时间',
     more: '显示更多',
+    moreShortcuts: (count) => `其余 ${formatNumber(count)} 个链接`,
     none: (text) => `没有找到与 ${text} 匹配的记录`,
     noneAdvice: '请输入单据上的编号、完整的条码，或名称的一部分。',
     orders: (customer) => `${customer} 的未结订单`,

@@ -3,7 +3,7 @@ import { Card, Download, Empty, FoldedFilters, Load, Pager, Status, Table, csvFr
 import { columnOf } from '../plant/fields';
 import { useScan } from '../records/scan';
 import { type Balance, type Ledger, Quantity, apiFilters, valueOf } from './ledger';
-import { EntriesButton, type Selection, SelectionForm, useDimensionField, useSelection } from './selection';
+import { EntriesButton, type Selection, SelectionForm, useDimensionField, useDraft, useSelection } from './selection';
 import { useTexts } from './texts';
 
 const pageSize = 50;
@@ -32,6 +32,7 @@ export function Balances({ ledger }: { ledger: Ledger }) {
   const paging = usePaging();
   const selection = useSelection(ledger, ledger.dimensions);
   const { filters, by } = selection;
+  const form = useDraft(selection);
   const path = url`v1/collections/${ledger.name}/balances`;
   const parameters = { ...apiFilters(filters), by: by.length < ledger.dimensions.length ? by.join() : undefined };
   const page = useScan<Balance>(path, { field: 'balances', parameters, wanted: pageSize, after: paging.after, every: 10_000 });
@@ -43,7 +44,7 @@ export function Balances({ ledger }: { ledger: Ledger }) {
       actions={<Download name={`${ledger.name}-${t.balances}`} load={(signal) => csvFromNode(path, parameters, signal)} />}
     >
       <FoldedFilters chosen={filters.map(([, value]) => value)}>
-        <SelectionForm selection={selection} dimensions={ledger.dimensions} />
+        <SelectionForm selection={selection} form={form} dimensions={ledger.dimensions} />
       </FoldedFilters>
       <Load of={page}>
         {({ rows: balances, next, searching }) => (

@@ -10,7 +10,8 @@ import { type Authored, useAuthorColumn } from '../records/author';
 import { Preview } from '../records/list';
 import { type Scan, useScan } from '../records/scan';
 import {
-  type BalancePage, type Filters, type Ledger, Quantity, apiFilters, balancesPath, useDimensionTitle, useFilters, useLedgerTitle,
+  type Balance, type BalancePage, type Filters, type Ledger, Quantity,
+  apiFilters, balancesPath, useDimensionTitle, useFilters, useLedgerTitle,
 } from './ledger';
 import { useTexts } from './texts';
 
@@ -71,7 +72,7 @@ function EntryTable({ ledger, filters, scan }: { ledger: Ledger; filters: Filter
       pageSize={25}
       rowKey={(row) => row.id}
       columns={[
-        { title: t.time, cell: (row) => <Time at={row.time} /> },
+        { title: t.bases.commit, cell: (row) => <Time at={row.time} /> },
         { title: t.entry, cell: (row) => link(row.id), phone: 'title' },
         ...open.filter((name) => name !== 'unit').map(dimension),
         { title: t.from, cell: (row) => end(row.entry.from) },
@@ -84,29 +85,27 @@ function EntryTable({ ledger, filters, scan }: { ledger: Ledger; filters: Filter
   );
 }
 
-function Position({ ledger, filters }: { ledger: Ledger; filters: Filters }) {
+export function Figure({ filters, balances }: { filters: Filters; balances: Balance[] }) {
   const t = useTexts();
   const titleOf = useDimensionTitle();
   const unit = useUnit();
+  return (
+    <dl className="stock-position">
+      {filters.map(([name, value]) => <div key={name}><dt>{titleOf(name)}</dt><dd><Mono>{value}</Mono></dd></div>)}
+      <div>
+        <dt>{t.balance}</dt>
+        {balances.map((row, index) => <dd key={index}><Quantity value={row.quantity} /> {unit(row.unit, row.quantity)}</dd>)}
+        {balances.length === 0 && <dd><Quantity value="0" /></dd>}
+      </div>
+    </dl>
+  );
+}
+
+function Position({ ledger, filters }: { ledger: Ledger; filters: Filters }) {
   // Quantities in different units are never added.
   const by = ledger.dimensions.filter((name) => name === 'unit' || new Map(filters).has(name));
   const total = useApi<BalancePage>(balancesPath(ledger, filters, by, { limit: 1000 }), { every: 0, local: true });
-  return (
-    <Card>
-      <Load of={total}>
-        {({ balances }) => (
-          <dl className="stock-position">
-            {filters.map(([name, value]) => <div key={name}><dt>{titleOf(name)}</dt><dd><Mono>{value}</Mono></dd></div>)}
-            <div>
-              <dt>{t.balance}</dt>
-              {balances.map((row, index) => <dd key={index}><Quantity value={row.quantity} /> {unit(row.unit, row.quantity)}</dd>)}
-              {balances.length === 0 && <dd><Quantity value="0" /></dd>}
-            </div>
-          </dl>
-        )}
-      </Load>
-    </Card>
-  );
+  return <Card><Load of={total}>{({ balances }) => <Figure filters={filters} balances={balances} />}</Load></Card>;
 }
 
 export function Entries({ ledger }: { ledger: Ledger }) {

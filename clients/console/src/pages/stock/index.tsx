@@ -5,6 +5,7 @@ import { Balances } from './balances';
 import { Entries } from './entries';
 import { type Ledger, standardLedger, useLedgerTitle } from './ledger';
 import { OnHand, holdsStock } from './on_hand';
+import { PastEntries } from './past_entries';
 import './stock.css';
 import { useTexts } from './texts';
 
@@ -28,12 +29,12 @@ function NoLedger({ others }: { others: boolean }) {
 
 export default function StockPage() {
   const t = useTexts();
-  const [wanted, view] = useRoute().parts;
+  const { parts: [wanted, view], query: { at } } = useRoute();
   const titleOf = useLedgerTitle();
   const collections = useCollections();
   const ledgers = ledgersIn(collections.data ?? []);
   const ledger = wanted ? ledgers.find(({ name }) => name === wanted) : ledgers[0];
-  if (ledger && view === 'entries') return <Entries ledger={ledger} />;
+  if (ledger && view === 'entries') return at ? <PastEntries ledger={ledger} /> : <Entries ledger={ledger} />;
   const View = ledger && holdsStock(ledger) ? OnHand : Balances;
   const tabs = ledgers.map(({ name }) => ({ label: titleOf(name), href: href(['stock', name]), current: name === ledger?.name }));
   return (

@@ -29,8 +29,8 @@ export const filterParameter = (dimension: string) => `d.${dimension}`;
 export const addressFilters = (filters: Filters) => Object.fromEntries(filters.map(([name, value]) => [filterParameter(name), value]));
 export const apiFilters = (filters: Filters) => Object.fromEntries(filters.map(([name, value]) => [`dimensions[${name}]`, value]));
 
-/** The address of the stock of one item, lot or location in the standard ledger. */
-export const stockHref = (dimension: string, value: string) => href(['stock', standardLedger], addressFilters([[dimension, value]]));
+/** The address of the stock of an item, a lot or a location in the standard ledger. */
+export const stockHref = (...filters: Filters) => href(['stock', standardLedger], addressFilters(filters));
 
 export function useLedgerTitle(): (name: string) => string {
   const t = useTexts();

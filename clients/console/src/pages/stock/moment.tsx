@@ -1,6 +1,6 @@
 // Chooses the time of a stock list: now, or the end of a month or a day.
 import { useEffect, useState } from 'react';
-import { Button, Form, SelectField, TextField, formatDate, localZone, now, setQuery, useRoute } from '../../kit';
+import { Button, Form, type Parameters, SelectField, TextField, formatDate, localZone, lookup, now, useRoute } from '../../kit';
 import { useTexts } from './texts';
 
 const monthsOffered = 24;
@@ -11,7 +11,14 @@ export function useMoment(): { at?: string; zone?: string; basis?: string } {
   return at ? { at, zone, basis } : {};
 }
 
-export function MomentForm() {
+/** The columns with which a file of the past states its time and its basis. */
+export function useMomentColumns(): { title: string; text: () => string }[] {
+  const t = useTexts();
+  const { at, zone = '', basis = 'business' } = useMoment();
+  return at ? [{ title: t.asOf, text: () => t.endOf(at, zone) }, { title: t.basis, text: () => lookup(t.bases, basis) ?? basis }] : [];
+}
+
+export function MomentForm({ choose }: { choose: (changes: Parameters) => void }) {
   const t = useTexts();
   const { at = '', zone = localZone(), basis = 'business' } = useMoment();
   const [day, setDay] = useState(at);
@@ -30,9 +37,9 @@ export function MomentForm() {
   const bases = Object.entries(t.bases).map(([value, label]) => ({ value, label }));
   return (
     <div className="filters">
-      <Form onSubmit={() => setQuery({ at: day, zone })}>
-        <SelectField label={t.asOf} value={at} options={options} onChange={(value) => setQuery({ at: value, zone: value && zone })} />
-        {at !== '' && <SelectField label={t.basis} value={basis} options={bases} onChange={(value) => setQuery({ basis: value })} />}
+      <Form onSubmit={() => choose({ at: day, zone })}>
+        <SelectField label={t.asOf} value={at} options={options} onChange={(value) => choose({ at: value, zone: value && zone })} />
+        {at !== '' && <SelectField label={t.basis} value={basis} options={bases} onChange={(value) => choose({ basis: value })} />}
         {isDay && <TextField type="date" label={t.day} value={day} onChange={setDay} />}
         {isDay && <Button submit>{t.show}</Button>}
       </Form>

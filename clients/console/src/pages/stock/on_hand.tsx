@@ -1,14 +1,16 @@
 // The stock in the plant's own locations, now or in the past.
 import {
   Button, Card, CheckField, Download, Empty, FoldedFilters, LinkButton, Load, Table,
-  formatDateTime, href, lookup, now, setQuery, toCsv, useRoute,
+  formatDateTime, href, lookup, now, toCsv, useRoute,
 } from '../../kit';
 import { type Answer, Gaps, SearchInstead, useAnswer, useGapLines } from '../plant/answer';
 import { type Field, type Names, columnOf, nameOf, quantityField, useStandardFields, withNames } from '../plant/fields';
 import { usePlantTexts } from '../plant/texts';
 import { type Balance, type Ledger, apiFilters, useLedgerTitle } from './ledger';
-import { MomentForm, useMoment } from './moment';
-import { EntriesButton, type Selection, SelectionForm, addressOf, positionOf, useDimensionField, useSelection } from './selection';
+import { MomentForm, useMoment, useMomentColumns } from './moment';
+import {
+  EntriesButton, type Selection, SelectionForm, addressOf, positionOf, useDimensionField, useDraft, useSelection,
+} from './selection';
 import { useTexts } from './texts';
 
 interface Stock extends Answer<Balance> {
@@ -46,13 +48,14 @@ function useFields(selection: Selection, quantityTitle: string, names: Names): F
 function Choices({ selection }: { selection: Selection }) {
   const t = useTexts();
   const { ledger, filters, rest } = selection;
+  const form = useDraft(selection);
   const option = (name: string, value: string, label: string) => (
-    <CheckField label={label} checked={rest[name] === value} onChange={(on) => setQuery({ [name]: on ? value : undefined })} />
+    <CheckField label={label} checked={rest[name] === value} onChange={(on) => form.choose({ [name]: on ? value : undefined })} />
   );
   return (
     <FoldedFilters chosen={filters.map(([, value]) => value)}>
-      <MomentForm />
-      <SelectionForm selection={selection} dimensions={ledger.dimensions.filter((name) => name !== 'unit')}>
+      <MomentForm choose={form.choose} />
+      <SelectionForm selection={selection} form={form} dimensions={ledger.dimensions.filter((name) => name !== 'unit')}>
         {hasUnits(ledger) && option('units', 'base', t.baseUnits)}
         {isLocated(selection) && option('all', 'true', t.allLocations)}
       </SelectionForm>
@@ -60,15 +63,15 @@ function Choices({ selection }: { selection: Selection }) {
   );
 }
 
-/** A total leads to its locations, and the current stock of a location leads to its entries in all units. */
+/** A total leads to its locations, and the stock of a location leads to its entries in all units. */
 function Details({ selection, row }: { selection: Selection; row: Balance }) {
   const t = useTexts();
-  const { by, rest } = selection;
+  const { by } = selection;
   if (!isLocated(selection)) {
     const address = addressOf({ ...selection, filters: positionOf(selection, row), by: [...by, 'location'] });
     return <LinkButton small href={address}>{t.locations}</LinkButton>;
   }
-  return rest.at ? null : <EntriesButton selection={selection} row={row} />;
+  return <EntriesButton selection={selection} row={row} />;
 }
 
 export function OnHand({ ledger }: { ledger: Ledger }) {
@@ -90,10 +93,12 @@ export function OnHand({ ledger }: { ledger: Ledger }) {
   const fields = useFields(selection, isBalance ? t.balance : t.onHand, stock.data?.names);
   const title = isBalance ? t.balances : t.stockOnHand;
   const asOf = moment.at ? t.endOf(moment.at, moment.zone ?? '') : formatDateTime(stock.at ?? now());
+  const past = useMomentColumns();
+  const when = moment.at ? past : [{ title: t.asOf, text: () => asOf, date: 'local' as const }];
   const file = ({ rows, gaps }: Stock) => (
     <Download
       name={`${title}-${moment.at ?? asOf.slice(0, 10)}`}
-      load={() => toCsv(rows, withNames([...fields, { title: t.asOf, text: () => asOf, date: !moment.at && 'local' }]), gapLines(gaps))}
+      load={() => toCsv(rows, withNames([...fields, ...when]), gapLines(gaps))}
     />
   );
   const search = <SearchInstead texts={filters.map(([, value]) => value)} />;

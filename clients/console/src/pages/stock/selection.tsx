@@ -1,6 +1,6 @@
 // Chooses the rows of a ledger's view: filters and grouping by any dimension.
 import { type ReactNode, useEffect, useState } from 'react';
-import { Button, CheckField, Form, LinkButton, Mono, type Parameters, TextField, href, navigate, useRoute } from '../../kit';
+import { Button, CheckField, Form, LinkButton, Mono, type Parameters, TextField, href, navigate, setQuery, useRoute } from '../../kit';
 import type { Field } from '../plant/fields';
 import { usePlantTexts } from '../plant/texts';
 import { type Balance, type Filters, type Ledger, addressFilters, useDimensionTitle, useFilters, valueOf } from './ledger';
@@ -36,7 +36,7 @@ export function positionOf({ by, filters }: Selection, row: Balance): Filters {
 }
 
 export function EntriesButton({ selection, row }: { selection: Selection; row: Balance }) {
-  const address = href(['stock', selection.ledger.name, 'entries'], addressFilters(positionOf(selection, row)));
+  const address = href(['stock', selection.ledger.name, 'entries'], { ...addressFilters(positionOf(selection, row)), ...selection.rest });
   return <LinkButton small href={address}>{useTexts().entries}</LinkButton>;
 }
 
@@ -54,15 +54,27 @@ export function useDimensionField(selection: Selection): (name: string) => Field
   });
 }
 
-export function SelectionForm({ selection, dimensions, children }: { selection: Selection; dimensions: string[]; children?: ReactNode }) {
-  const t = useTexts();
-  const plant = usePlantTexts();
-  const titleOf = useDimensionTitle();
-  const { ledger, filters, by } = selection;
+/** `typed` is what the filter fields show. Every other choice applies it too, so that no typed filter is lost. */
+export function useDraft({ filters }: Selection) {
   const [draft, setDraft] = useState(filters);
   useEffect(() => setDraft(filters), [filters]);
   // Pasted text often ends with a space. A value from the address is exact.
   const typed = draft.map(([name, value]): Filters[number] => [name, new Map(filters).get(name) === value ? value : value.trim()]);
+  return { draft, setDraft, typed, choose: (changes: Parameters) => setQuery({ ...addressFilters(typed), ...changes }) };
+}
+
+interface FormProps {
+  selection: Selection;
+  form: ReturnType<typeof useDraft>;
+  dimensions: string[];
+  children?: ReactNode;
+}
+
+export function SelectionForm({ selection, form: { draft, setDraft, typed }, dimensions, children }: FormProps) {
+  const t = useTexts();
+  const plant = usePlantTexts();
+  const titleOf = useDimensionTitle();
+  const { ledger, filters, by } = selection;
   const apply = (change: Partial<Selection>) => navigate(addressOf({ ...selection, filters: typed, ...change }));
   const group = (dimension: string, kept: boolean) => {
     apply({ by: dimensions.filter((name) => (name === dimension ? kept : by.includes(name))) });
