@@ -190,29 +190,30 @@ class Planner {
     effect("adapters_verify",
            "look up each pending outbound operation in the external system before sending it");
   }
-  // Warns about durable actors that may process the records they follow a second time after the
+  // Finds durable actors that may process the records they follow a second time after the
   // move. An actor kind stores its position in the change feed in two rows: a local row in
   // "hub-service-positions", and a replicated row in "hub-follows"
   // (runtime/actor/follow_position.hpp). The peer can continue from that position only if the
   // replicated row exists and the peer's cluster version supports it.
-  void warn_of_followers() {
-    for (const std::string& kind : cluster::mail::stored_kinds(view_))
-      if (record::find_value(view_, "hub-service-positions", kind) &&
-          (!record::find_value(view_, "hub-follows", kind) ||
-           pairing().peer_version < record::serial_turns_version))
+  void check_followers() {
+    for (const std::string& kind : cluster::mail::stored_kinds(view_)) {
+      if (!record::find_value(view_, "hub-service-positions", kind)) continue;
+      const std::string risk = fmt::format(
+          "the actor kind '{}' may get all followed records again, and repeat its postings", kind);
+      if (pairing().peer_version < record::serial_turns_version)
+        refuse(
+            "follower_repeats", Errc::conflict,
+            "cannot hand over, because " + risk + ". First finalize the upgrade in both regions");
+      else if (!record::find_value(view_, "hub-follows", kind))
         warn("follower_repeats",
-             fmt::format("the actor kind '{}' may get all followed records again, and repeat its "
-                         "postings. To avoid that, first finalize the upgrade in both regions",
-                         kind),
+             risk + ". To avoid that, first finalize the upgrade in both regions",
              {{"kind", json::Value::string(kind)}});
+    }
   }
   // Rejects giving homes to the peer unless the link works in both directions. If the default home
   // moves, the peer must also be able to run all adapters and services.
   void require_able_peer(bool has_default_home) {
-    if (has_default_home) {
-      describe_adapter_move(peer_);
-      warn_of_followers();
-    }
+    if (has_default_home) describe_adapter_move(peer_);
     const bool is_linked = status_.link == LinkState::up && peer_is_receiving(status_);
     // The four fields are the receiving region, whether the adapters and services move, whether
     // the receiver is up to date, and whether the move is planned. A planned move is rejected
@@ -234,6 +235,7 @@ class Planner {
                        "needs release 0.7.0. Check `mainstay flow status` and `mainstay service "
                        "list` there",
                        peer_));
+    if (has_default_home) check_followers();
   }
   // Warns if this region cannot run all adapters and services. This is not a rejection, because
   // running some of them is better than none when the peer is lost.

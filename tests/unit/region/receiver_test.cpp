@@ -185,7 +185,7 @@ TEST_F(ReceiverTest, ADowngradedPeerIgnoresTheReplicatedPositionOfAFollower) {
   EXPECT_THAT(codes_of(hand_over().warnings), ElementsAre());
   north.options.version = south.options.version = south.newest = duties_version;
   run(5);
-  EXPECT_THAT(codes_of(hand_over().warnings), ElementsAre("follower_repeats"));
+  EXPECT_EQ(hand_over().refusal.value().reason, "follower_repeats");
 }
 
 TEST_F(ReceiverTest, NoHomeGoesToAPeerThatHasJustFailed) {

@@ -71,6 +71,7 @@ export const refusals: Record<string, string> = {
   nothing_to_move: '没有需要迁移的写入权。',
   link_down: '链路中断期间不能把写入权交给对端。',
   definitions_missing: '对端无法运行本地域的全部适配器和服务。请把缺少的定义复制到对端，或者暂停相应的适配器或服务。',
+  follower_repeats: '某类 Actor 可能再次收到所有跟踪的记录并重复过账。请先在两个地域中完成升级确认。',
   lease_expired: '本地域的租约已过期。',
   lease_valid: '租约仍然有效，不需要续租。',
   peer_not_silent: '不久前还收到过对端的数据，或者链路处于暂停状态。如果对端仍在运行，且链路双向正常，请改在对端执行移交；否则请先恢复链路。',
