@@ -24,7 +24,7 @@ export { Icon } from './ui/icon';
 export { JsonDiff, JsonEditor, JsonView } from './ui/json';
 export { Card, Disclosure, Facts, Grid, Page, Row, Stack, Stat, Tabs, useTitle } from './ui/layout';
 export { useLeaveWarning } from './ui/leave_warning';
-export { Message } from './ui/message';
+export { ErrorDetail, Message } from './ui/message';
 export { Aging, Empty, Failure, Load, Loading } from './ui/states';
 export { Badge, Notice, Progress, Status, type Tone, useTone } from './ui/status';
 export { type Column, Pager, type Paging, Table, usePaging } from './ui/table';

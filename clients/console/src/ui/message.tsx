@@ -1,5 +1,4 @@
 // The node's own sentences. They may quote users' text, so only the backticks around commands are markup.
-import type { ApiError } from '../api/client';
 
 export function Message({ text }: { text: string }) {
   return <>{text.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}</>;
@@ -11,8 +10,13 @@ function fieldPath(pointer: string): string {
   return pointer.split('/').slice(1).map(nameOf).join(' › ');
 }
 
-export function ErrorDetail({ error: { message, pointer = '' } }: { error: ApiError }) {
-  const place = `at '${pointer}': `;
-  if (!message.startsWith(place)) return <p className="sentence" lang="en"><Message text={message} /></p>;
-  return <p lang="en"><b><bdi>{fieldPath(pointer)}</bdi>:</b> <Message text={message.slice(place.length)} /></p>;
+/** An error's message may begin with its code and with the pointer to the wrong value. */
+export function ErrorDetail({ message, translation }: { message: string; translation?: string }) {
+  const [start = '', pointer] = /^(?:[a-z]+(?:_[a-z]+)+: )?(?:at '([^']*)': )?/.exec(message) ?? [];
+  return (
+    <p className={pointer ? undefined : 'sentence'} lang={translation ? undefined : 'en'}>
+      {pointer && <b><bdi>{fieldPath(pointer)}</bdi>: </b>}
+      <Message text={translation ?? message.slice(start.length)} />
+    </p>
+  );
 }

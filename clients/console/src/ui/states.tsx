@@ -39,7 +39,7 @@ export function Failure({ error, retry }: { error: ApiError; retry?: () => void 
   return (
     <div role="alert">
       <Notice tone={error.status === 403 || error.status === 404 ? 'neutral' : 'critical'} title={title} actions={action}>
-        {error.message && <ErrorDetail error={error} />}
+        {error.message && <ErrorDetail message={error.message} />}
         {advice && <p>{advice}</p>}
       </Notice>
     </div>

@@ -110,7 +110,9 @@ test('records: an edit never overwrites a change that its author has not seen', 
 
   await editor(page).fill('{"count": "many"}');
   await button(page, 'Review and save').click();
-  await assert.rejects(confirmDialog(page, 'Save'), /count/);
+  await assert.rejects(confirmDialog(page, 'Save'), /count: /);
+  await see(dialog.locator('.notice', { hasText: 'The cluster would reject this change' }), /^count: /);
+  assert.doesNotMatch(await dialog.innerText(), /at '|[a-z]_[a-z]+: /);
   await button(dialog, 'Cancel').click();
 
   await editor(page).fill('{"count": 2}');

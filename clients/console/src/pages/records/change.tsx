@@ -1,6 +1,6 @@
 // What the dialogs that edit, restore and delete a record have in common.
 import { type ReactNode, useState } from 'react';
-import { Notice, TextField, send } from '../../kit';
+import { ErrorDetail, Notice, TextField, send } from '../../kit';
 import type { Preview } from '../integration/api';
 import { useFactText } from '../integration/plan_texts';
 import { Sends } from '../integration/preview';
@@ -16,7 +16,10 @@ function Consequences({ preview }: { preview?: Preview }) {
   const factText = useFactText();
   if (!preview) return <Notice tone="unknown" title={t.unknown}>{t.noPreview}</Notice>;
   const { outcome, reason = '', sends, warnings } = preview;
-  if (outcome === 'fails') return <Notice tone="warning" title={t.rejected}>{cause(reason)}</Notice>;
+  if (outcome === 'fails') {
+    const translation = cause(reason) === reason ? undefined : splitReason(cause(reason)).problem;
+    return <Notice tone="warning" title={t.rejected}><ErrorDetail message={reason} translation={translation} /></Notice>;
+  }
   const failures = warnings.filter(({ code }) => code === 'export_fails');
   const receivers = [...new Set(sends.map(({ adapter }) => adapter))];
   const leftOut = warnings.filter(({ code }) => code === 'left_out');
