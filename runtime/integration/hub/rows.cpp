@@ -1,12 +1,8 @@
 #include "runtime/integration/hub/rows.hpp"
 
-#include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
-#include "runtime/base/limits.hpp"
-#include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/mapping/names.hpp"
-#include "runtime/record/index_key.hpp"
 
 namespace mainstay::integration {
 
@@ -130,6 +126,15 @@ Result<EffectRow> effect_row(const Value& value) {
   row.results = in.text("results");
   row.detail = in.text("detail");
   return in.result(std::move(row));
+}
+
+std::optional<EffectRow> find_effect(const record::StateReader& view, std::string_view key) {
+  auto row = effect_row(record::find_value(view, hub::effects, key).value_or(Value{}));
+  return row ? std::optional{*std::move(row)} : std::nullopt;
+}
+
+std::string unnumbered_key(const EffectRow& row) {
+  return row.content.empty() ? row.key : row.key.substr(0, row.key.rfind('/'));
 }
 
 Value to_value(const CommandRow& row) {

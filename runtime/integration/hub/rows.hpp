@@ -145,6 +145,10 @@ json::Value to_value(const CommandRow& row);
 // These functions parse a stored row. Errors: corrupt, naming the missing field.
 Result<EffectRow> effect_row(const json::Value& value);
 Result<CommandRow> command_row(const json::Value& value);
+// Returns the operation under a key of `hub-effects`, or nothing if it is missing or malformed.
+std::optional<EffectRow> find_effect(const record::StateReader& view, std::string_view key);
+// Returns the operation's key without the number of its revision.
+std::string unnumbered_key(const EffectRow& row);
 
 // These functions return the key of a row in `hub-inbox` and in `hub-effects`.
 std::string inbox_key(std::string_view adapter, std::string_view id, std::string_view version);

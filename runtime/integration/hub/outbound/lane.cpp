@@ -293,9 +293,7 @@ Result<void> Lane::follow() {
 // Picks up the next heartbeat from the exporter's heartbeat row.
 void Lane::take_heartbeat(const record::StateReader& view) {
   const auto record = view.find_record(hub::paths, path_key(epoch_.adapter, export_path));
-  const auto value = record && !record->tombstone ? json::parse(record->value.view())
-                                                  : Result<Value>{fail(Errc::not_found, "")};
-  const auto row = value ? path_row(*value) : Result<PathRow>{Failure{value.error()}};
+  const auto row = path_row(json::parse(record ? record->value.view() : "").value_or(Value{}));
   // A pending heartbeat is not replaced by a newer one. Under load, each would otherwise be
   // replaced before it reached the front of the queue.
   if (!row || row->sent.empty() || row->sent <= path_.sent || heartbeat_) return;
@@ -427,8 +425,7 @@ Result<ActionGroups> Lane::release_asked() {
     const auto letter = find_letter(*view, key);
     if (!letter || letter->state != LetterState::replay) continue;
     const std::string effect = effect_key(epoch_.adapter, letter->id);
-    const auto stored = find_value(*view, hub::effects, effect);
-    auto row = stored ? effect_row(*stored) : Result<EffectRow>{fail(Errc::not_found, "")};
+    auto row = find_effect(*view, effect);
     if (!row) continue;
     const std::string now = time_text(port_.wall());
     const auto document = json::parse(letter->body);
@@ -439,9 +436,11 @@ Result<ActionGroups> Lane::release_asked() {
       released.push_back({patch_action(hub::letters, key, parked)});
       continue;
     }
-    // An operation that was called before may have been applied, so it is looked up first.
+    // An operation that was called before may have been applied, so it is looked up first. So is
+    // one that has waited for a declaration, because a lost cluster or region may have called it.
     row->document = *document;
-    row->state = row->attempt == 0 ? EffectState::intent : EffectState::unknown;
+    const bool is_unsent = row->attempt == 0 && !letter->resumes_under(definition_.hash);
+    row->state = is_unsent ? EffectState::intent : EffectState::unknown;
     row->detail.clear();
     // Only an operator may have a call repeated that has reported a success.
     if (json::flag_at(row->receipt, unconfirmed_operation) &&

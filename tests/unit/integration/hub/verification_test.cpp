@@ -23,6 +23,7 @@ struct VerificationTest : LaneTest {
     cluster.state.set_counters(counters);
     write(begin_verification(cluster.state, {"erp"}));
     epoch = cluster.begin("erp");
+    cluster.advance(Millis{20'000});  // No call of the lost cluster can take effect any more.
   }
   // Advances the verification, as the node that runs the adapter does once a minute.
   void tend() {

@@ -249,5 +249,34 @@ TEST_F(UndoneTest, APassedTestDoesNotLiftAnUndoneHoldButAFailedOneBlocksTheLot) 
   EXPECT_THAT(letters(), ElementsAre("conflict"));
 }
 
+TEST_F(UndoneTest, AnOperationThatTheLookupMissesWaitsUntilALostCallHasEnded) {
+  definition.effects.settle = Millis{600'000};
+  order("A");
+  export_all();
+  back_up();
+  restore();
+  run(Millis{590'000});
+  EXPECT_THAT(received, IsEmpty());
+  run(Millis{60'000});
+  EXPECT_EQ(received.size(), 1U);
+}
+
+TEST_F(UndoneTest, WithoutSettleAnOperationThatMayBeRunningIsHeldAndLookedUpAgain) {
+  definition.effects.settle.reset();
+  order("A");
+  export_all();
+  back_up();
+  restore();
+  settle();
+  EXPECT_EQ(cluster.text(hub::letters, "erp/" + open_letter(), "/missing"), "effects.settle");
+  counterpart.effects = {"ship/A/1"};
+  definition.effects.settle = Millis{2'000};
+  definition.hash = "declared";
+  settle();
+  EXPECT_EQ(effect("ship/A/1", "/state"), "acknowledged");
+  EXPECT_THAT(received, IsEmpty());
+  EXPECT_THAT(letters(), IsEmpty());
+}
+
 }  // namespace
 }  // namespace mainstay::integration
