@@ -1,6 +1,7 @@
 // The current mapping is run on the record version from which an operation was made. If it gives
-// another key for the operation's type, that key stands for the operation from then on. A key that
-// only a later version produces, such as one that contains the status, still is a new operation.
+// another key for the operation's type, or for the type that has replaced it, that key stands for
+// the operation from then on. A key that only a later version produces, such as one that contains
+// the status, still is a new operation.
 #include "runtime/integration/hub/outbound/sent_keys.hpp"
 
 #include <algorithm>
@@ -30,6 +31,7 @@ class KeyPairing {
   SentKeys run() && {
     if (!read_history()) return {};
     const std::vector<EffectRow> sent = first_operations();
+    for (const EffectRow& row : sent) sent_types_.insert(row.type);
     const auto have_same_source = [](const EffectRow& first, const EffectRow& second) {
       return first.source_order() == second.source_order() && first.type == second.type;
     };
@@ -47,9 +49,6 @@ class KeyPairing {
   };
 
   static bool has_revisions(const EffectRow& row) { return !row.content.empty(); }
-  static std::string unnumbered_key(const EffectRow& row) {
-    return has_revisions(row) ? row.key.substr(0, row.key.rfind('/')) : row.key;
-  }
 
   std::vector<MappedEffect> map(const ExportDefinition& exported,
                                 const RecordVersion& version) const {
@@ -125,6 +124,15 @@ class KeyPairing {
     return nullptr;
   }
 
+  // Returns whether the mapping that made `row` has given up its type, and has added that of
+  // `effect` instead.
+  bool replaces_type(const MappedEffect& effect, const EffectRow& row) const {
+    const Mapping& mapping = *exported_.mapping;
+    return row.mapping.starts_with(mapping.name() + "@") &&
+           !std::ranges::contains(mapping.effect_types(), row.type) &&
+           !sent_types_.contains(effect.type);
+  }
+
   // Pairs the operations of one type that one version has caused with that version's unused keys.
   void pair_keys(const Output& source, std::vector<EffectRow> sent) {
     const std::string type = sent.front().type;
@@ -134,9 +142,11 @@ class KeyPairing {
           std::erase_if(sent, [&effect](const EffectRow& row) {
             return unnumbered_key(row) == effect.key && has_revisions(row) == effect.revisions;
           });
+    if (sent.empty()) return;
     std::vector<MappedEffect> unused = source.effects;
-    std::erase_if(unused,
-                  [&](const MappedEffect& one) { return one.type != type || is_used(one); });
+    std::erase_if(unused, [&](const MappedEffect& one) {
+      return (one.type != type && !replaces_type(one, sent.front())) || is_used(one);
+    });
     for (std::size_t i = 0; i < unused.size() && !sent.empty(); ++i) {
       const EffectRow& row = sent[std::min(i, sent.size() - 1)];
       // The dead letter about a used key advises to enable revisions, which then begin with 1.
@@ -153,6 +163,7 @@ class KeyPairing {
   const ExportPlan& plan_;
   const ExportDefinition& exported_;
   std::vector<Output> history_;
+  std::set<std::string> sent_types_;
   SentKeys keys_;
 };
 

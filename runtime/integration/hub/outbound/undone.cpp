@@ -45,10 +45,6 @@ constexpr std::size_t undone_compared_max = 50;
 // It gives actors and derived fields time to process the last of them.
 constexpr Millis undone_grace{3'000};
 
-std::string unnumbered_key(const EffectRow& row) {
-  return row.content.empty() ? row.key : row.key.substr(0, row.key.rfind('/'));
-}
-
 std::string undone_key(const std::string& adapter, const std::string& key) {
   return undone_prefix + effect_key(adapter, key);
 }

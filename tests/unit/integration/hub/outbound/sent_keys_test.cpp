@@ -119,5 +119,21 @@ TEST_F(SentKeysTest, ARenumberedShipmentIsNotBookedAgain) {
   }
 }
 
+TEST_F(SentKeysTest, AMappingThatRenamesItsTypeDoesNotBookAShipmentAgain) {
+  put_order("erp", "A");
+  start_mapped("shipments", posting);
+  ship({bolts});
+  ASSERT_THAT(sent(), SizeIs(1));
+  start_own("shipments",
+            R"({"mapping":"m","version":2,"effects":[{"type":"issue",
+              "key":{"$format":"issue/{/shipment}"},"document":{"n":"/lines/0/shipped"}}]})",
+            "input='instruction'");
+  patch("shipments", "wms/S", R"({"tracking":"1"})");
+  expect_quiet();
+  ship({line("BOLT", "4", "C62")});
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("already used")));
+}
+
 }  // namespace
 }  // namespace mainstay::integration
