@@ -48,17 +48,19 @@ std::optional<WallTime> since_setting(Table& in) {
 }
 
 // Returns whether the definition shows that the external system belongs to one customer or
-// supplier. An EDI adapter names its partner, and any other does so in the filter of an export.
+// supplier. An EDI adapter names its partner, and any other does so in the filter of an export or a
+// reconciliation.
 bool serves_one_partner(const AdapterDefinition& definition) {
   const auto selects_party = [](const std::pair<std::string, std::string>& condition) {
     const auto& [pointer, value] = condition;
     return pointer == "/party" || pointer == "/customer" || pointer == "/supplier" ||
            (pointer == "/own_order" && value == "true");
   };
-  return definition.kind == "edi" ||
-         std::ranges::any_of(definition.exports, [&](const ExportDefinition& one) {
-           return std::ranges::any_of(one.where, selects_party);
-         });
+  const auto has_party_filter = [&](const auto& one) {
+    return std::ranges::any_of(one.where, selects_party);
+  };
+  return definition.kind == "edi" || std::ranges::any_of(definition.exports, has_party_filter) ||
+         std::ranges::any_of(definition.reconciles, has_party_filter);
 }
 
 // Returns whether an export of this collection must state `where`. A purchase order is addressed to
@@ -103,10 +105,11 @@ class Parser {
     TRY(each(top, "export", [this](const std::string& where, const Value& value) {
       return parse_export(where, value);
     }));
-    require_filters(text);
+
     TRY(each(top, "reconcile", [this](const std::string& where, const Value& value) {
       return parse_reconcile(where, value);
     }));
+    require_filters(text);
     TRY(top.finish());
     if (!out_.source && out_.exports.empty() && out_.reconciles.empty())
       return fail(Errc::invalid_argument,
@@ -289,7 +292,7 @@ class Parser {
     return {};
   }
 
-  // REQUIRES: all exports of the definition `text` are parsed.
+  // REQUIRES: all exports and reconciliations of the definition `text` are parsed.
   void require_filters(const Value& text) {
     for (std::size_t i = 0; i < out_.exports.size(); ++i) {
       const ExportDefinition& one = out_.exports[i];

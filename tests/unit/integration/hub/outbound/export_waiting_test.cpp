@@ -121,5 +121,21 @@ TEST_F(NewExportTest, AnAdapterForOnePartnerStatesWhichDocumentsItGets) {
   EXPECT_EQ(missing_in("file", "{collection='orders'},{collection='shipments'}"), "");
 }
 
+TEST_F(NewExportTest, AReconciliationWithOneCustomerShowsThatTheAdapterServesOnlyThatPartner) {
+  const auto is_complete = [](const std::string& where) {
+    const auto text =
+        config::read_table("a",
+                           "kind='http'\nexport=[{collection='orders'}]\n"
+                           "reconcile=[{name='orders',collection='orders',mapping='m',where={" +
+                               where + "}}]");
+    const auto read = [](const std::string&) -> Result<std::string> {
+      return R"({"mapping":"m","version":1,"records":[{"collection":"orders","key":"/id","value":{"order":"/id"}}]})";
+    };
+    return parse_definition("a", text.value(), read).value().missing.check().has_value();
+  };
+  EXPECT_FALSE(is_complete("'/customer'='C'"));
+  EXPECT_TRUE(is_complete("'/warehouse'='W'"));
+}
+
 }  // namespace
 }  // namespace mainstay::integration
