@@ -261,10 +261,8 @@ void warn_about_new_settings(const Context& context, const std::string& release,
   std::string adapters;
   for (const auto& definition : definitions->usable) {
     std::vector<std::string> names;
-    if (upgrade::version_known_by(release) < integration::beginnings_version)
-      names = integration::settings_of_version_five(*definition);
-    if (upgrade::is_older(release, "0.9.0"))
-      std::ranges::move(integration::contract_settings(*definition), std::back_inserter(names));
+    if (upgrade::is_older(release, "0.9.0") && definition->source)
+      names.emplace_back("[source.types]");
     if (upgrade::is_older(release, "0.10.0"))
       std::ranges::move(integration::settings_of_version_six(*definition),
                         std::back_inserter(names));

@@ -68,12 +68,3 @@ Result<std::string> write_csv(const json::Value& document, const std::string& ro
                               const CsvForm& form);
 
 }  // namespace mainstay::adapters
-
-// This function remains only for programs that were written against earlier releases. The adapter
-// gives no warnings about stray quotes.
-namespace mainstay::adapters {
-inline std::vector<std::pair<std::uint64_t, std::string>> row_doubts(const SharedText&,
-                                                                     const CsvForm&) {
-  return {};
-}
-}  // namespace mainstay::adapters

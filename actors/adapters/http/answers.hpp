@@ -84,15 +84,3 @@ std::optional<WallTime> parse_http_date(std::string_view text);
 std::string text_at(const json::Value& value, std::string_view pointer);
 
 }  // namespace mainstay::adapters
-
-// Former names from earlier releases, kept as aliases for compatibility.
-namespace mainstay::adapters {
-inline constexpr auto& tells_error = has_error_field;
-}  // namespace mainstay::adapters
-
-// Former names from earlier releases, kept as aliases for compatibility.
-namespace mainstay::adapters {
-using BodySays = BodyPattern;
-using Said = BodyMeaning;
-inline constexpr auto& what_it_says = classify_body;
-}  // namespace mainstay::adapters

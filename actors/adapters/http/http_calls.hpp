@@ -199,8 +199,3 @@ Result<std::string> fill_path(std::string_view text, const integration::Effect& 
 Result<json::Value> fill_body(const json::Value& body, const integration::Effect& effect);
 
 }  // namespace mainstay::adapters
-
-// Former names from earlier releases, kept as aliases for compatibility.
-namespace mainstay::adapters {
-using HttpPlace = HttpEndpoint;
-}  // namespace mainstay::adapters

@@ -48,9 +48,3 @@ Result<std::string> fill_path(std::string_view text, const Substitutions& fillin
 Result<json::Value> fill_body(const json::Value& value, const Substitutions& fillings);
 
 }  // namespace mainstay::adapters
-
-// Former names from earlier releases, kept as aliases for compatibility.
-namespace mainstay::adapters {
-using Filling = Substitution;
-using Fillings = Substitutions;
-}  // namespace mainstay::adapters

@@ -29,10 +29,6 @@ bool number_of(const json::Value* value, std::uint64_t& number) {
   return error == std::errc{} && end == text.data() + text.size();
 }
 
-json::Value number(std::uint64_t value) {
-  return json::Value::number(value);
-}
-
 bool read_session(const json::Value& value, Session& session) {
   if (!value.is(json::Type::array) || value.items().size() != 3) return false;
   const json::Array& items = value.items();
@@ -61,37 +57,13 @@ void forget_idle_series(SeriesStates& series, std::vector<std::string>* unsaved)
   }
 }
 
-// Preserves the series across a rollback to release 0.5 and a later upgrade. That release drops the
-// position's extension, which holds the series. However, it keeps all entries in "nodes", and never
-// changes an entry whose session has ended. The series are therefore also stored as JSON in the
-// name of a fake node with an ended session. A real node's name never contains '#'.
-//
-// Only series whose totals exceed the raw counter values are stored. Without their offsets, these
-// totals would stall until the counters had caught up.
+// Releases before 0.10.0 also stored some series as JSON in the name of a fake node, because
+// release 0.5 dropped the position's extension but kept its nodes. A real node's name never
+// contains '#'.
 constexpr std::string_view rollback_node_prefix = "#counters:";
-constexpr std::size_t rollback_node_bytes_max = 64 * 1024;
 
-// Encodes the counter states as the name of a fake edge node, so that they survive a rollback to
-// release 0.5, which keeps node names. Returns "" if no series needs to be saved.
-std::string rollback_node_of(const SeriesStates& states) {
-  json::Value kept = json::Value::object();
-  std::size_t bytes = 0;
-  for (const auto& [name, state] : states) {
-    const auto series = CounterSeries::parse(state);
-    // A series whose totals belong to a session other than the current connection's need not be
-    // saved. Release 0.5 counts only under the current connection's session, so it leaves those
-    // totals alone.
-    if (!series || !series->exceeds_readings() || series->session() != series->connection) continue;
-    bytes += name.size() + json::to_text(state).size();
-    if (bytes > rollback_node_bytes_max) break;
-    kept.set(name, state);
-  }
-  return kept.members().empty() ? "" : std::string{rollback_node_prefix} + json::to_text(kept);
-}
-
-// Restores the counter series from `kept`, the JSON that rollback_node_of() saved for a rollback to
-// release 0.5. A series is skipped if its edge node has reconnected in the meantime, because
-// release 0.5 has then started a new total.
+// Restores the counter series from `kept`, the JSON in the fake node's name. A series is skipped if
+// its edge node has reconnected in the meantime, because release 0.5 has then started a new total.
 SeriesStates series_after_rollback(std::string_view kept, const Sessions& sessions) {
   SeriesStates states;
   const auto value = json::parse(kept);
@@ -147,13 +119,13 @@ Result<ArrivalPosition> parse_arrival_position(const std::string& text) {
 std::string to_string(const ArrivalPosition& position) {
   json::Value value = json::Value::object();
   value.set("life", json::Value::string(position.life));
-  value.set("n", number(position.number));
+  value.set("n", json::Value::number(position.number));
   json::Value nodes = json::Value::object();
   for (const auto& [node, session] : position.sessions)
-    nodes.set(node, json::Value::array({number(session.bd_seq), number(session.birth),
+    nodes.set(node, json::Value::array({json::Value::number(session.bd_seq),
+                                        json::Value::number(session.birth),
                                         json::Value::boolean(session.ended)}));
-  if (const std::string node = rollback_node_of(position.series); !node.empty())
-    nodes.set(node, json::Value::array({number(0), number(0), json::Value::boolean(true)}));
+
   value.set("nodes", std::move(nodes));
   if (position.series.empty()) return json::to_text(value);
   const json::Value series = json::Value::object({position.series.begin(), position.series.end()});

@@ -59,11 +59,6 @@ std::uint64_t unsigned_in(std::string_view text) {
   return number;
 }
 
-std::uint64_t unsigned_at(const json::Value& object, std::string_view name) {
-  const json::Value* value = object.find(name);
-  return value != nullptr && value->is(json::Type::number) ? unsigned_in(value->text()) : 0;
-}
-
 // Parses a session in the form "<bdSeq>@<birth time>".
 std::optional<Session> session_at(const json::Value& object, std::string_view name) {
   const std::string text = json::text_of(object, name);
@@ -125,15 +120,6 @@ bool CounterSeries::has_counted() const {
   return !earlier_.empty() || std::any_of(counts_.begin(), counts_.end(), [](const auto& one) {
     return !one.second.value.is_zero() || !one.second.offset.is_zero();
   });
-}
-
-bool CounterSeries::exceeds_readings() const {
-  const auto exceed = [](const Counts& counts) {
-    return std::any_of(counts.begin(), counts.end(),
-                       [](const auto& one) { return one.second.offset > Decimal{}; });
-  };
-  return exceed(counts_) || std::any_of(earlier_.begin(), earlier_.end(),
-                                        [&exceed](const auto& one) { return exceed(one.second); });
 }
 
 Decimal CounterSeries::offset(const std::string& counter) const {
@@ -418,10 +404,10 @@ std::optional<CounterSeries> CounterSeries::parse(const json::Value& value) {
   series.session_ = *session;
   series.connection = session_at(value, "connection").value_or(*session);
   series.previous_session_ = session_at(value, "previous");
-  series.time = unsigned_at(value, "time");
+  series.time = json::number_at(value, "time");
   series.context_ = json::text_of(value, "context");
   series.counts_ = *std::move(counts);
-  series.returns_ = unsigned_at(value, "returns");
+  series.returns_ = json::number_at(value, "returns");
   series.corrected_ = Decimal::parse(json::text_of(value, "corrected")).value_or(Decimal{});
   for (const json::Value& counter : json::items_at(value, "bridged"))
     if (counter.is(json::Type::string)) series.bridged_.insert(counter.text());

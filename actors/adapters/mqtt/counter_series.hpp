@@ -84,8 +84,6 @@ class CounterSeries {
   bool stays_in(const std::string& context, const std::string& order) const {
     return is_in(context) || (!order.empty() && order == order_in(context_));
   }
-  // Returns true if any total is higher than its counter, because of a reset or an overflow.
-  bool exceeds_readings() const;
 
   // Returns the amount to add to a reading of this counter to get its total.
   Decimal offset(const std::string& counter) const;

@@ -36,8 +36,3 @@ const std::vector<Relation>& canonical_relations();
 std::vector<std::string> texts_at(const json::Value& root, std::string_view pointer);
 
 }  // namespace mainstay::integration
-
-// These aliases keep the names of earlier releases working.
-namespace mainstay::integration {
-using NamePlace = NameField;
-}  // namespace mainstay::integration

@@ -27,8 +27,3 @@ void add_parent_levels(const Guide& guide, json::Value& document);
 Result<void> number_levels(const Guide& guide, json::Value& document);
 
 }  // namespace mainstay::edi
-
-// These aliases keep the names of earlier releases working.
-namespace mainstay::edi {
-inline constexpr auto& tell_levels_above = add_parent_levels;
-}  // namespace mainstay::edi

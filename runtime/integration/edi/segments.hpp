@@ -79,8 +79,3 @@ Result<std::vector<Segments>> read_segments(std::string_view text);
 Result<std::string> write_segment(const Segment& segment, const Delimiters& delimiters);
 
 }  // namespace mainstay::edi
-
-// These aliases keep the names of earlier releases working.
-namespace mainstay::edi {
-inline constexpr auto& place_of = location_of;
-}  // namespace mainstay::edi

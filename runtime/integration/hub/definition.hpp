@@ -164,8 +164,3 @@ Result<AdapterDefinition> parse_definition(const std::string& name, const json::
                                            const ReadFile& read);
 
 }  // namespace mainstay::integration
-
-// These aliases keep the names of earlier releases working.
-namespace mainstay::integration {
-using LookAtDefinitions = DefinitionsProvider;
-}  // namespace mainstay::integration

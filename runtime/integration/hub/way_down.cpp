@@ -11,29 +11,6 @@
 
 namespace mainstay::integration {
 
-namespace {
-
-// A setting of one kind of adapter that release 0.7.0 does not know.
-struct AddedSetting {
-  std::string_view kind;
-  std::string_view table;  // An array of tables in [settings], or "" for [settings] itself.
-  std::string_view name;
-};
-constexpr AddedSetting added_settings[] = {{"tryton", "", "related"},
-                                           {"mqtt", "counters", "kind"},
-                                           {"odbc", "write", "replace"},
-                                           {"odbc", "write", "replace_where"}};
-
-bool has_setting(const AdapterDefinition& definition, const AddedSetting& setting) {
-  const auto has = [&](const json::Value& table) { return table.find(setting.name) != nullptr; };
-  if (definition.kind != setting.kind) return false;
-  return setting.table.empty()
-             ? has(definition.settings)
-             : std::ranges::any_of(json::items_at(definition.settings, setting.table), has);
-}
-
-}  // namespace
-
 Result<bool> remove_rows_of_version_five(cluster::Port& port) {
   record::Command command;
   {
@@ -50,33 +27,6 @@ Result<bool> remove_rows_of_version_five(cluster::Port& port) {
   TRY_ASSIGN(const record::Outcome outcome, port.commit(std::move(command)));
   // Another worker may have removed the same rows.
   return !outcome.refused || outcome.refused == Errc::not_found;
-}
-
-std::vector<std::string> settings_of_version_five(const AdapterDefinition& definition) {
-  std::set<std::string> names;
-  if (!definition.units.is(json::Type::null)) names.emplace("units");
-  if (definition.source && definition.source->look_back) names.emplace("look_back");
-  for (const ExportDefinition& exported : definition.exports) {
-    if (exported.takes_instruction) names.emplace("input");
-    if (!exported.where.empty()) names.emplace("where");
-    if (!exported.except.empty()) names.emplace("except");
-    if (!exported.results.empty()) names.emplace("results");
-  }
-  for (const AddedSetting& setting : added_settings)
-    if (has_setting(definition, setting)) names.emplace(setting.name);
-  return {names.begin(), names.end()};
-}
-
-std::vector<std::string> contract_settings(const AdapterDefinition& definition) {
-  std::vector<std::string> names;
-  if (definition.source)
-    for (const auto& [type, contract] : definition.source->contracts)
-      names.push_back("[source.types." + type + "]");
-  const auto is_declared = [](const ExportDefinition& exported) {
-    return exported.changed_bookings != ChangedBookings::undeclared;
-  };
-  if (std::ranges::any_of(definition.exports, is_declared)) names.emplace_back("changed_bookings");
-  return names;
 }
 
 std::vector<EventSetting> event_settings(const AdapterDefinition& definition) {

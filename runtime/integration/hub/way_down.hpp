@@ -18,12 +18,6 @@ inline constexpr record::ClusterVersion beginnings_version = 5;
 // removed any. A standby region cannot remove them. Errors: those of the port.
 Result<bool> remove_rows_of_version_five(cluster::Port& port);
 
-// Returns the settings of a definition that release 0.7.0 rejects. The list is used only for the
-// preview of a downgrade. The downgrade itself has the older daemon check the files on each node.
-std::vector<std::string> settings_of_version_five(const AdapterDefinition& definition);
-// Returns the declared message types and `changed_bookings`, which releases before 0.9.0 reject.
-std::vector<std::string> contract_settings(const AdapterDefinition& definition);
-
 // A setting that release 0.9.0 rejects, and without which the hub holds some event.
 struct EventSetting {
   std::string path;  // As in a held dead letter (letters/holds.hpp).
@@ -32,7 +26,8 @@ struct EventSetting {
 };
 // Returns the settings that the definition has, or that its adapter may come to need.
 std::vector<EventSetting> event_settings(const AdapterDefinition& definition);
-// Like settings_of_version_five(), but for release 0.9.0. It does not look into mappings.
+// Returns the settings that release 0.9.0 rejects, for the preview of a return to it. It does not
+// look into mappings. The return itself has the older daemon check the files on each node.
 std::vector<std::string> settings_of_version_six(const AdapterDefinition& definition);
 
 }  // namespace mainstay::integration

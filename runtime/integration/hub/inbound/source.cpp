@@ -36,7 +36,6 @@
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/remap/source_remap.hpp"
 #include "runtime/integration/hub/verification.hpp"
-#include "runtime/integration/hub/way_down.hpp"
 #include "runtime/record/time_state.hpp"
 
 namespace mainstay::integration {
@@ -453,10 +452,6 @@ Result<Step> Source::poll_requests() {
 // Expires the rows that are older than `inbox_kept`. Each call scans a limited batch, and the scan
 // wraps around.
 Result<Step> Source::trim() {
-  if (has_version_five_ && !has_version_five_()) {
-    TRY_ASSIGN(const bool has_removed, remove_rows_of_version_five(port_));
-    if (has_removed) return Step::worked;
-  }
   std::vector<Action> actions;
   {
     TRY_ASSIGN(const auto view, port_.view());

@@ -40,7 +40,6 @@
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/verification.hpp"
-#include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/author.hpp"
 
 namespace mainstay::integration {
@@ -141,18 +140,6 @@ bool is_delivered(const ExportPlan& plan, const MappedEffect& effect, const Effe
          (!given_up && looks_as_sent(plan, newest, effect));
 }
 
-// Signals to releases before 0.7.0 that the numbering has a gap, such as from 3 to 220,000,000.
-// Those releases search for the newest revision from 1 and stop at the first missing number, so
-// they would find 3. They scan all numbers only if revision 1 has no `content`. This function
-// therefore removes that field from revision 1, once that revision is committed and no longer open.
-void show_gap(const ExportPlan& plan, const std::string& key) {
-  const auto first = plan.effect(revision_key(key, 1));
-  if (first && !first->content.empty() && !is_open(first->state) &&
-      plan.view.find_record(hub::effects, effect_key(plan.adapter, first->key)))
-    plan.add(patch_action(hub::effects, effect_key(plan.adapter, first->key),
-                          Value::object({{"content", Value{}}})));
-}
-
 bool is_written_since_loss(const ExportPlan& plan, const char* collection, const std::string& key) {
   if (find_action(plan.actions, collection, key) != nullptr) return true;
   const auto stored = plan.view.find_record(collection, key);
@@ -213,7 +200,6 @@ std::uint64_t begin_series(const ExportPlan& plan, const std::string& key, std::
   if (may_have_lost_revisions(plan, newest) && plan.now > revision_epoch) {
     const auto seconds = std::chrono::floor<std::chrono::seconds>(plan.now - revision_epoch);
     start = std::max(start, static_cast<std::uint64_t>(seconds.count()));
-    show_gap(plan, key);
   }
   plan.add(put_action(hub::states, revision_series_key(plan, key),
                       Value::object({{"start", Value::number(start)}})));
@@ -276,8 +262,7 @@ std::uint64_t revision_number(const EffectRow& row) {
 // Only an operation with revisions has a hash in `content`.
 bool has_later_revision(const record::StateReader& view, const EffectRow& row) {
   return !row.content.empty() && row.content != other_content &&
-         highest_number(view, row.adapter, row.key.substr(0, row.key.rfind('/'))) >
-             revision_number(row);
+         highest_number(view, row.adapter, unnumbered_key(row)) > revision_number(row);
 }
 
 void adopt_revision(const ExportPlan& plan, const std::string& key, EffectRow undone) {
@@ -328,8 +313,7 @@ bool number_revision(const ExportPlan& plan, bool is_blind, bool is_correction,
   if (number == 0 && !may_be_first(plan, effect) &&
       !(has_lost_operations(plan.view, plan.adapter) && may_have_lost_revisions(plan, number)))
     return false;
-  // An earlier call has begun a later series, but may have been unable to mark the gap then.
-  if (start > 1 && number >= start) show_gap(plan, effect.key);
+
   const auto newest = plan.effect(revision_key(effect.key, number));
   if (is_correction && newest) row.position = newest->position + 1;
   if (number != 0 && newest && !is_correction && !MUTANT(revision_made_again) &&

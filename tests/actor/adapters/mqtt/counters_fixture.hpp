@@ -94,7 +94,11 @@ struct CountersTest : testing::Test {
   // Simulates a rollback to release 0.5 and another upgrade. Release 0.5 keeps the read position
   // but drops its extension.
   void roll_back_and_upgrade() {
-    position = integration::split_position(position).position;
+    const integration::PositionParts parts = integration::split_position(position);
+    json::Value kept = json::parse(parts.position).value();
+    // Releases before 0.10.0 saved the series in the name of a fake node, which 0.5 kept.
+    kept.find("nodes")->set("#counters:" + parts.extension, json::parse("[0,0,true]").value());
+    position = json::to_text(kept);
     restart();
   }
 

@@ -174,14 +174,9 @@ TEST_F(ReviewTest, TheWayDownRemovesOnlyTheRowsOfVersionFive) {
     work();
     EXPECT_TRUE(precedes_beginning(cluster.state, "erp", table["A"]));
     for (int i = 0; i < 300; ++i) cluster.put(hub::states, "%factors/" + std::to_string(i), "{}");
-    has_five = false;
-    work();
+    for (int batch = 0; remove_rows_of_version_five(cluster).value(); ++batch) ASSERT_LT(batch, 2);
     EXPECT_EQ(cluster.count(hub::states), rows);
   }
-  EXPECT_THAT(settings_of_version_five(definition), testing::IsEmpty());
-  definition.source->look_back = day;
-  definition.exports[0].where = {{"/supplier", "S"}};
-  EXPECT_THAT(settings_of_version_five(definition), testing::ElementsAre("look_back", "where"));
 }
 
 TEST_F(ReviewTest, AMissedChangeIsAppliedWithinADay) {
