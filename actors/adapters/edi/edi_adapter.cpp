@@ -177,31 +177,20 @@ void add_messages(const std::vector<Guide>& guides, std::string_view text,
   if (parts.empty()) add(id, text.substr(transaction.begin, transaction.end - transaction.begin));
 }
 
-std::vector<FolderSink> sinks_of(const EdiAdapterOptions& options) {
-  std::vector<FolderSink> sinks;
-  sinks.reserve(options.out.size());
-  for (const EdiOut& out : options.out) sinks.push_back(out.sink);
-  return sinks;
-}
-
-std::vector<std::string> directories_of(const EdiAdapterOptions& options) {
-  std::vector<std::string> all{options.source.directory, options.source.archive,
-                               options.source.quarantine, options.acknowledgements.directory};
-  for (const EdiOut& out : options.out) all.insert(all.end(), {out.sink.directory, out.sink.done});
-  return all;
+FolderLayout layout_of(const EdiAdapterOptions& options) {
+  FolderLayout layout{options.source, options.has_source, {}, {options.acknowledgements.directory}};
+  for (const EdiOut& out : options.out) layout.sinks.push_back(out.sink);
+  return layout;
 }
 
 }  // namespace
 
 EdiAdapter::EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock,
                        EdiAdapterOptions options)
-    : folder_{std::make_unique<GuardedFolder>(std::move(folder), directories_of(options))},
-      clock_{clock},
-      options_{std::move(options)},
-      source_{
-          *folder_, clock, options_.source,
-          // The three callbacks select the files to read, split a file into messages, and
-          // acknowledge a file before it is archived.
+    : FolderAdapter(
+          std::move(folder), clock, layout_of(options),
+          // The four callbacks select the files to read, split a file into messages, and
+          // acknowledge a file before it is archived or replayed.
           [this](std::string_view name) -> std::optional<std::string> {
             if (!matches(options_.pattern, name)) return std::nullopt;
             return "";
@@ -209,27 +198,21 @@ EdiAdapter::EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock,
           [this](const std::string&, const std::string& content, const std::string&) {
             return split(content);
           },
-          [this](const std::string&, const std::string& content) { return answer_file(content); }},
-      files_{*folder_, clock, source_, sinks_of(options_),
-             [this](const RawMessage& message) { return answer_replay(message); }} {
-  source_.report_to(*this);
-}
+          [this](const std::string&, const std::string& content) { return answer_file(content); },
+          [this](const RawMessage& message) { return answer_replay(message); }),
+      clock_{clock},
+      options_{std::move(options)} {}
 
 // Starts the counter for control numbers right away. An operation that was attempted before the
 // counter existed keeps a number derived from a hash. Starting early ensures that all later
 // operations get their numbers from the counter, even if their first attempt fails.
 void EdiAdapter::take_numbers(integration::Numbers& numbers) {
   numbers_ = &numbers;
-  folder_->remember_in(numbers);
+  FolderAdapter::take_numbers(numbers);
   if (options_.envelope.receiver.id.empty()) return;
   if (const auto begun = numbers.begin(series_of(options_.envelope)); !begun)
     log_warn("adapter", "cannot initialize the counter for EDI control numbers yet: {}",
              begun.error().message);
-}
-
-integration::AdapterTraits EdiAdapter::traits() const {
-  return {
-      .has_source = options_.has_source, .has_effects = !options_.out.empty(), .idempotent = true};
 }
 
 Result<std::vector<RawMessage>> EdiAdapter::split(const std::string& file) {
@@ -513,19 +496,6 @@ Result<std::optional<Value>> EdiAdapter::lookup(const Effect& effect) {
   const auto file = folder_->read(text_of(*receipt, "file"), options_.source.file_bytes_max);
   if (file) add_controls(*out, *file, options_.encoding, *receipt);
   return receipt;
-}
-
-Result<void> EdiAdapter::probe() {
-  if (options_.out.empty()) TRY(folder_->exists(options_.source.directory + "/"));
-  for (const EdiOut& out : options_.out) TRY(folder_->exists(out.sink.directory));
-  return {};
-}
-
-Result<void> EdiAdapter::test_access() {
-  std::vector<std::string> written;
-  if (options_.has_source) written = {options_.source.directory, options_.source.archive};
-  for (const EdiOut& out : options_.out) written.push_back(out.sink.directory);
-  return folder_->test_access(written);
 }
 
 Result<std::unique_ptr<integration::Adapter>> make_edi_adapter(

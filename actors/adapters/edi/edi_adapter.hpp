@@ -11,17 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/adapters/folder/folder_files.hpp"
-#include "actors/adapters/folder/folder_sink.hpp"
-#include "actors/adapters/folder/folder_source.hpp"
-#include "actors/adapters/folder/guarded_folder.hpp"
-#include "runtime/integration/adapter.hpp"
+#include "actors/adapters/folder/folder_adapter.hpp"
 #include "runtime/integration/edi/envelope.hpp"
 #include "runtime/integration/edi/guide.hpp"
-#include "runtime/integration/hub/outbound/numbers.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
-#include "runtime/integration/hub/status/tests_access.hpp"
-#include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
 
@@ -60,34 +52,15 @@ struct EdiAdapterOptions {
   std::vector<edi::Guide> guides;
 };
 
-class EdiAdapter final : public integration::Adapter,
-                         public integration::Numbered,
-                         public integration::ReportsNotices,
-                         public integration::ExchangesFiles,
-                         public integration::TestsAccess {
+class EdiAdapter final : public FolderAdapter {
  public:
   // `clock` must outlive this.
   EdiAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock, EdiAdapterOptions options);
 
   void take_numbers(integration::Numbers& numbers) override;
-  integration::ExchangeFiles* exchange_files() override { return &files_; }
-  integration::AdapterTraits traits() const override;
-  Result<integration::Page> fetch(const std::string& position, std::size_t messages_max) override {
-    return source_.fetch(position, messages_max);
-  }
-  Result<bool> wait_for_news(Millis longest) override { return source_.wait_for_news(longest); }
   Result<std::vector<json::Value>> decode(const integration::RawMessage& message) override;
-  Result<void> acknowledge(const std::string& position) override {
-    return source_.acknowledge(position);
-  }
   integration::EffectResult apply(const integration::Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
-  Result<void> probe() override;
-  Result<void> test_access() override;
-  Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
-                                     std::size_t messages_max) override {
-    return source_.backfill(range, position, messages_max);
-  }
 
  private:
   bool is_from_partner(const edi::Interchange& interchange) const;
@@ -118,11 +91,8 @@ class EdiAdapter final : public integration::Adapter,
   // Returns the control number for the document `name`. Repeated calls return the same number.
   Result<std::string> count(const edi::Envelope& envelope, const std::string& name);
 
-  const std::unique_ptr<GuardedFolder> folder_;
   const sys::Clock& clock_;
   const EdiAdapterOptions options_;
-  FolderSource source_;
-  FolderFiles files_;
   // The cluster's counters, which supply the control numbers. If this pointer is null, a control
   // number is derived from a hash of the document's name.
   integration::Numbers* numbers_ = nullptr;

@@ -200,44 +200,28 @@ void mark_unterminated(RawMessage& message) {
   message.subject = (message.subject.empty() ? message.id : message.subject) + "/unterminated";
 }
 
-std::vector<FolderSink> sinks_of(const FileAdapterOptions& options) {
-  std::vector<FolderSink> sinks;
-  sinks.reserve(options.out.size());
-  for (const FileOut& out : options.out) sinks.push_back(out.sink);
-  return sinks;
-}
-
-std::vector<std::string> directories_of(const FileAdapterOptions& options) {
-  std::vector<std::string> all{options.source.directory, options.source.archive,
-                               options.source.quarantine};
-  for (const FileOut& out : options.out) all.insert(all.end(), {out.sink.directory, out.sink.done});
-  for (const FileObserve& observe : options.observe) all.push_back(observe.directory);
-  return all;
+FolderLayout layout_of(const FileAdapterOptions& options) {
+  FolderLayout layout{options.source, !options.in.empty()};
+  for (const FileOut& out : options.out) layout.sinks.push_back(out.sink);
+  for (const FileObserve& observe : options.observe) layout.others.push_back(observe.directory);
+  return layout;
 }
 
 }  // namespace
 
 FileAdapter::FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock,
                          FileAdapterOptions options)
-    : options_{std::move(options)},
-      folder_{std::make_unique<GuardedFolder>(std::move(folder), directories_of(options_))},
-      source_{*folder_, clock, options_.source,
-              [this](std::string_view name) -> std::optional<std::string> {
-                const FileIn* in = in_of_name(name);
-                return in == nullptr ? std::nullopt : std::optional{in->type};
-              },
-              [this](const std::string& name, std::string content, const std::string& version) {
-                return split(name, std::move(content), version);
-              }},
-      files_{*folder_, clock, source_, sinks_of(options_)},
-      export_order_{*folder_} {
-  source_.report_to(*this);
-}
-
-integration::AdapterTraits FileAdapter::traits() const {
-  return {
-      .has_source = !options_.in.empty(), .has_effects = !options_.out.empty(), .idempotent = true};
-}
+    : FolderAdapter(
+          std::move(folder), clock, layout_of(options),
+          [this](std::string_view name) -> std::optional<std::string> {
+            const FileIn* in = in_of_name(name);
+            return in == nullptr ? std::nullopt : std::optional{in->type};
+          },
+          [this](const std::string& name, std::string content, const std::string& version) {
+            return split(name, std::move(content), version);
+          }),
+      options_{std::move(options)},
+      export_order_{*folder_} {}
 
 const FileIn* FileAdapter::in_of_name(std::string_view name) const {
   for (const bool with_case : {true, false})
@@ -350,19 +334,6 @@ Result<std::optional<Value>> FileAdapter::lookup(const Effect& effect) {
   const auto name = fill_template(out->name, effect);
   if (!name) return std::optional<Value>{};  // apply() rejects such an operation.
   return out->sink.find(*folder_, *name);
-}
-
-Result<void> FileAdapter::probe() {
-  if (options_.out.empty()) TRY(folder_->exists(options_.source.directory + "/"));
-  for (const FileOut& out : options_.out) TRY(folder_->exists(out.sink.directory));
-  return {};
-}
-
-Result<void> FileAdapter::test_access() {
-  std::vector<std::string> written;
-  if (!options_.in.empty()) written = {options_.source.directory, options_.source.archive};
-  for (const FileOut& out : options_.out) written.push_back(out.sink.directory);
-  return folder_->test_access(written);
 }
 
 // Returns one page of the objects in the external system's export files, for a reconciliation. The

@@ -8,18 +8,10 @@
 #include <vector>
 
 #include "actors/adapters/file/formats.hpp"
-#include "actors/adapters/folder/folder_files.hpp"
-#include "actors/adapters/folder/folder_sink.hpp"
-#include "actors/adapters/folder/folder_source.hpp"
-#include "actors/adapters/folder/guarded_folder.hpp"
-#include "runtime/integration/adapter.hpp"
+#include "actors/adapters/folder/folder_adapter.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/inbound/running_totals.hpp"
 #include "runtime/integration/hub/letters/holds.hpp"
-#include "runtime/integration/hub/outbound/numbers.hpp"
-#include "runtime/integration/hub/status/notices.hpp"
-#include "runtime/integration/hub/status/tests_access.hpp"
-#include "runtime/sys/clock.hpp"
 
 namespace mainstay::adapters {
 
@@ -62,40 +54,20 @@ struct FileAdapterOptions {
   std::vector<FileObserve> observe;
 };
 
-class FileAdapter final : public integration::Adapter,
-                          public integration::Numbered,
+class FileAdapter final : public FolderAdapter,
                           public integration::ReadsMappings,
-                          public integration::ReportsNotices,
                           public integration::HoldsMessages,
-                          public integration::ObservesPast,
-                          public integration::ExchangesFiles,
-                          public integration::TestsAccess {
+                          public integration::ObservesPast {
  public:
   // `clock` must outlive this.
   FileAdapter(std::unique_ptr<Folder> folder, const sys::Clock& clock, FileAdapterOptions options);
 
-  void take_numbers(integration::Numbers& numbers) override { folder_->remember_in(numbers); }
   void take_mappings(const integration::MappingsByType& mappings) override { mappings_ = mappings; }
-  integration::ExchangeFiles* exchange_files() override { return &files_; }
-  integration::AdapterTraits traits() const override;
-  Result<integration::Page> fetch(const std::string& position, std::size_t messages_max) override {
-    return source_.fetch(position, messages_max);
-  }
-  Result<bool> wait_for_news(Millis longest) override { return source_.wait_for_news(longest); }
   Result<std::vector<json::Value>> decode(const integration::RawMessage& message) override;
   std::optional<integration::MissingFact> missing_for(
       const integration::RawMessage& message) const override;
-  Result<void> acknowledge(const std::string& position) override {
-    return source_.acknowledge(position);
-  }
   integration::EffectResult apply(const integration::Effect& effect) override;
   Result<std::optional<json::Value>> lookup(const integration::Effect& effect) override;
-  Result<void> probe() override;
-  Result<void> test_access() override;
-  Result<integration::Page> backfill(const integration::Range& range, const std::string& position,
-                                     std::size_t messages_max) override {
-    return source_.backfill(range, position, messages_max);
-  }
   Result<integration::ObservedPage> observe(const std::string& kind,
                                             const std::string& after) override;
   std::optional<WallTime> observed_at() const override { return observed_at_; }
@@ -106,7 +78,7 @@ class FileAdapter final : public integration::Adapter,
   const FileIn* in_of_name(std::string_view name) const;
   // Returns the [[settings.in]] table that produced the message, or nullptr.
   const FileIn* in_of_message(const integration::RawMessage& message) const;
-  // Splits the content of an inbound file into messages. `source_` calls it for each file.
+  // Splits the content of an inbound file into messages. The base class calls it for each file.
   Result<FileMessages> split(const std::string& name, std::string content,
                              const std::string& version);
   void warn_of_missing_columns(const std::string& name, const std::vector<std::string>& columns);
@@ -116,12 +88,6 @@ class FileAdapter final : public integration::Adapter,
                             integration::ObservedPage& page);
 
   const FileAdapterOptions options_;
-  // The local or SFTP directory. The wrapper fails if a network share is not mounted.
-  const std::unique_ptr<GuardedFolder> folder_;
-  // Finds the complete inbound files, and archives them after their messages are committed.
-  FolderSource source_;
-  // Tells the hub about unread, uncollected and archived files.
-  FolderFiles files_;
   // Sorts the export files by their write times, so that observe() can pick the latest file.
   ArrivalOrder export_order_;
   // The time at which the export file of the current reconciliation was written.
