@@ -25,12 +25,17 @@ std::int64_t nanoseconds_of(const timespec& time) {
          time.tv_nsec;
 }
 
+// Like lstat(), it does not follow a symbolic link.
+Result<struct stat> status_at(const Path& path) {
+  struct stat status {};
+  if (::lstat(path.c_str(), &status) == 0) return status;
+  return Failure{sys::system_error("inspect", path, errno)};
+}
+
 // Returns the name, size and stamp of a file. Errors: not_found, also if the path is not a regular
 // file.
 Result<FolderEntry> stat_file(const Path& path) {
-  struct stat status {};
-  if (::lstat(path.c_str(), &status) != 0)
-    return Failure{sys::system_error("inspect", path, errno)};
+  TRY_ASSIGN(const auto status, status_at(path));
   if (!S_ISREG(status.st_mode))
     return fail(Errc::not_found, "'" + path.string() + "' is not a regular file");
   return FolderEntry{path.filename().string(), static_cast<std::uint64_t>(status.st_size),
@@ -133,25 +138,19 @@ Result<std::string> LocalFolder::stamp_at(const std::string& path) {
 }
 
 Result<std::int64_t> LocalFolder::there_since(const std::string& path) {
-  struct stat status {};
-  if (::lstat((root_ / path).c_str(), &status) != 0)
-    return Failure{sys::system_error("inspect", root_ / path, errno)};
+  TRY_ASSIGN(const auto status, status_at(root_ / path));
   // Uses ctime, which a rename updates. The sender may have set mtime to any value.
   return nanoseconds_of(status.st_ctim);
 }
 
 Result<std::int64_t> LocalFolder::written_at(const std::string& path) {
-  struct stat status {};
-  if (::lstat((root_ / path).c_str(), &status) != 0)
-    return Failure{sys::system_error("inspect", root_ / path, errno)};
+  TRY_ASSIGN(const auto status, status_at(root_ / path));
   // A sender can set mtime to any value, but the file cannot have been written after its ctime.
   return std::min(nanoseconds_of(status.st_mtim), nanoseconds_of(status.st_ctim));
 }
 
 Result<std::int64_t> LocalFolder::modified_at(const std::string& path) {
-  struct stat status {};
-  if (::lstat((root_ / path).c_str(), &status) != 0)
-    return Failure{sys::system_error("inspect", root_ / path, errno)};
+  TRY_ASSIGN(const auto status, status_at(root_ / path));
   return nanoseconds_of(status.st_mtim);
 }
 

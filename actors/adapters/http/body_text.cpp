@@ -1,6 +1,5 @@
 #include "actors/adapters/http/body_text.hpp"
 
-#include <algorithm>
 #include <atomic>
 
 #include "actors/adapters/http/links.hpp"
@@ -12,20 +11,6 @@
 namespace mainstay::adapters {
 
 namespace {
-
-bool is_utf8(std::string_view text) {
-  const auto is_ascii = [](char c) { return static_cast<unsigned char>(c) < 0x80; };
-  for (std::size_t at = 0; at < text.size();) {
-    at += static_cast<std::size_t>(
-        std::find_if_not(text.begin() + static_cast<std::ptrdiff_t>(at), text.end(), is_ascii) -
-        text.begin() - static_cast<std::ptrdiff_t>(at));
-    if (at == text.size()) return true;
-    const std::size_t bytes = code_point_at(text, at).bytes;
-    if (bytes == 0) return false;
-    at += bytes;
-  }
-  return true;
-}
 
 bool has_mark(std::string_view text) {
   return text.starts_with("\xEF\xBB\xBF") || has_utf16_mark(text);
@@ -54,7 +39,7 @@ void warn_of_missing_module(const std::string& encoding) {
 }  // namespace
 
 std::string utf8_body(std::string body, const http::Headers& headers) {
-  if (!has_mark(body) && is_utf8(body)) return body;
+  if (!has_mark(body) && well_formed(body) == body) return body;
   const std::string declared = charset_in(headers.find("Content-Type").value_or(""));
   auto text = text::to_utf8(body, {.declared = declared});
   if (!text) warn_of_missing_module(has_utf16_mark(body) ? "utf-16" : declared);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "actors/adapters/http/links.hpp"
 #include "actors/adapters/http/since.hpp"
 #include "runtime/base/base64.hpp"
 #include "runtime/base/utf8.hpp"

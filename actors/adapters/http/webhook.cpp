@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "actors/adapters/http/webhook_message.hpp"
-#include "runtime/http/problem.hpp"
 
 namespace mainstay::adapters {
 

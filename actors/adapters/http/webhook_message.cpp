@@ -5,7 +5,6 @@
 #include "actors/adapters/folder/names.hpp"
 #include "actors/adapters/http/answers.hpp"
 #include "actors/adapters/http/body_text.hpp"
-#include "actors/adapters/http/links.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/http/gzip.hpp"
 #include "runtime/http/target.hpp"

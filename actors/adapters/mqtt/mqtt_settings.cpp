@@ -1,8 +1,6 @@
 #include "actors/adapters/mqtt/mqtt_settings.hpp"
 
-#include <algorithm>
 #include <filesystem>
-#include <optional>
 
 #include "actors/adapters/common/settings.hpp"
 #include "runtime/base/json.hpp"

@@ -15,6 +15,7 @@
 #pragma GCC diagnostic ignored "-Wold-style-cast"
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 #include "actors/adapters/mqtt/sparkplug_b.pb.h"
+#include "runtime/base/utf8.hpp"
 #pragma GCC diagnostic pop
 
 namespace mainstay::adapters::mqtt {
@@ -46,30 +47,8 @@ SparkplugKind kind_of(std::string_view word) {
   return SparkplugKind::other;
 }
 
-// Validates UTF-8. It rejects overlong encodings, surrogates and code points above U+10FFFF.
 bool is_utf8(std::string_view text) {
-  unsigned continuation_bytes = 0;
-  std::uint32_t code_point = 0;
-  std::uint32_t code_point_min = 0;
-  for (const char signed_c : text) {
-    const auto c = static_cast<unsigned char>(signed_c);
-    if (continuation_bytes > 0) {
-      if ((c & 0xC0U) != 0x80U) return false;
-      code_point = code_point << 6U | (c & 0x3FU);
-      const bool surrogate = code_point >= 0xD800 && code_point <= 0xDFFF;
-      if (--continuation_bytes == 0 &&
-          (code_point < code_point_min || code_point > 0x10FFFF || surrogate))
-        return false;
-    } else if (c >= 0x80) {
-      // The lead byte gives the number of continuation bytes. 0 means that it cannot start a
-      // character.
-      continuation_bytes = c >= 0xF8 ? 0 : c >= 0xF0 ? 3 : c >= 0xE0 ? 2 : c >= 0xC0 ? 1 : 0;
-      if (continuation_bytes == 0) return false;
-      code_point = c & (0x3FU >> continuation_bytes);
-      code_point_min = continuation_bytes == 1 ? 0x80 : continuation_bytes == 2 ? 0x800 : 0x10000;
-    }
-  }
-  return continuation_bytes == 0;
+  return well_formed(text) == text;
 }
 
 std::string hex_text(std::string_view bytes) {

@@ -1,6 +1,5 @@
 #include "actors/adapters/odbc/relation.hpp"
 
-#include <algorithm>
 #include <charconv>
 #include <set>
 

@@ -1,6 +1,5 @@
 #include "actors/adapters/odbc/window.hpp"
 
-#include <algorithm>
 #include <charconv>
 
 #include <fmt/format.h>

@@ -1,6 +1,7 @@
 #include "actors/adapters/postgres/hosts.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include <fmt/ranges.h>
 
@@ -9,15 +10,7 @@ namespace mainstay::adapters::postgres {
 namespace {
 
 std::vector<std::string> items_of(std::string_view list) {
-  std::vector<std::string> items;
-  while (!list.empty()) {
-    const auto comma = list.find(',');
-    items.emplace_back(list.substr(0, comma));
-    if (comma == std::string_view::npos) break;
-    list.remove_prefix(comma + 1);
-    if (list.empty()) items.emplace_back();  // A trailing comma, as in "a,", adds an empty item.
-  }
-  return items;
+  return list | std::views::split(',') | std::ranges::to<std::vector<std::string>>();
 }
 
 const std::string& item_at(const std::vector<std::string>& items, std::size_t at) {

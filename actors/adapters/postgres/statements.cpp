@@ -3,8 +3,6 @@
 // strings, {} is filled in here, and $1, $2 and so on are parameters for the server.
 #include "actors/adapters/postgres/statements.hpp"
 
-#include <algorithm>
-
 #include <fmt/format.h>
 
 #include "actors/adapters/sql/documents.hpp"

@@ -1,7 +1,6 @@
 #include "actors/adapters/sql/sqlstate.hpp"
 
 #include <array>
-#include <utility>
 
 namespace mainstay::adapters::sql {
 

@@ -1,9 +1,7 @@
 #include "actors/adapters/tryton/values.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
-#include <chrono>
 
 #include <fmt/format.h>
 

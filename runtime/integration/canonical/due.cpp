@@ -56,6 +56,13 @@ Result<Decimal> stated_amount(const Value& object, const char* name) {
   return fail(Errc::not_found, fmt::format("a line has no field '{}'", name));
 }
 
+std::optional<Decimal> quantity_at(const Value& object, const char* pointer) {
+  const Value* field = json::find(object, pointer);
+  if (field == nullptr || !(field->is(Type::string) || field->is(Type::number))) return {};
+  const auto quantity = Decimal::parse(field->text());
+  return quantity ? std::optional{*quantity} : std::nullopt;
+}
+
 bool is_above_zero(const Value& object, const char* name) {
   return stated_amount(object, name).value_or(Decimal{}) > Decimal{};
 }

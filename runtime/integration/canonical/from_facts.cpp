@@ -9,12 +9,10 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 #include <tuple>
 #include <utility>
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/base/mutant.hpp"
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
 #include "runtime/integration/canonical/lattice.hpp"

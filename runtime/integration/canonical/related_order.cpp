@@ -23,7 +23,6 @@
 
 #include <fmt/format.h>
 
-#include "runtime/base/assert.hpp"
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/integration/canonical/copies.hpp"

@@ -2,7 +2,6 @@
 
 #include <functional>
 
-#include "runtime/base/json_members.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/record/rows.hpp"
 

@@ -94,11 +94,7 @@ std::vector<Action> old_commands(const record::StateReader& view, const std::str
     // maximum would otherwise remain.
     const bool surplus = finished.size() - i > commands_finished_max;
     if (!surplus && finished[i].first >= before) break;
-    Action action;
-    action.kind = record::ActionKind::remove;
-    action.collection = hub::commands;
-    action.key = std::move(finished[i].second);
-    actions.push_back(std::move(action));
+    actions.push_back(record::remove_action(hub::commands, std::move(finished[i].second)));
   }
   return actions.empty() ? expired_remap_findings(view, adapter) : actions;
 }

@@ -3,9 +3,18 @@
 #include <iterator>
 #include <utility>
 
+#include "runtime/record/rows.hpp"
+
 namespace mainstay::integration {
 
 using record::Action;
+
+Failure rejected_write(const record::Outcome& outcome) {
+  return fail(
+      Errc::internal,
+      "the integration hub cannot save its changes, because the record store rejected the write: " +
+          outcome.detail);
+}
 
 Result<Step> commit_actions(cluster::Port& port, const AdapterEpoch& epoch,
                             std::vector<Action> actions, std::vector<record::RecordCheck> checks,
@@ -18,10 +27,12 @@ Result<Step> commit_actions(cluster::Port& port, const AdapterEpoch& epoch,
   TRY_ASSIGN(const record::Outcome outcome, port.commit(command));
   if (!outcome.refused) return Step::worked;
   if (is_over(outcome, command)) return Step::ended;
-  return fail(
-      Errc::internal,
-      "the integration hub cannot save its changes, because the record store rejected the write: " +
-          outcome.detail);
+  return rejected_write(outcome);
+}
+
+record::RecordCheck unchanged_check(const record::StateReader& view, std::string_view collection,
+                                    const std::string& key) {
+  return record::guarded_put(view, collection, key, {}).checks.front();
 }
 
 std::size_t bytes_of(const Action& action) {

@@ -26,6 +26,12 @@ Result<Step> commit_actions(cluster::Port& port, const AdapterEpoch& epoch,
                             std::vector<record::Action> actions,
                             std::vector<record::RecordCheck> checks = {}, Bytes author = {});
 
+// Returns the error for a commit that the store has rejected for an unexpected reason.
+Failure rejected_write(const record::Outcome& outcome);
+// Returns a check that fails if the record is written, created or deleted after `view`.
+record::RecordCheck unchanged_check(const record::StateReader& view, std::string_view collection,
+                                    const std::string& key);
+
 // Groups of actions. The actions of one group must be committed atomically.
 using ActionGroups = std::vector<std::vector<record::Action>>;
 // Merges consecutive groups into as few commits as the limits allow, keeping their order.

@@ -172,10 +172,8 @@ std::string toml_string(const std::string& text) {
 }
 
 std::string toml_key(const std::string& name) {
-  const bool is_bare = !name.empty() && std::ranges::all_of(name, [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
-  });
-  return is_bare ? name : toml_string(name);
+  const auto is_bare = [](char c) { return is_alphanumeric(c) || c == '_'; };
+  return !name.empty() && std::ranges::all_of(name, is_bare) ? name : toml_string(name);
 }
 
 }  // namespace

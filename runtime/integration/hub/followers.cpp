@@ -6,7 +6,6 @@
 // "Uncounted" holds the messages about facts that could not be counted. A record's `origin` names
 // the message that last wrote it. The adapter's epoch is checked in each commit, and ends if the
 // adapter moves.
-#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -268,16 +267,6 @@ std::optional<Action> correction(const record::StateReader& view, const AdapterE
   return std::nullopt;
 }
 
-record::RecordCheck unchanged_check(const record::StateReader& view, const Action& action) {
-  record::RecordCheck check{action.collection, action.key, {}};
-  const auto record = view.find_record(action.collection, action.key);
-  if (record && !record->tombstone)
-    check.condition.version_is = record->version;
-  else
-    check.condition.must_be_absent = true;
-  return check;
-}
-
 // Builds one commit that updates the outdated records from `next` on, and advances `next`.
 Result<record::Command> next_writes(cluster::Port& port, const AdapterEpoch& epoch,
                                     const Followers::Records& followers, FillCause cause,
@@ -308,7 +297,7 @@ Result<record::Command> next_writes(cluster::Port& port, const AdapterEpoch& epo
     for (const Action& action : writes) bytes += bytes_of(action);
     if (!command.actions.empty() && bytes > commit_bytes_max) break;
     for (Action& action : writes) {
-      command.checks.push_back(unchanged_check(*view, action));
+      command.checks.push_back(unchanged_check(*view, action.collection, action.key));
       command.actions.push_back(std::move(action));
     }
   }

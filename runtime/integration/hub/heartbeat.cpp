@@ -1,9 +1,7 @@
 #include "runtime/integration/hub/heartbeat.hpp"
 
 #include <algorithm>
-#include <charconv>
 
-#include "runtime/base/assert.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/status/renamed.hpp"
@@ -78,9 +76,7 @@ Result<PathRow> path_row(const Value& value) {
     return fail(
         Errc::corrupt,
         "cannot read a stored adapter heartbeat, because its field 'adapter' or 'path' is missing");
-  if (const Value* every = value.find("every_ms"); every != nullptr && every->is(Type::number))
-    std::from_chars(every->text().data(), every->text().data() + every->text().size(),
-                    row.every_ms);
+  row.every_ms = json::number_at(value, "every_ms");
   row.since = text_of(value, "since");
   row.next = text_of(value, "next");
   row.sent = text_of(value, "sent");
@@ -97,9 +93,8 @@ Result<PathRow> path_row(const Value& value) {
 
 PathRow path_of(const record::StateReader& view, const AdapterDefinition& definition,
                 std::string_view path, WallTime now) {
-  const auto value = current_path(view, path_key(definition.name, path));
-  const auto known = value ? path_row(*value) : Result<PathRow>{fail(Errc::not_found, "")};
-  PathRow row = known ? *known : PathRow{};
+  PathRow row = path_row(current_path(view, path_key(definition.name, path)).value_or(Value{}))
+                    .value_or(PathRow{});
   row.adapter = definition.name;
   row.path = path;
   if (path == source_path || path == export_path) row.target = target_of(definition);
@@ -136,11 +131,7 @@ std::vector<record::Action> path_changes(const record::StateReader& view,
       hub::paths, definition.name + "/", "",
       [&](std::string_view key, const record::Record& record) {
         if (record.tombstone || std::find(keys.begin(), keys.end(), key) != keys.end()) return true;
-        record::Action action;
-        action.kind = record::ActionKind::remove;
-        action.collection = hub::paths;
-        action.key = key;
-        actions.push_back(std::move(action));
+        actions.push_back(record::remove_action(hub::paths, std::string{key}));
         return true;
       });
   return actions;

@@ -103,8 +103,7 @@ void plan_merge(const record::StateReader& view, record::Command& command) {
     if (status == marked) return true;
     const std::string key{at};
     const bool is_of_item = has_lot_mark(marked, item_mark);
-    command.checks.push_back({"lot_status", key, {}});
-    command.checks.back().condition.version_is = stored.version;
+    command.checks.push_back(unchanged_check(view, "lot_status", key));
     command.actions.push_back(is_of_item && is_calculated_status(view, key, {}, status)
                                   ? record::remove_action("lot_status", key)
                                   : put_action("lot_status", key, status));

@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
-#include "runtime/integration/mapping/signs.hpp"
 
 namespace mainstay::integration {
 

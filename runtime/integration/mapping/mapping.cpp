@@ -17,7 +17,6 @@
 
 #include <fmt/format.h>
 
-#include "runtime/base/json_pointer.hpp"
 #include "runtime/integration/mapping/compiler.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/integration/mapping/id_fields.hpp"

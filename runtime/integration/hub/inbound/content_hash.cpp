@@ -4,6 +4,7 @@
 #include "runtime/base/ids.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/derived.hpp"
+#include "runtime/integration/hub/inbound/late_messages.hpp"
 
 namespace mainstay::integration {
 
@@ -12,11 +13,6 @@ namespace {
 // Unlike content_hash(), this covers derivable fields, because a sender may state them too.
 std::string statement_hash(const MappedRecord& mapped) {
   return hex_of(xxh3_128(without_origin(mapped.value)));
-}
-
-std::string stored_hashes(const json::Value& stored) {
-  const json::Value* origin = stored.find(origin_member);
-  return origin == nullptr ? "" : text_of(*origin, "hash");
 }
 
 }  // namespace
@@ -35,14 +31,14 @@ void set_content_hash(const MappedRecord& mapped, json::Value& record) {
 }
 
 std::optional<bool> is_edited(std::string_view collection, const json::Value& stored) {
-  const std::string hashes = stored_hashes(stored);
+  const std::string hashes = text_of(origin_in(stored), "hash");
   if (hashes.empty()) return std::nullopt;
   return !hashes.starts_with(content_hash(collection, stored));
 }
 
 bool repeats_statement(const MappedRecord& mapped, const json::Value& stored) {
   return mapped.operation != MappedRecord::Operation::remove &&
-         stored_hashes(stored).ends_with(statement_hash(mapped));
+         text_of(origin_in(stored), "hash").ends_with(statement_hash(mapped));
 }
 
 }  // namespace mainstay::integration

@@ -2,8 +2,10 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
+#include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
 #include "runtime/integration/mapping/names.hpp"
 
@@ -42,16 +44,7 @@ bool is_of_channel(const Value& row, const InboxRow& message) {
 }
 
 InboxSlot read_slot(const record::StateReader& view, const std::string& key) {
-  InboxSlot slot;
-  slot.unchanged = {hub::inbox, key, {}};
-  const auto record = view.find_record(hub::inbox, key);
-  if (!record || record->tombstone) {
-    slot.unchanged.condition.must_be_absent = true;
-    return slot;
-  }
-  slot.unchanged.condition.version_is = record->version;
-  if (auto row = json::parse(record->value.view())) slot.row = *std::move(row);
-  return slot;
+  return {unchanged_check(view, hub::inbox, key), find_value(view, hub::inbox, key), {}};
 }
 
 // Finds the inbox row that the message has or would get. The short key consists of its ID and
@@ -119,9 +112,8 @@ bool is_known_by_sibling(const record::StateReader& view, const InboxRow& messag
 
 std::set<std::pair<std::string, std::string>> records_in(const Value& row) {
   std::set<std::pair<std::string, std::string>> names;
-  if (const Value* records = row.find("records"); records && records->is(json::Type::array))
-    for (const Value& one : records->items())
-      names.emplace(text_of(one, "collection"), text_of(one, "key"));
+  for (const Value& one : json::items_at(row, "records"))
+    names.emplace(text_of(one, "collection"), text_of(one, "key"));
   return names;
 }
 

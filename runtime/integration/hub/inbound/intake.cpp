@@ -107,8 +107,7 @@ std::vector<Incoming> Intake::due(const record::StateReader& view) const {
   std::vector<Incoming> due;
   std::size_t bytes = 0;
   for (const std::string& key : letters_.due(letters_tried_max)) {
-    const auto value = find_value(view, hub::letters, key);
-    auto letter = value ? letter_row(*value) : Result<LetterRow>{fail(Errc::not_found, "")};
+    auto letter = integration::find_letter(view, key);
     if (!letter) continue;
     bytes += letter->body.size();
     if (!due.empty() && bytes > letters_tried_bytes_max) break;

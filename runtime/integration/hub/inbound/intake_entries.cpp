@@ -5,7 +5,6 @@
 // An entry has a quantity, dimensions such as the item and location, and free-form `data`. The
 // field `origin` in `data` names the system and the message that produced the entry.
 #include "runtime/integration/canonical/origin.hpp"
-#include "runtime/integration/hub/inbound/inbox.hpp"
 #include "runtime/integration/hub/inbound/intake_plan.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"

@@ -331,10 +331,7 @@ void Intake::plan_put(const record::StateReader& view, const Update& update, Val
   if (!keeps_content) set_content_hash(mapped, value);
   const record::Declaration& declaration = declaration_of(view, mapped.collection);
   if (!declaration.ledger && !fits_schema(update.incoming, declaration, value, plan)) return;
-  Action action;
-  action.kind = ActionKind::put;
-  action.collection = mapped.collection;
-  action.key = mapped.key;
+  Action action{ActionKind::put, mapped.collection, mapped.key, {}};
   // After a take-over, and until the lost region returns, a space is appended to the JSON text. If
   // that region has imported the same message, the two texts then differ, and replication records a
   // conflict. lost_changes.hpp needs that conflict to restore the region's later edits.

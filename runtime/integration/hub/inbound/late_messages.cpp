@@ -12,7 +12,6 @@
 //   7. Any other update is skipped, unless the counter has restarted: decide_by_series().
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 
-#include <algorithm>
 #include <chrono>
 
 #include <fmt/format.h>
@@ -149,7 +148,7 @@ bool is_older_version(const LateUpdate& update, const Value& stored) {
   const Value origin = origin_in(stored);
   const RawMessage& message = update.incoming.message;
   return text_of(origin, "id") == message.id &&
-         is_lower_version(message.version, text_of(origin, "version"));
+         compare_versions(message.version, text_of(origin, "version")) < 0;
 }
 
 // Skips an update that moves the status backwards while the sequences do not show which state is
@@ -185,11 +184,13 @@ bool is_fallen_count(const MappedRecord& mapped, const Value& stored) {
 
 }  // namespace
 
-bool is_lower_version(const std::string& version, const std::string& other) {
-  if (json::is_number(version) && json::is_number(other))
-    return json::number_of(version) < json::number_of(other);
-  const auto time = time_of(version), other_time = time_of(other);
-  return time && other_time && *time < *other_time;
+std::partial_ordering compare_versions(const std::string& a, const std::string& b) {
+  if (a.empty()) return std::partial_ordering::unordered;
+  if (a == b) return std::partial_ordering::equivalent;
+  if (json::is_number(a) && json::is_number(b)) return json::number_of(a) <=> json::number_of(b);
+  const auto first = time_of(a), second = time_of(b);
+  if (first && second) return *first <=> *second;
+  return std::partial_ordering::unordered;
 }
 
 Value origin_in(const Value& record) {
@@ -260,7 +261,7 @@ LateDecision decide_late(const record::StateReader& view, const LateUpdate& upda
 bool supersedes(const InboxRow& message, const LetterRow& letter) {
   if (!is_same_channel(message, identity_of(letter))) return false;
   if (MUTANT(late_message_supersedes_letter)) return true;
-  return !is_lower_version(message.version, letter.version);
+  return !std::is_lt(compare_versions(message.version, letter.version));
 }
 
 }  // namespace mainstay::integration

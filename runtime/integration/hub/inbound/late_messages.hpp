@@ -50,9 +50,9 @@ struct LateDecision {
   bool is_disputed = false;  // Whether the skipped update might be current after all.
 };
 
-// Returns whether `version` is lower than `other`. Returns false unless both are numbers or both
+// Compares two message versions. Different versions are unordered unless both are numbers or both
 // are times.
-bool is_lower_version(const std::string& version, const std::string& other);
+std::partial_ordering compare_versions(const std::string& a, const std::string& b);
 // Returns the record's field `origin`, which names the message that last wrote it, or null.
 json::Value origin_in(const json::Value& record);
 bool is_from_mapping(const json::Value& origin, const Mapping& mapping);

@@ -4,7 +4,6 @@
 #include <charconv>
 
 #include "runtime/base/json_members.hpp"
-#include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/derived.hpp"

@@ -26,18 +26,17 @@
 #include "runtime/integration/canonical/related_order.hpp"
 #include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/commit.hpp"
-#include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/beginning.hpp"
 #include "runtime/integration/hub/inbound/deleted_items.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
 #include "runtime/integration/hub/inbound/past_messages.hpp"
 #include "runtime/integration/hub/inbound/tagged_version.hpp"
+#include "runtime/integration/hub/inbound/updated_record.hpp"
 #include "runtime/integration/hub/inbound/vanished.hpp"
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/verification.hpp"
-#include "runtime/integration/mapping/list_merge.hpp"
 
 namespace mainstay::integration {
 
@@ -96,21 +95,14 @@ std::uint64_t item_hash(const std::string& type, std::string_view id) {
 
 // Returns whether applying `mapped` would change the record. `stored` is null if there is no
 // record.
-bool would_change(const record::StateReader& view, MappedRecord mapped, const Value& stored) {
+bool would_change(const record::StateReader& view, const MappedRecord& mapped,
+                  const Value& stored) {
   using Operation = MappedRecord::Operation;
   if (stored.is(json::Type::null))
     return mapped.operation != Operation::remove &&
            !purge_mark(view, mapped.collection, mapped.key);
   if (mapped.operation == Operation::remove) return true;
-  Value result = mapped.value;
-  if (mapped.operation == Operation::merge) {
-    result = stored;
-    merge_lists(result, mapped);
-    json::merge(result, mapped.value);
-  }
-  fill_if_kept(view, mapped.collection, mapped.key, result);
-  return without_origin(without_derived(mapped.collection, std::move(result))) !=
-         without_origin(without_derived(mapped.collection, stored));
+  return !has_same_data(mapped.collection, updated_record(view, mapped, stored), stored);
 }
 
 // Returns whether the record was made from a later version of the same item. `is_known` states
@@ -124,7 +116,7 @@ bool has_later_version(const record::StateReader& view, const InboxRow& message,
   if (text_of(origin, "id") != message.id) return false;
   if (const auto order = compare_sequences(mapped.sequence, sequence_of(stored)); order != 0)
     return order < 0;
-  if (is_lower_version(source_version(message.version), version)) return true;
+  if (compare_versions(source_version(message.version), version) < 0) return true;
   const auto own = view.find_record(hub::inbox, inbox_key_of(view, message));
   const bool has_row = own && !own->tombstone;
   // The version is a content hash. The source has returned to an earlier state if the hub has

@@ -152,17 +152,6 @@ bool was_exported(const record::StateReader& view, const RereadUpdate& update) {
   return found;
 }
 
-// Compares two message versions. Different versions are unordered unless both are numbers or both
-// are times.
-std::partial_ordering compare_versions(const std::string& a, const std::string& b) {
-  if (a.empty()) return std::partial_ordering::unordered;
-  if (a == b) return std::partial_ordering::equivalent;
-  if (json::is_number(a) && json::is_number(b)) return json::number_of(a) <=> json::number_of(b);
-  const auto first = time_of(a), second = time_of(b);
-  if (first && second) return *first <=> *second;
-  return std::partial_ordering::unordered;
-}
-
 // Decides on a message that may have been read and forgotten. It compares the message with the
 // record's `origin`, which names the message that last wrote the record.
 LateDecision decide_forgotten(const record::StateReader& view, const RereadUpdate& update,

@@ -223,9 +223,8 @@ Result<Step> Source::backfill() {
     counterpart_failed(page.error());
     return Step::idle;
   }
-  std::uint64_t messages = page->messages.size();
-  if (const Value* count = command.progress.find("messages"); count != nullptr)
-    messages += std::stoull(count->text());
+  const std::uint64_t messages =
+      json::number_at(command.progress, "messages") + page->messages.size();
   command.state = "running";
   if (sweeps) {
     command.progress.set("type", Value::string(range.type));

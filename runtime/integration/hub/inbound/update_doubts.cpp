@@ -6,7 +6,6 @@
 // document.
 #include "runtime/integration/hub/inbound/update_doubts.hpp"
 
-#include <algorithm>
 #include <map>
 
 #include <fmt/format.h>

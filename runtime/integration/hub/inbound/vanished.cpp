@@ -105,9 +105,7 @@ void Intake::plan_vanished(const record::StateReader& view, const Incoming& inco
     origin->erase("hash");
   }
   fill_if_kept(view, collection, key, value);
-  record::RecordCheck unchanged{collection, key, {}};
-  unchanged.condition.version_is = stored->version;
-  plan.checks.push_back(std::move(unchanged));
+  plan.checks.push_back(unchanged_check(view, collection, key));
   plan.inbox.records.emplace_back(collection, key);
   plan.remark("the external system no longer lists the record", false);
   plan.add(put_action(collection, key, value));

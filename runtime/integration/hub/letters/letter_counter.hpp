@@ -5,12 +5,11 @@
 
 #include <cstddef>
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 
 #include "runtime/base/json.hpp"
-#include "runtime/integration/hub/row_feed.hpp"
+#include "runtime/integration/hub/letters/letter_groups.hpp"
 #include "runtime/record/state.hpp"
 
 namespace mainstay::integration {
@@ -28,25 +27,7 @@ class LetterCounter {
   Open count(const record::StateReader& view, const std::string& adapter);
 
  private:
-  struct Letter {
-    bool is_in = false;
-    // Whether it is inbound and waits for a retry instead of an operator.
-    bool is_tried = false;
-    // The time of its first failure.
-    std::string parked;
-    std::string missing;
-  };
-  struct Adapter {
-    explicit Adapter(const std::string& name);
-    // Adds, updates or removes the entry in `letters` for one changed dead letter.
-    void take(std::string_view key, const json::Value& row);
-
-    RowFeed feed;
-    std::map<std::string, Letter, std::less<>> letters;
-  };
-
-  std::mutex mutex_;
-  std::map<std::string, Adapter> adapters_;
+  LetterIndex letters_;
 };
 
 }  // namespace mainstay::integration

@@ -82,10 +82,10 @@ void LetterIndex::Adapter::take(std::string_view name, const json::Value& value)
     letters.erase(std::string{name});
     return;
   }
-  letters[std::string{name}] = std::make_shared<const IndexedLetter>(
-      IndexedLetter{std::string{name}, group_id(*row), row->first, row->last, row->state,
-                    row->direction == "in", row->kind == to_string(LetterClass::behind),
-                    row->has_whole_body(), row->is_replayable() && !row->needs_confirmation()});
+  letters[std::string{name}] = std::make_shared<const IndexedLetter>(IndexedLetter{
+      std::string{name}, group_id(*row), row->first, row->last, row->state, row->direction == "in",
+      row->kind == to_string(LetterClass::behind), row->has_whole_body(),
+      row->is_replayable() && !row->needs_confirmation(), row->missing});
 }
 
 IndexedLetters LetterIndex::open_letters(const record::StateReader& view,

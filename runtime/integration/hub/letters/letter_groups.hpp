@@ -37,6 +37,7 @@ struct IndexedLetter {
   // Whether replaying the dead letter's whole group also replays this dead letter. It is false if
   // the dead letter cannot be replayed, or if an operator must confirm it by replaying it by name.
   bool replays_with_group = true;
+  std::string missing = {};  // The setting that it waits for, or "".
 };
 using IndexedLetters = std::vector<std::shared_ptr<const IndexedLetter>>;
 

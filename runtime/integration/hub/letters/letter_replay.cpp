@@ -3,6 +3,7 @@
 #include <functional>
 #include <utility>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/mutant.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commands.hpp"
@@ -107,10 +108,7 @@ Result<Step> replay_letters(cluster::Port& port, const AdapterEpoch& epoch, Comm
   }
   auto& [actions, reached, more] = batch;
   // The progress field "released" counts the dead letters that all batches have marked for a retry.
-  std::uint64_t released = actions.size();
-  const Value* before =
-      command.progress.is(json::Type::object) ? command.progress.find("released") : nullptr;
-  if (before != nullptr) released += std::stoull(before->text());
+  const std::uint64_t released = json::number_at(command.progress, "released") + actions.size();
   command.progress = Value::object({{"released", Value::number(released)}});
   command.state = more && !MUTANT(bulk_replay_stops_early) ? "running" : "done";
   if (command.state == "running") command.progress.set("reached", Value::string(reached));

@@ -160,8 +160,7 @@ Result<Step> Exporter::report_expired_deletions() {
     if (!find_orphans(*view)) return Step::worked;
     orphan = orphans_.begin();
     for (std::size_t i = 0; orphan != orphans_.end() && i < commit_actions_max / 2; ++i, ++orphan)
-      if (const auto newest = effect_row(
-              find_value(*view, hub::effects, orphan->second.second).value_or(json::Value{})))
+      if (const auto newest = find_effect(*view, orphan->second.second))
         report_orphan(*view, *newest, actions);
   }
   TRY_ASSIGN(const Step written, write(std::move(actions), false));

@@ -19,6 +19,7 @@
 #include "runtime/base/mutant.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/canonical/instruction.hpp"
+#include "runtime/integration/canonical/line_amounts.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/inbound/late_messages.hpp"
@@ -36,13 +37,6 @@ using json::Value;
 
 namespace {
 
-Decimal line_amount(const Value& line, const char* pointer) {
-  const Value* amount = json::find(line, pointer);
-  if (amount == nullptr || !(amount->is(json::Type::string) || amount->is(json::Type::number)))
-    return {};
-  return Decimal::parse(amount->text()).value_or(Decimal{});
-}
-
 // Returns the name of the field that holds a document's own number.
 const char* number_field(std::string_view collection) {
   if (collection == "shipments") return "shipment";
@@ -51,15 +45,12 @@ const char* number_field(std::string_view collection) {
 
 // Returns the quantities of a production report, a shipment or a receipt.
 std::vector<Decimal> booked_quantities(const Value& booking) {
-  std::vector<Decimal> quantities{line_amount(booking, "/good"), line_amount(booking, "/scrap")};
+  std::vector<Decimal> quantities{quantity_at(booking, "/good").value_or(Decimal{}),
+                                  quantity_at(booking, "/scrap").value_or(Decimal{})};
   for (const Value& line : items_at(booking, "lines"))
     for (const char* pointer : {"/shipped", "/received"})
-      quantities.push_back(line_amount(line, pointer));
+      quantities.push_back(quantity_at(line, pointer).value_or(Decimal{}));
   return quantities;
-}
-
-bool has_good_parts(const Value& job) {
-  return Decimal::parse(text_of(job, "good")).value_or(Decimal{}) > Decimal{};
 }
 
 // Returns whether the mapping marks a revision of this operation as such, but only in fields that
@@ -93,7 +84,7 @@ json::Array topic_values(const AdapterDefinition& definition, const std::string&
 bool has_progress(const Value& order) {
   for (const Value& line : items_at(order, "lines"))
     for (const char* pointer : {"/shipped", "/extension/shipped", "/received"})
-      if (line_amount(line, pointer) > Decimal{}) return true;
+      if (quantity_at(line, pointer).value_or(Decimal{}) > Decimal{}) return true;
   return false;
 }
 
@@ -319,14 +310,14 @@ std::optional<ExportReport> ExportChange::check_output(
   if (plan.version.collection != "production_orders") return std::nullopt;
   const Value job = plan.version.value();
   if (now.effects.empty()) {
-    if (has_good_parts(job)) return std::nullopt;
+    if (is_above_zero(job, "good")) return std::nullopt;
     ExportReport lost{
         ExportReport::Kind::letter,
         fmt::format("the output of {} was sent, but has since been corrected to 0, which the "
                     "mapping skips. Correct it in the external system",
                     record_name())};
     if (has_open_letter() && text_of(report_row(), "reason") == lost.reason) return lost;
-    if (follows_before() && has_good_parts(before->value()) &&
+    if (follows_before() && is_above_zero(before->value(), "good") &&
         std::ranges::any_of(map_before().effects,
                             [this](const MappedEffect& one) { return was_sent(one); }))
       return lost;

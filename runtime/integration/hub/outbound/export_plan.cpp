@@ -5,7 +5,6 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/hub/collections.hpp"
-#include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/letters/letter_size.hpp"
 #include "runtime/integration/hub/outbound/written_form.hpp"
 #include "runtime/record/restored.hpp"

@@ -30,7 +30,6 @@
 #include "runtime/integration/hub/kind_facts.hpp"
 #include "runtime/integration/hub/letters/letter_replay.hpp"
 #include "runtime/integration/hub/letters/letters.hpp"
-#include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/outbound/export_change.hpp"
 #include "runtime/integration/hub/outbound/finished.hpp"
 #include "runtime/integration/hub/outbound/results.hpp"
@@ -283,11 +282,7 @@ Result<Step> Exporter::write(std::vector<Action> actions, bool with_position) {
     TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
     if (!outcome.refused) continue;
     if (is_over(outcome, command)) return Step::ended;
-    if (outcome.part != record::Part::check)
-      return fail(Errc::internal,
-                  "the integration hub cannot save its changes, because the record store rejected "
-                  "the write: " +
-                      outcome.detail);
+    if (outcome.part != record::Part::check) return rejected_write(outcome);
     // An operation already exists, because a previous worker's commit with an unknown outcome has
     // succeeded in the meantime. The exporter reloads and plans again from the committed state.
     loaded_ = false;

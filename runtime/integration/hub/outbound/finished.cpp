@@ -27,13 +27,6 @@ bool is_trade_order(std::string_view collection) {
   return collection == "orders" || collection == "purchase_orders";
 }
 
-std::optional<Decimal> quantity_at(const Value& line, const char* pointer) {
-  const Value* field = json::find(line, pointer);
-  if (field == nullptr || !(field->is(Type::string) || field->is(Type::number))) return {};
-  const auto quantity = Decimal::parse(field->text());
-  return quantity ? std::optional{*quantity} : std::nullopt;
-}
-
 // Returns the quantity that the order's own system states as delivered.
 std::optional<Decimal> stated_delivery(std::string_view collection, const Value& order,
                                        const Value& line) {

@@ -95,8 +95,7 @@ bool follows_earlier_revision(cluster::Port& port, const EffectRow& row) {
   if (row.content.empty()) return false;
   const auto view = port.view();
   return revision_number(row) != 1 || !view ||
-         find_value(**view, hub::effects,
-                    effect_key(row.adapter, row.key.substr(0, row.key.rfind('/'))));
+         find_value(**view, hub::effects, effect_key(row.adapter, unnumbered_key(row)));
 }
 
 bool has_revision(Adapter& adapter, const EffectRow& row, const std::string& type,

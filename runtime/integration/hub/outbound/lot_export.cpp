@@ -1,7 +1,6 @@
 #include "runtime/integration/hub/outbound/lot_export.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/derived.hpp"

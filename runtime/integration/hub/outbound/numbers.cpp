@@ -1,5 +1,7 @@
 #include "runtime/integration/hub/outbound/numbers.hpp"
 
+#include "runtime/integration/hub/commit.hpp"
+#include "runtime/integration/hub/lost_time.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/verification.hpp"
@@ -56,33 +58,24 @@ Series series_of(const record::StateReader& view, const std::string& adapter, st
   series.version = record->version;
   series.since = text_of(*value, "since");
   if (const Value* last = value->find("last")) series.last = std::stoull(last->text());
-  const placement::RegionRole role = placement::region_role(view);
-  if (record->revision < restored_at(view, role) ||
-      (role.take_over && precedes(order_of(role, *record), *role.take_over)))
+  if (precedes_loss(view, *record))
     series.last =
         number_after_loss(series.last, time_of(series.since).value_or(numbers_epoch), now);
   return series;
 }
 
-// Adds the write that stores the series. The commit fails if the row has changed since it was read.
-void add(const Series& series, record::Command& command) {
-  record::RecordCheck check{hub::numbers, series.key, {}};
-  if (series.version == 0)
-    check.condition.must_be_absent = true;
-  else
-    check.condition.version_is = series.version;
-  command.checks.push_back(std::move(check));
-  command.actions.push_back(put_action(hub::numbers, series.key,
-                                       Value::object({{"last", Value::number(series.last)},
-                                                      {"since", Value::string(series.since)}})));
+// Returns the commit that stores the series. It fails if the row has changed since `view`.
+record::Command put_series(const record::StateReader& view, const Series& series) {
+  return record::guarded_put(view, hub::numbers, series.key,
+                             Value::object({{"last", Value::number(series.last)},
+                                            {"since", Value::string(series.since)}}));
 }
 
 // Returns whether the operation was first called before its series began, by a release without
 // counters. It must keep the number with which it may have been sent.
 bool is_older(const record::StateReader& view, const std::string& adapter, const std::string& name,
               const Series& series) {
-  const auto stored = find_value(view, hub::effects, effect_key(adapter, name));
-  const auto row = stored ? effect_row(*stored) : Result<EffectRow>{fail(Errc::not_found, "")};
+  const auto row = find_effect(view, effect_key(adapter, name));
   return row && row->attempt > 1 && row->created < series.since;
 }
 
@@ -95,10 +88,7 @@ Result<bool> HubNumbers::commit(record::Command command) {
   if (is_over(outcome, command))
     return fail(Errc::unavailable, "another node now runs the adapter " + epoch_.adapter);
   if (outcome.part == record::Part::check) return false;
-  return fail(
-      Errc::internal,
-      "the integration hub cannot save its changes, because the record store rejected the write: " +
-          outcome.detail);
+  return rejected_write(outcome);
 }
 
 Result<void> HubNumbers::begin(const std::string& series) {
@@ -107,10 +97,9 @@ Result<void> HubNumbers::begin(const std::string& series) {
     TRY_ASSIGN(const auto view, port_.view());
     const Series known = series_of(*view, epoch_.adapter, key_part(series), port_.wall());
     if (known.version != 0 || !view->find_collection(hub::numbers)) return {};
-    add(known, command);
+    command = put_series(*view, known);
   }
-  TRY_ASSIGN(const bool unused, commit(std::move(command)));
-  static_cast<void>(unused);  // The series exists even if another worker created it.
+  TRY(commit(std::move(command)));  // The series exists even if another worker created it.
   return {};
 }
 
@@ -134,15 +123,11 @@ Result<std::optional<std::uint64_t>> HubNumbers::number_of(const std::string& se
       if (!view->find_collection(hub::numbers) || is_older(*view, epoch_.adapter, name, counted))
         return std::optional<std::uint64_t>{};
       number = ++counted.last;
-      add(counted, command);
+      command = put_series(*view, counted);
     }
-    record::RecordCheck once{hub::numbers, key, {}};
-    once.condition.must_be_absent = true;
-    command.checks.push_back(std::move(once));
-    command.actions.push_back(
-        put_action(hub::numbers, key,
-                   Value::object({{"number", Value::number(number)},
-                                  {"at", Value::string(time_text(port_.wall()))}})));
+    record::add_put(command, hub::numbers, key,
+                    Value::object({{"number", Value::number(number)},
+                                   {"at", Value::string(time_text(port_.wall()))}}));
     TRY_ASSIGN(const bool done, commit(std::move(command)));
     if (done) return std::optional<std::uint64_t>{number};
   }

@@ -90,7 +90,7 @@ Remapped map_source(const record::StateReader& view, const AdapterDefinition& de
 // there is no match, or if the result would be too large for a dead letter.
 void take_document(EffectRow& step, const Remapped& made) {
   const bool is_revision = !step.content.empty();
-  const std::string key = is_revision ? step.key.substr(0, step.key.rfind('/')) : step.key;
+  const std::string key = unnumbered_key(step);
   const auto found = std::ranges::find(made.effects, key, &MappedEffect::key);
   if (found == made.effects.end() || found->type != step.type || found->revisions != is_revision)
     return;
@@ -174,9 +174,7 @@ std::string used_correction(const record::StateReader& view, const EffectRow& st
   const json::Value letter = open_correction(view, step);
   if (const json::Value* unsent = letter.find("keys"))
     for (const json::Member& one : unsent->members()) {
-      const auto row =
-          effect_row(find_value(view, hub::effects, effect_key(step.adapter, one.first))
-                         .value_or(json::Value{}));
+      const auto row = find_effect(view, effect_key(step.adapter, one.first));
       if (row && std::to_string(row->source_version) == text_of(letter, "version"))
         return correction_key(step);
     }

@@ -28,12 +28,6 @@ namespace {
 
 constexpr std::size_t reported_keys_max = 200;  // The maximum number of keys in one dead letter.
 
-const MappedEffect* effect_named(const Mapped& mapped, const std::string& key) {
-  const auto found = std::find_if(mapped.effects.begin(), mapped.effects.end(),
-                                  [&key](const MappedEffect& one) { return one.key == key; });
-  return found == mapped.effects.end() ? nullptr : &*found;
-}
-
 // Returns whether `sent` equals `now` in all stable values. `later` is the same record mapped with
 // a later write time, so a value in which it differs from `now` depends on that time and is
 // ignored.
@@ -191,8 +185,8 @@ bool has_same_content(const ExportPlan& plan, const MappedEffect& effect, const 
   // change.
   rewritten.record.stamp.millis += Millis{400 * 24h + 3h + 1min + 1s + 1ms}.count();
   const Mapped again = plan.map(rewritten).value_or(Mapped{});
-  const MappedEffect* later = effect_named(again, effect.key);
-  return later != nullptr && agrees_where_stable(old, now, form.of(later->document));
+  const auto later = std::ranges::find(again.effects, effect.key, &MappedEffect::key);
+  return later != again.effects.end() && agrees_where_stable(old, now, form.of(later->document));
 }
 
 std::string unsent_letter_key(const std::string& adapter, const std::string& collection,

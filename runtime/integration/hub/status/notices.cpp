@@ -4,7 +4,6 @@
 
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
-#include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/mapping/names.hpp"
