@@ -2,7 +2,7 @@ mainstay_test(hub_test
   SOURCES
     hub/collections_test.cpp hub/reconcile/comparison_test.cpp hub/crash_test.cpp hub/definition_test.cpp hub/derived_test.cpp
     hub/verification_test.cpp hub/heartbeat_test.cpp hub/outbound/lane_test.cpp
-    hub/reconcile/undecided_test.cpp hub/letters/holds_test.cpp
+    hub/reconcile/undecided_test.cpp hub/reconcile/repair_test.cpp hub/letters/holds_test.cpp
     hub/letters/letter_counter_test.cpp hub/large_test.cpp hub/outbound/numbers_test.cpp hub/inbound/inbox_test.cpp
     hub/inbound/late_messages_test.cpp hub/pacing_test.cpp hub/reconcile/reconcile_test.cpp hub/letters/letter_replay_test.cpp
     hub/rows_test.cpp hub/source_news_test.cpp hub/inbound/source_test.cpp hub/inbound/position_test.cpp hub/regions_test.cpp

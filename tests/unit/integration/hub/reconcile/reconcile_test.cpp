@@ -460,22 +460,6 @@ TEST_F(Reconcile, RepairRepeatsEffectsNeverBlindly) {
   EXPECT_EQ(text(hub::effects, "wms/differs%2F1", "state"), R"("intent")");
 }
 
-TEST_F(Reconcile, RepairSaysThatACollectedFileIsNotWrittenAgain) {
-  definition.kind = "file";
-  there.idempotent = true;
-  there.received = "collected/1";
-  for (const std::string key : {"collected", "lost"}) {
-    put("orders", key, R"({"n":1})");
-    effect(key + "/1", "orders", key, EffectState::acknowledged);
-  }
-  pass(Millis{60'000});
-  ASSERT_TRUE(run());
-  const RepairCounts counts = worker().repair(what(), "").value();
-  EXPECT_EQ(counts.effects, 1U);
-  EXPECT_THAT(counts.reasons, ElementsAre(Pair(Repair::already_received, 1U)));
-  EXPECT_EQ(text(hub::effects, "wms/collected%2F1", "state"), R"("acknowledged")");
-}
-
 TEST_F(Reconcile, RepairAsksForANewRevisionAfterARestore) {
   there.idempotent = true;
   put("orders", "a", R"({"n":1})");
