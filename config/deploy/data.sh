@@ -21,7 +21,7 @@ as_node() {
   if [ "$(id -u mainstay)" = "$(id -u)" ]; then "$@"; else setpriv --reuid mainstay --regid mainstay --init-groups "$@"; fi
 }
 
-# A link could lead root to any file, so commands that follow links run as the node's user. This check only gives a clear error.
+# A link could lead root to any file, so root leaves it to the node's user to create or move names in the data directory.
 refuse_foreign_links() {
   for path; do
     while [ "$path" != / ]; do

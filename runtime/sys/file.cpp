@@ -175,7 +175,12 @@ Result<void> write_file_durably(const Path& path, std::string_view content) {
 
 Result<void> sync_directory(const Path& directory) {
   const int descriptor = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (descriptor < 0) return system_failure("open", directory, errno);
+  if (descriptor < 0) {
+    // The caller has already changed the directory, so this is no failure that leaves it as it was.
+    Error error = system_error("open", directory, errno);
+    if (error.code == Errc::unavailable) error.code = Errc::io_error;
+    return Failure{std::move(error)};
+  }
   const int failed = ::fsync(descriptor) != 0 ? errno : 0;
   ::close(descriptor);
   if (failed != 0) return system_failure("sync", directory, failed);

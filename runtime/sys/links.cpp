@@ -143,10 +143,13 @@ Result<HeldPath> HeldPath::opened(const Path& path, int flags, ::mode_t mode) {
   if (::geteuid() != 0) return HeldPath{-1, path};
   PathWalk walk{path};
   const Result<int> descriptor = walk.open(flags, mode);
-  if (descriptor)
-    return HeldPath{*descriptor, walk.is_changeable()
-                                     ? Path{"/proc/self/fd"} / std::to_string(*descriptor)
-                                     : path};
+  if (descriptor) {
+    // A DirectoryOwner may have no right to enter the directories above its own.
+    struct ::stat held {};
+    const bool is_foreign = ::fstat(*descriptor, &held) != 0 || !is_owned_by_root(held);
+    if (!is_foreign && !walk.is_changeable()) return HeldPath{*descriptor, path};
+    return HeldPath{*descriptor, Path{"/proc/self/fd"} / std::to_string(*descriptor)};
+  }
   const Errc why = descriptor.error().code;
   if (walk.is_changeable() || why == Errc::forbidden || why == Errc::unavailable)
     return Failure{descriptor.error()};

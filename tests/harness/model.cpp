@@ -100,6 +100,7 @@ Model::Collection collection_of(std::string_view text) {
     collection.records_max = std::stoull(most->text());
   if (const json::Value* most = json::find(value, "/limits/value_bytes"))
     collection.value_bytes_max = std::stoull(most->text());
+  // The default of 48 hours stands for the retention window, whatever its length.
   if (const json::Value* hours = json::find(value, "/retention/history_hours"))
     collection.history_ms = hours->text() == "48" ? 0 : std::stoull(hours->text()) * 3600 * 1000;
   return collection;

@@ -148,16 +148,22 @@ Result<RestoreSource> SiteRebuild::source_of(const SiteBackup& backup,
   // definition. `last` has the former, and `backup` the latter. The function looks for a private
   // key that matches `last`, and then for one that matches `backup`.
   const SiteBackup last{backup.service, backup.storage, last_recipients(source, backup.service)};
-  if (options.restore && !source.accept_loss && !last.recipients.empty() &&
-      !std::ranges::is_permutation(last.recipients, backup.recipients))
-    return fail(Errc::conflict,
-                fmt::format("the latest backups are encrypted for {}, but {}.toml has other "
-                            "recipients. If this directory is an older copy, it would bring back "
-                            "disabled tokens and old definitions. Use the current directory. If it "
-                            "is lost, or if you have just changed the recipients, replace the "
-                            "bootstrap token with `mainstay token bootstrap` and add --accept-loss",
-                            json::to_text(json::Value::array(last.recipients)),
-                            (site.directory / "services" / backup.service).string()));
+  if (options.restore && !last.recipients.empty() &&
+      !std::ranges::is_permutation(last.recipients, backup.recipients)) {
+    const std::string doubt = fmt::format(
+        "the latest backups are encrypted for {}, but {}.toml has other recipients. If this "
+        "directory is an older copy, it brings back disabled tokens and old definitions",
+        json::to_text(json::Value::array(last.recipients)),
+        (site.directory / "services" / backup.service).string());
+    if (!source.accept_loss)
+      return fail(
+          Errc::conflict,
+          doubt +
+              ". Use the current directory. If it is lost, replace the bootstrap token with "
+              "`mainstay token bootstrap`, and add --accept-loss. That option also accepts "
+              "missing writes, so first check the restore point with --dry-run");
+    print_notice(run, doubt);
+  }
   auto key = find_recovery_key(source.selection.identity, site, last);
   if (!key) key = find_recovery_key(source.selection.identity, site, backup);
   TRY_ASSIGN(source.selection.identity, std::move(key));
