@@ -125,7 +125,6 @@ std::string to_string(const ArrivalPosition& position) {
     nodes.set(node, json::Value::array({json::Value::number(session.bd_seq),
                                         json::Value::number(session.birth),
                                         json::Value::boolean(session.ended)}));
-
   value.set("nodes", std::move(nodes));
   if (position.series.empty()) return json::to_text(value);
   const json::Value series = json::Value::object({position.series.begin(), position.series.end()});

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "runtime/base/limits.hpp"
+#include "runtime/base/utf8.hpp"
 #include "runtime/http/gzip.hpp"
 
 // The generated protobuf code does not compile cleanly with our warning flags.
@@ -15,7 +16,6 @@
 #pragma GCC diagnostic ignored "-Wold-style-cast"
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 #include "actors/adapters/mqtt/sparkplug_b.pb.h"
-#include "runtime/base/utf8.hpp"
 #pragma GCC diagnostic pop
 
 namespace mainstay::adapters::mqtt {

@@ -105,7 +105,6 @@ class Parser {
     TRY(each(top, "export", [this](const std::string& where, const Value& value) {
       return parse_export(where, value);
     }));
-
     TRY(each(top, "reconcile", [this](const std::string& where, const Value& value) {
       return parse_reconcile(where, value);
     }));

@@ -87,6 +87,16 @@ std::optional<Effect> applied_near(const record::StateReader& view, const std::s
   return Effect{latest->key, latest->type, latest->subject, latest->document};
 }
 
+// Returns for how much longer a call of the cluster before a restore can take effect. That cluster
+// had stopped when the adapter was assigned to its node, and a call lasts at most `most`.
+Millis left_of_lost_calls(const record::StateReader& view, const std::string& adapter, Millis most,
+                          WallTime now) {
+  const record::Record assigned =
+      view.find_record(hub::adapters, adapter).value_or(record::Record{});
+  const WallTime end = WallTime{Millis{assigned.stamp.millis}} + most;
+  return std::clamp(std::chrono::ceil<Millis>(end - now), Millis{0}, most);
+}
+
 }  // namespace
 
 bool is_parkable(const Value& document, std::size_t bytes) {
@@ -203,6 +213,12 @@ void Lane::take_in(const record::StateReader& view, const std::string& key, cons
     waiting.must_look_up = may_have_been_sent(view, waiting.row);
   }
   waiting.due = std::max(waiting.due, quiet_at_);
+  if (restored_ != 0 && looks_up(waiting) && !has_key_locks(adapter_) &&
+      may_repeat_lost_operation(view, waiting.row)) {
+    const Millis left =
+        left_of_lost_calls(view, epoch_.adapter, call_lasts_at_most(), port_.wall());
+    waiting.due = std::max(waiting.due, port_.monotonic() + left);
+  }
   subjects_[waiting.row.subject].insert(position);
   positions_.emplace(key, position);
   effects_.emplace(position, std::move(waiting));

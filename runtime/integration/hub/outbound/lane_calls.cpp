@@ -90,16 +90,6 @@ bool may_reuse_lost_key(const record::StateReader& view, const EffectRow& row) {
          novelty_of(view, row) == Novelty::fresh;
 }
 
-// Returns for how much longer a call of the cluster before a restore can take effect. That cluster
-// had stopped when the adapter was assigned to its node, and a call lasts at most `most`.
-Millis left_of_lost_calls(const record::StateReader& view, const std::string& adapter, Millis most,
-                          WallTime now) {
-  const record::Record assigned =
-      view.find_record(hub::adapters, adapter).value_or(record::Record{});
-  const WallTime end = WallTime{Millis{assigned.stamp.millis}} + most;
-  return std::clamp(std::chrono::ceil<Millis>(end - now), Millis{0}, most);
-}
-
 // The field that quotes the response in the stored receipt of an unconfirmed operation.
 constexpr const char* quoted_response = "unconfirmed_response";
 
@@ -296,11 +286,6 @@ void Lane::take_missing(Waiting& waiting, std::vector<Action>& after) {
     // restore has undone in the hub.
     is_skipped = precedes_undone(**view, waiting.row);
     may_be_running = !is_replayed(waiting) && may_repeat_lost_operation(**view, waiting.row);
-    // After a take-over, `quiet_at_` has already delayed the lookup.
-    if (may_be_running && restored_ != 0 && waiting.call_ends == MonotonicTime{})
-      waiting.call_ends =
-          port_.monotonic() +
-          left_of_lost_calls(**view, epoch_.adapter, call_lasts_at_most(), port_.wall());
   }
   if (is_skipped) return skip_revision_number(waiting, Value::object(), after);
   if (may_be_running && !definition_.effects.settle && !has_key_locks(adapter_))
@@ -309,10 +294,6 @@ void Lane::take_missing(Waiting& waiting, std::vector<Action>& after) {
                 "the external system may still be processing it. In [effects], declare how long "
                 "that can take after a timeout, as in settle = \"2m\"",
                 after, "effects.settle");
-  if (!was_called && port_.monotonic() < waiting.call_ends && !has_key_locks(adapter_)) {
-    waiting.due = waiting.call_ends;
-    return;
-  }
   waiting.is_in_doubt = false;
   waiting.must_look_up = false;
   // The backoff continues, because a working lookup does not prove that calls work.

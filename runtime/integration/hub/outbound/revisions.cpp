@@ -313,7 +313,6 @@ bool number_revision(const ExportPlan& plan, bool is_blind, bool is_correction,
   if (number == 0 && !may_be_first(plan, effect) &&
       !(has_lost_operations(plan.view, plan.adapter) && may_have_lost_revisions(plan, number)))
     return false;
-
   const auto newest = plan.effect(revision_key(effect.key, number));
   if (is_correction && newest) row.position = newest->position + 1;
   if (number != 0 && newest && !is_correction && !MUTANT(revision_made_again) &&

@@ -119,6 +119,24 @@ TEST_F(SentKeysTest, ARenumberedShipmentIsNotBookedAgain) {
   }
 }
 
+TEST_F(SentKeysTest, AChangeIsReportedIfSeveralTypesWereRenamedAtOnce) {
+  const auto start_with = [this](const char* first, const char* second) {
+    start_own("orders",
+              fmt::format(R"({{"mapping":"m","version":1,"effects":[
+      {{"type":"{0}","key":{{"$format":"{0}/{{/order}}"}},"revisions":true,"document":["/ship_to"]}},
+      {{"type":"{1}","key":{{"$format":"{1}/{{/order}}"}},"revisions":true,"document":["/ship_to"]}}]}})",
+                          first, second),
+              "input='record'");
+  };
+  start_with("a", "b");
+  put_order("erp", "A");
+  ASSERT_THAT(sent(), SizeIs(2));
+  start_with("x", "y");
+  patch("orders", "erp/A", R"({"ship_to":"X"})");
+  EXPECT_THAT(sent(), IsEmpty());
+  EXPECT_THAT(letters(), ElementsAre(HasSubstr("already used")));
+}
+
 TEST_F(SentKeysTest, AMappingThatRenamesItsTypeDoesNotBookAShipmentAgain) {
   put_order("erp", "A");
   start_mapped("shipments", posting);
