@@ -49,10 +49,20 @@ class BackupsTest(unittest.TestCase):
         self.cluster.run_tool("service", "pause", "backup")  # it would try again by itself, later
         self.cluster.run_tool("service", "resume", "backup")
         wait_until(lambda: not self.found(), 60 * SLOWNESS, "nothing to find")
+        self.cluster.run_tool("service", "pause", "backup")  # It would replace the backup before the drill.
         for rows in self.repository.glob("*/full-*/rows-*"):
             rows.write_bytes(rows.read_bytes()[:-1])
         self.define("drill", f'identity = "{self.directory / "key"}"')
         self.assertIn("rows-0001.age", self.wait_for("drill-failed"))
+        status = self.cluster.run_tool("backup", "status", check=False)
+        self.assertEqual(1, status.returncode)
+        self.assertIn("what a disaster would lose is unknown", status.stderr)
+
+        self.cluster.run_tool("service", "resume", "backup")
+        wait_until(lambda: list(self.found()) == ["backup-points-lost"], 60 * SLOWNESS, "a new backup that passes its drill")
+        self.cluster.run_tool("backup", "acknowledge")
+        self.assertEqual({}, self.found())
+        self.cluster.run_tool("backup", "status")
 
 
 if __name__ == "__main__":

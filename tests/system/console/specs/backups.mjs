@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { act, checkAccessibility, confirmDialog, lab, open, see, test, until, visit } from '../harness.mjs';
+import { act, checkAccessibility, confirmDialog, gone, lab, open, see, test, until, visit } from '../harness.mjs';
 
 const request = (...words) => lab.call('separate_request', ...words);
 const repositoryState = async () => (await request('GET', 'v1/recovery')).services[0];
@@ -55,14 +55,18 @@ async function checkGap(page, repository) {
 }
 
 async function checkOutage(page) {
-  await lab.call('unmount_repository');
+  await request('POST', 'v1/services/backup/pause');
+  await see(page, 'The backup service is not running.');
   for (const key of ['P-2', 'P-3', 'P-4']) await request('PUT', `v1/collections/parts/records/${key}`, {});
-  await see(page, 'The backup service has a problem.');
   await see(page, 'If all nodes were lost now, you would lose the writes of the last');
   await until(async () => {
     const { lost_commits: lost } = (await repositoryState()).exposure;
     return lost >= 3 && page.getByText(`${lost} commits not backed up yet`).isVisible();
   });
+  await lab.call('unmount_repository');
+  await request('POST', 'v1/services/backup/resume');
+  await see(page, 'The repository does not exist.');
+  await see(page, 'How much data a disaster would lose now is unknown.');
 }
 
 test('backups: the page follows a cluster from no backup through backups, a drill and a gap to an outage', async () => {
@@ -83,5 +87,51 @@ test('backups: the page follows a cluster from no backup through backups, a dril
   } finally {
     await lab.call('stop_separate');
   }
-  await see(page, 'How much data a disaster would lose now is unknown.');
+  await see(page, 'This node cannot confirm the latest write or reach the backup service.');
+});
+
+async function checkDamage(page, sets) {
+  await see(sets, /^Verified$/);
+  await lab.call('damage_full_backups');
+  await act(sets, 'Verify', { command: /^mainstay backup reread backup --backup full-/, axe: true });
+  await see(sets, /^Damaged$/);
+  await see(sets, 'has the wrong checksum');
+  await see(sets, /^Verified$/);
+  await see(page, 'Some backups are damaged or lost.');
+  await checkAccessibility(page);
+  assert.equal(await lab.call('backup_status_code'), 1);
+
+  await lab.call('define_drill');
+  await see(sets, 'Restored by a drill');
+  await act(page, 'Acknowledge', { command: 'mainstay backup acknowledge backup' });
+  await see(page, 'All writes are saved in the backup repository.');
+  assert.equal(await lab.call('backup_status_code'), 0);
+}
+
+async function checkEmptiedRepository(page, sets) {
+  const { windows } = await repositoryState();
+  await lab.call('empty_repository');
+  await visit(page, `#/backups?at=${windows.at(-1).from}`);
+  await see(page, 'No restore can be promised until the problem above is fixed.');
+  await see(page, 'The contents of the repository are unknown');
+  await see(page, /^Outdated$/);
+  assert.equal(await lab.call('backup_status_code'), 1);
+
+  await request('POST', 'v1/backups/backup/run', { new_repository: true });
+  await see(sets, 'Restored by a drill');
+  await gone(page, /^Outdated$/);
+  await see(page, 'All writes are saved in the backup repository.');
+}
+
+test('backups: a damaged backup and an emptied repository are shown until they are repaired', async () => {
+  const { origin, operator } = await lab.call('start_without_backups');
+  try {
+    await lab.call('define_backup');
+    const page = await open('#/backups', { origin, token: operator });
+    const sets = page.getByRole('table', { name: 'Backups in the repository' });
+    await checkDamage(page, sets);
+    await checkEmptiedRepository(page, sets);
+  } finally {
+    await lab.call('stop_separate');
+  }
 });

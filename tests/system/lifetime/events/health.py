@@ -9,7 +9,7 @@ def diagnosis_matches_the_data_at_risk(world):
     exposure = world.site.ask("/v1/recovery")["exposure"]
     diagnosis = world.site.ask("/v1/doctor?strict=true")
     doubts = [one["code"] for one in diagnosis["findings"]] + [one["reason"] for one in diagnosis["unchecked"]]
-    if exposure["state"] != "protected" and not any(doubt.startswith("backup") for doubt in doubts):
+    if exposure["state"] != "protected" and not any(doubt.startswith(("backup", "drill-failed")) for doubt in doubts):
         yield "backup", f"the diagnosis does not mention the backup, but {exposure['text']}"
     if exposure["state"] == "protected" and "backup-stands-still" in doubts:
         yield "backup", "the diagnosis calls a protected backup late"

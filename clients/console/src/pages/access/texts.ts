@@ -174,6 +174,8 @@ const chineseActions: Record<string, string> = {
   'explain discrepancy': '接受对账差异',
   'reopen discrepancy': '重新打开对账差异',
   'run backup': '执行备份',
+  'verify backups': '校验备份',
+  'acknowledge lost restore points': '确认恢复点已丢失',
   'forget backup service': '注销备份服务',
   'steer upgrade': '控制升级',
   upgrade: '开始升级',

@@ -5,6 +5,9 @@ export type BackupKind = 'full' | 'increment';
 /** What the loss of all nodes would cost now. */
 export interface Exposure {
   state: string;
+  cause?: string;
+  /** Backups are damaged or lost. Lost restore points count even in the state `protected`. */
+  damaged?: boolean;
   service: string | null;
   restorable_until?: string | null;
   lost_ms: number | null;
@@ -24,6 +27,8 @@ export interface BackupSet {
   entry: number;
   bytes?: number;
   damage?: string;
+  damaged_log?: string[];
+  verified_at?: string;
 }
 
 /** The contents of one service's repository. The windows and holes are listed oldest first, and the sets newest first. */
@@ -33,6 +38,10 @@ export interface Repository {
   listed_at: string | null;
   listing_problem?: string;
   windows: Span[];
+  unconfirmed?: Span[];
+  lost_restore_points?: (Span & { number: number })[];
+  verifying?: boolean;
+  next_verification?: string;
   holes: (Span & { kind: string })[];
   sets: BackupSet[];
   sets_total: number;
@@ -81,5 +90,6 @@ export interface DrillService {
   detail?: string;
   next?: string;
   last?: DrillResult;
+  outdated?: boolean;
   history?: DrillResult[];
 }

@@ -28,14 +28,15 @@ export default function BackupsPage() {
   const t = useTexts();
   const recovery = useApi<Recovery>('v1/recovery', { every: 1000, local: true });
   const services = useApi<{ backups: BackupService[] }>('v1/backups', { every: 3000, local: true });
-  const drills = useApi<{ drills: DrillService[] }>('v1/drills', { every: 10_000, local: true });
+  const drills = useApi<{ drills: DrillService[] }>('v1/drills', { every: 3000, local: true });
   return (
     <Page title={t.title}>
       <Load of={recovery}>
         {(loaded) => (
           <>
             <Summary recovery={loaded} stale={recovery.stale} drills={drills} />
-            {loaded.services.length === 0 ? <SetUp /> : <ServiceCards recovery={loaded} of={recovery} services={services} />}
+            {loaded.services.length === 0 && <SetUp />}
+            <ServiceCards recovery={loaded} of={recovery} services={services} drills={drills.data?.drills ?? []} />
             <Drills drills={drills} />
           </>
         )}

@@ -1,14 +1,15 @@
-// One backup service: its timeline, its state and its backups.
+// One backup service: its timeline and its state.
 import { useEffect, useState } from 'react';
 import {
-  Action, Ago, Button, Card, Command, Disclosure, Empty, Facts, Form, Grid, LinkButton, Load, type Loaded, Mono, Muted, Notice,
-  SelectField, Status, Table, Tabs, TextField, Time, formatBytes, href, lookup, millisecondsOf, send, setQuery, url, useRoute,
+  Action, Ago, Button, Card, Command, Disclosure, Facts, Form, Grid, LinkButton, Load, type Loaded, Message, Mono, Muted, Notice,
+  SelectField, Status, Tabs, TextField, Time, href, lookup, millisecondsOf, send, setQuery, url, useRoute,
 } from '../../kit';
 import { type DryRun, Effects } from '../records/effects';
-import type { BackupKind, BackupService, Recovery, Repository } from './api';
-import { toneOf } from './exposure';
+import type { BackupKind, BackupService, DrillService, Recovery, Repository } from './api';
+import { isPartlyDamaged, toneOf } from './exposure';
+import { Losses, NoBackups, Sets } from './sets';
 import { type RunParams, useTexts } from './texts';
-import { Timeline } from './timeline';
+import { Timeline, periodsOf } from './timeline';
 
 const reaches: Record<string, number> = { hour: 3_600_000, day: 86_400_000, week: 7 * 86_400_000 };
 
@@ -57,16 +58,18 @@ function ServiceFacts({ service, repository }: { service: BackupService; reposit
   const t = useTexts();
   const { node, running, request } = service;
   const { exposure } = repository;
+  const protection = isPartlyDamaged(exposure) ? t.pointsLost : lookup(t.protections, exposure.state) ?? exposure.state;
   const activity = running && <Status tone="busy">{t.kinds[running.what]} · {t.started} <Ago at={running.since} /></Status>;
   return (
     <Facts
       items={[
-        [t.protection, <Status key="" tone={toneOf(exposure)}>{lookup(t.protections, exposure.state) ?? exposure.state}</Status>],
+        [t.protection, <Status key="" tone={toneOf(exposure)}>{protection}</Status>],
         [t.state, <ServiceState key="" {...service} />],
         [t.node, node !== null ? <a href={href(['nodes', node])}>{t.nodeNumber(node)}</a> : undefined],
         [t.repository, <Mono key="">{service.repository}</Mono>],
         [t.nextFull, <Time key="" at={service.next_full} />],
         [t.nextDifferential, <Time key="" at={service.next_increment} />],
+        [t.nextVerification, <Time key="" at={repository.next_verification} />],
         ...(activity ? [[t.inProgress, activity] as const] : []),
         ...(request ? [[t.lastRequest, <LastRequest key="" request={request} />] as const] : []),
       ]}
@@ -80,7 +83,10 @@ function Problems({ service, repository }: { service: BackupService | undefined;
   const since = service?.problem_since && <> {t.since} <Time at={service.problem_since} /></>;
   return (
     <>
-      {service?.problem && <Notice tone="critical" title={<>{t.problem}{since}</>}><span lang="en">{service.problem}</span></Notice>}
+      {service?.problem && (
+        <Notice tone="critical" title={<>{t.problem}{since}</>}><span lang="en"><Message text={service.problem} /></span></Notice>
+      )}
+      <Losses repository={repository} />
       {service && service.state !== 'running' && (
         <Notice tone="warning" title={t.notRunning} actions={services}><ServiceState {...service} /></Notice>
       )}
@@ -117,7 +123,7 @@ function RestorePoint({ repository, location, chosen }: { repository: Repository
       </Form>
       {chosen !== undefined && (
         <Status tone={restorable ? 'ok' : 'critical'}>
-          {restorable ? t.canRestore : t.cannotRestore}
+          {restorable ? t.canRestore : repository.unconfirmed?.length ? t.cannotConfirm : t.cannotRestore}
         </Status>
       )}
       {(chosen === undefined || restorable) && <Command words={words} />}
@@ -125,44 +131,14 @@ function RestorePoint({ repository, location, chosen }: { repository: Repository
   );
 }
 
-/** Only a successful listing proves that a repository is empty. */
-function NoBackups({ repository, title }: { repository: Repository; title: string }) {
-  const t = useTexts();
-  const known = repository.listed_at && !repository.listing_problem;
-  return known ? <Empty title={title}>{t.noSetsAdvice}</Empty> : <Empty title={t.notListed}>{t.notListedAdvice}</Empty>;
-}
-
-function Sets({ repository }: { repository: Repository }) {
-  const t = useTexts();
-  const { sets, sets_total: total } = repository;
-  const damage = (text?: string) => text && <div><Status tone="critical">{t.damaged} <span lang="en">{text}</span></Status></div>;
-  return (
-    <Card title={t.sets} note={total > sets.length && t.newestOf(sets.length, total)}>
-      <Table
-        label={t.sets}
-        rows={sets}
-        pageSize={5}
-        rowKey={(row) => row.set}
-        empty={<NoBackups repository={repository} title={t.noSets} />}
-        columns={[
-          { title: t.time, cell: (row) => <Time at={row.at} /> },
-          { title: t.kind, cell: (row) => <span className="nowrap">{t.shortKinds[row.kind]}</span> },
-          { title: t.name, cell: (row) => <><Mono>{row.set}</Mono>{damage(row.damage)}</> },
-          { title: t.size, cell: (row) => (row.bytes === undefined ? <Muted /> : formatBytes(row.bytes)), numeric: true },
-        ]}
-      />
-      <p className="muted">{t.ownSetsOnly}</p>
-    </Card>
-  );
-}
-
 interface ServiceProps {
   recovery: Recovery;
   of: Loaded<unknown>;
   services: Loaded<{ backups: BackupService[] }>;
+  drills: DrillService[];
 }
 
-export function ServiceCards({ recovery, of, services }: ServiceProps) {
+export function ServiceCards({ recovery, of, services, drills }: ServiceProps) {
   const t = useTexts();
   const { query } = useRoute();
   const repository = recovery.services.find(({ service }) => service === query.service) ?? recovery.services[0];
@@ -187,7 +163,7 @@ export function ServiceCards({ recovery, of, services }: ServiceProps) {
       {serviceTabs.length > 1 && <Tabs label={t.services} items={serviceTabs} />}
       <Problems service={service} repository={repository} />
       <Card title={t.timeline} note={listed} actions={<RunBackup key={name} service={name} />}>
-        {repository.windows.length === 0 ? (
+        {periodsOf(repository, 0).length === 0 ? (
           <NoBackups repository={repository} title={t.nothingRestorable} />
         ) : (
           <>
@@ -198,7 +174,7 @@ export function ServiceCards({ recovery, of, services }: ServiceProps) {
         )}
       </Card>
       <Grid columns="wide-narrow">
-        <Sets repository={repository} />
+        <Sets repository={repository} drills={drills} />
         <Card title={t.serviceName(name)} of={of}>
           <Load of={services}>{() => service && <ServiceFacts service={service} repository={repository} />}</Load>
         </Card>

@@ -4,7 +4,7 @@ import { Disclosure, Status, Table, Time, type Tone, formatDuration, formatTime,
 import type { Repository, Span } from './api';
 import { useTexts } from './texts';
 
-type Coverage = 'restorable' | 'lost' | 'not_kept' | 'unsaved';
+type Coverage = 'restorable' | 'unconfirmed' | 'vanished' | 'lost' | 'not_kept' | 'unsaved';
 
 interface Period {
   coverage: Coverage;
@@ -21,13 +21,19 @@ const tickSteps = [
 ];
 const ticksMax = 7;
 
-const coverageTones: Record<Coverage, Tone> = { restorable: 'ok', lost: 'critical', not_kept: 'neutral', unsaved: 'warning' };
+const coverageTones: Record<Coverage, Tone> = {
+  restorable: 'ok', unconfirmed: 'unknown', vanished: 'critical', lost: 'critical', not_kept: 'neutral', unsaved: 'warning',
+};
 
-/** Returns the repository's windows and holes, oldest first, and the time since the last window if the node says that it is at risk. */
-function periodsOf({ windows, holes, exposure }: Repository, now: number): Period[] {
+/** Returns the repository's periods, oldest first, and the time since the last of them if the node says that it is at risk. */
+export function periodsOf(repository: Repository, now: number): Period[] {
+  const { windows, holes, exposure, unconfirmed = [], lost_restore_points: losses = [] } = repository;
+  const isHole = (loss: Span) => holes.some((hole) => hole.from < loss.until && loss.from < hole.until);
   const period = (coverage: Coverage, span: Span) => ({ coverage, from: millisecondsOf(span.from), until: millisecondsOf(span.until) });
   const periods: Period[] = [
     ...windows.map((span) => period('restorable', span)),
+    ...unconfirmed.map((span) => period('unconfirmed', span)),
+    ...losses.filter((loss) => !isHole(loss)).map((span) => period('vanished', span)),
     ...holes.map((hole) => period(hole.kind === 'not_kept' ? 'not_kept' : 'lost', hole)),
   ].sort((left, right) => left.from - right.from || left.until - right.until);
   const end = Math.max(...periods.map(({ until }) => until));
@@ -92,8 +98,13 @@ export function Timeline({ repository, reach, chosen, onChoose }: TimelineProps)
     <>
       <div className="backups-timeline" role="img" aria-label={t.timelineSummary(repository.windows.length, gaps)} onClick={choose}>
         <div className="backups-sets">
-          {repository.sets.filter((set) => millisecondsOf(set.at) >= from).map(({ set, kind, at }) => (
-            <i key={set} className={`backups-${kind}`} style={place(millisecondsOf(at))} title={`${t.kinds[kind]}: ${formatUtc(at)}`} />
+          {repository.sets.filter((set) => millisecondsOf(set.at) >= from).map(({ set, kind, at, damage }) => (
+            <i
+              key={set}
+              className={`backups-${kind}${damage ? ' backups-damaged' : ''}`}
+              style={place(millisecondsOf(at))}
+              title={`${t.kinds[kind]}: ${formatUtc(at)}${damage ? ` · ${t.damaged}` : ''}`}
+            />
           ))}
         </div>
         <div className="backups-track">
@@ -115,10 +126,11 @@ export function Timeline({ repository, reach, chosen, onChoose }: TimelineProps)
         {chosen !== undefined && chosen >= from && chosen <= until && <i className="backups-cursor" style={place(chosen)} />}
       </div>
       <ul className="backups-legend">
-        {(['restorable', 'lost', 'not_kept', 'unsaved'] as const)
+        {(Object.keys(coverageTones) as Coverage[])
           .filter((coverage) => periods.some((period) => period.coverage === coverage))
           .map((coverage) => <li key={coverage}><i className={`backups-${coverage}`} />{t.coverages[coverage]}</li>)}
         {(['full', 'increment'] as const).map((kind) => <li key={kind}><i className={`backups-${kind}`} />{t.kinds[kind]}</li>)}
+        {repository.sets.some((set) => set.damage) && <li><i className="backups-full backups-damaged" />{t.damaged}</li>}
       </ul>
       <Disclosure summary={`${t.periods} · ${t.gapCount(gaps)}`} open={repository.holes.some((hole) => hole.kind !== 'not_kept')}>
         <PeriodTable periods={periods} />

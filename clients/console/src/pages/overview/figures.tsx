@@ -3,6 +3,8 @@ import type { ReactNode } from 'react';
 import {
   Aging, Ago, Grid, type Loaded, Stat, Time, type Tone, formatDuration, formatTime, href, lookup, useApi, useCluster,
 } from '../../kit';
+import type { Recovery } from '../backups/api';
+import { toneOf } from '../backups/exposure';
 import type { Flows } from '../integration/api';
 import { placeOf } from './places';
 import { useTexts } from './texts';
@@ -24,10 +26,6 @@ type Sla =
     budget_seconds: number;
     budget_exceeded: boolean;
   };
-
-interface Recovery {
-  exposure: { state: string; restorable_until?: string | null; lost_ms?: number | null; lost_commits?: number | null };
-}
 
 function Figure<T>({ label, page, of, read }: { label: string; page?: string; of: Loaded<T>; read: (data: T) => Reading }) {
   const t = useTexts();
@@ -79,9 +77,9 @@ function Exposure() {
   const read = ({ exposure }: Recovery): Reading => {
     const { state, restorable_until: until, lost_ms: lost, lost_commits: commits } = exposure;
     if (state === 'no_backup') return { value: t.everythingLost, note: t.noBackup, tone: 'critical' };
-    const tone = lookup<Tone>({ protected: 'ok', behind: 'warning', failing: 'critical' }, state) ?? 'unknown';
+    const tone = toneOf(exposure);
     const extent = commits ? t.unsaved(commits) : until && <>{t.restorable} <Time at={until} /></>;
-    const note = <>{state === 'failing' && t.backupFailing}{extent}</>;
+    const note = <>{(state === 'failing' && t.backupFailing) || (exposure.damaged && t.backupDamaged)}{extent}</>;
     if (typeof lost !== 'number') return { value: t.unknownValue, note, tone: tone === 'ok' ? 'unknown' : tone };
     return { value: lost === 0 && !commits ? t.nothingLost : formatDuration(lost), note, tone };
   };
