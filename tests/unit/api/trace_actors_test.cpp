@@ -2,6 +2,7 @@
 // the exports that leave it out. Adapter erp exports only the collection `released`.
 #include "runtime/actor/follow.hpp"
 #include "runtime/cluster/mail_changes.hpp"
+#include "runtime/integration/hub/trace/left_out.hpp"
 #include "runtime/record/author.hpp"
 #include "tests/unit/api/flow_fixture.hpp"
 
@@ -156,6 +157,48 @@ TEST_F(TraceActorsTest, AChangeThatTheActorKeepsIsUnknownUntilItIsPassedOn) {
   turn();
   EXPECT_EQ(verdict(), "unknown with_actor") << "the earlier delivery does not cover the increase";
   EXPECT_EQ(at(get("/v1/collections/gate/records/C/history"), "/versions/0/turn/method"), "check");
+}
+
+TEST_F(TraceActorsTest, AnOrderIsFollowedToTheActorThatGetsAMessageAboutIt) {
+  backend.declare("second");
+  backend.declare("hub-mail-second", cluster::mail::declaration);
+  const Row message{.name = cluster::mail::message_name("X", "1"),
+                    .queue = cluster::mail::message_queue("X", {}),
+                    .method = "approve",
+                    .body = "null"};
+  order();
+  route();
+  turn({put("hub-mail-second", message.name.c_str(), to_text(message))});
+  EXPECT_EQ(traced("/verdict/params/actor_kind"), "second");
+  EXPECT_EQ(traced("/verdict/params/place"), "mailbox");
+  record::Command hold;
+  hold.actions = {record::remove_action("hub-mail-second", message.name), put("second", "X", "1")};
+  commit(std::move(hold));
+  EXPECT_EQ(verdict(), "unknown with_actor");
+  EXPECT_EQ(traced("/verdict/params/actor_kind"), "second");
+}
+
+TEST_F(TraceActorsTest, EachRuleOfAnExportIsToldApart) {
+  const auto rule = [this](const std::string& settings, const std::string& status) {
+    const auto read = [](const std::string&) -> Result<std::string> {
+      return std::string{R"({"mapping":"out","version":1,"effects":[{
+          "when":{"value":"/status","equals":"confirmed"},
+          "type":"sale","key":"/order","document":{"order":"/order"}}]})"};
+    };
+    const auto file =
+        json::parse(R"({"kind":"json","export":[{"collection":"orders",)" + settings + "}]}");
+    const auto definition = integration::parse_definition("erp", file.value(), read).value();
+    order(R"("status":")" + status +
+          R"(","lines":[{"line":"1","item":"A","quantity":"1","unit":"EA"}])");
+    const auto stored = backend.state->find_record("orders", "SO-1").value();
+    return integration::rule_leaving_out(*backend.state, definition, {"orders", "SO-1", stored},
+                                         clock.wall());
+  };
+  EXPECT_EQ(rule(R"("input":"instruction")", "confirmed"), "");
+  EXPECT_EQ(rule(R"("input":"instruction")", "draft"), "status");
+  EXPECT_EQ(rule(R"("mapping":"out.json")", "confirmed"), "");
+  EXPECT_EQ(rule(R"("mapping":"out.json")", "draft"), "mapping");
+  EXPECT_EQ(rule(R"("mapping":"out.json","since":"2090-01-01T00:00:00Z")", "confirmed"), "since");
 }
 
 TEST_F(TraceActorsTest, ARuleThatLeavesTheOrderOutIsNamed) {

@@ -519,10 +519,14 @@ Result<RepairCounts> Reconciler::repair(const ReconcileDefinition& what, const s
     } else if (effect != effects.end() && row.difference.kind != DifferenceKind::unexpected) {
       TRY_ASSIGN(done, send_again(row, effect->second.first, effect->second.second, !key.empty()));
     }
-    ++(done == Repair::backfill ? counts.backfills
-       : done == Repair::effect ? counts.effects
-                                : counts.left);
-    if (done >= Repair::no_operation) ++counts.reasons[done];
+    if (done == Repair::backfill) {
+      ++counts.backfills;
+    } else if (done == Repair::effect) {
+      ++counts.effects;
+    } else {
+      ++counts.left;
+      ++counts.reasons[done];
+    }
   }
   return counts;
 }

@@ -45,8 +45,10 @@ class ActorTracer {
     const auto author = stored ? record::decode_author(stored->author.view()) : std::nullopt;
     const bool leads_on = is_exported_here(record.first) ||
                           std::ranges::contains(rules_, record.first, &Rule::collection);
-    if (stored && author && author->kind == record::AuthorKind::actor && leads_on)
+    if (stored && author && author->kind == record::AuthorKind::actor && leads_on) {
       note_passing(std::string{author->name}, stored->revision);
+      has_reached_export_ = has_reached_export_ || is_exported_here(record.first);
+    }
     for (const Rule& rule : rules_) {
       if (rule.collection != record.first || !may_see_(rule.kind)) continue;
       for (ActorDelivery& delivery : deliveries_.of(rule, record.second)) {
@@ -95,9 +97,9 @@ class ActorTracer {
         std::ranges::none_of(hub_.definitions.usable, has_exports) ||
         (!parts_.named.contains(record) && std::ranges::any_of(canonical_relations(), makes_part)))
       return false;
-    // Once some kind has passed the document on, the other kinds only observe it.
+    // Once the document has reached an export, the kinds that never passed it on only observe it.
     const auto passed = passed_on_.find(delivery.kind);
-    return passed == passed_on_.end() ? passed_on_.empty() : passed->second < delivery.revision;
+    return passed == passed_on_.end() ? !has_reached_export_ : passed->second < delivery.revision;
   }
 
   placement::ActorWait wait_of(const ActorDelivery& delivery) const {
@@ -147,6 +149,7 @@ class ActorTracer {
   std::vector<std::pair<RecordKey, ActorDelivery>> found_;
   // The last revision at which each kind passed a part of the trace on.
   std::map<std::string, record::Revision> passed_on_;
+  bool has_reached_export_ = false;
 };
 
 }  // namespace

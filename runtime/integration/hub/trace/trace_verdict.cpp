@@ -83,7 +83,7 @@ std::string actor_sentence(const TraceStep& step) {
   const std::string place = step.place == "mailbox" ? "in the mailbox of actor " + actor
                                                     : "at the follow rule of " + step.actor_kind;
   std::string sentence = what + " waits " + place;
-  if (step.is_stalled) sentence += ", whose service is " + step.why;
+  if (step.is_stalled) sentence += ". The service is " + step.why;
   return step.detail.empty() ? sentence : sentence + ": " + step.detail;
 }
 
