@@ -20,8 +20,11 @@ export class ApiError extends Error {
   }
 }
 
+/** Any other exception than a cancellation is a bug of the console. The browser then logs it with its stack. */
 export function toApiError(error: unknown): ApiError {
-  return error instanceof ApiError ? error : new ApiError(0, 'console', error instanceof Error ? error.message : String(error));
+  if (error instanceof ApiError) return error;
+  if (!(error instanceof DOMException && error.name === 'AbortError')) reportError(error);
+  return new ApiError(0, 'console', error instanceof Error ? error.message : String(error));
 }
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
