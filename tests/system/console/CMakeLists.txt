@@ -5,3 +5,11 @@ foreach(spec IN LISTS specs)
   get_filename_component(spec ${spec} NAME_WE)
   mainstay_system_test(system_console_test.${spec} MODULE tests.system.console.console_test ARGS ${spec} LABELS system)
 endforeach()
+
+# The same browser against `mainstay demo`.
+set(in_demo MODULE tests.system.console.console_test ARGS --demo)
+mainstay_system_test(system_console_demo_test.walk ${in_demo} --orders 4 walk LABELS system)
+foreach(fault stock damaged emptied paused failing)
+  mainstay_system_test(system_console_demo_test.${fault} ${in_demo} faults -k ${fault} LABELS system)
+endforeach()
+mainstay_system_test(full_console_demo_test.steady ${in_demo} steady TIMED LABELS full)

@@ -1,10 +1,12 @@
 """Runs the browser tests in specs/ in Chromium, against three real nodes with TLS and tokens.
 
-    python3 -m tests.system.console.console_test --build DIR [-k TEXT] [SPEC...]
+    python3 -m tests.system.console.console_test --build DIR [--demo] [-k TEXT] [SPEC...]
 
+With --demo, it runs the tests in demo/ against `mainstay demo` instead.
 A failed test leaves a screenshot in build/console-failures.
 """
 import argparse
+import functools
 import json
 import os
 import pathlib
@@ -15,12 +17,15 @@ import sys
 from tests.system.lab import scratch
 
 from . import lab, npm
+from .demo_lab import DemoLab
 
 
 def parse_options():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("specs", nargs="*", metavar="SPEC", help="name of a file in specs/, such as nodes, or a path (default: all)")
     parser.add_argument("--build", default="build/check", help="build directory with the programs")
+    parser.add_argument("--demo", action="store_true", help="run the tests in demo/ against `mainstay demo`")
+    parser.add_argument("--orders", type=int, help="with --demo, sell only this many orders")
     parser.add_argument("-k", dest="pattern", default="", metavar="TEXT", help="run only the tests whose name contains this text")
     parser.add_argument("--sources", action="store_true", help="bundle clients/console now and test that, without building the node")
     parser.add_argument("--serve", type=pathlib.Path, metavar="FILE", help="only run the cluster, and write its addresses to this file")
@@ -51,7 +56,8 @@ def main():
     with scratch.directory("console") as directory:
         if options.attach:
             return run_browser(options, json.loads(options.attach.read_text(encoding="utf-8")), directory, None)
-        with lab.running(directory, options.build) as server:
+        kind = functools.partial(DemoLab, orders=options.orders) if options.demo else lab.Lab
+        with lab.running(kind, directory, options.build) as server:
             if options.serve:
                 options.serve.touch(mode=0o600)
                 options.serve.write_text(json.dumps(server.lab.description(), indent=2), encoding="utf-8")

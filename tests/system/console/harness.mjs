@@ -13,7 +13,7 @@ export const tests = [];
 export const test = (name, run) => tests.push({ name, run });
 
 const patienceMs = Number(process.env.MAINSTAY_CONSOLE_PATIENCE_MS ?? 90_000) * Number(process.env.MAINSTAY_TEST_SLOWNESS ?? 1);
-const agent = new https.Agent({ ca: readFileSync(settings.ca) });
+const agent = settings.ca ? new https.Agent({ ca: readFileSync(settings.ca) }) : new http.Agent();
 const opened = [];
 const faults = [];
 let browser;
@@ -47,7 +47,7 @@ function exchange(request, body) {
 }
 
 async function call(name, ...values) {
-  const body = JSON.stringify({ name, arguments: values, fixtures: import.meta.dirname });
+  const body = JSON.stringify({ name, arguments: values, fixtures: `${import.meta.dirname}/${settings.folder ?? ''}` });
   const { status, text } = await exchange(http.request({ socketPath: settings.socket, method: 'POST', agent: false }), body);
   if (status !== 200) throw new Error(`The fixture ${name} failed:\n${text}`);
   return JSON.parse(text);
@@ -67,13 +67,14 @@ export const lab = {
 /** Sends a request as an administrator to the first node that responds. It is repeated with the same key while the cluster is busy. */
 async function raw(method, path, body, extra = {}) {
   const key = method === 'GET' ? {} : { 'Idempotency-Key': randomUUID() };
-  const headers = { Authorization: `Bearer ${settings.tokens.admin}`, ...key, ...extra };
+  const token = settings.tokens.admin ? { Authorization: `Bearer ${settings.tokens.admin}` } : {};
+  const headers = { ...token, ...key, ...extra };
   const text = body === undefined || typeof body === 'string' ? body : JSON.stringify(body);
   const origins = Object.values(settings.origins);
   let attempt = 0;
   const reply = await until(async () => {
     const origin = origins[attempt++ % origins.length];
-    const result = await exchange(https.request(`${origin}/${path}`, { method, headers, agent }), text);
+    const result = await exchange((settings.ca ? https : http).request(`${origin}/${path}`, { method, headers, agent }), text);
     if (result.status === 503 || result.status === 504) throw new Error(result.text);
     return result;
   }, `a response to ${method} ${path}`);
@@ -94,7 +95,7 @@ async function replaceBundle(context) {
 }
 
 function watch(page, origins) {
-  page.on('pageerror', (error) => faults.push(`Uncaught exception: ${error.stack ?? error}`));
+  page.on('pageerror', (error) => faults.push(`Uncaught exception at ${page.url()}: ${error.stack ?? error}`));
   page.on('console', (message) => message.text().includes('Content Security Policy') && faults.push(message.text()));
   page.on('request', (request) => {
     const address = request.url();
@@ -107,6 +108,7 @@ function watch(page, origins) {
 /** Opens a view in a new browser profile. `token: ''` opens it signed out, and `origin` may include a path prefix. */
 export async function open(hash, options = {}) {
   const { role = 'admin', token = settings.tokens[role], language = 'en', theme = 'light', width = 1280, height = 800 } = options;
+  const { reducedMotion = 'no-preference' } = options;
   const origin = options.origin ?? settings.origins[options.node ?? 1];
   browser ??= await launchChromium();
   const context = await browser.newContext({
@@ -114,6 +116,7 @@ export async function open(hash, options = {}) {
     locale: language === 'zh' ? 'zh-CN' : 'en-US',
     timezoneId: 'Asia/Shanghai',
     colorScheme: theme,
+    reducedMotion,
     viewport: { width, height },
   });
   context.setDefaultTimeout(patienceMs);

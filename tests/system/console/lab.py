@@ -85,10 +85,10 @@ class Control(http.server.BaseHTTPRequestHandler):
 
 
 @contextlib.contextmanager
-def running(directory, build):
+def running(kind, directory, build):
     """Yields the control server of a started lab. The main thread must serve it, because a node ends with the thread that started it."""
     with contextlib.ExitStack() as stack:
-        lab = Lab(directory, build, stack)
+        lab = kind(directory, build, stack)
         lab.start()
         server = stack.enter_context(socketserver.UnixStreamServer(lab.description()["socket"], Control))
         server.lab, server.timeout = lab, 0.2

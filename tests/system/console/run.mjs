@@ -3,8 +3,9 @@ import { readdirSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { closeBrowser, lab, runTest, settings, tests } from './harness.mjs';
 
-const directory = new URL('specs/', import.meta.url);
-const all = readdirSync(directory).map((file) => file.replace(/\.mjs$/, '')).sort((a, b) => (a === 'failures') - (b === 'failures'));
+const directory = new URL(`${settings.folder ?? 'specs'}/`, import.meta.url);
+const files = readdirSync(directory).filter((file) => file.endsWith('.mjs'));
+const all = files.map((file) => file.replace(/\.mjs$/, '')).sort((a, b) => (a === 'failures') - (b === 'failures'));
 for (const spec of settings.specs.length > 0 ? settings.specs : all) {
   await import(spec.includes('/') ? pathToFileURL(spec) : new URL(`${spec}.mjs`, directory));
 }
