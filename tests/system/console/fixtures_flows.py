@@ -84,6 +84,7 @@ class Depot(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         body = self.rfile.read(int(self.headers["Content-Length"]))
         if json.loads(body)["note"] == "reject":
+            self.server.rejections += 1
             return self.respond(422, b'{"error": "the customer is blocked"}')
         self.server.orders[self.path] = body
         return self.respond(201, body)
@@ -107,7 +108,7 @@ def open_shop(lab):
     if hasattr(lab, "depot"):
         return
     lab.depot = lab.stack.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Depot))
-    lab.depot.orders, lab.depot.silent = {}, False
+    lab.depot.orders, lab.depot.silent, lab.depot.rejections = {}, False, 0
     threading.Thread(target=lab.depot.serve_forever, daemon=True).start()
     lab.stack.callback(lab.depot.shutdown)
     (lab.directory / "shop" / "in").mkdir(parents=True)
@@ -148,6 +149,10 @@ def silence_depot(lab, silent):
 
 def depot_orders(lab):
     return [body.decode() for body in list(lab.depot.orders.values())]
+
+
+def depot_rejections(lab):
+    return lab.depot.rejections
 
 
 def define_reorder_service(lab):

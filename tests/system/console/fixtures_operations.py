@@ -8,6 +8,7 @@ from tests.system.console.lab import PATIENCE_SECONDS
 from tests.system.lab.backups import Backups
 from tests.system.lab.cluster import Cluster
 from tests.system.lab.process import wait_until
+from tests.system.upgrade.bad_releases import BAD
 from tests.system.upgrade.hosts import GOOD, Hosts
 
 
@@ -44,9 +45,10 @@ def separate_request(lab, method, path, body=None):
     return response.json()
 
 
-def start_upgradable(lab, old, new):
-    """Starts three nodes that run the old release and have the new one installed."""
-    hosts = Hosts(str(lab.directory / f"upgrade-{uuid.uuid4().hex[:8]}"), str(lab.cluster.build), {old: GOOD, new: GOOD})
+def start_upgradable(lab, old, new, crashing=None):
+    """Starts three nodes that run the old release. They have the new one installed, and perhaps one that crashes when a node runs it."""
+    programs = {old: GOOD, **({crashing: BAD["crash"].script} if crashing else {}), new: GOOD}
+    hosts = Hosts(str(lab.directory / f"upgrade-{uuid.uuid4().hex[:8]}"), str(lab.cluster.build), programs)
     _adopt(lab, hosts.cluster).enter_context(hosts)
     hosts.start()
     hosts.wait_able(new)

@@ -26,6 +26,10 @@ def region_tool(lab, name, *words):
     return getattr(lab.regions, name).run_tool(*words)
 
 
+def region_conflicts(lab, name):
+    return getattr(lab.regions, name).conflicts()
+
+
 def lose_region(lab, name):
     lab.regions.lose(getattr(lab.regions, name))
 

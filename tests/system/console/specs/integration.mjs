@@ -300,6 +300,32 @@ test('an unknown outcome is listed until the external system responds, and a rej
   assert.ok((await lab.call('depot_orders')).some((body) => body.includes('approved') && body.includes(serial)));
 });
 
+test('a partner rejects an operation and its replay, and the discarded order never counts as delivered', async () => {
+  await openShop();
+  await lab.call('shop_sends', 'blocked', [order('X-2', 'pcs', 'reject')]);
+  const page = await open('#/overview', { role: 'operator' });
+  await see(page.locator('.verdict:not(.tone-ok) .finding'), 'adapter depot');
+  await page.getByRole('group', { name: 'From Mainstay to depot' }).getByRole('link', { name: '1 dead letter' }).click();
+  await page.getByRole('link', { name: /the customer is blocked/ }).click();
+  await page.getByRole('link', { name: 'X-2', exact: true }).click();
+  const panel = region(page, 'Dead letter');
+  await see(panel, 'Rejected');
+  await see(panel, 'Fix the problem in the external system, or edit the message.');
+
+  const rejections = await lab.call('depot_rejections');
+  await act(panel, 'Replay', { command: /^mainstay flow replay depot / });
+  await until(async () => (await lab.call('depot_rejections')) === rejections + 1);
+  await until(async () => (await lettersOf('depot', { subject: 'X-2' }))[0].state === 'parked');
+  await visit(page, traceOf('X-2'));
+  await see(page.locator('.integration-verdict .tone-warning'), 'X-2 is stuck on its way to depot');
+
+  await act(panel, 'Discard', { command: /^mainstay flow discard depot / });
+  await see(page.locator('.integration-verdict .tone-warning'), 'A message of X-2 was discarded in adapter depot.');
+  await see(page, 'Could not deliver order to depot');
+  assert.equal(await lab.call('depot_rejections'), rejections + 1);
+  assert.ok((await lab.call('depot_orders')).every((body) => !body.includes('X-2')));
+});
+
 test('a discrepancy shows both exact values, and can be accepted, reopened and repaired', async () => {
   await openShop();
   const number = '单/1<b>';

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { Crawler, wordsOfConsole } from '../crawler.mjs';
 import { act, checkAccessibility, confirmDialog, lab, open, see, test, until, visit } from '../harness.mjs';
 
 const exactValue = '{"price":1.10,"serial":12345678901234567890}';
@@ -80,6 +81,63 @@ test('sites: an operator settles conflicts, moves homes and takes over from a lo
     await settleConflicts(north);
     await moveHomes(north);
     await takeOverInChinese(north);
+  } finally {
+    await lab.call('stop_regions');
+  }
+});
+
+const region = (page, name) => page.getByRole('group', { name, exact: true });
+
+/** Each operator has compared the losing version with a state that the other region then changes. */
+async function settleFromBothSides(north, south) {
+  for (const page of [north, south]) await page.getByRole('link', { name: 'P-1' }).click();
+  for (const page of [north, south]) await see(page.getByRole('region', { name: 'Current version', exact: true }), 'price');
+  await lab.call('region_tool', 'south', 'put', 'parts', 'P-1', '{"price":3}');
+  await until(async () => (await lab.call('region_tool', 'north', 'get', 'parts', 'P-1')).trim() === '{"price":3}');
+  await north.getByRole('button', { name: 'Take the losing version' }).click();
+  await see(north.getByRole('dialog'), /This is not possible now|The data has changed in the meantime/);
+  assert.ok(await north.getByRole('dialog').getByRole('button', { name: 'Take the losing version' }).isDisabled());
+
+  await act(south, 'Drop the conflict');
+  await until(async () => (await lab.call('region_conflicts', 'north')).length === 0);
+  await north.reload();
+  await see(north, 'This conflict is no longer open');
+  assert.equal((await lab.call('region_tool', 'north', 'get', 'parts', 'P-1')).trim(), '{"price":3}');
+}
+
+async function expectHolder(name, holder, peer) {
+  await see(region(holder, 'This region'), 'Primary');
+  await see(region(peer, 'This region'), 'Standby');
+  for (const page of [holder, peer]) await page.getByRole('row', { name: new RegExp(`^Default home.* north ${name}$`) }).waitFor();
+  await until(() => lab.call('region_tool', name, 'put', 'orders', name, '{}').then(() => true));
+  await assert.rejects(lab.call('region_tool', name === 'north' ? 'south' : 'north', 'put', 'orders', name, '{}'), /home/);
+}
+
+test('sites: the consoles of both regions show a conflict, a hand-over and the way back', async () => {
+  try {
+    const regions = await lab.call('start_regions');
+    const [north, south] = [await open('#/sites', regions.north), await open('#/sites', regions.south)];
+    await act(north, 'Pause the link');
+    await see(north, 'Link paused');
+    await lab.call('write_in_both_regions', 'P-1', exactValue, '{"price":2}');
+    await act(north, 'Resume the link');
+    for (const page of [north, south]) await see(page, /1 conflict with region \w+ needs a decision/);
+
+    const chinese = await open('#/sites', { ...regions.south, language: 'zh' });
+    const crawler = new Crawler(chinese, { words: await wordsOfConsole(), within: '#/sites' });
+    await crawler.run();
+    assert.ok(crawler.dialogs.some(({ commands }) => commands.some((command) => command.startsWith('mainstay conflict take '))));
+    await chinese.close();
+
+    await settleFromBothSides(north, south);
+    for (const page of [north, south]) await visit(page, '#/sites');
+    await act(north, 'Hand over', { command: 'mainstay region hand-over' });
+    await expectHolder('south', south, north);
+    await south.getByRole('button', { name: 'Hand over' }).click();
+    await south.getByLabel('Return only the homes that belong to north').check();
+    await see(south.getByRole('dialog'), 'mainstay region hand-over --back');
+    await confirmDialog(south, 'Hand over');
+    await expectHolder('north', north, south);
   } finally {
     await lab.call('stop_regions');
   }

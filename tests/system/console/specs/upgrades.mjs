@@ -113,3 +113,47 @@ test('upgrades: an operator starts, pauses, resumes and rolls back an upgrade, a
     await lab.call('stop_separate');
   }
 });
+
+async function startUpgrade(page, release) {
+  await page.getByRole('button', { name: 'Start upgrade', disabled: false }).click();
+  await page.getByRole('dialog').getByLabel('Release').selectOption(release);
+  await page.getByLabel('Monitoring period per node, in seconds').fill('2');
+  await see(page, `The nodes go from ${old} to ${release} one at a time`);
+  await confirmDialog(page, 'Start upgrade');
+}
+
+/** Notes each headline with its tone, because a running upgrade does not wait for the test. A reload would lose the notes. */
+function recordHeadlines() {
+  const note = () => {
+    const notice = document.querySelector('.upgrades-headline .notice');
+    if (notice) window.headlines.add(`${notice.className.match(/tone-(\w+)/)[1]}: ${notice.querySelector('strong').textContent}`);
+  };
+  window.headlines = new Set();
+  new window.MutationObserver(note).observe(document.body, { subtree: true, childList: true, characterData: true, attributes: true });
+}
+
+test('upgrades: a page follows the automatic rollback of a crashing release, and then an upgrade that restarts its node', async () => {
+  const [crashing, good] = ['0.10.2', '0.10.3'];
+  const { origin, operator } = await lab.call('start_upgradable', old, good, crashing);
+  try {
+    const page = await openUpgrades({ origin, token: operator });
+    await page.evaluate(recordHeadlines);
+    await startUpgrade(page, crashing);
+    await see(page, `The upgrade from ${old} to ${crashing} was rolled back.`);
+    await see(page, /Fix the cause before you try again\. Reason: node \d: the release stopped/);
+    await see(page, `3 of 3 on ${old}`);
+    await page.getByRole('button', { name: '中文' }).click();
+    await see(page, `从 ${old} 到 ${crashing} 的升级已回滚。`);
+    await page.getByRole('button', { name: 'English' }).click();
+
+    await startUpgrade(page, good);
+    await see(page.locator('.upgrades-headline .tone-ok'), `All nodes run release ${good}.`);
+    for (const node of [1, 2, 3]) await see(nodeRow(page, node), 'Upgraded');
+    await see(page.locator('.brand'), good);
+    const headlines = await page.evaluate(() => [...window.headlines]);
+    assert.ok(headlines.includes(`busy: The cluster is upgrading from ${old} to ${good}.`), headlines.join('\n'));
+    assert.deepEqual(headlines.filter((text) => text.startsWith('ok')), [`ok: All nodes run release ${good}.`]);
+  } finally {
+    await lab.call('stop_separate');
+  }
+});
