@@ -216,7 +216,7 @@ test('staff: no line of a recall passes through a lot, and its notes and unknown
   await see(page.locator('.recall-box.source'), 'Former number, not included');
   const isCutOff = (note) => note.scrollWidth > note.clientWidth || note.scrollHeight > note.clientHeight;
   for (const note of await page.locator('.recall-note').all()) assert.equal(await note.evaluate(isCutOff), false);
-  await see(page, 'Nothing of these lots remains');
+  await see(page, 'show no remaining stock');
   const [row] = (await download(page)).rows;
   assert.deepEqual([row.Customer, row.Shipped, row['Recalled lot']], ['Unknown customer', '7', 'O-1']);
   assert.match(row['Answered at (Asia/Shanghai)'], /^\d{4}-/);
