@@ -21,8 +21,8 @@ constexpr Millis conflict_retried_for{500};
 bool AdminRequests::is_temporary_rejection(const wire::AdminReply& reply, Waiting& waiting,
                                            MonotonicTime now) {
   using Kind = wire::AdminRequest::Kind;
-  // For a transfer, a conflict means that it was tried and failed. Its target may be rejected only
-  // because the leader has not yet heard that the target's drain has ended.
+  // A transfer that fails with a conflict was tried, and is not repeated. A rejected target takes
+  // the conflict's place, because the leader may not have heard yet that its drain has ended.
   const Errc passing =
       waiting.request.kind == Kind::transfer ? Errc::invalid_argument : Errc::conflict;
   if (reply.refused != passing) {

@@ -54,8 +54,8 @@ constexpr std::array token_table{
               "valid for less than a day)",
               "requests with this token fail with status 401", token_expired},
     Condition{"token-expiring", Severity::warning,
-              "an API token expires within a third of its lifetime, which counts as 3 to 30 days "
-              "(unless it is valid for less than a day)",
+              "an API token is in the last third of its lifetime, which is taken as at least 3 and "
+              "at most 30 days (unless it is valid for less than a day)",
               "after the token expires, requests with it fail with status 401", token_expiring},
 };
 

@@ -98,9 +98,15 @@ std::optional<std::uint64_t> Survey::lag_of(const SurveyedNode& node) const {
 }
 
 std::uint64_t Survey::voters_draining() const {
-  return static_cast<std::uint64_t>(std::ranges::count_if(nodes, [](const SurveyedNode& node) {
-    return node.view() != nullptr && votes_while_draining(*node.view(), node.report->checks);
-  }));
+  const ClusterView* view = leader();
+  if (view == nullptr) return 0;
+  std::uint64_t count = 0;
+  for (const SurveyedNode& node : nodes) {
+    const MemberView* member = member_of(*view, node.member.id);
+    if (member == nullptr || !member->connected || node.view() == nullptr) continue;
+    if (votes_while_draining(*node.view(), node.report->checks)) ++count;
+  }
+  return count;
 }
 
 cluster::StopSafety Survey::can_stop(const SurveyedNode& node) const {

@@ -45,9 +45,11 @@ bool is_ready_voter(const Evidence& evidence, NodeId id) {
 }
 
 bool counts_toward_quorum(const Evidence& evidence, NodeId id) {
+  if (is_ready_voter(evidence, id)) return true;
   const NodeSeen* node = find_node(evidence, id);
-  return is_ready_voter(evidence, id) ||
-         (node != nullptr && node->view && votes_while_draining(*node->view, node->checks));
+  const ClusterView* leader = leader_view(evidence);
+  return leader != nullptr && is_linked(*leader, id) && node != nullptr && node->view &&
+         votes_while_draining(*node->view, node->checks);
 }
 
 // Returns true if one of the voters outside `zone` could be elected and accept writes. Only the

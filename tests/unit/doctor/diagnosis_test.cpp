@@ -55,6 +55,13 @@ TEST_F(DiagnosisTest, ADrainedVoterCountsTowardTheQuorumWhileItKeepsUp) {
               ElementsAre("one-failure-from-no-quorum", "forgotten-drain"));
 }
 
+TEST_F(DiagnosisTest, ADrainedVoterDoesNotCountOnItsOwnWord) {
+  drain(3);
+  change_report(reports, 1,
+                [](cluster::NodeReport& leader) { leader.view.members[2].connected = false; });
+  EXPECT_EQ(at("/fault_tolerance/failures_tolerated"), "0");
+}
+
 TEST_F(DiagnosisTest, DrainsThatLeaveNoReadyNodeAreCritical) {
   drain(2);
   drain(3);

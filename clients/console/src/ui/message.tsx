@@ -4,10 +4,9 @@ export function Message({ text }: { text: string }) {
   return <>{text.split(/`([^`]+)`/).map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}</>;
 }
 
-/** Turns the JSON pointer `/lines/0/item` into `lines › 1 › item`, as the console names a field everywhere else. */
+/** Turns the JSON pointer `/lines/0/item` into `lines[0] › item`. A number stays as it is, because it may be the name of a field. */
 function fieldPath(pointer: string): string {
-  const nameOf = (part: string) => (/^\d+$/.test(part) ? Number(part) + 1 : part.replaceAll('~1', '/').replaceAll('~0', '~'));
-  return pointer.split('/').slice(1).map(nameOf).join(' › ');
+  return pointer.slice(1).replace(/\/(\d+)(?=\/|$)/g, '[$1]').replaceAll('/', ' › ').replaceAll('~1', '/').replaceAll('~0', '~');
 }
 
 /** An error's message may begin with its code and with the pointer to the wrong value. */

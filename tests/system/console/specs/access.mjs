@@ -59,7 +59,7 @@ test('access: Enter submits a complete dialog, and an error names its field in w
   await dialog.getByLabel('Name').fill('access-enter');
   await dialog.getByLabel('Collections').fill('orders, Wrong');
   await page.keyboard.press('Enter');
-  await see(dialog, 'collections › 2: must be a collection name, or a prefix followed by *, such as wms-*');
+  await see(dialog, 'collections[1]: must be a collection name, or a prefix followed by *, such as wms-*');
   await dialog.getByLabel('Collections').fill('orders');
   await page.keyboard.press('Enter');
   await see(dialog, 'Token for access-enter');

@@ -124,7 +124,7 @@ async function loadTokens(read: Read): Promise<Token[]> {
 export function Tokens() {
   const t = useTexts();
   const { search, matches } = useFilter();
-  const tokens = useReads('tokens', loadTokens, 5000);
+  const tokens = useReads('tokens', loadTokens, 30_000);
   const expiry = ({ expires }: Token) => {
     if (expires === null) return <Muted>{t.never}</Muted>;
     return Date.parse(expires) > now() ? <Time at={expires} /> : <Status tone="warning">{t.expired} <Time at={expires} /></Status>;
