@@ -185,7 +185,8 @@ bool Verifier::adopt(const backup::SetName& set, const backup::Verification& fou
 
 bool Verifier::on_verified(const BackupsVerified& verified) {
   is_running_ = false;
-  bool has_news = std::exchange(answered_, requested_) != requested_;
+  const bool is_answer = std::exchange(answered_, requested_) != requested_;
+  bool has_news = is_answer;
   std::string error;
   for (const auto& [set, found] : verified.sets) {
     if (found && *found && adopt(set, **found)) has_news = true;
@@ -194,14 +195,21 @@ bool Verifier::on_verified(const BackupsVerified& verified) {
         "cannot read back the backup " + set.text() + ": " + to_string(found.error());
     self_.log(LogLevel::warn, text);
     if (needed_.contains(set.text())) error = text;
+    // The earlier result must not pass for the outcome of a reading that somebody waits for.
+    const auto known = results_.find(set.text());
+    if ((is_answer || !is_regular_) && known != results_.end() && known->second.damage.empty() &&
+        known->second.damaged_log.empty()) {
+      results_.erase(known);
+      has_news = true;
+    }
   }
   if (!is_regular_) return has_news;
   const MonotonicTime now = kit::now_of(self_);
   if (error_.empty()) error_since_ = now;
   error_ = std::move(error);
   const Millis paced = std::chrono::seconds{verified.bytes / reread_bytes_per_second};
-  due_ = now + (error_.empty() ? std::clamp(paced, reread_pause_min, reread_pause_max)
-                               : reread_retry_wait);
+  due_ = now +
+         std::clamp(paced, error_.empty() ? reread_pause_min : reread_retry_wait, reread_pause_max);
   return has_news;
 }
 

@@ -168,6 +168,8 @@ std::vector<Listing::Loss> find_losses(const Listing& before,
 
 bool is_outdated(const json::Value& drill_result, const Listing& listing) {
   const json::Value* restored = drill_result.find("newest");
+  // A listing that was stored without a time belongs to a repository that has just been replaced.
+  if (listing.at.empty()) return !listing.cluster.empty() && listing.problem.empty();
   // A listing from before the drill may not have the backup yet.
   if (restored == nullptr || listing.at <= text_of(drill_result, "at")) return false;
   const auto set = std::ranges::find(listing.sets, text_of(*restored, "set"), &Listing::Set::name);

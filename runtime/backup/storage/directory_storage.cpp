@@ -82,10 +82,14 @@ Result<std::string> DirectoryStorage::get(const std::string& name, std::size_t b
   if (bytes > bytes_max)
     return fail(Errc::too_large, "'" + path.string() + "' has " + std::to_string(bytes) +
                                      " bytes, but the limit is " + std::to_string(bytes_max));
-  TRY_ASSIGN(const sys::File file, sys::File::open(path, sys::File::Mode::read));
+  const auto file = sys::File::open(path, sys::File::Mode::read);
+  // Callers take an I/O error for damage, which a file that may not be opened does not prove.
+  if (!file && file.error().code == Errc::io_error)
+    return fail(Errc::unauthorized, file.error().message);
+  if (!file) return Failure{file.error()};
   // A cached copy would hide damage to the stored file.
-  sys::drop_from_page_cache(file.descriptor());
-  return file.read_at(0, bytes);
+  sys::drop_from_page_cache(file->descriptor());
+  return file->read_at(0, bytes);
 }
 
 // Creates the missing directories of `folder` one by one, and syncs the parent of each so that it

@@ -41,7 +41,16 @@ Result<json::Array> list_of(Run& run, const std::string& what) {
 }
 
 // Converts a backup service's status to a table row, in which each backup is shown by its time.
-json::Value as_row(json::Value backup) {
+// `recovery` is the response of GET /v1/recovery, which also knows about the drills.
+json::Value as_row(json::Value backup, const json::Value& recovery) {
+  for (const json::Value& repository : items_at(recovery, "services")) {
+    const json::Value* exposure = repository.find("exposure");
+    if (exposure == nullptr || text_of(repository, "service") != text_of(backup, "service"))
+      continue;
+    if (text_of(*exposure, "restorable_until").empty()) backup.erase("restorable_until");
+    if (text_of(*exposure, "cause") == "drill_failed")
+      backup.set("problem", text("the last restore drill failed"));
+  }
   for (const char* set : {"full", "increment"})
     if (const json::Value* known = backup.find(set)) backup.set(set, text(text_of(*known, "at")));
   if (backup.find("problem") == nullptr && flag_at(backup, "definitions_differ"))
@@ -106,10 +115,8 @@ void print_repository_damage(Run& run, const json::Value& repository) {
 }
 
 // Prints the "exposure", which describes how much data a disaster would lose at this moment, and
-// returns true if backups are damaged or lost. Errors are ignored, because release 0.5 does not
-// provide /v1/recovery.
-bool show_exposure(Run& run) {
-  const json::Value recovery = run.get("/v1/recovery").value_or(json::Value::object());
+// returns true if backups are damaged or lost.
+bool show_exposure(Run& run, const json::Value& recovery) {
   const json::Value* overall = recovery.find("exposure");
   if (overall == nullptr) return false;
   if (!run.json) {
@@ -126,7 +133,9 @@ Result<int> show_backups(Run& run) {
   if (all.empty())
     print_notice(run,
                  "no backup service is configured, so the cluster is not backed up automatically");
-  const bool is_damaged = !all.empty() && show_exposure(run);
+  // An error is ignored, because release 0.5 does not provide this route.
+  const json::Value recovery = run.get("/v1/recovery").value_or(json::Value::object());
+  const bool is_damaged = !all.empty() && show_exposure(run, recovery);
   for (const json::Value& one : all)
     if (const json::Value* gap = one.find("last_gap"); gap != nullptr && !run.json)
       print_notice(run, fmt::format("service {} found a gap in the archived log at {}. You cannot "
@@ -134,7 +143,7 @@ Result<int> show_backups(Run& run) {
                                     text_of(one, "service"), text_of(*gap, "at"),
                                     number_at(*gap, "first"), number_at(*gap, "last")));
   if (!run.json)
-    for (json::Value& one : all) one = as_row(std::move(one));
+    for (json::Value& one : all) one = as_row(std::move(one), recovery);
   print_rows(run, all,
              {{"SERVICE", "service"},
               {"STATE", "state"},
@@ -256,7 +265,8 @@ void add_backup_service_commands(CLI::App& backup, Run& run) {
      backup.add_subcommand("status",
                            "Show the state of the backup services and drills. The output includes "
                            "the latest restorable time and any problem. The exit code is 1 if "
-                           "backups are damaged or lost, or if a drill has failed."),
+                           "the latest backup is damaged, restore points or the repository are "
+                           "lost, or the last drill has failed."),
      [&run] { return show_backups(run); });
   const auto options = std::make_shared<RunOptions>();
   CLI::App* now = backup.add_subcommand("run", "Start a backup now.");

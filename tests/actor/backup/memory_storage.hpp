@@ -22,6 +22,7 @@ struct Repository {
   // Writing a file whose name contains this string fails with `storage_full`.
   std::string refused;
   std::string unlistable;  // Listing a folder whose name contains this string fails.
+  std::string unreadable;  // Reading a file whose name contains this string is denied.
   // The fate of uploaded log files. The upload always reports success, but a `dropped` file is not
   // stored and a `cut` file loses its last byte.
   enum class Uploads : std::uint8_t { kept, dropped, cut } log_uploads = Uploads::kept;
@@ -76,6 +77,8 @@ class MemoryStorage final : public backup::Storage {
   }
   Result<std::string> get(const std::string& name, std::size_t /*bytes_max*/) override {
     TRY(check());
+    if (!repository_.unreadable.empty() && name.find(repository_.unreadable) != std::string::npos)
+      return fail(Errc::unauthorized, "planted");
     const auto at = repository_.files.find(name);
     if (at == repository_.files.end()) return fail(Errc::not_found, name);
     repository_.bytes_read += at->second.size();

@@ -157,6 +157,20 @@ TEST_F(VerifierTest, OlderBackupsAreRereadInTurnAndRecoverWithTheirFiles) {
   EXPECT_THAT(stored().losses, IsEmpty());
 }
 
+TEST_F(VerifierTest, AVerificationThatCannotReadDoesNotPass) {
+  repository.unreadable = "/rows-";
+  const std::string operation = verify_all();
+  EXPECT_EQ(stored().verified_for, operation);
+  EXPECT_EQ(stored().sets.at(0).verified_at, "");
+  EXPECT_EQ(stored().sets.at(0).damage, "");
+  wait(700);
+  EXPECT_THAT(reported("problem"), HasSubstr("cannot read back the backup"));
+  repository.unreadable.clear();
+  wait(70);
+  EXPECT_TRUE(is_healthy()) << reported("problem");
+  EXPECT_NE(stored().sets.at(0).verified_at, "");
+}
+
 TEST_F(VerifierTest, RereadingKeepsItsPace) {
   // Random digits do not compress to less than half, so the backup has more than 4 MiB.
   for (int i = 0; i < 64; ++i) {

@@ -39,10 +39,11 @@ TEST_F(BackupRunTest, StatusTellsUpToWhen) {
   const Ran status = tool({"backup", "status"});
   EXPECT_EQ(status.code, 1) << "the drill has failed";
   EXPECT_THAT(status.err, HasSubstr("what a disaster would lose is unknown"));
-  EXPECT_THAT(status.out,
-              ContainsRegex("backup +running +2026-01-01T00:00:01.000Z +2026-01-01.* +full"));
+  EXPECT_THAT(status.out, ContainsRegex("backup +running +- +2026-01-01.* +full"));
   EXPECT_THAT(status.out, ContainsRegex("drill +running +2026-01-01T00:00:00.000Z +0.5 +cut off"));
   api::put_row(node_.backend, backups::drills, "drill", json::Value::object());
+  EXPECT_THAT(ok({"backup", "status"}),
+              ContainsRegex("backup +running +2026-01-01T00:00:01.000Z +2026-01-01.* +full"));
   EXPECT_THAT(ok({"backup", "status", "--json"}), HasSubstr(R"("full":{"set":"full-1")"));
 }
 
