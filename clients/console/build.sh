@@ -8,9 +8,13 @@ mkdir -p "$1"
 output=$(cd "$1" && pwd)
 cd "$(dirname "$0")"
 
-NODE_PATH=/usr/share/nodejs esbuild console=src/main.tsx --bundle --minify --charset=utf8 --jsx=automatic --log-level=warning \
-  --target=chrome105,firefox115,safari15.4 --define:process.env.NODE_ENV='"production"' --legal-comments=eof --tsconfig=build.json \
-  --outdir="$output"
+bundle() {
+  NODE_PATH=/usr/share/nodejs esbuild "$@" --bundle --minify --charset=utf8 --jsx=automatic --log-level=warning \
+    --target=chrome105,firefox115,safari15.4 --define:process.env.NODE_ENV='"production"' --legal-comments=eof --tsconfig=build.json \
+    --outdir="$output"
+}
+bundle console=src/main.tsx
+bundle recall-layout=src/pages/recall/layout.ts --format=esm
 cp src/index.html src/icon.svg src/licenses.txt "$output"
 cat src/pages/integration/causes/*.txt > "$output/causes-zh.txt"
 

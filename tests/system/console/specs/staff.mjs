@@ -57,6 +57,7 @@ test('staff: a recall begins with customers and totals, and gives the quantity t
   assert.deepEqual(await page.locator('main h2').allInnerTexts(), [
     'Path to the customers', 'Customers', 'Totals by lot', 'Remaining stock', 'Returns', 'Shipments',
   ]);
+  await page.locator('.recall-path').waitFor();
   assert.deepEqual(await page.locator('.recall-box .mono').allInnerTexts(), ['L-7', 'C-1', 'C-2']);
   assert.equal(await page.locator('.recall-path path').count(), 2);
   await see(page, 'The documents account for all stock');
@@ -166,7 +167,7 @@ test('staff: a filter that was typed but not submitted applies with the next cho
 async function write(method, path, value) {
   const { origin, tokens } = await lab.call('staff_plant');
   const headers = { Authorization: `Bearer ${tokens.Administrator}`, 'Content-Type': 'application/json' };
-  const reply = await fetch(`${origin}/v1/collections/${path}`, { method, headers, body: JSON.stringify(value) });
+  const reply = await globalThis.fetch(`${origin}/v1/collections/${path}`, { method, headers, body: JSON.stringify(value) });
   assert.ok(reply.ok, await reply.text());
 }
 
@@ -210,6 +211,7 @@ test('staff: no line of a recall passes through a lot, and its notes and unknown
   await move('O-1', '7', 'A-1', 'CUSTOMER', { reason: 'ship' });
   const page = await openAs('Manager', '#/recall?lot=O-1');
   await expectRows(page, 'Customers', [0, 1], [['Unknown customer', 'OIL 7 kg'], [mueller, 'OIL 13 kg']]);
+  await page.locator('.recall-path').waitFor();
   assert.deepEqual(await page.evaluate(drawnLines), ['O-1 ?', 'O-1 C-1', 'O-1 S-1', 'OLD O-1', 'S-1 C-1', 'S-1 T-1', 'T-1 S-1']);
   const left = async (code) => (await page.locator('.recall-box', { hasText: code }).boundingBox()).x;
   assert.ok(await left('S-1') < await left('T-1'));

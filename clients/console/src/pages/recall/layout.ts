@@ -1,7 +1,8 @@
-// Places the boxes of a graph in columns, from left to right, and routes its edges around them.
+// Places the boxes of a graph in columns, from left to right, and routes its edges around them. dagre is large, so build.sh makes this
+// module a file of its own, which only a recall loads.
 import { type Point, graphlib, layout } from 'dagre';
 
-export const boxWidth = 160;
+const boxWidth = 160;
 const columnGap = 48;
 
 /** Draws a line through the centers `stops`. It bends only between the columns, so it can cross no box. */
@@ -21,7 +22,10 @@ export function layOut<Box extends { id: string; height: number }, Edge extends 
   for (const { id, height } of boxes) graph.setNode(id, { width: boxWidth, height });
   for (const { from, to } of edges) graph.setEdge(from, to, {});
   layout(graph);
-  const placed = boxes.map((box) => ({ ...box, left: graph.node(box.id).x - boxWidth / 2, top: graph.node(box.id).y - box.height / 2 }));
+  const placed = boxes.map((box) => {
+    const { x, y } = graph.node(box.id);
+    return { ...box, width: boxWidth, left: x - boxWidth / 2, top: y - box.height / 2 };
+  });
   const routes = edges.map((edge) => {
     // The inner points of an edge lie alternately in a gap, and in a column that the edge skips.
     const skipped = graph.edge(edge.from, edge.to).points.slice(1, -1).filter((_, index) => index % 2 === 1);

@@ -1,10 +1,10 @@
 // Draws the path of a recall from left to right: the requested lots, each stage of their products, and the customers.
 import { useId, useMemo, useState } from 'react';
-import { Card, Mono, href } from '../../kit';
+import { Card, Load, Mono, href, lookup, useLoad } from '../../kit';
 import { nameOf } from '../plant/fields';
 import { type Lot, type Marked, type Props, type Recall, allCustomers, lotKey } from './answer';
 import { useDoubts } from './doubts';
-import { boxWidth, layOut } from './layout';
+import type * as Layout from './layout';
 import './recall.css';
 import { useTexts } from './texts';
 
@@ -69,7 +69,7 @@ function edgesOf({ links = [], sources = [], rows, requested = [] }: Recall): Ed
 }
 
 /** The boxes that do not fit into a stage share its last one. A line is doubtful only if all steps that it stands for are. */
-function drawingOf(recall: Recall) {
+function graphOf(recall: Recall) {
   const shownAs = new Map<string, string>();
   const boxes = stagesOf(recall).flatMap((stage, depth) => {
     const own = stage.length > boxesPerStageMax ? stage.slice(0, boxesPerStageMax - 1) : stage;
@@ -82,49 +82,60 @@ function drawingOf(recall: Recall) {
     const [from, to] = [shownAs.get(edge.from), shownAs.get(edge.to)];
     if (from && to && from !== to && edges.get(from + to)?.isDoubtful !== false) edges.set(from + to, { ...edge, from, to });
   }
-  const heightOf = ({ kind, gaps = [] }: Box) => heights.box + heights.note * (kind === 'source' ? 1 : gaps.length);
-  return edges.size > 0 && layOut(boxes.map((box) => ({ ...box, height: heightOf(box) })), [...edges.values()]);
+  const heightOf = ({ kind, gaps = [] }: Box) => heights.box + heights.note * (kind === 'source' || kind === 'more' ? 1 : gaps.length);
+  return { boxes: boxes.map((box) => ({ ...box, height: heightOf(box) })), edges: [...edges.values()] };
 }
 
-export function Path({ recall }: Props) {
+function Drawing({ recall, graph, layOut }: { recall: Recall; graph: ReturnType<typeof graphOf>; layOut: typeof Layout.layOut }) {
   const t = useTexts();
   const doubtsOf = useDoubts(recall);
   const arrow = useId();
   const [pointed, setPointed] = useState('');
-  const drawing = useMemo(() => drawingOf(recall), [recall]);
-  if (!drawing) return null;
-  const { boxes, edges, size } = drawing;
+  const { boxes, edges, size } = useMemo(() => layOut(graph.boxes, graph.edges), [graph, layOut]);
+  return (
+    <div className="recall-scroll" role="group" aria-label={t.path} tabIndex={0}>
+      <div className="recall-path" style={size}>
+        <svg width={size.width} height={size.height} aria-hidden="true">
+          <marker id={arrow} markerUnits="userSpaceOnUse" markerWidth={7} markerHeight={8} refX={7} refY={4} orient="auto">
+            <polygon points="0,0 7,4 0,8" />
+          </marker>
+          {edges.map(({ from, to, line, label, isDoubtful }) => {
+            const className = `${isDoubtful ? 'doubtful' : ''} ${[from, to].includes(pointed) ? 'pointed' : ''}`;
+            return <path key={from + to} d={line} markerEnd={`url(#${arrow})`} className={className}><title>{label}</title></path>;
+          })}
+        </svg>
+        {boxes.map((box) => {
+          const { id, kind, code, count, address, left, top, width, height } = box;
+          const Tag = address ? 'a' : 'div';
+          const name = count ? t.more(count) : box.name;
+          const doubts = doubtsOf(box).map(({ text }) => text);
+          const notes = lookup({ source: [t.formerNumber], more: [t.separate] }, kind) ?? doubts;
+          return (
+            <Tag
+              key={id} href={address} className={`recall-box ${kind}${doubts.length > 0 ? ' doubtful' : ''}`} title={`${code} ${name}`}
+              style={{ left, top, width, height }} onPointerEnter={() => setPointed(id)} onPointerLeave={() => setPointed('')}
+            >
+              {code && <Mono>{code}</Mono>}
+              {name && <bdi className="recall-name">{name}</bdi>}
+              {notes.map((note) => <b key={note} className="recall-note">{note}</b>)}
+            </Tag>
+          );
+        })}
+      </div>
+    </div>
+  );
+}
+
+const loadLayout = () => import(new URL('console/recall-layout.js', document.baseURI).href) as Promise<typeof Layout>;
+
+export function Path({ recall }: Props) {
+  const t = useTexts();
+  const graph = useMemo(() => graphOf(recall), [recall]);
+  const layout = useLoad('recall layout', loadLayout, { every: 0 });
+  if (graph.edges.length === 0) return null;
   return (
     <Card title={t.path} note={t.pathNote}>
-      <div className="recall-scroll" role="group" aria-label={t.path} tabIndex={0}>
-        <div className="recall-path" style={size}>
-          <svg width={size.width} height={size.height} aria-hidden="true">
-            <marker id={arrow} markerUnits="userSpaceOnUse" markerWidth={7} markerHeight={8} refX={7} refY={4} orient="auto">
-              <polygon points="0,0 7,4 0,8" />
-            </marker>
-            {edges.map(({ from, to, line, label, isDoubtful }) => {
-              const className = `${isDoubtful ? 'doubtful' : ''} ${[from, to].includes(pointed) ? 'pointed' : ''}`;
-              return <path key={from + to} d={line} markerEnd={`url(#${arrow})`} className={className}><title>{label}</title></path>;
-            })}
-          </svg>
-          {boxes.map((box) => {
-            const { id, kind, code, count, address, left, top, height } = box;
-            const Tag = address ? 'a' : 'div';
-            const name = count ? t.more(count) : box.name;
-            const doubts = doubtsOf(box).map(({ text }) => text);
-            return (
-              <Tag
-                key={id} href={address} className={`recall-box ${kind}${doubts.length > 0 ? ' doubtful' : ''}`} title={`${code} ${name}`}
-                style={{ left, top, width: boxWidth, height }} onPointerEnter={() => setPointed(id)} onPointerLeave={() => setPointed('')}
-              >
-                {code && <Mono>{code}</Mono>}
-                {name && <bdi className="recall-name">{name}</bdi>}
-                {(kind === 'source' ? [t.formerNumber] : doubts).map((note) => <b key={note} className="recall-note">{note}</b>)}
-              </Tag>
-            );
-          })}
-        </div>
-      </div>
+      <Load of={layout}>{({ layOut }) => <Drawing recall={recall} graph={graph} layOut={layOut} />}</Load>
     </Card>
   );
 }
