@@ -45,7 +45,7 @@ class SupervisionTest(CarelessCase):
         self.assertEqual(0, self.cluster.terminate(node))
 
     def test_a_rebuilt_library_is_loaded_and_a_copy_of_it_is_kept(self):
-        foreign = self.code.replace(CURRENT.encode() + b"\0", b"0.0.1\0")
+        foreign = self.code.replace(CURRENT.encode() + b"\0", b"0.0.1".ljust(len(CURRENT) + 1, b"\0"))
         self.library.write_bytes(foreign)
         self.start()
         self.assertIn(f"/{CURRENT}/libcareless.so", self.service()["mistakes"][0]["mistake"])
