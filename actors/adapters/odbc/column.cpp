@@ -47,6 +47,11 @@ constexpr std::array type_rows{
     TypeRow{" nvarchar ", "character varying{}", Kind::text},
 };
 
+bool is_numeric(const Column& column) {
+  return column.kind == Kind::number || column.kind == Kind::real ||
+         column.kind == Kind::rowversion;
+}
+
 std::string_view without_padding(std::string_view text) {
   return text.substr(0, text.find_last_not_of(' ') + 1);
 }
@@ -120,10 +125,7 @@ std::string bytes_of_hex(std::string_view hex) {
 // floating-point number than it stores.
 bool is_close(const std::string& a, const std::string& b) {
   constexpr double tolerance = 1e-5;
-  double x = 0;
-  double y = 0;
-  std::from_chars(a.data(), a.data() + a.size(), x);
-  std::from_chars(b.data(), b.data() + b.size(), y);
+  const auto x = leading_number<double>(a), y = leading_number<double>(b);
   return std::abs(x - y) <= tolerance * std::abs(x);
 }
 
@@ -168,30 +170,17 @@ bool is_local_instant(const Column& column) {
 std::string canonical(const Column& column, std::string text) {
   if (column.type == "uuid") return lower(text);
   if (column.type == "real") return canonical_float(canonical_number(std::move(text)));
-  switch (column.kind) {
-    case Kind::boolean:
-      return text == "1" || text == "t" || text == "true" || text == "\x01" ? "1" : "0";
-    case Kind::number:
-    case Kind::real:
-    case Kind::rowversion:
-      return canonical_number(std::move(text));
-    case Kind::timestamp:
-    case Kind::instant:
-      return canonical_time(std::move(text));
-    case Kind::date:
-    case Kind::text:
-    case Kind::binary:
-      break;
-  }
-  return text;
+  if (column.kind == Kind::boolean)
+    return text == "1" || text == "t" || text == "true" || text == "\x01" ? "1" : "0";
+  if (is_numeric(column)) return canonical_number(std::move(text));
+  const bool is_time = column.kind == Kind::timestamp || column.kind == Kind::instant;
+  return is_time ? canonical_time(std::move(text)) : text;
 }
 
 json::Value to_json(const Column& column, const Cell& cell) {
   if (!cell) return {};
   if (column.kind == Kind::boolean) return json::Value::boolean(*cell == "1");
-  const bool numeric =
-      column.kind == Kind::number || column.kind == Kind::real || column.kind == Kind::rowversion;
-  if (numeric && json::is_number(*cell)) return json::Value::number(*cell);
+  if (is_numeric(column) && json::is_number(*cell)) return json::Value::number(*cell);
   return json::Value::string(is_padded(column) ? std::string{without_padding(*cell)} : *cell);
 }
 

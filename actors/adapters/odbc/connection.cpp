@@ -260,7 +260,7 @@ Error Connection::error_for(const DriverFailure& failure) {
   if (error.code != Errc::invalid_argument) return error;
   const auto& transient = dialect_->transient_errors;
   const auto is_alive = [probe = std::string{dialect_->probe}](Driver& driver) {
-    const Answer ended = driver.rollback();
+    const Answer ended = driver.end(false);
     return ended ? driver.execute({probe}, Millis{0}) : ended;
   };
   if (failure.sqlstate == "HY008" ||
@@ -291,7 +291,7 @@ Result<void> Connection::begin() {
 }
 
 Result<void> Connection::commit() {
-  TRY(checked(&Driver::commit));
+  TRY(checked([](Driver& driver) { return driver.end(true); }));
   return {};
 }
 

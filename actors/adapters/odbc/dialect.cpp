@@ -21,9 +21,6 @@ Dialect mysql_dialect() {
       "innodb_lock_wait_timeout = {seconds}, lock_wait_timeout = {seconds} /*M!100300 , "
       "max_statement_time = {seconds}, idle_transaction_timeout = 10 + 2 * {seconds} */ /*!50708 , "
       "max_execution_time = {ms} */"};
-  dialect.probe = "select 1";
-  dialect.limited = "select {columns} from {source} t{rest} limit {rows}";
-  dialect.locking = "select {columns} from {source} t{rest} for update";
   dialect.remove = "delete t from {source} t{rest}";
   dialect.snapshot = "set transaction isolation level repeatable read";
   dialect.insert_returning = "insert into {into} values ({values}) returning {id}";
@@ -37,7 +34,6 @@ Dialect mysql_dialect() {
   // Without the cast, the server would compare a number with a text parameter as floating point,
   // and lose digits.
   dialect.exact_parameter = "cast(? as decimal(65,30))";
-  dialect.call = "call {name}({parameters})";
   dialect.lock = "select get_lock(?, @@lock_wait_timeout)";
   dialect.unlock = "select release_lock(?)";
   // This query returns the type of each parameter of a procedure. It reports FLOAT as "real", and
@@ -72,14 +68,10 @@ Dialect postgresql_dialect() {
   Dialect dialect;
   dialect.name = "postgresql";
   dialect.products = {"postgresql"};
-  dialect.quotes = "\"\"";
   dialect.session = {"set statement_timeout = {ms}",
                      "select set_config('idle_in_transaction_session_timeout', (10000 + 2 * "
                      "{ms})::text, false)",
                      "set default_transaction_isolation = 'read committed'"};
-  dialect.probe = "select 1";
-  dialect.limited = "select {columns} from {source} t{rest} limit {rows}";
-  dialect.locking = "select {columns} from {source} t{rest} for update";
   dialect.procedures_may_commit = false;
   dialect.snapshot = "set transaction isolation level repeatable read";
   dialect.insert_returning = "insert into {into} values ({values}) returning {id}";
@@ -90,7 +82,6 @@ Dialect postgresql_dialect() {
   dialect.zoned_clock = "current_timestamp";
   dialect.number_text = dialect.timestamp_text = "cast({0} as text)";
   dialect.instant_text = "cast({0} at time zone 'UTC' as text) || 'Z'";
-  dialect.call = "call {name}({parameters})";
   dialect.lock = "select 1 from pg_advisory_xact_lock(hashtextextended(?, 0))";
   // The types come from the catalog, because the driver reports a length or precision even for
   // columns that are declared without one. The checks against rounding would then use wrong limits.
@@ -128,7 +119,6 @@ Dialect sqlserver_dialect() {
       "values ({values}); select id from @ids";
   dialect.column_types =
       "select name from sys.columns where object_id = object_id(?) order by column_id";
-  dialect.probe = "select 1";
   dialect.limited = "select top {rows} {columns} from {source} t{rest}";
   dialect.locking = "select {columns} from {source} t with (updlock, rowlock){rest}";
   dialect.update = "update t set {change} from {source} t{rest}";
@@ -170,7 +160,6 @@ Dialect oracle_dialect() {
   Dialect dialect;
   dialect.name = "oracle";
   dialect.products = {"oracle"};
-  dialect.quotes = "\"\"";
   // Paging needs ORDER BY to agree with comparisons such as ">". If Oracle compares in binary order
   // (NLS_COMP), the session is therefore made to sort in binary order too (NLS_SORT). With a
   // linguistic NLS_COMP, the two already agree.
@@ -198,7 +187,6 @@ Dialect oracle_dialect() {
       "in (1, 2) then raise is_busy; end if; exception when not_granted then null; end;";
   dialect.probe = "select 1 from dual";
   dialect.limited = "select * from (select {columns} from {source} t{rest}) where rownum <= {rows}";
-  dialect.locking = "select {columns} from {source} t{rest} for update";
   dialect.local_clock = "cast(systimestamp as timestamp)";
   dialect.zoned_clock = "systimestamp";
   dialect.number_text = "to_char({0})";

@@ -1,5 +1,5 @@
 // The SQL syntax and behaviour that differ between the supported databases. Most fields are fmt
-// patterns, in which {0} stands for an SQL expression.
+// patterns, in which {0} stands for an SQL expression. The defaults are those that most share.
 #pragma once
 
 #include <cstdint>
@@ -15,16 +15,17 @@ struct Dialect {
   std::string_view name;  // The value of the setting 'dialect'.
   // Lower-case substrings of the product names that drivers report.
   std::vector<std::string_view> products;
-  std::string_view quotes;  // The opening and closing quote for identifiers.
+  std::string_view quotes = "\"\"";  // The opening and closing quote for identifiers.
   // Statements for each new connection, with the statement timeout in {ms} and {seconds}.
   std::vector<std::string_view> session;
   bool limits_statements = false;  // `session` sets the statement timeout, so the driver need not.
   // A trivial query that tests the connection.
-  std::string_view probe;
+  std::string_view probe = "select 1";
   // Patterns for a query with a row limit ({rows}) and for a query that locks its rows. In these
   // and the next two patterns, {source} is the table, {columns} the select list, {change} the
   // assignments, and {rest} the following clauses, such as WHERE and ORDER BY.
-  std::string_view limited, locking;
+  std::string_view limited = "select {columns} from {source} t{rest} limit {rows}";
+  std::string_view locking = "select {columns} from {source} t{rest} for update";
   std::string_view update = "update {source} t set {change}{rest}";
   std::string_view remove = "delete from {source} t{rest}";
   bool compares_rows = false;  // The comparison "(a, b) > (?, ?)" can use an index.
@@ -56,7 +57,7 @@ struct Dialect {
   // They are for exact numbers, timestamps in whole seconds, other timestamps, and times with a
   // zone.
   std::string_view exact_parameter, seconds_parameter, timestamp_parameter, instant_parameter;
-  std::string_view call;  // The pattern for a procedure call, with {name} and {parameters}.
+  std::string_view call = "call {name}({parameters})";  // The pattern for a procedure call.
   // Statements for a named lock, which is held until the transaction ends or until `unlock`. `lock`
   // either returns a row, which holds 1 on success, or returns no result set and raises an error on
   // failure.

@@ -424,14 +424,6 @@ Answer Driver::begin() {
   return Rows{};
 }
 
-Answer Driver::commit() {
-  return end(true);
-}
-
-Answer Driver::rollback() {
-  return end(false);
-}
-
 Answer Driver::end(bool commits) {
   if (!in_transaction_) return Rows{};
   if (!succeeded(SQLEndTran(SQL_HANDLE_DBC, connection_, commits ? SQL_COMMIT : SQL_ROLLBACK)) ||

@@ -66,12 +66,11 @@ class Driver {
   // Fails if any of the statement's results is an error.
   Answer execute(const Statement& statement, Millis timeout);
   Answer begin();
-  Answer commit();
-  Answer rollback();
+  // Commits the transaction or rolls it back. Without a transaction, it does nothing.
+  Answer end(bool commits);
 
  private:
   bool make_environment();
-  Answer end(bool commits);
 
   void* environment_ = nullptr;
   void* connection_ = nullptr;

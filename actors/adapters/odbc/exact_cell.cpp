@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cmath>
 #include <limits>
 #include <utility>
@@ -122,13 +121,8 @@ Result<Cell> exact_cell(Connection& connection, const std::string& target, Colum
 bool was_rounded(const Column& column, const Cell& stored, const Cell& written) {
   if ((column.kind != Kind::number && column.kind != Kind::real) || !stored || !written)
     return false;
-  const auto parse = [](const std::string& text) {
-    double value = NAN;
-    std::from_chars(text.data(), text.data() + text.size(), value);
-    return value;
-  };
-  const double there = parse(*stored);
-  const double sent = parse(*written);
+  const auto there = leading_number<double>(*stored, NAN);
+  const auto sent = leading_number<double>(*written, NAN);
   for (int decimals = 0; decimals < std::numeric_limits<double>::digits10; ++decimals) {
     const double scale = std::pow(10.0, decimals);
     if (there == std::round(sent * scale) / scale || there == std::trunc(sent * scale) / scale)

@@ -164,8 +164,7 @@ Result<std::vector<integration::SetupCheck>> OdbcAdapter::check_destinations() {
 // Reads one page of the configured query for `kind` in [settings.observe]. The query is read like a
 // table whose key is its column "id".
 Result<Page> OdbcAdapter::query_page(const std::string& kind, const std::string& after) {
-  const auto query = std::find_if(settings_.observe.begin(), settings_.observe.end(),
-                                  [&kind](const auto& row) { return row.first == kind; });
+  const auto query = std::ranges::find(settings_.observe, kind, &Sources::value_type::first);
   if (query == settings_.observe.end())
     return fail(Errc::invalid_argument,
                 "the kind '" + kind +

@@ -6,8 +6,6 @@
 // about the table from which that start is computed and checked. This file only copies its fields.
 #include "actors/adapters/odbc/poll_position.hpp"
 
-#include <charconv>
-
 #include <fmt/format.h>
 
 #include "actors/adapters/common/settings.hpp"
@@ -20,12 +18,6 @@ namespace {
 
 using json::Type;
 using json::Value;
-
-std::uint64_t count_in(const std::string& text) {
-  std::uint64_t count = 0;
-  std::from_chars(text.data(), text.data() + text.size(), count);
-  return count;
-}
 
 Value window_value(const Window& window) {
   Value value = Value::object({{"start", Value::string(window.start)},
@@ -42,14 +34,18 @@ Value window_value(const Window& window) {
 }
 
 Window window_in(const Value& value) {
-  Window window{text_of(value, "start"),           std::nullopt,
-                text_of(value, "newest"),          text_of(value, "since"),
-                count_in(text_of(value, "unset")), texts_in(value.find("witness"))};
+  Window window{text_of(value, "start"),
+                std::nullopt,
+                text_of(value, "newest"),
+                text_of(value, "since"),
+                leading_number<std::uint64_t>(text_of(value, "unset")),
+                texts_in(value.find("witness"))};
   if (const auto behind = texts_in(value.find("behind")); behind.size() == 3)
-    window.behind = RowsBeforeWindow{behind[0], behind[1], count_in(behind[2])};
+    window.behind =
+        RowsBeforeWindow{behind[0], behind[1], leading_number<std::uint64_t>(behind[2])};
   if (const auto lowest = texts_in(value.find("lowest_set")); lowest.size() == 2) {
     window.lowest_set = lowest[0];
-    window.at_lowest_set = count_in(lowest[1]);
+    window.at_lowest_set = leading_number<std::uint64_t>(lowest[1]);
   }
   return window;
 }
@@ -82,7 +78,7 @@ Result<PollPosition> saved_position_in(const std::string& extension) {
   TRY_ASSIGN(const Value value, json::parse(extension));
   PollPosition position;
   position.turn = text_of(value, "turn");
-  position.pages = count_in(text_of(value, "pages"));
+  position.pages = leading_number<std::uint64_t>(text_of(value, "pages"));
   position.read_type = text_of(value, "read_type");
   if (const Value* tables = value.find("tables"))
     for (const auto& [type, table] : tables->members()) position.tables[type] = table_in(table);

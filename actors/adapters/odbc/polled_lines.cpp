@@ -61,10 +61,10 @@ Result<PolledLines> PolledLines::open(const Relation& header, const std::vector<
 
 Result<std::optional<PolledLines::ByHeader>> PolledLines::read(const Filter& headers,
                                                                std::size_t lines_max) const {
-  TRY_ASSIGN(
-      const std::vector<Row> rows,
-      relation_.first_rows(selected_, "(" + header_query_ + headers.clause() + ") h left join ",
-                           {join_, headers.parameters()}, lines_max + 1));
+  const std::string before = "(" + header_query_ + headers.clause() + ") h left join ";
+  TRY_ASSIGN(const std::vector<Row> rows,
+             relation_.select(relation_.dialect().limited, selected_, {join_, headers.parameters()},
+                              lines_max + 1, before));
   if (rows.size() > lines_max) return std::optional<ByHeader>{};
   ByHeader found;
   for (const Row& row : rows) {

@@ -13,7 +13,6 @@
 #include "actors/adapters/odbc/polled_table.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 #include <set>
 
@@ -320,7 +319,7 @@ Result<std::set<std::string>> PolledTable::without_rows(std::set<std::string> id
   std::erase_if(ids, [this](const std::string& id) { return !filter_by_id(id); });
   for (const auto& keys : key_batches(ids)) {
     TRY_ASSIGN(const std::vector<Row> rows,
-               relation_.first_rows(keys_, filter().among(keys_, keys), {}, page_lines_max));
+               relation_.first_rows(keys_, filter().among(keys_, keys), page_lines_max));
     for (const Row& row : rows) {
       std::vector<std::string> key;
       for (const Cell& cell : row) key.push_back(cell.value_or(""));
@@ -380,9 +379,9 @@ Result<RowPage> PolledTable::read_page(Filter filter, RowOrder order,
   filter.after(sorted, after);
   // One extra row shows whether there is a next page, and whether the last key is duplicated.
   TRY_ASSIGN(const std::vector<Row> rows,
-             relation_.first_rows(
-                 expressions, "",
-                 {filter.clause() + order_by(dialect, sorted), filter.parameters()}, rows_max + 1));
+             relation_.select(dialect.limited, expressions,
+                              {filter.clause() + order_by(dialect, sorted), filter.parameters()},
+                              rows_max + 1));
   std::vector<std::string> previous;
   for (const Row& row : rows) {
     TRY_ASSIGN(std::vector<std::string> key, key_of(row));
@@ -423,42 +422,38 @@ Result<Survey> PolledTable::survey() const {
   return survey;
 }
 
+Result<std::string> PolledTable::extreme(const std::string& function, const Filter& rows) const {
+  const Expression value{function + "(" + qualified(relation_.dialect(), column_) + ")", column_};
+  TRY_ASSIGN(const Row row, relation_.aggregate({value}, rows));
+  return row.at(0).value_or("");
+}
+
 Result<RowsBeforeWindow> PolledTable::behind(const std::string& start) const {
   if (start.empty()) return RowsBeforeWindow{};
-  const std::string name = qualified(relation_.dialect(), column_);
+  const Filter below = relation_.filter().compare(column_, "<", start);
   RowsBeforeWindow behind;
   // Separate queries are used, because some databases can use an index for only one aggregate per
   // query.
-  for (const auto& [function, value] :
-       {std::pair{"min(", &behind.lowest}, std::pair{"max(", &behind.highest}}) {
-    TRY_ASSIGN(const Row row, relation_.aggregate({{function + name + ")", column_}},
-                                                  relation_.filter().compare(column_, "<", start)));
-    *value = row.at(0).value_or("");
-  }
+  TRY_ASSIGN(behind.lowest, extreme("min", below));
+  TRY_ASSIGN(behind.highest, extreme("max", below));
   if (behind.highest.empty()) return behind;
   TRY_ASSIGN(behind.at_highest, count("=", behind.highest));
   return behind;
 }
 
 Result<std::string> PolledTable::lowest_positive() const {
-  const std::string name = qualified(relation_.dialect(), column_);
-  TRY_ASSIGN(const Row row, relation_.aggregate({{"min(" + name + ")", column_}},
-                                                relation_.filter().compare(column_, ">", "0")));
-  return row.at(0).value_or("");
+  return extreme("min", relation_.filter().compare(column_, ">", "0"));
 }
 
 Result<std::uint64_t> PolledTable::count(std::string_view sign, const std::string& value) const {
   TRY_ASSIGN(const Row row, relation_.aggregate({{"count(*)", column_of("", "bigint")}},
                                                 relation_.filter().compare(column_, sign, value)));
-  const std::string text = row.at(0).value_or("");
-  std::uint64_t rows = 0;
-  std::from_chars(text.data(), text.data() + text.size(), rows);
-  return rows;
+  return leading_number<std::uint64_t>(row.at(0).value_or(""));
 }
 
 Result<std::vector<std::string>> PolledTable::witness(const std::string& version) const {
   TRY_ASSIGN(const std::vector<Row> rows,
-             relation_.first_rows(keys_, relation_.filter().compare(column_, "=", version), {}, 2));
+             relation_.first_rows(keys_, relation_.filter().compare(column_, "=", version), 2));
   if (rows.size() != 1) return std::vector<std::string>{};
   std::vector<std::string> values{version};
   for (const Cell& cell : rows[0]) {
@@ -474,11 +469,8 @@ Result<bool> PolledTable::contradicts(const std::vector<std::string>& earlier) c
   if (!now.empty()) return now != earlier;
   // No single row has the saved version any more. That is normal after an update, which raises the
   // row's version. A restore is indicated only if the saved row has a lower version than before.
-  TRY_ASSIGN(
-      const Row row,
-      relation_.aggregate({{"max(" + qualified(relation_.dialect(), column_) + ")", column_}},
-                          with_key(relation_.filter(), {earlier.begin() + 1, earlier.end()})));
-  const std::string version = row.at(0).value_or("");
+  const Filter saved_row = with_key(relation_.filter(), {earlier.begin() + 1, earlier.end()});
+  TRY_ASSIGN(const std::string version, extreme("max", saved_row));
   return !version.empty() && is_before(*poll_, version, earlier[0]);
 }
 

@@ -108,6 +108,8 @@ class PolledTable {
   std::vector<std::vector<std::vector<std::string>>> key_batches(
       const std::set<std::string>& ids) const;
   Result<void> open_lines();
+  // Returns the result of the SQL function "min" or "max" for the polling column, or "".
+  Result<std::string> extreme(const std::string& function, const Filter& rows) const;
   Result<std::vector<std::string>> key_of(const Row& row) const;
   // Builds the message of a row. `lines` holds one array of line items per line table.
   Result<PolledRow> row_of(const Row& row, json::Object lines) const;

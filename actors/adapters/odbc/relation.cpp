@@ -245,8 +245,8 @@ Result<Column> Relation::column(std::string_view name) const {
 
 Result<std::vector<Row>> Relation::select(std::string_view pattern,
                                           const std::vector<Expression>& expressions,
-                                          const Statement& rest, const std::string& before,
-                                          std::size_t rows_max) const {
+                                          const Statement& rest, std::size_t rows_max,
+                                          const std::string& before) const {
   std::string list;
   for (std::size_t i = 0; i < expressions.size(); ++i)
     list += fmt::format("{}{} as c{}", i == 0 ? "" : ", ",
@@ -262,17 +262,9 @@ Result<std::vector<Row>> Relation::select(std::string_view pattern,
 }
 
 Result<std::vector<Row>> Relation::first_rows(const std::vector<Column>& columns,
-                                              const Filter& filter,
-                                              const std::vector<Column>& order,
-                                              std::size_t rows_max) const {
-  return first_rows(expressions_of(*dialect_, columns), "",
-                    {filter.clause() + order_by(*dialect_, order), filter.parameters()}, rows_max);
-}
-
-Result<std::vector<Row>> Relation::first_rows(const std::vector<Expression>& expressions,
-                                              const std::string& before, const Statement& rest,
-                                              std::size_t rows_max) const {
-  return select(dialect_->limited, expressions, rest, before, rows_max);
+                                              const Filter& filter, std::size_t rows_max) const {
+  return select(dialect_->limited, expressions_of(*dialect_, columns),
+                {filter.clause(), filter.parameters()}, rows_max);
 }
 
 Result<std::vector<Row>> Relation::locked_rows(const std::vector<Column>& columns,

@@ -82,13 +82,13 @@ class Relation {
   Result<Column> column(std::string_view name) const;
   Filter filter() const { return Filter{*dialect_}; }
 
-  // Returns at most `rows_max` rows, sorted by `order`.
+  // Runs a query. `pattern` is a pattern from Dialect, such as Dialect::limited. `before` is put
+  // before the relation in the FROM clause, and `rest` (such as WHERE and ORDER BY) after it.
+  Result<std::vector<Row>> select(std::string_view pattern,
+                                  const std::vector<Expression>& expressions, const Statement& rest,
+                                  std::size_t rows_max = 0, const std::string& before = "") const;
+  // Returns at most `rows_max` rows, in any order.
   Result<std::vector<Row>> first_rows(const std::vector<Column>& columns, const Filter& filter,
-                                      const std::vector<Column>& order, std::size_t rows_max) const;
-  // Returns at most `rows_max` rows of the given expressions. `before` is put before the relation
-  // in the FROM clause, and `rest` (such as WHERE and ORDER BY, with parameters) after it.
-  Result<std::vector<Row>> first_rows(const std::vector<Expression>& expressions,
-                                      const std::string& before, const Statement& rest,
                                       std::size_t rows_max) const;
   // Locks the rows until the transaction ends.
   Result<std::vector<Row>> locked_rows(const std::vector<Column>& columns,
@@ -115,10 +115,6 @@ class Relation {
   // apply_catalog() refines `columns_` with them.
   Result<Rows> read_catalog() const;
   void apply_catalog(const Rows& catalog);
-  // Runs a query. `pattern` is a pattern from Dialect, such as Dialect::limited.
-  Result<std::vector<Row>> select(std::string_view pattern,
-                                  const std::vector<Expression>& expressions, const Statement& rest,
-                                  const std::string& before = "", std::size_t rows_max = 0) const;
 
   Connection* connection_;
   const Dialect* dialect_;

@@ -56,7 +56,7 @@ Result<void> Writer::claim_header(const Values& key, bool exists) {
   TRY_ASSIGN(const Column id, markers.column("operation_id"));
   TRY_ASSIGN(const Column hash, markers.column("content_hash"));
   TRY_ASSIGN(const std::vector<Row> rows,
-             markers.first_rows({hash}, markers.filter().compare(id, "=", marker), {}, 1));
+             markers.first_rows({hash}, markers.filter().compare(id, "=", marker), 1));
   if (rows.empty()) {
     TRY(insert(markers, {},
                {{id.name, json::Value::string(marker)},
@@ -101,7 +101,7 @@ Result<bool> Writer::replace_header() {
   }
   // This query takes no lock. On MySQL, locking a row that does not exist could deadlock two
   // concurrent inserts.
-  TRY_ASSIGN(const std::vector<Row> rows, table.first_rows(selected, filter, {}, 2));
+  TRY_ASSIGN(const std::vector<Row> rows, table.first_rows(selected, filter, 2));
   TRY(claim_header(key, !rows.empty()));
   if (rows.empty()) return false;
   for (std::size_t i = 0; i < key.columns.size(); ++i)
@@ -132,7 +132,7 @@ Result<void> Writer::delete_lines(const LineTable& lines, bool has_header) {
   TRY_ASSIGN(const Relation table, open_lines(lines));
   TRY_ASSIGN(const Values key, values_of(table, lines.header, nullptr));
   TRY_ASSIGN(const Filter filter, filter_for(table, key));
-  TRY_ASSIGN(std::vector<Row> rows, table.first_rows(key.columns, filter, {}, 1));
+  TRY_ASSIGN(std::vector<Row> rows, table.first_rows(key.columns, filter, 1));
   if (rows.empty()) return {};
   if (!has_header)
     return fail(

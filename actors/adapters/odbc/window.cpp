@@ -1,7 +1,5 @@
 #include "actors/adapters/odbc/window.hpp"
 
-#include <charconv>
-
 #include <fmt/format.h>
 
 #include "runtime/base/time_text.hpp"
@@ -35,8 +33,7 @@ std::string shifted(const std::string& text, Millis by) {
 // Subtracts the overlap. Returns "" if the result is before all values.
 std::string minus_overlap(const Poll& poll, const std::string& value) {
   if (poll.mode == PollMode::timestamp) return shifted(value, -Millis{poll.overlap});
-  std::uint64_t version = 0;
-  std::from_chars(value.data(), value.data() + value.size(), version);
+  const auto version = leading_number<std::uint64_t>(value);
   const auto overlap = static_cast<std::uint64_t>(poll.overlap);
   return version > overlap ? std::to_string(version - overlap) : "";
 }

@@ -112,7 +112,7 @@ Result<void> Writer::check_tables() {
       if (!column.empty()) TRY(table.column(column));
     if (!condition.empty())
       TRY(table.first_rows({table.columns().front()}, table.filter().with("1 = 0").with(condition),
-                           {}, 1));
+                           1));
     return check_rollback(name);
   };
   TRY(check(write_.table,
@@ -183,7 +183,7 @@ Result<Writer::Proof> Writer::find_row(const std::string& reference) {
   TRY_ASSIGN(selected.emplace_back(), table.column(reference));
   TRY_ASSIGN(const std::vector<Row> rows,
              table.first_rows(selected, table.filter().compare(selected.front(), "=", effect_.key),
-                              {}, similar_rows_max));
+                              similar_rows_max));
   for (const Row& row : rows) {
     // Many collations ignore case, but keys that differ in case name different operations.
     if (!holds_value(selected.front(), row.front(), effect_.key)) continue;
@@ -203,9 +203,8 @@ Result<Writer::Proof> Writer::find_marker(const std::string& marker) {
   TRY_ASSIGN(const Column id, table.column("operation_id"));
   TRY_ASSIGN(const Column hash, table.column("content_hash"));
   TRY_ASSIGN(const Column key, table.column("operation_key"));
-  TRY_ASSIGN(
-      const std::vector<Row> rows,
-      table.first_rows(std::vector{hash, key}, table.filter().compare(id, "=", marker), {}, 1));
+  TRY_ASSIGN(const std::vector<Row> rows,
+             table.first_rows(std::vector{hash, key}, table.filter().compare(id, "=", marker), 1));
   if (rows.empty()) return Proof{};
   if (rows.front().back().value_or("").starts_with(no_row_prefix)) changed_no_row_ = true;
   const bool same = holds_value(hash, rows.front().front(), content_hash());
@@ -350,7 +349,7 @@ Result<void> Writer::insert_header() {
     id = row.reference;
   } else if (returned) {
     TRY_ASSIGN(const std::vector<Row> rows,
-               table.first_rows({column}, table.filter().compare(column, "=", *returned), {}, 1));
+               table.first_rows({column}, table.filter().compare(column, "=", *returned), 1));
     if (!rows.empty()) id = rows[0].at(0).value_or("");
   }
   header_id_ = to_json(column, id);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <map>
 #include <string_view>
 
 #include <fmt/format.h>
@@ -27,17 +28,12 @@ constexpr Millis grace{1000};
 // transaction and releases its locks.
 constexpr Millis idle_transaction_min{10'000};
 
-struct EndConnection {
-  void operator()(PGconn* connection) const { PQfinish(connection); }
+template <auto release>
+struct ReleaseWith {
+  void operator()(auto* object) const { release(object); }
 };
-struct ClearResult {
-  void operator()(PGresult* result) const { PQclear(result); }
-};
-struct FreeOptions {
-  void operator()(PQconninfoOption* options) const { PQconninfoFree(options); }
-};
-using ConnectionHandle = std::unique_ptr<PGconn, EndConnection>;
-using ResultHandle = std::unique_ptr<PGresult, ClearResult>;
+using ConnectionHandle = std::unique_ptr<PGconn, ReleaseWith<PQfinish>>;
+using ResultHandle = std::unique_ptr<PGresult, ReleaseWith<PQclear>>;
 
 // The outcome of connecting. `silent` means that a host did not respond in time.
 enum class Attempt { connected, refused, silent };
@@ -73,16 +69,19 @@ std::string server_address_of(const PGconn* connection) {
   return fmt::format("{} {} {}", PQhost(connection), PQhostaddr(connection), PQport(connection));
 }
 
+// Frees a list of libpq's options, and returns the values that are set, by keyword.
+std::map<std::string, std::string> take_options(PQconninfoOption* list) {
+  const std::unique_ptr<PQconninfoOption, ReleaseWith<PQconninfoFree>> owner{list};
+  std::map<std::string, std::string> values;
+  for (; list != nullptr && list->keyword != nullptr; ++list)
+    if (list->val != nullptr) values.emplace(list->keyword, list->val);
+  return values;
+}
+
 // Returns the hosts from the connection string, its service file and the environment.
 Hosts hosts_of(PGconn* connection) {
-  const std::unique_ptr<PQconninfoOption, FreeOptions> options{PQconninfo(connection)};
-  const auto value_of = [&options](std::string_view name) {
-    for (const PQconninfoOption* one = options.get(); one != nullptr && one->keyword != nullptr;
-         ++one)
-      if (one->keyword == name && one->val != nullptr) return std::string{one->val};
-    return std::string{};
-  };
-  return {value_of("host"), value_of("hostaddr"), value_of("port")};
+  auto options = take_options(PQconninfo(connection));
+  return {options["host"], options["hostaddr"], options["port"]};
 }
 
 bool is_open_to_others(const sys::Path& file) {
@@ -95,20 +94,15 @@ bool is_open_to_others(const sys::Path& file) {
 // Checks that the password file and the TLS files which the connection string names can be read.
 Result<void> check_named_files(const std::string& conninfo) {
   constexpr std::size_t named_file_bytes_max = 16U << 20;
-  constexpr std::array<std::string_view, 4> keywords{"passfile", "sslcert", "sslkey",
-                                                     "sslrootcert"};
-  const std::unique_ptr<PQconninfoOption, FreeOptions> options{
-      PQconninfoParse(conninfo.c_str(), nullptr)};
-  for (const PQconninfoOption* one = options.get(); one != nullptr && one->keyword != nullptr;
-       ++one) {
-    const bool is_path = one->val != nullptr && one->val[0] == '/';
-    if (!is_path || std::ranges::count(keywords, one->keyword) == 0) continue;
-    TRY(sys::read_file(one->val, named_file_bytes_max));
-    if (std::string_view{one->keyword} == "passfile" && is_open_to_others(one->val))
+  for (const auto& [keyword, path] : take_options(PQconninfoParse(conninfo.c_str(), nullptr))) {
+    constexpr std::array keywords{"passfile", "sslcert", "sslkey", "sslrootcert"};
+    if (!path.starts_with('/') || !std::ranges::contains(keywords, keyword)) continue;
+    TRY(sys::read_file(path, named_file_bytes_max));
+    if (keyword == "passfile" && is_open_to_others(path))
       return fail(Errc::unauthorized,
                   fmt::format("libpq ignores the password file '{}', because other users have "
                               "access to it. Set its mode to 600",
-                              one->val));
+                              path));
   }
   return {};
 }
@@ -126,16 +120,12 @@ Table result_table(PGresult* result) {
   table.command = PQcmdStatus(result);
   const std::string_view affected = PQcmdTuples(result);
   std::from_chars(affected.data(), affected.data() + affected.size(), table.affected);
-  table.rows.resize(static_cast<std::size_t>(PQntuples(result)));
   for (int row = 0; row < PQntuples(result); ++row) {
-    auto& cells = table.rows[static_cast<std::size_t>(row)];
-    for (int column = 0; column < PQnfields(result); ++column) {
-      if (PQgetisnull(result, row, column) != 0) {
-        cells.emplace_back();
-        continue;
-      }
-      cells.emplace_back(std::in_place, PQgetvalue(result, row, column),
-                         static_cast<std::size_t>(PQgetlength(result, row, column)));
+    Table::Row& cells = table.rows.emplace_back(static_cast<std::size_t>(PQnfields(result)));
+    // The values are texts, which cannot contain a NUL character.
+    for (int column = 0; auto& cell : cells) {
+      if (PQgetisnull(result, row, column) == 0) cell = PQgetvalue(result, row, column);
+      ++column;
     }
   }
   return table;
@@ -153,8 +143,7 @@ struct Connection::Impl {
   void start(const Hosts& hosts);
   Attempt finish_connecting();
   std::optional<SqlFailure> prepare_session();
-  std::optional<SqlFailure> flush(MonotonicTime deadline);
-  Answer collect(MonotonicTime deadline);
+  Answer exchange();
   SqlFailure broken(bool timed_out = false);
 };
 
@@ -239,18 +228,10 @@ Attempt Connection::Impl::finish_connecting() {
       deadline = sys::monotonic_now() + options.connect_timeout;
     }
     if (!wait_for(handle.get(), events, deadline)) return Attempt::silent;
-    switch (PQconnectPoll(handle.get())) {
-      case PGRES_POLLING_OK:
-        return Attempt::connected;
-      case PGRES_POLLING_READING:
-        events = POLLIN;
-        break;
-      case PGRES_POLLING_WRITING:
-        events = POLLOUT;
-        break;
-      default:
-        return Attempt::refused;
-    }
+    const PostgresPollingStatusType status = PQconnectPoll(handle.get());
+    if (status == PGRES_POLLING_OK) return Attempt::connected;
+    if (status != PGRES_POLLING_READING && status != PGRES_POLLING_WRITING) return Attempt::refused;
+    events = status == PGRES_POLLING_READING ? POLLIN : POLLOUT;
   }
 }
 
@@ -265,28 +246,21 @@ std::optional<SqlFailure> Connection::Impl::prepare_session() {
       timeout, timeout, idle);
   if (!options.listen.empty()) sql += "; listen " + quoted_name(options.listen);
   if (PQsendQuery(handle.get(), sql.c_str()) == 0) return broken();
+  const Answer answer = exchange();
+  if (answer) return std::nullopt;
+  handle.reset();
+  return answer.error();
+}
+
+// Sends the buffered request and reads all results. Returns the first failure, or else the last
+// result.
+Answer Connection::Impl::exchange() {
   const MonotonicTime deadline = sys::monotonic_now() + options.statement_timeout + grace;
-  if (auto failure = flush(deadline)) return failure;
-  if (auto answer = collect(deadline); !answer) {
-    handle.reset();
-    return answer.error();
+  while (const int left = PQflush(handle.get())) {
+    if (left < 0) return tl::unexpected(broken());
+    if (!wait_for(handle.get(), POLLIN | POLLOUT, deadline)) return tl::unexpected(broken(true));
+    if (PQconsumeInput(handle.get()) == 0) return tl::unexpected(broken());
   }
-  return std::nullopt;
-}
-
-// Sends the buffered request to the server. Returns nullopt on success.
-std::optional<SqlFailure> Connection::Impl::flush(MonotonicTime deadline) {
-  while (true) {
-    const int left = PQflush(handle.get());
-    if (left == 0) return std::nullopt;
-    if (left < 0) return broken();
-    if (!wait_for(handle.get(), POLLIN | POLLOUT, deadline)) return broken(true);
-    if (PQconsumeInput(handle.get()) == 0) return broken();
-  }
-}
-
-// Reads all results. Returns the first failure, or else the last result.
-Answer Connection::Impl::collect(MonotonicTime deadline) {
   Answer answer{Table{}};
   while (true) {
     while (PQisBusy(handle.get()) != 0) {
@@ -321,12 +295,16 @@ Answer Connection::run(const Statement& statement) {
   std::vector<const char*> values;
   values.reserve(statement.values.size());
   for (const auto& value : statement.values) values.push_back(value ? value->c_str() : nullptr);
-  const MonotonicTime deadline = sys::monotonic_now() + impl_->options.statement_timeout + grace;
   if (PQsendQueryParams(impl_->handle.get(), statement.sql.c_str(), static_cast<int>(values.size()),
                         nullptr, values.data(), nullptr, nullptr, 0) == 0)
     return tl::unexpected(impl_->broken());
-  if (auto failure = impl_->flush(deadline)) return tl::unexpected(std::move(*failure));
-  return impl_->collect(deadline);
+  return impl_->exchange();
+}
+
+Result<Table> Connection::query(const Statement& statement) {
+  Answer answer = run(statement);
+  if (!answer) return Failure{error_of(answer.error())};
+  return *std::move(answer);
 }
 
 Result<bool> Connection::wait_for_notification(Millis longest) {

@@ -14,11 +14,14 @@
 
 #include <tl/expected.hpp>
 
-#include "actors/adapters/postgres/sqlstate.hpp"
 #include "actors/adapters/postgres/statements.hpp"
+#include "actors/adapters/sql/sqlstate.hpp"
 #include "runtime/base/time.hpp"
 
 namespace mainstay::adapters::postgres {
+
+using sql::SqlFailure;
+using sql::Stage;
 
 // The result of a statement.
 struct Table {
@@ -27,6 +30,11 @@ struct Table {
   std::uint64_t affected = 0;
   std::string command;  // The server's command tag, such as "COMMIT".
 };
+
+// Returns a cell's text, or "" for NULL.
+inline std::string text_in(const Table::Row& row, std::size_t column) {
+  return row.at(column).value_or("");
+}
 
 using Answer = tl::expected<Table, SqlFailure>;
 
@@ -51,6 +59,8 @@ class Connection {
   Answer run(const Statement& statement);
   Answer run(std::string sql) { return run(Statement{std::move(sql), {}}); }
 
+  // Like run(), for a caller that needs no SQLSTATE. Errors: those of sql::error_of().
+  Result<Table> query(const Statement& statement);
   // Waits at most `longest` for a NOTIFY. Returns true if one has arrived since the last call.
   // Errors: unavailable if there is no connection or it broke. The next statement then reports the
   // cause.

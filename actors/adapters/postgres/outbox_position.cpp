@@ -6,17 +6,13 @@ namespace mainstay::adapters::postgres {
 
 namespace {
 
+// Removes a number and the `separator` after it from the front of `text`.
 template <class T>
-bool take_number(std::string_view& text, T& number) {
+bool take_number(std::string_view& text, T& number, std::string_view separator) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{}) return false;
   text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-  return true;
-}
-
-bool take_colon(std::string_view& text) {
-  if (text.empty() || text.front() != ':') return false;
-  text.remove_prefix(1);
+  if (error != std::errc{} || !text.starts_with(separator)) return false;
+  text.remove_prefix(separator.size());
   return true;
 }
 
@@ -26,9 +22,8 @@ Result<OutboxPosition> parse_position(std::string_view text) {
   OutboxPosition position;
   if (text.empty()) return position;
   std::string_view rest = text;
-  if (take_number(rest, position.transaction) && take_colon(rest) &&
-      take_number(rest, position.id) && take_colon(rest) && take_number(rest, position.table) &&
-      rest.empty())
+  if (take_number(rest, position.transaction, ":") && take_number(rest, position.id, ":") &&
+      take_number(rest, position.table, "") && rest.empty())
     return position;
   return fail(Errc::invalid_argument,
               "'" + std::string{text} +

@@ -43,10 +43,6 @@ constexpr std::array history_columns{
     "'-' else left(pg_walfile_name(pg_current_wal_lsn()), 8) end",
     "(select system_identifier::text from pg_control_system()), '-'", "'-', '-'"};
 
-std::string text_in(const Table::Row& row, std::size_t column) {
-  return row.at(column).value_or("");
-}
-
 // Builds a message from a result row. Starting at `first`, the columns are the message ID, the
 // version, the ordering key (`subject`) and the body.
 integration::RawMessage message_in(const Table::Row& row, std::size_t first,
@@ -110,15 +106,9 @@ OutboxReader::OutboxReader(std::string name, const PostgresSettings& settings,
       connection_{connection},
       tables_{checksum_of(settings.outboxes)} {}
 
-Result<Table> OutboxReader::query(const Statement& statement) {
-  Answer answer = connection_.run(statement);
-  if (!answer) return Failure{error_of(answer.error())};
-  return *std::move(answer);
-}
-
 // Runs a query that returns a single boolean.
 Result<bool> OutboxReader::query_boolean(const Statement& statement) {
-  TRY_ASSIGN(const Table table, query(statement));
+  TRY_ASSIGN(const Table table, connection_.query(statement));
   return text_in(table.rows.at(0), 0) == "t";
 }
 
@@ -219,11 +209,12 @@ Result<bool> OutboxReader::newest_row_was_read(const ReadPosition& position) {
     // is the transaction column, {1} the id column, {2} the table and {3} its index.
     TRY_ASSIGN(
         const Table found,
-        query({fmt::format("select concat({0}, ':', {1}, ':{3}') from {2} where ({0}, {1}::bigint) "
-                           "<= ($1::xid8, $2::bigint) order by {0} desc, {1} desc limit 1",
-                           quoted_name(outbox.transaction), quoted_name(outbox.id),
-                           quoted_name(outbox.table), i),
-               {std::to_string(last.transaction), std::to_string(last.id)}}));
+        connection_.query(
+            {fmt::format("select concat({0}, ':', {1}, ':{3}') from {2} where ({0}, {1}::bigint) "
+                         "<= ($1::xid8, $2::bigint) order by {0} desc, {1} desc limit 1",
+                         quoted_name(outbox.transaction), quoted_name(outbox.id),
+                         quoted_name(outbox.table), i),
+             {std::to_string(last.transaction), std::to_string(last.id)}}));
     if (found.rows.empty()) continue;
     TRY_ASSIGN(const OutboxPosition at, parse_position(text_in(found.rows[0], 0)));
     newest = std::max(newest, at);
@@ -275,7 +266,7 @@ Result<void> OutboxReader::check_foreign_rows() {
 // --- reading ---
 
 Result<std::vector<OutboxRow>> OutboxReader::rows_of(const Statement& statement) {
-  TRY_ASSIGN(const Table table, query(statement));
+  TRY_ASSIGN(const Table table, connection_.query(statement));
   std::vector<OutboxRow> rows;
   for (const Table::Row& row : table.rows) {
     // The columns are the table index, the transaction and the id, followed by the message.
@@ -439,8 +430,8 @@ Result<void> OutboxReader::acknowledge(const std::string& position) {
     const OutboxPosition last = in_table(done.at, i);
     // Consumes the rows in batches until a batch is not full.
     for (std::uint64_t affected = consumed_rows_max; affected >= consumed_rows_max;) {
-      TRY_ASSIGN(const Table consumed,
-                 query(consume(outbox, settings_.consumed, after, last, consumed_rows_max, kept_)));
+      TRY_ASSIGN(const Table consumed, connection_.query(consume(outbox, settings_.consumed, after,
+                                                                 last, consumed_rows_max, kept_)));
       affected = consumed.affected;
     }
     TRY_ASSIGN(const bool left,
@@ -466,7 +457,7 @@ Result<integration::Page> OutboxReader::backfill(const integration::Range& range
     TRY_ASSIGN(const OutboxPosition last, parse_position("0:" + position + ":0"));
     past.after = last.id;
   }
-  TRY_ASSIGN(const Table table, query(read_past(*outbox, past, messages_max)));
+  TRY_ASSIGN(const Table table, connection_.query(read_past(*outbox, past, messages_max)));
   integration::Page page;
   page.position = position;
   for (const Table::Row& row : table.rows) {

@@ -42,7 +42,6 @@ class OutboxReader {
     History history;
   };
 
-  Result<Table> query(const Statement& statement);
   Result<bool> query_boolean(const Statement& statement);
   Result<Server> server();
   // Builds the error that stops reading after a restore or failover of the database.

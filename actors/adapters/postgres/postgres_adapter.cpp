@@ -14,7 +14,6 @@
 #include "actors/adapters/postgres/connection.hpp"
 #include "actors/adapters/postgres/outbox_reader.hpp"
 #include "actors/adapters/postgres/postgres_settings.hpp"
-#include "actors/adapters/postgres/sqlstate.hpp"
 #include "actors/adapters/postgres/statements.hpp"
 #include "actors/adapters/postgres/table_checks.hpp"
 #include "actors/adapters/sql/documents.hpp"
@@ -39,9 +38,10 @@ Failure failed(const SqlFailure& failure) {
   return Failure{error_of(failure)};
 }
 
-const std::string& cell(const Table::Row& row, std::size_t column) {
-  static const std::string empty;
-  return row[column] ? *row[column] : empty;
+std::string no_inbox_for(const Effect& effect) {
+  return "the adapter definition has no [[settings.inbox]] table that says where to write "
+         "operations of type '" +
+         effect.type + "'";
 }
 
 // Checks that each table in `boxes` is set up correctly. `Box` is OutboxTable or InboxTable.
@@ -118,6 +118,7 @@ class PostgresAdapter final : public Adapter,
   std::optional<EffectResult> try_insert(const InboxTable& inbox, const Effect& effect);
   std::optional<EffectResult> resolve_key_conflict(const InboxTable& inbox, const Effect& effect,
                                                    const ColumnTypes& types);
+  Result<Table> in_cursor(std::string statement);
   Result<void> open_cursor(const std::string& kind);
 
   std::string name_;
@@ -155,17 +156,13 @@ tl::expected<ColumnTypes, SqlFailure> PostgresAdapter::types_of(const InboxTable
   if (inbox.columns.empty()) return types;
   const Answer answer = calls_.run(column_types(inbox));
   if (!answer) return tl::unexpected(answer.error());
-  for (const Table::Row& row : answer->rows) types.emplace(cell(row, 0), cell(row, 1));
+  for (const Table::Row& row : answer->rows) types.emplace(text_in(row, 0), text_in(row, 1));
   return types;
 }
 
 EffectResult PostgresAdapter::apply(const Effect& effect) {
   const InboxTable* inbox = table_of(settings_.inboxes, effect.type);
-  if (inbox == nullptr)
-    return EffectResult::failed(Verdict::refused,
-                                "the adapter definition has no [[settings.inbox]] table that says "
-                                "where to write operations of type '" +
-                                    effect.type + "'");
+  if (inbox == nullptr) return EffectResult::failed(Verdict::refused, no_inbox_for(effect));
   // try_insert() returns nothing if the INSERT added no row, although no row has the key. A row
   // with that key may have been deleted just after the INSERT, so a second attempt can succeed.
   for (int attempt = 0; attempt < 2; ++attempt)
@@ -184,28 +181,24 @@ std::optional<EffectResult> PostgresAdapter::try_insert(const InboxTable& inbox,
   // An open transaction can only be left over, for example from an unfinished observe(). Closing
   // the connection ends it.
   if (calls_.in_transaction()) calls_.close();
-  const auto before_commit = [this](const SqlFailure& failure) {
+  const auto give_up = [this](const SqlFailure& failure, Stage stage = Stage::before_commit) {
     calls_.close();
-    return EffectResult::failed(verdict_of(failure, Stage::before_commit), to_string(failure));
+    return EffectResult::failed(verdict_of(failure, stage), to_string(failure));
   };
   const auto types = types_of(inbox);
-  if (!types) return before_commit(types.error());
+  if (!types) return give_up(types.error());
   if (const auto exact = check_exact(inbox, effect, *types); !exact)
     return sql::unwritable(exact.error());
-  if (const Answer begun = calls_.run("begin"); !begun) return before_commit(begun.error());
+  if (const Answer begun = calls_.run("begin"); !begun) return give_up(begun.error());
   const Answer inserted = calls_.run(insert(inbox, effect, *types));
-  if (!inserted) return before_commit(inserted.error());
+  if (!inserted) return give_up(inserted.error());
   if (inserted->rows.empty()) return resolve_key_conflict(inbox, effect, *types);
   const Answer committed = calls_.run("commit");
-  if (!committed) {
-    const SqlFailure& failure = committed.error();
-    calls_.close();
-    return EffectResult::failed(verdict_of(failure, Stage::commit_sent), to_string(failure));
-  }
+  if (!committed) return give_up(committed.error(), Stage::commit_sent);
   // PostgreSQL answers COMMIT with the tag "ROLLBACK" if the transaction has failed.
   if (committed->command != "COMMIT")
     return EffectResult::failed(Verdict::transient, "the database rolled back the transaction");
-  return EffectResult::done(receipt_of(cell(inserted->rows.front(), 0), false));
+  return EffectResult::done(receipt_of(text_in(inserted->rows.front(), 0), false));
 }
 
 // Handles an INSERT that found its key in use. If the existing row has the same content, the
@@ -224,21 +217,20 @@ std::optional<EffectResult> PostgresAdapter::resolve_key_conflict(const InboxTab
                                 to_string(found.error()));
   if (found->rows.empty()) return std::nullopt;
   const Table::Row& row = found->rows.front();
-  if (cell(row, 1) == "t") return EffectResult::done(receipt_of(cell(row, 0), true));
-  return sql::key_taken(inbox.table, cell(row, 0), effect.key);
+  if (text_in(row, 1) == "t") return EffectResult::done(receipt_of(text_in(row, 0), true));
+  return sql::key_taken(inbox.table, text_in(row, 0), effect.key);
 }
 
 // Returns the receipt if a committed row has the operation's key and content.
 Result<std::optional<json::Value>> PostgresAdapter::stored(const InboxTable& inbox,
                                                            const Effect& effect,
                                                            const ColumnTypes& types) {
-  const Answer found = calls_.run(find_same(inbox, effect, types));
-  if (!found) return failed(found.error());
+  TRY_ASSIGN(const Table found, calls_.query(find_same(inbox, effect, types)));
   // A row with this key but other content was not written by this operation. A retry of the
   // operation will report the conflict.
-  if (found->rows.empty() || cell(found->rows.front(), 1) != "t")
+  if (found.rows.empty() || text_in(found.rows.front(), 1) != "t")
     return std::optional<json::Value>{};
-  return std::optional<json::Value>{receipt_of(cell(found->rows.front(), 0), true)};
+  return std::optional<json::Value>{receipt_of(text_in(found.rows.front(), 0), true)};
 }
 
 // Returns the operation's receipt if its row exists.
@@ -249,17 +241,13 @@ Result<std::optional<json::Value>> PostgresAdapter::stored(const InboxTable& inb
 // rolled back.
 Result<std::optional<json::Value>> PostgresAdapter::lookup(const Effect& effect) {
   const InboxTable* inbox = table_of(settings_.inboxes, effect.type);
-  if (inbox == nullptr)
-    return fail(Errc::invalid_argument,
-                "the adapter definition has no [[settings.inbox]] table that says where to write "
-                "operations of type '" +
-                    effect.type + "'");
+  if (inbox == nullptr) return fail(Errc::invalid_argument, no_inbox_for(effect));
   if (calls_.in_transaction()) calls_.close();
   const auto types = types_of(*inbox);
   if (!types) return failed(types.error());
   TRY_ASSIGN(auto found, stored(*inbox, effect, *types));
   if (found) return found;
-  if (const Answer begun = calls_.run("begin"); !begun) return failed(begun.error());
+  TRY(calls_.query({"begin", {}}));
   const Answer probe = calls_.run(insert(*inbox, effect, *types));
   if (const Answer ended = calls_.run("rollback"); !ended) calls_.close();
   // An empty result means that the key is now in use, so the row is read again. If the trial INSERT
@@ -274,25 +262,31 @@ Result<bool> PostgresAdapter::has_key(const Effect& effect) {
   const InboxTable* inbox = table_of(settings_.inboxes, effect.type);
   if (inbox == nullptr) return false;
   if (calls_.in_transaction()) calls_.close();
-  const Answer found = calls_.run(find_key(*inbox, effect.key));
-  if (!found) return failed(found.error());
-  return !found->rows.empty();
+  TRY_ASSIGN(const Table found, calls_.query(find_key(*inbox, effect.key)));
+  return !found.rows.empty();
 }
 
 Result<void> PostgresAdapter::probe() {
   if (calls_.in_transaction()) calls_.close();
-  if (const Answer answer = calls_.run("select 1"); !answer) return failed(answer.error());
+  TRY(calls_.query({"select 1", {}}));
   return {};
 }
 
 // --- reconciliation ---
 
+// Runs a statement of the cursor's transaction, which a failure ends.
+Result<Table> PostgresAdapter::in_cursor(std::string statement) {
+  auto table = calls_.query({std::move(statement), {}});
+  if (!table) calls_.close();
+  return table;
+}
+
 // Opens the cursor from which observe() reads. The cursor stays open between pages, so all pages
 // come from one snapshot. Its transaction is read-only and does not delay the reading of outbox
 // tables.
 Result<void> PostgresAdapter::open_cursor(const std::string& kind) {
-  const auto query = std::find_if(settings_.observe.begin(), settings_.observe.end(),
-                                  [&kind](const auto& row) { return row.first == kind; });
+  const auto query =
+      std::ranges::find(settings_.observe, kind, &std::pair<std::string, std::string>::first);
   if (query == settings_.observe.end())
     return fail(
         Errc::invalid_argument,
@@ -300,13 +294,8 @@ Result<void> PostgresAdapter::open_cursor(const std::string& kind) {
             kind + "'");
   if (calls_.in_transaction()) calls_.close();
   observed_pages_ = 0;
-  for (const std::string& sql : {std::string{"begin isolation level repeatable read read only"},
-                                 observe_cursor(query->second)}) {
-    if (const Answer answer = calls_.run(sql); !answer) {
-      calls_.close();
-      return failed(answer.error());
-    }
-  }
+  TRY(in_cursor("begin isolation level repeatable read read only"));
+  TRY(in_cursor(observe_cursor(query->second)));
   return {};
 }
 
@@ -317,18 +306,14 @@ Result<ObservedPage> PostgresAdapter::observe(const std::string& kind, const std
     return fail(Errc::unavailable,
                 "the database transaction that was reading rows for the reconciliation ended "
                 "early. The reconciliation must start again");
-  const Answer answer =
-      calls_.run("fetch forward " + std::to_string(observed_rows_max) + " from observed");
-  if (!answer) {
-    calls_.close();
-    return failed(answer.error());
-  }
+  TRY_ASSIGN(const Table fetched,
+             in_cursor("fetch forward " + std::to_string(observed_rows_max) + " from observed"));
   ObservedPage page;
-  for (const Table::Row& row : answer->rows) {
-    TRY_ASSIGN(json::Value document, json::parse(cell(row, 1)));
-    page.items.push_back({cell(row, 0), std::move(document)});
+  for (const Table::Row& row : fetched.rows) {
+    TRY_ASSIGN(json::Value document, json::parse(text_in(row, 1)));
+    page.items.push_back({text_in(row, 0), std::move(document)});
   }
-  if (answer->rows.size() == observed_rows_max) {
+  if (fetched.rows.size() == observed_rows_max) {
     page.next = std::to_string(++observed_pages_);
   } else if (!calls_.run("commit")) {
     calls_.close();

@@ -1,12 +1,12 @@
 #include "actors/adapters/postgres/postgres_settings.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 
 #include "actors/adapters/common/settings.hpp"
 #include "actors/adapters/sql/documents.hpp"
 #include "actors/adapters/sql/timeouts.hpp"
+#include "runtime/base/ascii.hpp"
 #include "runtime/base/json.hpp"
 
 namespace mainstay::adapters::postgres {
@@ -18,10 +18,9 @@ constexpr Millis second{1000};
 // Returns true for letters, digits and underscores that do not start with a digit. PostgreSQL's
 // identifiers have at most 63 bytes.
 bool is_identifier(std::string_view text) {
-  const auto is_inner = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
-  return !text.empty() && text.size() <= 63 &&
-         std::isdigit(static_cast<unsigned char>(text[0])) == 0 &&
-         std::all_of(text.begin(), text.end(), is_inner);
+  const auto is_inner = [](char c) { return is_alphanumeric(c) || c == '_'; };
+  return !text.empty() && text.size() <= 63 && !is_digit(text[0]) &&
+         std::ranges::all_of(text, is_inner);
 }
 
 bool is_table(std::string_view text) {

@@ -3,6 +3,8 @@
 // strings, {} is filled in here, and $1, $2 and so on are parameters for the server.
 #include "actors/adapters/postgres/statements.hpp"
 
+#include <ranges>
+
 #include <fmt/format.h>
 
 #include "actors/adapters/sql/documents.hpp"
@@ -108,14 +110,8 @@ std::vector<ColumnValue> column_values(const InboxTable& inbox, const integratio
 }  // namespace
 
 std::string quoted_name(std::string_view name) {
-  std::string quoted = "\"";
-  for (const char c : name) {
-    if (c == '.')
-      quoted += "\".\"";
-    else
-      quoted += c;
-  }
-  return quoted + "\"";
+  const auto parts = name | std::views::split('.') | std::ranges::to<std::vector<std::string>>();
+  return fmt::format(R"("{}")", fmt::join(parts, R"(".")"));
 }
 
 Statement read_outboxes(const std::vector<OutboxTable>& outboxes, const OutboxPosition& position,

@@ -25,12 +25,12 @@ constexpr const char* outbox_faults_query =
 }  // namespace
 
 Result<integration::SetupCheck> check_table(Connection& connection, const OutboxTable& outbox) {
-  const Answer answer = connection.run(
-      {outbox_faults_query, {quoted_name(outbox.table), outbox.id, outbox.transaction}});
-  if (!answer) return Failure{error_of(answer.error())};
+  const Statement statement{outbox_faults_query,
+                            {quoted_name(outbox.table), outbox.id, outbox.transaction}};
+  TRY_ASSIGN(const Table faults, connection.query(statement));
   std::vector<std::string> problems;
   // "t" is PostgreSQL's text for true.
-  for (const Table::Row& row : answer->rows) {
+  for (const Table::Row& row : faults.rows) {
     if (row.front() == "t")
       problems.push_back(fmt::format(
           "no trigger sets column {} when a row is edited, so the adapter misses edits. Add the "

@@ -261,11 +261,8 @@ Result<std::string> exact_text(std::string_view type_text, std::string_view valu
   constexpr std::array moments{"date", "timestamp without time zone", "timestamp with time zone",
                                "time without time zone", "time with time zone"};
   const ColumnType type = column_type(type_text);
-  const auto is_one_of = [&type](const auto& names) {
-    return std::find(names.begin(), names.end(), type.name) != names.end();
-  };
-  if (is_one_of(numbers)) return exact_number(type, value);
-  if (is_one_of(moments)) return exact_moment(type, value, zone);
+  if (std::ranges::contains(numbers, type.name)) return exact_number(type, value);
+  if (std::ranges::contains(moments, type.name)) return exact_moment(type, value, zone);
   if (type.name == "character varying" || type.name == "character")
     return exact_characters(type, value);
   return std::string{value};

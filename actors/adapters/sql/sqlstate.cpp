@@ -1,5 +1,6 @@
 #include "actors/adapters/sql/sqlstate.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace mainstay::adapters::sql {
@@ -8,49 +9,51 @@ namespace {
 
 using integration::Verdict;
 
-// `silent` means that the server did not respond, and `ended` means that it closed the session.
-// `busy` is any other temporary failure. `denied` is a lack of permission, `missing` an unknown
-// object, and `refused` invalid data.
-enum class Kind { silent, ended, busy, denied, missing, refused };
-
-bool begins(std::string_view text, std::string_view start) {
-  return text.substr(0, start.size()) == start;
-}
-
 struct SqlstateClass {
   std::string_view start;  // A prefix of the SQLSTATE. The first matching row applies.
-  Kind kind;
+  Errc code;
+  Verdict verdict;  // `unknown` means that the session has ended, perhaps after a COMMIT.
 };
 
-constexpr std::array rows{
-    SqlstateClass{"08", Kind::ended},    // Connection exception.
-    SqlstateClass{"57P", Kind::ended},   // The server is shutting down, is starting or has crashed.
-    SqlstateClass{"58", Kind::busy},     // System error, such as an I/O error on the server.
-    SqlstateClass{"57014", Kind::busy},  // The statement_timeout expired.
-    SqlstateClass{"25006",
-                  Kind::busy},  // The server is read-only, as a standby is until promotion.
-    SqlstateClass{"25P03", Kind::ended},   // The session was idle in a transaction for too long.
-    SqlstateClass{"40", Kind::busy},       // Serialization failure or deadlock.
-    SqlstateClass{"53", Kind::busy},       // Out of memory, disk space or connections.
-    SqlstateClass{"55P03", Kind::busy},    // The lock_timeout expired.
-    SqlstateClass{"55006", Kind::busy},    // The object is in use.
-    SqlstateClass{"XX", Kind::busy},       // Internal error.
-    SqlstateClass{"28", Kind::denied},     // Wrong user or password.
-    SqlstateClass{"42501", Kind::denied},  // Insufficient privilege.
-    SqlstateClass{"3D", Kind::missing},    // The database does not exist.
-    SqlstateClass{"3F", Kind::missing},    // The schema does not exist.
-    SqlstateClass{"42", Kind::missing},    // Unknown table or column, or a syntax error.
-    SqlstateClass{"22", Kind::refused},    // A value is invalid for its column.
-    SqlstateClass{"23", Kind::refused},    // Constraint violation.
-    SqlstateClass{"P0",
-                  Kind::refused},  // A trigger of the external system rejected the row with RAISE.
+constexpr std::array sqlstate_classes{
+    // Connection exception.
+    SqlstateClass{"08", Errc::unavailable, Verdict::unknown},
+    // The server is shutting down, is starting or has crashed.
+    SqlstateClass{"57P", Errc::unavailable, Verdict::unknown},
+    // The session was idle in a transaction for too long.
+    SqlstateClass{"25P03", Errc::unavailable, Verdict::unknown},
+    // System error, such as an I/O error on the server.
+    SqlstateClass{"58", Errc::unavailable, Verdict::transient},
+    // The statement_timeout expired.
+    SqlstateClass{"57014", Errc::unavailable, Verdict::transient},
+    // The server is read-only, as a standby is until promotion.
+    SqlstateClass{"25006", Errc::unavailable, Verdict::transient},
+    // Serialization failure or deadlock.
+    SqlstateClass{"40", Errc::unavailable, Verdict::transient},
+    // Out of memory, disk space or connections.
+    SqlstateClass{"53", Errc::unavailable, Verdict::transient},
+    // The lock_timeout expired.
+    SqlstateClass{"55P03", Errc::unavailable, Verdict::transient},
+    // The object is in use.
+    SqlstateClass{"55006", Errc::unavailable, Verdict::transient},
+    // Internal error.
+    SqlstateClass{"XX", Errc::unavailable, Verdict::transient},
+    // A failed login or a missing database affects all outbound operations until an operator fixes
+    // it. Both count as transient, so that no operation becomes a dead letter because of them.
+    SqlstateClass{"28", Errc::unauthorized, Verdict::transient},
+    SqlstateClass{"3D", Errc::invalid_argument, Verdict::transient},
+    // Insufficient privilege.
+    SqlstateClass{"42501", Errc::unauthorized, Verdict::refused},
+    // Any other failure, such as an unknown table, an invalid value or a violated constraint.
+    SqlstateClass{"", Errc::invalid_argument, Verdict::refused},
 };
 
-Kind kind_of(const SqlFailure& failure) {
-  if (failure.sqlstate.empty()) return Kind::silent;
-  for (const SqlstateClass& row : rows)
-    if (begins(failure.sqlstate, row.start)) return row.kind;
-  return Kind::refused;
+SqlstateClass class_of(const SqlFailure& failure) {
+  if (failure.sqlstate.empty())
+    return {"", failure.timed_out ? Errc::deadline_exceeded : Errc::unavailable, Verdict::unknown};
+  return *std::ranges::find_if(sqlstate_classes, [&failure](const SqlstateClass& row) {
+    return failure.sqlstate.starts_with(row.start);
+  });
 }
 
 }  // namespace
@@ -63,39 +66,13 @@ std::string to_string(const SqlFailure& failure) {
 }
 
 Verdict verdict_of(const SqlFailure& failure, Stage stage) {
-  switch (kind_of(failure)) {
-    case Kind::silent:
-    case Kind::ended:
-      return stage == Stage::commit_sent ? Verdict::unknown : Verdict::transient;
-    case Kind::busy:
-      return Verdict::transient;
-    case Kind::denied:
-      // A failed login affects all outbound operations until an operator fixes it. It counts as
-      // transient, so that no operation becomes a dead letter because of it.
-      return begins(failure.sqlstate, "28") ? Verdict::transient : Verdict::refused;
-    case Kind::missing:
-      // Like a failed login, a missing database (class 3D) affects all operations and is transient.
-      return begins(failure.sqlstate, "3D") ? Verdict::transient : Verdict::refused;
-    case Kind::refused:
-      return Verdict::refused;
-  }
-  return Verdict::refused;
+  const Verdict verdict = class_of(failure).verdict;
+  return verdict == Verdict::unknown && stage == Stage::before_commit ? Verdict::transient
+                                                                      : verdict;
 }
 
 Error error_of(const SqlFailure& failure) {
-  switch (kind_of(failure)) {
-    case Kind::silent:
-      return {failure.timed_out ? Errc::deadline_exceeded : Errc::unavailable, to_string(failure)};
-    case Kind::ended:
-    case Kind::busy:
-      return {Errc::unavailable, to_string(failure)};
-    case Kind::denied:
-      return {Errc::unauthorized, to_string(failure)};
-    case Kind::missing:
-    case Kind::refused:
-      return {Errc::invalid_argument, to_string(failure)};
-  }
-  return {Errc::internal, to_string(failure)};
+  return {class_of(failure).code, to_string(failure)};
 }
 
 }  // namespace mainstay::adapters::sql

@@ -2,16 +2,17 @@
 // tests/system/integration.
 #include <gtest/gtest.h>
 
+#include "actors/adapters/postgres/connection.hpp"
 #include "actors/adapters/postgres/outbox_history.hpp"
 #include "actors/adapters/postgres/outbox_order.hpp"
 #include "actors/adapters/postgres/postgres_adapter.hpp"
-#include "actors/adapters/postgres/sqlstate.hpp"
 #include "actors/adapters/postgres/statements.hpp"
 
 namespace mainstay::adapters::postgres {
 namespace {
 
 using integration::Verdict;
+using sql::error_of;
 
 TEST(OutboxPosition, ReadsWhatItWrites) {
   const OutboxPosition position{18'446'744'073'709'551'615ULL, -3, 2};
