@@ -41,10 +41,6 @@ std::string_view sortable(std::string_view sequence) {
   return is_time ? sequence.substr(0, sequence.size() - 1) : sequence;
 }
 
-struct SessionMaximum {
-  Decimal good, scrap, rework;
-};
-
 }  // namespace
 
 Result<LineState> line_state(const Decimal& ordered, const Decimal& cancelled,
@@ -84,9 +80,9 @@ std::strong_ordering compare_sequences(const std::string& sequence, const std::s
 }
 
 Result<ProductionTotals> production_totals(const std::vector<ProductionFact>& facts) {
-  std::map<std::pair<std::string_view, std::string_view>, SessionMaximum> sessions;
+  std::map<std::pair<std::string_view, std::string_view>, ProductionTotals> sessions;
   for (const ProductionFact& fact : facts) {
-    SessionMaximum& most = sessions[{fact.machine, fact.session}];
+    ProductionTotals& most = sessions[{fact.machine, fact.session}];
     most.good = std::max(most.good, fact.good);
     most.scrap = std::max(most.scrap, fact.scrap);
     most.rework = std::max(most.rework, fact.rework);

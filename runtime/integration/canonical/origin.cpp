@@ -6,6 +6,7 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
+#include "runtime/integration/canonical/line_amounts.hpp"
 #include "runtime/record/rows.hpp"
 
 namespace mainstay::integration {
@@ -17,12 +18,8 @@ namespace {
 
 // Returns `extension.corrected` of a cumulative production report, and 0 for any other record.
 Decimal corrections_of_count(const Value& report) {
-  if (!report.is(Type::object) || !json::flag_at(report, "cumulative")) return {};
-  const Value* extension = report.find("extension");
-  const Value* sum =
-      extension != nullptr && extension->is(Type::object) ? extension->find("corrected") : nullptr;
-  if (sum == nullptr || !(sum->is(Type::number) || sum->is(Type::string))) return {};
-  return Decimal::parse(sum->text()).value_or(Decimal{});
+  if (!json::flag_at(report, "cumulative")) return {};
+  return quantity_at(report, "/extension/corrected").value_or(Decimal{});
 }
 
 // Orders an incoming record against the stored one. Normally, their sequence values decide.

@@ -8,11 +8,6 @@ using json::Value;
 
 namespace {
 
-Value object_of(std::initializer_list<json::Member> members) {
-  Value value = Value::object();
-  for (const auto& [name, member] : members) value.set(name, member);
-  return value;
-}
 json::Member text(std::string name, std::string value) {
   return {std::move(name), Value::string(std::move(value))};
 }
@@ -46,14 +41,14 @@ constexpr const char* rejected = "4";  // Rejects this level and all lower level
 constexpr const char* acknowledged = "7";
 
 Value party_of(const Party& party) {
-  Value value = object_of({text("id", party.id)});
+  Value value = Value::object({text("id", party.id)});
   if (!party.qualifier.empty()) value.set("qualifier", Value::string(party.qualifier));
   return value;
 }
 
 // Returns the message type, with a version such as "D:96A:UN" split into its parts.
 Value type_of(const Transaction& transaction) {
-  Value value = object_of({text("set", transaction.set)});
+  Value value = Value::object({text("set", transaction.set)});
   std::string_view rest = transaction.version;
   for (const char* name : {"version", "release", "agency", "association"}) {
     const std::string_view part = rest.substr(0, rest.find(':'));
@@ -70,10 +65,10 @@ json::Array rejected_of(const Group& group, const std::vector<Guide>& guides) {
   for (const Transaction& transaction : group.transactions) {
     const std::string code = fault_code(transaction, guides, Standard::edifact);
     if (code.empty() || transaction.control.empty()) continue;
-    messages.push_back(object_of({text("control", transaction.control),
-                                  {"type", type_of(transaction)},
-                                  text("action", rejected),
-                                  text("error", syntax_error_of(code))}));
+    messages.push_back(Value::object({text("control", transaction.control),
+                                      {"type", type_of(transaction)},
+                                      text("action", rejected),
+                                      text("error", syntax_error_of(code))}));
   }
   return messages;
 }
@@ -94,24 +89,25 @@ Value acknowledgement_of(const Group& group, const std::vector<Guide>& guides) {
     const std::string code = fault_code(transaction, guides, Standard::x12);
     accepted += code.empty() ? 1 : 0;
     // A means accepted, and R means rejected.
-    Value status = object_of({text("code", code.empty() ? "A" : "R")});
+    Value status = Value::object({text("code", code.empty() ? "A" : "R")});
     if (!code.empty()) status.set("error", Value::string(code));
     const auto or_unknown = [](const std::string& value, const char* otherwise) {
       return value.empty() ? std::string{otherwise} : value;
     };
-    transactions.push_back(object_of({text("set", or_unknown(transaction.set, "000")),
-                                      text("control", or_unknown(transaction.control, "0000")),
-                                      {"status", status}}));
+    transactions.push_back(Value::object({text("set", or_unknown(transaction.set, "000")),
+                                          text("control", or_unknown(transaction.control, "0000")),
+                                          {"status", status}}));
   }
   const std::size_t all = group.transactions.size();
   const std::string count = std::to_string(all);
   // P means that the group is partially accepted.
   const char* result = accepted == all ? "A" : accepted == 0 ? "R" : "P";
-  return object_of(
-      {{"group", object_of({text("id", group.id), text("control", group.control)})},
+  return Value::object(
+      {{"group", Value::object({text("id", group.id), text("control", group.control)})},
        {"transactions", Value::array(std::move(transactions))},
-       {"result", object_of({text("code", result), text("included", count), text("received", count),
-                             text("accepted", std::to_string(accepted))})}});
+       {"result",
+        Value::object({text("code", result), text("included", count), text("received", count),
+                       text("accepted", std::to_string(accepted))})}});
 }
 
 bool wants_report(const Interchange& interchange, bool always) {
@@ -125,10 +121,10 @@ bool wants_report(const Interchange& interchange, bool always) {
 
 Value report_of(const Interchange& interchange, const std::vector<Guide>& guides) {
   Value document = Value::object();
-  document.set("interchange", object_of({text("control", interchange.control),
-                                         {"sender", party_of(interchange.sender)},
-                                         {"receiver", party_of(interchange.receiver)},
-                                         text("action", acknowledged)}));
+  document.set("interchange", Value::object({text("control", interchange.control),
+                                             {"sender", party_of(interchange.sender)},
+                                             {"receiver", party_of(interchange.receiver)},
+                                             text("action", acknowledged)}));
   json::Array groups;
   for (const Group& group : interchange.groups) {
     json::Array messages = rejected_of(group, guides);
@@ -137,10 +133,10 @@ Value report_of(const Interchange& interchange, const std::vector<Guide>& guides
       if (!messages.empty()) document.set("messages", Value::array(std::move(messages)));
       continue;
     }
-    Value one = object_of({text("control", group.control),
-                           {"sender", object_of({text("id", group.sender)})},
-                           {"receiver", object_of({text("id", group.receiver)})},
-                           text("action", acknowledged)});
+    Value one = Value::object({text("control", group.control),
+                               {"sender", Value::object({text("id", group.sender)})},
+                               {"receiver", Value::object({text("id", group.receiver)})},
+                               text("action", acknowledged)});
     if (!messages.empty()) one.set("messages", Value::array(std::move(messages)));
     groups.push_back(std::move(one));
   }

@@ -8,6 +8,7 @@
 #include "runtime/integration/edi/charset.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -135,14 +136,8 @@ std::string with_ascii_delimiters(std::string text) {
     const std::string candidates = usual + std::string{"|!{}`\\\x1c\x1d\x1e\x1f"};
     const std::size_t unused = candidates.find_first_not_of(text);
     if (unused == std::string::npos) continue;
-    std::string replaced;
-    std::size_t from = 0;
-    for (std::size_t at = text.find(delimiter); at != std::string::npos;
-         at = text.find(delimiter, from)) {
-      replaced.append(text, from, at - from).push_back(candidates[unused]);
-      from = at + delimiter.size();
-    }
-    text = std::move(replaced.append(text, from));
+    text = text | std::views::split(delimiter) | std::views::join_with(candidates[unused]) |
+           std::ranges::to<std::string>();
   }
   return text;
 }

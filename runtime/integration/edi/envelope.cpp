@@ -2,13 +2,16 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
+#include "runtime/base/ascii.hpp"
+
 namespace mainstay::edi {
 
 namespace {
 
-std::string without_padding(std::string text) {
-  while (!text.empty() && text.back() == ' ') text.pop_back();
-  return text.substr(std::min(text.find_first_not_of(' '), text.size()));
+std::string without_padding(std::string_view text) {
+  return std::string{trimmed(text)};
 }
 
 // Compares two numbers, ignoring leading zeros.
@@ -243,10 +246,6 @@ Element composite(Components components) {
   return element;
 }
 
-std::string with_leading_zeros(const std::string& digits, std::size_t size) {
-  return digits.size() >= size ? digits : std::string(size - digits.size(), '0') + digits;
-}
-
 Result<std::string> padded(const std::string& text, std::size_t size, const char* what) {
   if (text.size() > size)
     return fail(Errc::invalid_argument, std::string{what} + " '" + text + "' has more than " +
@@ -297,7 +296,7 @@ Result<std::string> isa(const Envelope& e) {
        {std::string{"00"}, std::string(10, ' '), std::string{"00"}, std::string(10, ' '),
         from_qualifier, from, to_qualifier, to, e.date.substr(2), e.time,
         std::string(1, repeats ? e.delimiters.repetition : 'U'), version,
-        with_leading_zeros(e.control, 9), std::string{e.wants_acknowledgement ? "1" : "0"},
+        fmt::format("{:0>9}", e.control), std::string{e.wants_acknowledgement ? "1" : "0"},
         std::string{e.test ? "T" : "P"}, std::string(1, e.delimiters.component)})
     (out += x) += each;
   return out + e.delimiters.segment;
@@ -327,7 +326,7 @@ Result<std::string> write_x12(const Envelope& e, const std::string& set,
   for (const Segment& segment : segments) TRY(lines.add(segment));
   TRY(lines.add(segment_of("SE", {std::to_string(segments.size() + 2), "0001"})));
   TRY(lines.add(segment_of("GE", {"1", group})));
-  TRY(lines.add(segment_of("IEA", {"1", with_leading_zeros(e.control, 9)})));
+  TRY(lines.add(segment_of("IEA", {"1", fmt::format("{:0>9}", e.control)})));
   return lines.take();
 }
 
@@ -421,8 +420,7 @@ Result<std::string> write_interchange(const Envelope& envelope, const std::strin
                                       const std::string& group_id,
                                       const std::vector<Segment>& segments) {
   const std::string& control = envelope.control;
-  if (control.empty() || control.size() > 9 ||
-      control.find_first_not_of("0123456789") != std::string::npos)
+  if (!is_whole_number(control) || control.size() > 9)
     return fail(Errc::invalid_argument,
                 "the control number '" + control + "' must have 1 to 9 digits");
   return envelope.standard == Standard::x12 ? write_x12(envelope, set, group_id, segments)

@@ -17,6 +17,10 @@
 #include "runtime/integration/edi/guide.hpp"
 
 #include <algorithm>
+#include <span>
+#include <utility>
+
+#include "runtime/base/ascii.hpp"
 
 namespace mainstay::edi {
 
@@ -34,9 +38,7 @@ Value value_of(const Components& components) {
   if (components.size() == 1) return Value::string(components[0]);
   json::Array parts;
   for (const std::string& each : components) parts.push_back(Value::string(each));
-  Value value = Value::object();
-  value.set("components", Value::array(std::move(parts)));
-  return value;
+  return Value::object({{"components", Value::array(std::move(parts))}});
 }
 
 // The standards number the components of an element with two digits.
@@ -215,10 +217,10 @@ class DocumentReader {
     if (object.find("unexpected") == nullptr) object.set("unexpected", Value::array());
     json::Array elements;
     for (const Element& element : segment.elements) elements.push_back(plain_value(element));
-    Value kept = Value::object();
-    kept.set("segment", Value::string(segment.tag));
-    kept.set("elements", Value::array(std::move(elements)));
-    object.find("unexpected")->items().push_back(std::move(kept));
+    object.find("unexpected")
+        ->items()
+        .push_back(Value::object({{"segment", Value::string(segment.tag)},
+                                  {"elements", Value::array(std::move(elements))}}));
   }
   static void store(const SegmentRule& rule, Value inner, Value& object) {
     if (!rule.many) {
@@ -297,9 +299,7 @@ class DocumentWriter {
     for (const auto& [name, extra] : value.members()) {
       if (!name.starts_with("element_")) continue;
       TRY_ASSIGN(Element one, element_of(extra, below(where, name)));
-      std::size_t position = 0;
-      for (const char c : name.substr(8))
-        position = position * 10 + static_cast<std::size_t>(c - '0');
+      const std::size_t position = std::stoul(name.substr(8));
       if (made.elements.size() < position) made.elements.resize(position);
       made.elements[position - 1] = std::move(one);
     }
@@ -333,12 +333,8 @@ class DocumentWriter {
   // Returns whether `name` is "element_<n>" with a position from 1 to `elements_max`.
   static bool is_extra(const std::string& name) {
     if (!name.starts_with("element_") || name.size() < 9 || name.size() > 11) return false;
-    std::size_t position = 0;
-    for (const char c : name.substr(8)) {
-      if (c < '0' || c > '9') return false;
-      position = position * 10 + static_cast<std::size_t>(c - '0');
-    }
-    return position >= 1 && position <= elements_max;
+    const int position = digits_at(name, 8, name.size() - 8);
+    return position >= 1 && std::cmp_less_equal(position, elements_max);
   }
 
   static Result<std::string> text_of(const Value* value, const std::string& where) {
@@ -393,12 +389,8 @@ class DocumentWriter {
   // Converts a value without named parts to an element. An array gives one repetition per item.
   static Result<Element> element_of(const Value& value, const std::string& where) {
     Element element;
-    if (!value.is(Type::array)) {
-      TRY_ASSIGN(Components components, components_of(value, where));
-      element.repeats.push_back(std::move(components));
-      return element;
-    }
-    for (const Value& item : value.items()) {
+    for (const Value& item :
+         value.is(Type::array) ? std::span{value.items()} : std::span{&value, 1}) {
       TRY_ASSIGN(Components components, components_of(item, where));
       element.repeats.push_back(std::move(components));
     }

@@ -158,7 +158,7 @@ class Reader {
 
 // Appends `text` to `out`, and escapes delimiters with the release character. X12 has no such
 // character, so a delimiter in the text is an error there.
-Result<std::size_t> append(std::string& out, std::string_view text, const Delimiters& d) {
+Result<void> append(std::string& out, std::string_view text, const Delimiters& d) {
   for (const char c : text) {
     const bool special = c == d.element || c == d.component || c == d.segment ||
                          (d.repetition != '\0' && c == d.repetition) ||
@@ -171,7 +171,7 @@ Result<std::size_t> append(std::string& out, std::string_view text, const Delimi
     if (special) out += d.release;
     out += c;
   }
-  return text.size();
+  return {};
 }
 
 }  // namespace
@@ -265,8 +265,7 @@ Result<std::string> write_segment(const Segment& segment, const Delimiters& deli
       while (parts > 0 && repeats[r][parts - 1].empty()) --parts;
       for (std::size_t p = 0; p < parts; ++p) {
         if (p > 0) out += delimiters.component;
-        TRY_ASSIGN(const std::size_t unused, append(out, repeats[r][p], delimiters));
-        static_cast<void>(unused);
+        TRY(append(out, repeats[r][p], delimiters));
       }
     }
   }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include <fmt/ranges.h>
+
 namespace mainstay::integration::rules {
 
 namespace {
@@ -23,9 +25,7 @@ std::string operator_names() {
   for (const auto* table : {&shape_operators(), &text_operators(), &number_operators()})
     for (const Operator& one : *table) names.push_back(one.name);
   std::sort(names.begin(), names.end());
-  std::string all;
-  for (const std::string_view name : names) all += (all.empty() ? "" : " ") + std::string{name};
-  return all;
+  return fmt::to_string(fmt::join(names, " "));
 }
 
 std::string known_options(const Operator& one) {
@@ -37,9 +37,8 @@ std::string known_options(const Operator& one) {
 
 // Returns whether the object has an operator, which is a field whose name starts with '$'.
 bool is_rule(const Value& text) {
-  return std::any_of(text.members().begin(), text.members().end(), [](const json::Member& member) {
-    return !member.first.empty() && member.first.front() == '$';
-  });
+  return std::ranges::any_of(text.members(),
+                             [](const json::Member& one) { return one.first.starts_with('$'); });
 }
 
 }  // namespace
@@ -99,6 +98,19 @@ Result<RulePtr> Compiler::rule(const Value& text, const std::string& location) {
   return made;
 }
 
+Result<RulePtr> Compiler::rule_at(const Value& text, std::string_view name,
+                                  const std::string& location) {
+  const Value* field = text.find(name);
+  return field == nullptr ? RulePtr{} : rule(*field, fmt::format("{}.{}", location, name));
+}
+
+Result<ConditionPtr> Compiler::condition_at(const Value& text, std::string_view name,
+                                            const std::string& location) {
+  const Value* field = text.find(name);
+  return field == nullptr ? ConditionPtr{}
+                          : condition(*field, fmt::format("{}.{}", location, name));
+}
+
 Result<RulePtr> Compiler::plain(const Value& text, const std::string& location) {
   Result<RulePtr> made = [&]() -> Result<RulePtr> {
     if (text.is(Type::object)) return make_object(*this, text, location);
@@ -128,12 +140,9 @@ Result<RulePtr> Compiler::operation(const Value& text, const std::string& locati
                    "a rule cannot have both " + std::string{chosen->name} + " and " + name);
     chosen = one;
   }
-  for (const json::Member& member : text.members()) {
-    const std::string& name = member.first;
-    const auto is = [&name](std::string_view option) { return option == name; };
-    const bool known = name == chosen->name ||
-                       std::any_of(chosen->options.begin(), chosen->options.end(), is) ||
-                       std::any_of(std::begin(common_options), std::end(common_options), is);
+  for (const auto& [name, member] : text.members()) {
+    const bool known = name == chosen->name || std::ranges::contains(chosen->options, name) ||
+                       std::ranges::contains(common_options, name);
     if (!known)
       return wrong(location, "unknown field '" + name.substr(0, 64) +
                                  "'. Allowed fields: " + known_options(*chosen));
@@ -148,12 +157,8 @@ Result<RulePtr> Compiler::operation(const Value& text, const std::string& locati
 Result<Rule::Common> Compiler::common(const Value& text, const std::string& location) {
   Rule::Common common;
   common.location = location;
-  if (const Value* when = text.find("when"); when != nullptr) {
-    TRY_ASSIGN(common.when, condition(*when, location + ".when"));
-  }
-  if (const Value* fallback = text.find("default"); fallback != nullptr) {
-    TRY_ASSIGN(common.fallback, rule(*fallback, location + ".default"));
-  }
+  TRY_ASSIGN(common.when, condition_at(text, "when", location));
+  TRY_ASSIGN(common.fallback, rule_at(text, "default", location));
   TRY_ASSIGN(common.required, flag(text, "required", location));
   TRY_ASSIGN(common.keep_null, flag(text, "keep_null", location));
   return common;

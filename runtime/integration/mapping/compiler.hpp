@@ -42,6 +42,10 @@ class Compiler {
 
   Result<RulePtr> rule(const Value& text, const std::string& location);
   Result<ConditionPtr> condition(const Value& text, const std::string& location);
+  // These compile the field `name` of the object `text`. They return null if it is absent.
+  Result<RulePtr> rule_at(const Value& text, std::string_view name, const std::string& location);
+  Result<ConditionPtr> condition_at(const Value& text, std::string_view name,
+                                    const std::string& location);
   // Compiles the list paths of an iteration. `text` is a path such as "lines", an object such as
   // {"path":"lines","single":true}, or an array of these for nested lists.
   Result<std::vector<EachPath>> lists(const Value& text, const std::string& location);
@@ -90,5 +94,8 @@ Result<RulePtr> make_object(Compiler& compiler, const Value& text, const std::st
 Result<RulePtr> make_array(Compiler& compiler, const Value& text, const std::string& location);
 Result<RulePtr> make_path(const Value& text, const std::string& location);
 RulePtr make_constant(Value value);
+
+// Returns `value` as the rule's output, if the budget has `bytes` left for it.
+Outcome budgeted(const Rule& rule, const Scope& scope, Value value, std::size_t bytes);
 
 }  // namespace mainstay::integration::rules

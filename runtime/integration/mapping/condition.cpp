@@ -161,9 +161,7 @@ Result<ConditionPtr> Compiler::comparison(const Value& text, const std::string& 
     if (!test.among.empty()) return wrong(location, "use either \"equals\" or \"in\", not both");
     test.among = in->items();
   }
-  if (const Value* same = text.find("same"); same != nullptr) {
-    TRY_ASSIGN(test.same, rule(*same, location + ".same"));
-  }
+  TRY_ASSIGN(test.same, rule_at(text, "same", location));
   test.has_among = text.find("equals") != nullptr || text.find("in") != nullptr;
   if (text.find("exists") != nullptr) {
     TRY_ASSIGN(test.exists, flag(text, "exists", location));

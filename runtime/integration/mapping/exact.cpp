@@ -139,7 +139,9 @@ Fraction times(const Fraction& a, const Fraction& b) {
 }
 
 Fraction plus(const Fraction& a, const Fraction& b) {
-  return {a.above * b.below + b.above * a.below, a.below * b.below, std::max(a.scale, b.scale)};
+  const Integer above = a.above * b.below + b.above * a.below, below = a.below * b.below;
+  const Integer common = gcd(above, below);
+  return {above / common, below / common, std::max(a.scale, b.scale)};
 }
 
 // Converts a constant from the unit table, which is always valid.
@@ -179,8 +181,7 @@ Result<std::string> ungrouped(std::string_view whole, char group) {
 
 // Returns the error for a part of a number that contains a character other than a digit.
 Failure unexpected_character_error(std::string_view part, const NumberStyle& style) {
-  const auto at =
-      std::find_if_not(part.begin(), part.end(), [](char c) { return c >= '0' && c <= '9'; });
+  const auto at = std::ranges::find_if_not(part, is_digit);
   if (at == part.end() || std::string_view{".,' "}.find(*at) == std::string_view::npos)
     return no_number();
   if (*at == style.point) return bad_number("has more than one " + quoted(*at));
@@ -251,14 +252,7 @@ Result<std::string> sum_of(const std::vector<std::string>& numbers, const Decima
   Fraction sum;
   for (const std::string& number : numbers) {
     TRY_ASSIGN(const Fraction fraction, fraction_of(number));
-    sum.scale = std::max(sum.scale, fraction.scale);
-    if (sum.below == fraction.below)
-      sum.above += fraction.above;
-    else
-      sum = plus(sum, fraction);
-    const Integer common = gcd(sum.above, sum.below);
-    sum.above /= common;
-    sum.below /= common;
+    sum = plus(sum, fraction);
   }
   return written(sum, form, true);
 }
@@ -268,12 +262,7 @@ Result<std::string> product_of(const std::vector<std::string>& numbers, const De
   if (numbers.size() > factors_max)
     return bad_number("a multiplication can have at most " + std::to_string(factors_max) +
                       " factors");
-  Fraction product{1, 1, 0};
-  for (const std::string& number : numbers) {
-    TRY_ASSIGN(const Fraction fraction, fraction_of(number));
-    product = times(product, fraction);
-  }
-  return written(product, form, false);
+  return sum_of_quotients({Quotient{numbers, {}}}, form);
 }
 
 Result<std::string> sum_of_quotients(const std::vector<Quotient>& terms, const DecimalForm& form) {
@@ -287,9 +276,6 @@ Result<std::string> sum_of_quotients(const std::vector<Quotient>& terms, const D
         product = times(product, fraction);
       }
     sum = plus(sum, product);
-    const Integer common = gcd(sum.above, sum.below);
-    sum.above /= common;
-    sum.below /= common;
   }
   return written(sum, form, false);
 }
@@ -305,13 +291,10 @@ Result<std::string> convert(std::string_view number, const Unit& from, const Uni
   //
   //   (number + from.offset) * (from.above / from.below) / (to.above / to.below) - to.offset
   fraction = plus(fraction, constant_fraction(from.offset));
-  const Fraction up = constant_fraction(from.above);
-  const Fraction down = constant_fraction(to.above);
-  fraction = times(fraction, up);
-  fraction = times(fraction,
-                   {constant_fraction(from.below).below, constant_fraction(from.below).above, 0});
-  fraction = times(fraction, {down.below, down.above, 0});
-  fraction = times(fraction, constant_fraction(to.below));
+  for (const Fraction& factor : {constant_fraction(from.above), constant_fraction(to.below)})
+    fraction = times(fraction, factor);
+  for (const Fraction& divisor : {constant_fraction(from.below), constant_fraction(to.above)})
+    fraction = times(fraction, {divisor.below, divisor.above, 0});
   Fraction offset = constant_fraction(to.offset);
   offset.above = -offset.above;
   return written(plus(fraction, offset), form, false);

@@ -14,9 +14,11 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include <fmt/format.h>
 
+#include "runtime/base/ascii.hpp"
 #include "runtime/integration/mapping/compiler.hpp"
 #include "runtime/integration/mapping/definition_tables.hpp"
 #include "runtime/integration/mapping/id_fields.hpp"
@@ -76,9 +78,7 @@ struct Content {
 // --- Parsing a mapping ---
 
 bool is_collection(std::string_view name) {
-  const auto good = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-  };
+  const auto good = [](char c) { return is_small_alphanumeric(c) || c == '_' || c == '-'; };
   return !name.empty() && name.size() <= limits::collection_name_bytes_max && name.front() != '_' &&
          name.front() != '-' && std::all_of(name.begin(), name.end(), good);
 }
@@ -96,9 +96,7 @@ Result<Operation> operation_of(const std::string& word, const std::string& locat
 bool reads_write_metadata(const Value& rule, bool is_key) {
   constexpr std::string_view about[] = {"_record/version", "_record/revision", "_record/time"};
   if (rule.is(Type::string))
-    return std::any_of(std::begin(about), std::end(about), [&rule](std::string_view one) {
-      return rule.text().find(one) != std::string::npos;
-    });
+    return std::ranges::any_of(about, [&rule](auto one) { return rule.text().contains(one); });
   if (rule.is(Type::array))
     return std::any_of(rule.items().begin(), rule.items().end(),
                        [is_key](const Value& item) { return reads_write_metadata(item, is_key); });
@@ -186,13 +184,13 @@ class Reader {
               std::string{hub_prefix} + "\" are reserved for the integration hub");
     TRY_ASSIGN(const std::string operation, compiler_.word(text, "operation", location));
     TRY_ASSIGN(output.operation, operation_of(operation, location));
-    TRY_ASSIGN(output.sequence, optional_rule(text, "sequence", location));
-    TRY_ASSIGN(output.value, optional_rule(text, "value", location));
+    TRY_ASSIGN(output.sequence, compiler_.rule_at(text, "sequence", location));
+    TRY_ASSIGN(output.value, compiler_.rule_at(text, "value", location));
     if ((output.value == nullptr) != (output.operation == Operation::remove))
       return wrong(location + ".value", output.value == nullptr
                                             ? "is required unless \"operation\" is \"remove\""
                                             : "is not allowed when \"operation\" is \"remove\"");
-    TRY_ASSIGN(output.initial, optional_rule(text, "initial", location));
+    TRY_ASSIGN(output.initial, compiler_.rule_at(text, "initial", location));
     if (output.initial && output.operation != Operation::merge)
       return wrong(location + ".initial", "is allowed only with the operation \"merge\"");
     if (const Value* lists = text.find("lists"); lists != nullptr) {
@@ -216,8 +214,8 @@ class Reader {
     TRY(read_common(text, location, output));
     TRY_ASSIGN(output.type, compiler_.word(text, "type", location));
     if (output.type.empty()) return wrong(location + ".type", "is missing");
-    TRY_ASSIGN(output.subject, optional_rule(text, "subject", location));
-    TRY_ASSIGN(output.value, optional_rule(text, "document", location));
+    TRY_ASSIGN(output.subject, compiler_.rule_at(text, "subject", location));
+    TRY_ASSIGN(output.value, compiler_.rule_at(text, "document", location));
     if (output.value == nullptr) return wrong(location + ".document", "is missing");
     TRY_ASSIGN(output.revisions, compiler_.flag(text, "revisions", location));
     const std::string why =
@@ -238,19 +236,10 @@ class Reader {
     if (const Value* each = text.find("each"); each != nullptr) {
       TRY_ASSIGN(output.each, compiler_.lists(*each, location + ".each"));
     }
-    if (const Value* when = text.find("when"); when != nullptr) {
-      TRY_ASSIGN(output.when, compiler_.condition(*when, location + ".when"));
-    }
-    TRY_ASSIGN(output.key, optional_rule(text, "key", location));
+    TRY_ASSIGN(output.when, compiler_.condition_at(text, "when", location));
+    TRY_ASSIGN(output.key, compiler_.rule_at(text, "key", location));
     if (output.key == nullptr) return wrong(location + ".key", "is missing");
     return {};
-  }
-
-  Result<RulePtr> optional_rule(const Value& text, std::string_view name,
-                                const std::string& location) {
-    const Value* rule = text.find(name);
-    if (rule == nullptr) return RulePtr{};
-    return compiler_.rule(*rule, location + "." + std::string{name});
   }
 
   Result<void> read_drop(const Value& text, Content& content) {
@@ -379,12 +368,9 @@ class Compiled final : public Mapping {
  private:
   static std::vector<std::string> distinct(const std::vector<Output>& outputs,
                                            std::string Output::*field) {
-    std::vector<std::string> names;
-    names.reserve(outputs.size());
-    for (const Output& output : outputs) names.push_back(output.*field);
-    std::sort(names.begin(), names.end());
-    names.erase(std::unique(names.begin(), names.end()), names.end());
-    return names;
+    std::set<std::string> names;
+    for (const Output& output : outputs) names.insert(output.*field);
+    return {names.begin(), names.end()};
   }
 
   // Calls `make` for each item of the output's `each` lists that satisfies its `when` condition.
@@ -494,10 +480,7 @@ class Compiled final : public Mapping {
                                            " twice with different content");
     }
     mapped.effects.push_back(std::move(effect));
-    return check_count(output, scope, mapped);
-  }
 
-  static Result<void> check_count(const Output& output, const Scope& scope, const Mapped& mapped) {
     if (mapped.effects.size() <= limits::mapping_outputs_max) return {};
     return output.key->refuse(scope, "the document produces more than " +
                                          std::to_string(limits::mapping_outputs_max) +

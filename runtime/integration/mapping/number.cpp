@@ -222,7 +222,7 @@ Result<char> sign_of(Compiler& compiler, const Value& text, std::string_view opt
 }
 
 Result<RulePtr> build_decimal(Compiler& compiler, const Value& text, const std::string& location) {
-  TRY_ASSIGN(RulePtr value, compiler.rule(*text.find("$decimal"), location + ".$decimal"));
+  TRY_ASSIGN(RulePtr value, compiler.rule_at(text, "$decimal", location));
   TRY_ASSIGN(const Form form, form_of(compiler, text, location));
   NumberStyle style;
   TRY_ASSIGN(style.point, sign_of(compiler, text, "point", '.', location));
@@ -243,19 +243,14 @@ Result<RulePtr> build_total(Compiler& compiler, const Value& text, const std::st
 }
 
 Result<RulePtr> build_unit(Compiler& compiler, const Value& text, const std::string& location) {
-  const Value* from_text = text.find("from");
-  const Value* to_text = text.find("to");
-  if (from_text == nullptr || to_text == nullptr)
+  if (text.find("from") == nullptr || text.find("to") == nullptr)
     return wrong(location,
                  "a unit conversion requires the options \"from\" and \"to\". Set each option to a "
                  "rule that produces a unit code, such as {\"$const\": \"KGM\"}");
-  TRY_ASSIGN(RulePtr value, compiler.rule(*text.find("$unit"), location + ".$unit"));
-  TRY_ASSIGN(RulePtr from, compiler.rule(*from_text, location + ".from"));
-  TRY_ASSIGN(RulePtr to, compiler.rule(*to_text, location + ".to"));
-  RulePtr item;
-  if (const Value* item_text = text.find("item"); item_text != nullptr) {
-    TRY_ASSIGN(item, compiler.rule(*item_text, location + ".item"));
-  }
+  TRY_ASSIGN(RulePtr value, compiler.rule_at(text, "$unit", location));
+  TRY_ASSIGN(RulePtr from, compiler.rule_at(text, "from", location));
+  TRY_ASSIGN(RulePtr to, compiler.rule_at(text, "to", location));
+  TRY_ASSIGN(RulePtr item, compiler.rule_at(text, "item", location));
   TRY_ASSIGN(const Form form, form_of(compiler, text, location));
   return std::make_unique<UnitOf>(std::move(value), std::move(from), std::move(to), std::move(item),
                                   form);

@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/integration/mapping/units.hpp"
 
 namespace mainstay::integration {
@@ -54,18 +55,14 @@ std::string amount_of(const Value& conversion) {
 }  // namespace
 
 std::vector<OwnUnit> own_units(const Value& item) {
-  std::vector<OwnUnit> own;
-  if (!item.is(Type::object)) return own;
-  if (std::string unit = text_of(item, "unit"); !unit.empty())
-    own.push_back({std::move(unit), "1"});
-  const Value* conversions = item.find("conversions");
-  if (own.empty() || conversions == nullptr || !conversions->is(Type::array)) return own;
+  if (text_of(item, "unit").empty()) return {};
+  std::vector<OwnUnit> own{{text_of(item, "unit"), "1"}};
   // A unit that is listed with two different sizes is ambiguous, so it is omitted.
   std::map<std::string, std::set<json::Number>> sizes;
-  for (const Value& one : conversions->items())
+  for (const Value& one : items_at(item, "conversions"))
     if (const std::string amount = amount_of(one); !amount.empty())
       sizes[text_of(one, "unit")].insert(json::number_of(amount));
-  for (const Value& one : conversions->items())
+  for (const Value& one : items_at(item, "conversions"))
     if (std::string amount = amount_of(one);
         !amount.empty() && sizes[text_of(one, "unit")].size() == 1)
       own.push_back({text_of(one, "unit"), std::move(amount)});

@@ -70,17 +70,7 @@ std::size_t bytes_of(const Value& value) {
 
 std::vector<std::string> steps_of(std::string_view pointer) {
   std::vector<std::string> steps;
-  for (std::size_t at = 0; at < pointer.size(); ++at) {
-    if (pointer[at] == '/') {
-      steps.emplace_back();
-    } else if (pointer[at] == '~') {
-      // In a JSON pointer, "~1" stands for '/' and "~0" for '~'.
-      ++at;
-      steps.back() += pointer[at] == '1' ? '/' : '~';
-    } else {
-      steps.back() += pointer[at];
-    }
-  }
+  while (!pointer.empty()) steps.push_back(json::next_step(pointer));
   return steps;
 }
 

@@ -27,13 +27,7 @@ class Constant final : public Rule {
   explicit Constant(Value value) : value_{std::move(value)}, bytes_{bytes_of(value_)} {}
 
  private:
-  Outcome make(const Scope& scope) const override {
-    if (scope.budget.bytes < bytes_)
-      return refuse(scope, "the output of the mapping exceeds the size limit of " +
-                               std::to_string(limits::mapping_output_bytes_max) + " bytes");
-    scope.budget.bytes -= bytes_;
-    return value_;
-  }
+  Outcome make(const Scope& scope) const override { return budgeted(*this, scope, value_, bytes_); }
   void cover_parts(const Reach&, Coverage&) const override {}
 
   const Value value_;
@@ -50,12 +44,7 @@ class Copy final : public Rule {
   Outcome make(const Scope& scope) const override {
     const Value* value = path_.find(scope);
     if (value == nullptr) return std::nullopt;
-    const std::size_t bytes = bytes_of(*value);
-    if (scope.budget.bytes < bytes)
-      return refuse(scope, "the output of the mapping exceeds the size limit of " +
-                               std::to_string(limits::mapping_output_bytes_max) + " bytes");
-    scope.budget.bytes -= bytes;
-    return *value;
+    return budgeted(*this, scope, *value, bytes_of(*value));
   }
   void cover_parts(const Reach& reach, Coverage& coverage) const override {
     const auto found = path_.find_all(reach);
@@ -356,15 +345,11 @@ Result<std::vector<EachPath>> lists_of(Compiler& compiler, const Value& text, st
 
 Result<RulePtr> build_each(Compiler& compiler, const Value& text, const std::string& location) {
   TRY_ASSIGN(std::vector<EachPath> lists, lists_of(compiler, text, "$each", location));
-  ConditionPtr where;
-  if (const Value* given = text.find("where"); given != nullptr) {
-    TRY_ASSIGN(where, compiler.condition(*given, location + ".where"));
-  }
-  const Value* value = text.find("value");
-  if (value == nullptr)
+  TRY_ASSIGN(ConditionPtr where, compiler.condition_at(text, "where", location));
+  TRY_ASSIGN(RulePtr rule, compiler.rule_at(text, "value", location));
+  if (!rule)
     return wrong(location,
                  "the option \"value\" is missing. Set it to the rule to apply to each array item");
-  TRY_ASSIGN(RulePtr rule, compiler.rule(*value, location + ".value"));
   return std::make_unique<Loop>(std::move(lists), std::move(where), std::move(rule));
 }
 
@@ -376,14 +361,9 @@ Result<RulePtr> build_first(Compiler& compiler, const Value& text, const std::st
 
 Result<RulePtr> build_if(Compiler& compiler, const Value& text, const std::string& location) {
   TRY_ASSIGN(ConditionPtr test, compiler.condition(*text.find("$if"), location + ".$if"));
-  const Value* then_text = text.find("then");
-  const Value* else_text = text.find("else");
-  if (then_text == nullptr) return wrong(location, "requires \"then\" (\"else\" is optional)");
-  TRY_ASSIGN(RulePtr then, compiler.rule(*then_text, location + ".then"));
-  RulePtr otherwise;
-  if (else_text != nullptr) {
-    TRY_ASSIGN(otherwise, compiler.rule(*else_text, location + ".else"));
-  }
+  TRY_ASSIGN(RulePtr then, compiler.rule_at(text, "then", location));
+  if (!then) return wrong(location, "requires \"then\" (\"else\" is optional)");
+  TRY_ASSIGN(RulePtr otherwise, compiler.rule_at(text, "else", location));
   return std::make_unique<Choice>(std::move(test), std::move(then), std::move(otherwise));
 }
 
@@ -463,6 +443,14 @@ RulePtr make_constant(Value value) {
 }
 
 // Each row has an operator's name, the options that it accepts and the function that compiles it.
+Outcome budgeted(const Rule& rule, const Scope& scope, Value value, std::size_t bytes) {
+  if (scope.budget.bytes < bytes)
+    return rule.refuse(scope, "the output of the mapping exceeds the size limit of " +
+                                  std::to_string(limits::mapping_output_bytes_max) + " bytes");
+  scope.budget.bytes -= bytes;
+  return value;
+}
+
 const std::vector<Operator>& shape_operators() {
   static const std::vector<Operator> table = {
       {"$const", {}, build_const},

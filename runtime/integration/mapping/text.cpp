@@ -8,6 +8,8 @@
 // the document.
 #include <algorithm>
 
+#include <fmt/ranges.h>
+
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
@@ -37,11 +39,8 @@ Result<std::optional<std::string>> evaluate_as_text(const Rule& rule, const Scop
 // Returns `text` as a JSON string, and subtracts its size from the output bytes that the document
 // may still produce. Fails if too few bytes are left.
 Outcome budgeted_string(const Rule& rule, const Scope& scope, std::string text) {
-  if (scope.budget.bytes < text.size())
-    return rule.refuse(scope, "the output of the mapping exceeds the size limit of " +
-                                  std::to_string(limits::mapping_output_bytes_max) + " bytes");
-  scope.budget.bytes -= text.size();
-  return Value::string(std::move(text));
+  const std::size_t bytes = text.size();
+  return budgeted(rule, scope, Value::string(std::move(text)), bytes);
 }
 
 // The base class of rules that transform the text of one input rule.
@@ -77,12 +76,8 @@ class TextOf final : public OfText {
 
  private:
   Outcome of(const Scope& scope, std::string text) const override {
-    if (trim_) {
-      constexpr const char* spaces = " \t\r\n";
-      text.erase(0, std::min(text.find_first_not_of(spaces), text.size()));
-      text.resize(text.find_last_not_of(spaces) + 1);
-      if (text.empty()) return std::nullopt;
-    }
+    if (trim_) text = std::string{trimmed(text, " \t\r\n")};
+    if (trim_ && text.empty()) return std::nullopt;
     for (char& c : text) {  // Only ASCII letters change case.
       if (letters_ == Case::upper && c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
       if (letters_ == Case::lower && c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
@@ -110,14 +105,7 @@ class Lookup final : public OfText {
  private:
   Outcome of(const Scope& scope, std::string text) const override {
     const auto row = table_->find(text);
-    if (row != table_->end()) {
-      const std::size_t bytes = bytes_of(row->second);
-      if (scope.budget.bytes < bytes)
-        return refuse(scope, "the output of the mapping exceeds the size limit of " +
-                                 std::to_string(limits::mapping_output_bytes_max) + " bytes");
-      scope.budget.bytes -= bytes;
-      return row->second;
-    }
+    if (row != table_->end()) return budgeted(*this, scope, row->second, bytes_of(row->second));
     // If the rule has a default, returning no value makes the caller use that default.
     if (has_default()) return std::nullopt;
     return refuse(scope, "the value '" + text.substr(0, 64) +
@@ -205,10 +193,7 @@ class Joined final : public Rule {
       texts.push_back(how_ == How::key ? key_part(*text) : *std::move(text));
     }
     if (how_ == How::id) return budgeted_string(*this, scope, name_id(texts));
-    std::string joined;
-    for (std::size_t i = 0; i < texts.size(); ++i)
-      joined += (i == 0 ? std::string{} : separator_) + texts[i];
-    return budgeted_string(*this, scope, std::move(joined));
+    return budgeted_string(*this, scope, fmt::to_string(fmt::join(texts, separator_)));
   }
   void cover_parts(const Reach& reach, Coverage& coverage) const override {
     for (const RulePtr& part : parts_) part->cover(reach, coverage);
@@ -226,13 +211,8 @@ class Joined final : public Rule {
 // rule's options: flag() reads a boolean, word() a string, and count() an integer with an upper
 // limit.
 
-Result<RulePtr> argument(Compiler& compiler, const Value& text, std::string_view name,
-                         const std::string& location) {
-  return compiler.rule(*text.find(name), location + "." + std::string{name});
-}
-
 Result<RulePtr> build_text(Compiler& compiler, const Value& text, const std::string& location) {
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$text", location));
+  TRY_ASSIGN(RulePtr value, compiler.rule_at(text, "$text", location));
   TRY_ASSIGN(const bool trim, compiler.flag(text, "trim", location));
   TRY_ASSIGN(const std::string letters, compiler.word(text, "case", location));
   if (!letters.empty() && letters != "upper" && letters != "lower")
@@ -246,7 +226,7 @@ Result<RulePtr> build_text(Compiler& compiler, const Value& text, const std::str
 }
 
 Result<RulePtr> build_lookup(Compiler& compiler, const Value& text, const std::string& location) {
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$lookup", location));
+  TRY_ASSIGN(RulePtr value, compiler.rule_at(text, "$lookup", location));
   TRY_ASSIGN(std::string name, compiler.word(text, "table", location));
   auto table = compiler.table(name);
   // The tables "symbols" and "units" can come from an adapter's definition. `is_alone` means that
@@ -265,7 +245,7 @@ Result<RulePtr> build_lookup(Compiler& compiler, const Value& text, const std::s
 
 Result<RulePtr> build_split(Compiler& compiler, const Value& text, const std::string& location) {
   constexpr std::uint64_t parts_max = 1000;
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$split", location));
+  TRY_ASSIGN(RulePtr value, compiler.rule_at(text, "$split", location));
   TRY_ASSIGN(std::string by, compiler.word(text, "by", location));
   TRY_ASSIGN(const auto part, compiler.count(text, "part", parts_max, location));
   if (by.empty() || !part)
@@ -298,7 +278,7 @@ Result<std::optional<DatePattern>> pattern_of(const std::string& text,
 }
 
 Result<RulePtr> build_date(Compiler& compiler, const Value& text, const std::string& location) {
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$date", location));
+  TRY_ASSIGN(RulePtr value, compiler.rule_at(text, "$date", location));
   TRY_ASSIGN(const std::string pattern, compiler.word(text, "pattern", location));
   TRY_ASSIGN(std::string as, compiler.word(text, "as", location));
   TRY_ASSIGN(const ZonePtr zone, zone_of(compiler, text, "zone", location));
@@ -327,7 +307,7 @@ Result<RulePtr> build_date(Compiler& compiler, const Value& text, const std::str
 }
 
 Result<RulePtr> build_hash(Compiler& compiler, const Value& text, const std::string& location) {
-  TRY_ASSIGN(RulePtr value, argument(compiler, text, "$hash", location));
+  TRY_ASSIGN(RulePtr value, compiler.rule_at(text, "$hash", location));
   return std::make_unique<Hash>(std::move(value));
 }
 

@@ -9,6 +9,7 @@
 #include <absl/time/time.h>
 #pragma GCC diagnostic pop
 
+#include "runtime/base/ascii.hpp"
 #include "runtime/integration/mapping/date_pattern.hpp"
 
 namespace mainstay::integration {
@@ -38,8 +39,7 @@ class DatabaseZone final : public Zone {
 // machines ("localtime") or count leap seconds ("right/…").
 bool is_zone_name(std::string_view name) {
   const auto good = [](char c) {
-    return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
-           std::string_view{"/_+-"}.find(c) != std::string_view::npos;
+    return is_alphanumeric(c) || std::string_view{"/_+-"}.contains(c);
   };
   return !name.empty() && name.front() >= 'A' && name.front() <= 'Z' &&
          std::all_of(name.begin(), name.end(), good);
