@@ -5,6 +5,7 @@
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/json_members.hpp"
+#include "runtime/cluster/coded_text.hpp"
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
 #include "runtime/integration/hub/derived.hpp"
@@ -51,15 +52,10 @@ void add_lot_uses(std::string_view collection, const json::Value& value, json::V
       lots.insert(lot);
     else if (has_happened)
       items.insert(text_of(line, "item"));
-  const auto set_list = [&row](const char* name, const std::set<std::string>& texts) {
-    json::Array list;
-    for (const std::string& one : texts) list.push_back(json::Value::string(one));
-    row.set(name, json::Value::array(std::move(list)));
-  };
-  set_list("lots", lots);
+  row.set("lots", cluster::string_array({lots.begin(), lots.end()}));
   if (!text_of(value, "lot").empty()) record::set_if_any(row, "job", text_of(value, "order"));
   if (items.empty()) return;
-  set_list("items", items);
+  row.set("items", cluster::string_array({items.begin(), items.end()}));
   record::set_if_any(row, "time",
                      text_of(value, is_shipment ? "shipped_at"
                                     : is_plan   ? "end"

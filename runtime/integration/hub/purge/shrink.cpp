@@ -1,6 +1,5 @@
 #include "runtime/integration/hub/purge/shrink.hpp"
 
-#include <charconv>
 #include <map>
 
 #include "runtime/base/checksum.hpp"
@@ -9,6 +8,7 @@
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/outbound/instructed.hpp"
+#include "runtime/integration/hub/outbound/revisions.hpp"
 #include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/verification.hpp"
 #include "runtime/record/time_state.hpp"
@@ -48,10 +48,7 @@ std::optional<Value> remade_document(const record::StateReader& view,
   const EffectRow sent = effect_row(row).value_or(EffectRow{});
   const auto current = version_at(view, sent.source_collection, sent.source_key);
   if (!current) return std::nullopt;
-  std::uint64_t revision = 0;
-  if (!sent.content.empty())
-    std::from_chars(sent.key.data() + (sent.key.rfind('/') + 1), sent.key.data() + sent.key.size(),
-                    revision);
+  const std::uint64_t revision = sent.content.empty() ? 0 : revision_number(sent);
   for (const ExportDefinition& exported : definition.exports) {
     if (exported.collection != sent.source_collection) continue;
     for (const MappedEffect& effect :

@@ -5,9 +5,12 @@
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/json_pointer.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/base/utf8.hpp"
+#include "runtime/cluster/coded_text.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/mapping/names.hpp"
 #include "runtime/integration/mapping/units.hpp"
+#include "runtime/record/rows.hpp"
 
 namespace mainstay::integration {
 
@@ -37,16 +40,11 @@ Value at(const Value& value, const std::string& pointer) {
 Value abbreviated(const Value& value) {
   std::string whole = json::to_text(value);
   if (whole.size() <= limits::discrepancy_value_bytes_max) return value;
-  std::size_t end = limits::discrepancy_value_bytes_max;
-  // Steps back over UTF-8 continuation bytes (10xxxxxx).
-  while (end > 0 && (static_cast<unsigned char>(whole[end]) & 0xc0) == 0x80) --end;
-  return Value::string(whole.substr(0, end) + "…");
+  return Value::string(beginning_of(whole, limits::discrepancy_value_bytes_max) + "…");
 }
 
 void set_keys(Value& row, const char* name, const std::vector<std::string>& keys) {
-  json::Array items;
-  for (const std::string& key : keys) items.push_back(Value::string(key));
-  if (!items.empty()) row.set(name, Value::array(std::move(items)));
+  if (!keys.empty()) row.set(name, cluster::string_array(keys));
 }
 
 }  // namespace
@@ -191,11 +189,9 @@ Result<DiscrepancyRow> discrepancy_row(const Value& value) {
                 "cannot read a discrepancy that a reconciliation found, because its stored record "
                 "is invalid");
   row.difference.kind = *kind;
-  const Value* fields = value.find("fields");
-  if (fields != nullptr && fields->is(Type::array))
-    for (const Value& field : fields->items())
-      row.difference.fields.push_back(
-          {text_of(field, "pointer"), at(field, "/here"), at(field, "/there")});
+  for (const Value& field : items_at(value, "fields"))
+    row.difference.fields.push_back(
+        {text_of(field, "pointer"), at(field, "/here"), at(field, "/there")});
   return row;
 }
 
@@ -206,19 +202,18 @@ std::string discrepancy_key(std::string_view adapter, std::string_view name, std
 Value to_value(const ReconciliationRow& row) {
   Value value = Value::object(
       {{"adapter", json::string_value(row.adapter)}, {"name", json::string_value(row.name)}});
-  if (!row.cut.empty()) value.set("cut", json::string_value(row.cut));
-  if (!row.verified_through.empty())
-    value.set("verified_through", json::string_value(row.verified_through));
+  record::set_if_any(value, "cut", row.cut);
+  record::set_if_any(value, "verified_through", row.verified_through);
   value.set("compared", Value::number(row.compared));
   value.set("equal", Value::number(row.equal));
   value.set("pending", Value::number(row.pending));
   value.set("open", Value::number(row.open));
   value.set("explained", Value::number(row.explained));
-  if (!row.accuracy.empty()) value.set("accuracy", json::string_value(row.accuracy));
-  if (!row.last_run.empty()) value.set("last_run", json::string_value(row.last_run));
+  record::set_if_any(value, "accuracy", row.accuracy);
+  record::set_if_any(value, "last_run", row.last_run);
   value.set("passed", Value::boolean(row.passed));
   if (!row.every.empty()) value.set("every_ms", Value::number(row.every));
-  if (!row.detail.empty()) value.set("detail", json::string_value(row.detail));
+  record::set_if_any(value, "detail", row.detail);
   set_keys(value, "pending_hashes", row.pending_hashes);
   set_keys(value, "undecided", row.undecided);
   return value;

@@ -48,23 +48,16 @@ std::uint64_t millis_of(WallTime time) {
   return millis < 0 ? 0 : static_cast<std::uint64_t>(millis);
 }
 
-// Returns the time of the first commit after the revision `after`.
-std::optional<std::uint64_t> commit_time_after(const record::StateReader& view,
-                                               record::Revision after) {
-  std::optional<std::uint64_t> millis;
-  view.scan_commits(after, [&](const record::Commit& commit) {
-    millis = record::read_time_state(view).time_of(commit);
-    return false;
-  });
-  return millis;
-}
-
 // Returns whether the commit with this revision is later than `millis`. A commit that has left the
 // change feed counts as earlier.
 bool came_after(const record::StateReader& view, record::Revision revision, std::uint64_t millis) {
   if (revision == 0 || revision <= view.counters().floor) return false;
-  const auto stamp = commit_time_after(view, revision - 1);
-  return stamp && *stamp > millis;
+  bool is_later = false;
+  view.scan_commits(revision - 1, [&](const record::Commit& commit) {
+    is_later = record::read_time_state(view).time_of(commit) > millis;
+    return false;
+  });
+  return is_later;
 }
 
 // Returns the last revision that was committed at or before `millis`, by binary search.
@@ -233,10 +226,8 @@ Result<void> ReconcilePass::take_record(const record::StateReader& view, const M
                                         const std::string& id) {
   const Value there = compared_value(mapped);
   const auto record = view.find_record(what_.collection, mapped.key);
-  Value here;
   const bool live = record && !record->tombstone;
-  if (live)
-    if (auto parsed = json::parse(record->value.view())) here = *std::move(parsed);
+  const Value here = live ? json::parse(record->value.view()).value_or(Value{}) : Value{};
   // A purged record is expected to remain in the external system.
   if (!live && purge_mark(view, what_.collection, mapped.key)) return {};
   has_record_of_object_ = has_record_of_object_ || live;
@@ -483,8 +474,7 @@ void ReconcilePass::mark_in_transit(const record::StateReader& view, const std::
 void ReconcilePass::letter_waits(const record::StateReader& view, const LetterRow& letter) {
   if (letter.is_about_facts()) return;
   if (letter.direction == "out") {
-    const auto value = find_value(view, hub::effects, effect_key(definition_.name, letter.id));
-    const auto effect = value ? effect_row(*value) : Result<EffectRow>{fail(Errc::not_found, "")};
+    const auto effect = find_effect(view, effect_key(definition_.name, letter.id));
     if (effect && effect->source_collection == what_.collection)
       mark_in_transit(view, effect->source_key);
     return;

@@ -5,6 +5,7 @@
 #include "runtime/integration/hub/reconcile/reconcile.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -44,9 +45,7 @@ constexpr const char* unknown_origin =
     "names. An adapter's name is that of its definition file. Check the name in 'where'";
 
 record::RecordCheck unchanged(const char* collection, std::string key, record::Version version) {
-  record::RecordCheck check;
-  check.collection = collection;
-  check.key = std::move(key);
+  record::RecordCheck check{collection, std::move(key), {}};
   check.condition.version_is = version;
   return check;
 }
@@ -150,7 +149,7 @@ Result<void> Reconciler::write(std::vector<Action> actions,
                                std::vector<record::RecordCheck> checks) {
   record::Command command;
   command.checks.push_back(check_of(epoch_));
-  for (record::RecordCheck& check : checks) command.checks.push_back(std::move(check));
+  command.checks.append_range(checks);
   command.actions = std::move(actions);
   TRY_ASSIGN(const record::Outcome outcome, port_.commit(command));
   if (!outcome.refused) return {};
@@ -273,11 +272,8 @@ Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
     before = known(*view, what);
   }
   std::vector<Action> actions = row_changes(what, pass_result, std::move(before), row);
-  for (std::size_t from = 0; from < actions.size(); from += rows_at_once) {
-    const std::size_t to = std::min(from + rows_at_once, actions.size());
-    TRY(write({std::make_move_iterator(actions.begin() + static_cast<std::ptrdiff_t>(from)),
-               std::make_move_iterator(actions.begin() + static_cast<std::ptrdiff_t>(to))}));
-  }
+  for (const auto batch : actions | std::views::chunk(rows_at_once))
+    TRY(write({batch.begin(), batch.end()}));
   failed_.erase(what.name);
   return row;
 }
@@ -285,10 +281,6 @@ Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
 Result<void> Reconciler::wait_settled(const ReconcileDefinition& what) {
   const MonotonicTime until = port_.monotonic() + what.settle;
   record::Revision seen = 0;
-  {
-    TRY_ASSIGN(const auto view, port_.view());
-    seen = view->counters().revision;
-  }
   while (port_.monotonic() < until) {
     const auto left = std::chrono::ceil<Millis>(until - port_.monotonic());
     TRY_ASSIGN(seen, port_.wait(seen, left));
@@ -315,9 +307,8 @@ ReconciliationRow Reconciler::row_before(const record::StateReader& view,
                                          const ReconcileDefinition& what) const {
   const auto value =
       find_value(view, hub::reconciliations, reconciliation_key(epoch_.adapter, what.name));
-  auto row =
-      value ? reconciliation_row(*value) : Result<ReconciliationRow>{fail(Errc::not_found, "")};
-  ReconciliationRow before = row ? *std::move(row) : ReconciliationRow{};
+  ReconciliationRow before =
+      reconciliation_row(value.value_or(Value{})).value_or(ReconciliationRow{});
   before.adapter = epoch_.adapter;
   before.name = what.name;
   before.every = std::to_string(what.every.count());
@@ -497,10 +488,7 @@ Result<RepairCounts> Reconciler::repair(const ReconcileDefinition& what, const s
       view->scan_records(
           hub::effects, epoch_.adapter + "/", "",
           [&](std::string_view at, const record::Record& record) {
-            const auto value =
-                record.tombstone ? Result<Value>{Value{}} : json::parse(record.value.view());
-            const auto effect =
-                value ? effect_row(*value) : Result<EffectRow>{fail(Errc::corrupt, "")};
+            const auto effect = effect_row(json::parse(record.value.view()).value_or(Value{}));
             if (!effect || effect->source_collection != what.collection ||
                 !open.contains(effect->source_key))
               return true;

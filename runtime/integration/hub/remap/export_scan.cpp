@@ -33,32 +33,20 @@ std::set<std::string> select_collections(const AdapterDefinition& definition, Re
   return collections;
 }
 
-const char* outcome_name(ExportRemapOutcome outcome) {
-  switch (outcome) {
-    case ExportRemapOutcome::changed:
-      return "changed";
-    case ExportRemapOutcome::finished:
-      return "finished";
-    case ExportRemapOutcome::held:
-      return "held";
-    case ExportRemapOutcome::open_rest:
-      return "closed_short";
-    case ExportRemapOutcome::skipped:
-    case ExportRemapOutcome::unchanged:
-      break;
-  }
-  return nullptr;
-}
-
 bool is_new_operation(const record::Action& action) {
   return action.collection == hub::effects && action.kind == record::ActionKind::put;
 }
 
 void note_export(RemapRun& run, const RecordVersion& version, ExportRemap result) {
   if (result.outcome != ExportRemapOutcome::skipped) run.count("out", "records");
-  const char* outcome = outcome_name(result.outcome);
-  if (outcome == nullptr) return;
-  RemapFinding finding{outcome, version.collection, version.key, std::move(result.reason)};
+  static const std::map<ExportRemapOutcome, const char*> names{
+      {ExportRemapOutcome::changed, "changed"},
+      {ExportRemapOutcome::finished, "finished"},
+      {ExportRemapOutcome::held, "held"},
+      {ExportRemapOutcome::open_rest, "closed_short"}};
+  const auto name = names.find(result.outcome);
+  if (name == names.end()) return;
+  RemapFinding finding{name->second, version.collection, version.key, std::move(result.reason)};
   if (!result.differences.empty() && !result.differences.front().sent.is(json::Type::null)) {
     finding.before = std::move(result.differences.front().sent);
     finding.after = std::move(result.differences.front().now);

@@ -1,6 +1,7 @@
 #include "runtime/integration/hub/status/flow_picture.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
@@ -145,10 +146,7 @@ std::vector<std::string> add_reconciliations(const record::StateReader& view,
                 flow.discrepancies = flow.discrepancies.value_or(0) + row->open;
               return true;
             });
-  std::vector<std::string> times;
-  times.reserve(verified.size());
-  for (const auto& [name, time] : verified) times.push_back(time);
-  return times;
+  return verified | std::views::values | std::ranges::to<std::vector>();
 }
 
 std::string earliest_of(const std::vector<std::string>& times) {

@@ -58,8 +58,7 @@ struct Name {
 using RecordName = std::pair<std::string, std::string>;  // A collection and a key.
 
 bool has_text(const Value& record, const NameField& field, const std::string& wanted) {
-  const auto texts = texts_at(record, field.pointer);
-  return std::find(texts.begin(), texts.end(), wanted) != texts.end();
+  return std::ranges::contains(texts_at(record, field.pointer), wanted);
 }
 
 class Tracer {
@@ -315,8 +314,7 @@ class Tracer {
           text_of(reference, reference.find("in") != nullptr ? "in" : "collection"),
           text_of(reference, "key"));
     };
-    if (const Value* made = row.find("records"); made != nullptr && made->is(Type::array))
-      std::for_each(made->items().begin(), made->items().end(), add_reference);
+    std::ranges::for_each(json::items_at(row, "records"), add_reference);
     if (const Value* source = row.find("source"); source != nullptr) add_reference(*source);
     return records;
   }

@@ -145,12 +145,9 @@ class TraceReader {
 
   // Searches the text of the adapter's open inbound dead letters for the traced key.
   void search_letters(const std::string& adapter) {
-    const auto is_sender = [&adapter](const InboxRow& message) {
-      return message.adapter == adapter;
-    };
     // Whether the document may have come from this adapter, so that its unreadable input matters.
     const bool may_send =
-        messages_.empty() || std::any_of(messages_.begin(), messages_.end(), is_sender);
+        messages_.empty() || std::ranges::contains(messages_, adapter, &InboxRow::adapter);
     if (may_send && !unsearched_) unsearched_ = verdict_of_unread_files(hub_.view, adapter);
     // The needle is the key as it appears inside a stored JSON string, without the quotes.
     std::string stored_key;
