@@ -194,8 +194,9 @@ bool feed_template(const std::string& text) {
   adapters::name_of_archived(adapters::utf8_name(text));
   adapters::archive_name(text, adapters::content_hash(text));
   std::ignore = adapters::mqtt::filled_topic(text, effect.document);
-  std::ignore = adapters::fill_body(json::Value::string(text), effect);
-  const bool is_path = adapters::check_path_template(text) && adapters::fill_path(text, effect);
+  const auto fillings = adapters::fillings_of(effect);
+  std::ignore = adapters::fill_body(json::Value::string(text), adapters::as_text(fillings));
+  const bool is_path = adapters::check_path_template(text) && adapters::fill_path(text, fillings);
   return (adapters::check_template(text) && adapters::fill_template(text, effect)) || is_path;
 }
 

@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <format>
 #include <iterator>
 
 #include <fmt/format.h>
@@ -52,16 +53,10 @@ using json::Value;
 // record.
 constexpr std::size_t items_max = 200;
 
-// Formats the number with leading zeros up to `size` characters.
-std::string zero_padded(std::uint64_t number, std::size_t size) {
-  std::string text = std::to_string(number);
-  return text.size() >= size ? text : std::string(size - text.size(), '0') + text;
-}
-
 // Derives a nine-digit control number from a hash, so collisions are rare. It is used if no counter
 // is available, and for documents that may have been sent before the counter existed.
 std::string hashed_control(std::string_view text) {
-  return zero_padded(xxh3_128(text)[0] % control_max + 1, 9);
+  return fmt::format("{:09}", xxh3_128(text)[0] % control_max + 1);
 }
 
 // Returns the name of the counter for control numbers. All interchanges from one sender to one
@@ -384,13 +379,8 @@ Result<void> EdiAdapter::put_answer(const std::string& about, edi::Envelope enve
 edi::Envelope EdiAdapter::envelope_now() const {
   edi::Envelope envelope = options_.envelope;
   const auto now = std::chrono::floor<std::chrono::minutes>(clock_.wall());
-  const auto day = std::chrono::floor<std::chrono::days>(now);
-  const std::chrono::year_month_day date{day};
-  const auto minutes = static_cast<std::uint64_t>((now - day).count());
-  envelope.date = zero_padded(static_cast<std::uint64_t>(static_cast<int>(date.year())), 4) +
-                  zero_padded(static_cast<unsigned>(date.month()), 2) +
-                  zero_padded(static_cast<unsigned>(date.day()), 2);
-  envelope.time = zero_padded(minutes / 60, 2) + zero_padded(minutes % 60, 2);
+  envelope.date = std::format("{:%Y%m%d}", now);
+  envelope.time = std::format("{:%H%M}", now);
   return envelope;
 }
 
@@ -402,7 +392,7 @@ Result<std::string> EdiAdapter::count(const edi::Envelope& envelope, const std::
   TRY_ASSIGN(const auto number, numbers_->number_of(series_of(envelope), name));
   if (!number) return hashed_control(name);
   // The counter starts at 1, which maps to `first_control`. After `control_max`, numbers wrap to 1.
-  return zero_padded((*number + options_.first_control - 2) % control_max + 1, 9);
+  return fmt::format("{:09}", (*number + options_.first_control - 2) % control_max + 1);
 }
 
 Result<std::string> EdiAdapter::control_number(const EdiOut& out, const Effect& effect,

@@ -43,18 +43,9 @@ bool ends_within_line(std::string_view text) {
   return last != std::string_view::npos && text[last] != '\n' && text[last] != '\r';
 }
 
-std::string_view content_type_of(FileFormat format) {
-  switch (format) {
-    case FileFormat::csv:
-    case FileFormat::xlsx:
-      return "text/csv";
-    case FileFormat::xml:
-      return "application/xml";
-    case FileFormat::ndjson:
-    case FileFormat::json:
-      break;
-  }
-  return "application/json";
+std::string_view content_type_of(const FileForm& form) {
+  if (form.is_table()) return "text/csv";
+  return form.format == FileFormat::xml ? "application/xml" : "application/json";
 }
 
 Result<std::string> text_at(const Value& document, const std::string& pointer) {
@@ -181,7 +172,7 @@ RawMessage message_of(const FileIn& in, const std::string& name, const std::stri
   message.version = part.gathered ? content_hash(version + "gathered") : version;
   if (part.is_rejected) message.version = content_hash(version + part.body);
   message.type = in.type;
-  message.content_type = std::string{content_type_of(in.form.format)} + cells_parameter(part);
+  message.content_type = std::string{content_type_of(in.form)} + cells_parameter(part);
   message.body = std::move(part.body);
   if (!in.subject.empty()) {
     // If the ordering key cannot be read, the message gets none. Any error recurs in decode(),

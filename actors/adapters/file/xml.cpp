@@ -86,11 +86,7 @@ Result<Value> value_of(const pugi::xml_node& node, const XmlForm& form, std::siz
 bool is_name(std::string_view name) {
   if (name.empty() || (name[0] >= '0' && name[0] <= '9') || name[0] == '-' || name[0] == '.')
     return false;
-  return std::all_of(name.begin(), name.end(), [](char c) {
-    const auto byte = static_cast<unsigned char>(c);
-    return byte >= 0x80 || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-           (c >= '0' && c <= '9') || c == '_' || c == '-' || c == '.' || c == ':';
-  });
+  return std::ranges::all_of(name, is_xml_name_byte);
 }
 
 // Fails for a character that XML 1.0 cannot hold, even as a character reference.

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <string>
 
+#include "runtime/base/ascii.hpp"
+
 namespace mainstay::adapters {
 
 namespace {
@@ -11,18 +13,13 @@ namespace {
 constexpr std::string_view blanks = " \t\r\n";
 constexpr std::size_t entity_name_bytes_max = 64;
 
-bool is_name_byte(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
-         c == '-' || c == '.' || c == ':' || static_cast<unsigned char>(c) >= 0x80;
-}
-
 // Returns the entity name between the '&' at `at` and its ';'. Returns "" if the '&' is just an
 // unescaped ampersand.
 std::string_view entity_at(std::string_view text, std::size_t at) {
   std::size_t end = at + 1;
   const std::size_t last = std::min(text.size(), at + entity_name_bytes_max);
   if (end < last && text[end] == '#') ++end;
-  while (end < last && is_name_byte(text[end])) ++end;
+  while (end < last && is_xml_name_byte(text[end])) ++end;
   return end < last && text[end] == ';' ? text.substr(at + 1, end - at - 1) : std::string_view{};
 }
 
@@ -48,6 +45,11 @@ bool is_character(std::string_view entity) {
 }
 
 }  // namespace
+
+bool is_xml_name_byte(char c) {
+  return is_alphanumeric(c) || std::string_view{"_-.:"}.contains(c) ||
+         static_cast<unsigned char>(c) >= 0x80;
+}
 
 Failure XmlTags::wrong(std::size_t at, std::string_view what) const {
   const auto lines =

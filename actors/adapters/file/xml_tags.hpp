@@ -12,6 +12,9 @@
 
 namespace mainstay::adapters {
 
+// Returns true if the byte may occur in an XML name.
+bool is_xml_name_byte(char c);
+
 struct XmlTag {
   std::string_view name;
   bool opens = false;   // True for <a> and <a/>.

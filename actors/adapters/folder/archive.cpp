@@ -36,11 +36,6 @@ std::string find_delivery(std::string version, const Predicate& is_it) {
   return {};
 }
 
-bool is_unavailable(const Error& error) {
-  return error.code == Errc::unavailable || error.code == Errc::deadline_exceeded ||
-         error.code == Errc::unauthorized;
-}
-
 // Returns the version for a file whose content was delivered under its name before, with other
 // content in between (A, B, A). The first half is made unique with the file's stamp, and the second
 // half remains that of the content hash.
@@ -72,8 +67,7 @@ Result<std::vector<Archive::Archived>> Archive::by_name(
     if (name && wanted(*name)) files.push_back({std::move(entry), std::move(*name)});
   }
   archived_at_ = std::move(still_there);
-  std::stable_sort(files.begin(), files.end(),
-                   [](const Archived& a, const Archived& b) { return a.name < b.name; });
+  std::ranges::stable_sort(files, {}, &Archived::name);
   return files;
 }
 
@@ -87,7 +81,7 @@ Result<bool> Archive::sort_deliveries(std::vector<Archived>& files, std::size_t 
     if (!shares_name || archived_at_.contains(file.entry.name)) continue;
     if (asked_max-- == 0) return false;
     const auto since = folder_.there_since(options_.archive + "/" + file.entry.name);
-    if (!since && is_unavailable(since.error())) return Failure{since.error()};
+    if (!since && fails_the_folder(since.error())) return Failure{since.error()};
     archived_at_[file.entry.name] = since.value_or(0);
   }
   std::stable_sort(files.begin(), files.end(), [this](const Archived& a, const Archived& b) {
@@ -105,7 +99,7 @@ Result<std::vector<Archive::Archived>> Archive::quarantined() const {
     const auto name = name_of_archived(entry.name);
     if (!name || is_unfinished(entry.name)) continue;
     const auto since = folder_.there_since(options_.quarantine + "/" + entry.name);
-    if (!since && is_unavailable(since.error())) return Failure{since.error()};
+    if (!since && fails_the_folder(since.error())) return Failure{since.error()};
     by_time[*name].emplace(since.value_or(INT64_MAX), std::move(entry));
   }
   // Drops each quarantined file that is older than a successfully archived file of the same name.
@@ -115,7 +109,7 @@ Result<std::vector<Archive::Archived>> Archive::quarantined() const {
     auto& failed = by_time.at(file.name);
     if (failed.empty()) continue;
     const auto since = folder_.there_since(options_.archive + "/" + file.entry.name);
-    if (!since && is_unavailable(since.error())) return Failure{since.error()};
+    if (!since && fails_the_folder(since.error())) return Failure{since.error()};
     failed.erase(failed.begin(), failed.lower_bound(since.value_or(0)));
   }
   std::vector<Archived> files;
@@ -207,7 +201,7 @@ Result<bool> Archive::is_waiting(const std::string& name, const std::string& sta
     return is_version(version, stamp, content);
   }
   if (read.error().code == Errc::not_found) return false;
-  if (is_unavailable(read.error())) return Failure{read.error()};
+  if (fails_the_folder(read.error())) return Failure{read.error()};
   // The file cannot be read. If it was unreadable before too, it counts as the same file. If it was
   // readable before and is too large at present, it has been replaced.
   if (!was_read || read.error().code == Errc::too_large) return !was_read;
@@ -219,7 +213,7 @@ Result<void> Archive::return_if_other(const std::string& name, const std::string
   constexpr int other_names_max = 100;
   const Watched file{name, path_of(name, version, reason), version, stamp, "", {}, {}};
   const auto is_other = has_grown(file);
-  if (!is_other && is_unavailable(is_other.error())) return Failure{is_other.error()};
+  if (!is_other && fails_the_folder(is_other.error())) return Failure{is_other.error()};
   if (!is_other.value_or(false)) return {};
   last_.erase(name);
   // If the original name is taken, the file is moved back as "orders~1.csv", "orders~2.csv" and so

@@ -5,6 +5,11 @@
 
 namespace mainstay::adapters {
 
+bool fails_the_folder(const Error& error) {
+  return error.code == Errc::unavailable || error.code == Errc::deadline_exceeded ||
+         error.code == Errc::unauthorized;
+}
+
 void IgnoredEntries::report(const std::string& directory, const std::vector<std::string>& names) {
   std::set<std::string>& reported = reported_[directory];
   for (const std::string& name : names)

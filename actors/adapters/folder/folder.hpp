@@ -21,6 +21,9 @@
 
 namespace mainstay::adapters {
 
+// Returns true if the error concerns the whole folder instead of one file.
+bool fails_the_folder(const Error& error);
+
 struct FolderEntry {
   std::string name;
   std::uint64_t size = 0;
@@ -69,7 +72,7 @@ class Folder {
   // Creates the directory if it does not exist.
   virtual Result<void> make_directory(const std::string& directory) = 0;
   // Makes the moves out of and into a directory durable, where that is possible.
-  virtual Result<void> sync(const std::string& directory) = 0;
+  virtual Result<void> sync(const std::string&) { return {}; }
   // Returns the directory's path in the local file system, so that it can be watched. Returns
   // nullopt for a remote folder.
   virtual std::optional<std::filesystem::path> local_path(const std::string&) const {

@@ -13,10 +13,7 @@ Result<std::optional<json::Value>> FolderSink::find(Folder& folder, const std::s
     std::string file = parent;
     file.append("/").append(name);
     TRY_ASSIGN(const bool there, folder.exists(file));
-    if (!there) continue;
-    json::Value receipt = json::Value::object();
-    receipt.set("file", json::Value::string(std::move(file)));
-    return std::optional<json::Value>{std::move(receipt)};
+    if (there) return std::optional{json::Value::object({{"file", json::Value::string(file)}})};
   }
   return std::optional<json::Value>{};
 }
@@ -41,10 +38,8 @@ EffectResult FolderSink::put(Folder& folder, const std::string& name,
     return EffectResult::failed(there && !*there ? Verdict::transient : Verdict::unknown,
                                 written.error().message);
   }
-  json::Value receipt = json::Value::object();
-  receipt.set("file", json::Value::string(path));
-  receipt.set("hash", json::Value::string(content_hash(content)));
-  return EffectResult::done(std::move(receipt));
+  return EffectResult::done(json::Value::object(
+      {{"file", json::Value::string(path)}, {"hash", json::Value::string(content_hash(content))}}));
 }
 
 }  // namespace mainstay::adapters

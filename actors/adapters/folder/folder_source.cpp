@@ -50,10 +50,10 @@ json::Value string_array(std::initializer_list<std::string> all) {
   return json::Value::array(std::move(items));
 }
 
-// Returns true if the error concerns the whole folder instead of one file.
-bool fails_the_folder(const Error& error) {
-  return error.code == Errc::unavailable || error.code == Errc::deadline_exceeded ||
-         error.code == Errc::unauthorized;
+Failure damaged_position() {
+  return fail(Errc::invalid_argument,
+              "cannot resume reading, because the saved read position is damaged or was written by "
+              "a different kind of adapter");
 }
 
 // Returns the start of an unreadable file for its error message. A ZIP file, such as a workbook, is
@@ -91,14 +91,9 @@ void FolderSource::report_to(const integration::ReportsNotices& notices) {
 
 Result<std::vector<FolderSource::Done>> FolderSource::files_in(const json::Value* list) {
   std::vector<Done> files;
-  const auto wrong = [] {
-    return fail(Errc::invalid_argument,
-                "cannot resume reading, because the saved read position is damaged or was written "
-                "by a different kind of adapter");
-  };
-  if (list == nullptr || !list->is(json::Type::array)) return wrong();
+  if (list == nullptr || !list->is(json::Type::array)) return damaged_position();
   for (const json::Value& file : list->items()) {
-    if (!file.is(json::Type::array) || file.items().size() < 3) return wrong();
+    if (!file.is(json::Type::array) || file.items().size() < 3) return damaged_position();
     const json::Array& words = file.items();
     files.push_back({words[0].text(), words[1].text(), words[2].text(),
                      words.size() > 3 ? words[3].text() : ""});
@@ -115,10 +110,7 @@ Result<FolderSource::Position> FolderSource::parse(const std::string& text) {
     TRY_ASSIGN(position.last, files_in(last));
   }
   if (const json::Value* part = value.find("part")) {
-    if (!part->is(json::Type::array) || part->items().size() != 4)
-      return fail(Errc::invalid_argument,
-                  "cannot resume reading, because the saved read position is damaged or was "
-                  "written by a different kind of adapter");
+    if (!part->is(json::Type::array) || part->items().size() != 4) return damaged_position();
     const json::Array& words = part->items();
     TRY_ASSIGN(const std::uint64_t messages, config::parse_integer(words[3].text()));
     position.part_name = words[0].text();
@@ -532,10 +524,7 @@ Result<Page> FolderSource::backfill(const integration::Range& range, const std::
   std::string archived_before;
   if (!position.empty()) {
     TRY_ASSIGN(given, config::parse_integer(position.substr(0, colon)));
-    if (colon == std::string::npos)
-      return fail(Errc::invalid_argument,
-                  "cannot resume reading, because the saved read position is damaged or was "
-                  "written by a different kind of adapter");
+    if (colon == std::string::npos) return damaged_position();
     archived_before = position.substr(colon + 1);
   }
   // The saved position is ignored if the sort order (by name or by time) has changed.

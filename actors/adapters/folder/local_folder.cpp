@@ -72,8 +72,7 @@ Result<std::vector<FolderEntry>> LocalFolder::list(const std::string& directory)
   // A missing directory may be a file system that is not mounted.
   if (error) return fail(Errc::unavailable, sys::system_error("list", path, error.value()).message);
   ignored_.report(directory, others);
-  std::sort(entries.begin(), entries.end(),
-            [](const FolderEntry& a, const FolderEntry& b) { return a.name < b.name; });
+  std::ranges::sort(entries, {}, &FolderEntry::name);
   return entries;
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
@@ -18,8 +20,7 @@ constexpr std::size_t archive_name_bytes_max = 244;
 constexpr std::size_t part_bytes_max = 120;
 
 bool is_hex(std::string_view text) {
-  return std::all_of(text.begin(), text.end(),
-                     [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); });
+  return text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
 }
 
 bool is_plain(char c) {
@@ -128,19 +129,14 @@ std::string digits_of_archived(std::string_view archived) {
 }
 
 std::string file_name_part(std::string_view text) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
   std::string part;
   for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '/') {
+    if (c == '/')
       part += '_';
-    } else if (is_plain(c) && !(c == '.' && part.empty())) {
+    else if (is_plain(c) && !(c == '.' && part.empty()))
       part += c;
-    } else {
-      part += '%';
-      part += digits[byte >> 4];
-      part += digits[byte & 15];
-    }
+    else
+      part += fmt::format("%{:02X}", static_cast<unsigned char>(c));
   }
   if (part.size() <= part_bytes_max) return part;
   // The 33 bytes hold '=' and the hash. An untruncated result never contains '=', so the two forms

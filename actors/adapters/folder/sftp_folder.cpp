@@ -90,8 +90,4 @@ Result<void> SftpFolder::make_directory(const std::string& directory) {
   return {};
 }
 
-Result<void> SftpFolder::sync(const std::string&) {
-  return {};
-}
-
 }  // namespace mainstay::adapters

@@ -24,7 +24,7 @@ class SftpFolder final : public Folder {
   Result<std::string> stamp_at(const std::string& path) override;
   Result<std::int64_t> there_since(const std::string& path) override { return sftp_.changed(path); }
   Result<void> make_directory(const std::string& directory) override;
-  Result<void> sync(const std::string& directory) override;
+
   Result<void> test_connection() override { return sftp_.test_connection(); }
   std::string location() const override { return url_; }
   std::set<std::string> ignored(const std::string& directory) const override {

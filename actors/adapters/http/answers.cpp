@@ -1,9 +1,8 @@
 #include "actors/adapters/http/answers.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
-#include <cstdio>
+#include <sstream>
 
 #include "actors/adapters/folder/names.hpp"
 #include "actors/adapters/http/gateways.hpp"
@@ -239,34 +238,18 @@ Result<void> check_answer(const http::Reply& reply, const Answers& answers,
 }
 
 std::optional<WallTime> parse_http_date(std::string_view text) {
-  constexpr std::array<std::string_view, 12> months{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
-                                                    "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-  const std::string copy{text.substr(0, 64)};
-  unsigned day = 0, hour = 0, minute = 0, second = 0;
-  int year = 0;
-  char name[4] = "";
   // The three formats are "Sun, 06 Nov 1994 08:49:37", "Sunday, 06-Nov-94 08:49:37" and "Sun Nov 6
-  // 08:49:37 1994".
-  // NOLINTBEGIN(bugprone-unchecked-string-to-number-conversion): The widths rule out an overflow.
-  const bool found = std::sscanf(copy.c_str(), "%*[A-Za-z], %2u %3[A-Za-z] %4d %2u:%2u:%2u", &day,
-                                 name, &year, &hour, &minute, &second) == 6 ||
-                     std::sscanf(copy.c_str(), "%*[A-Za-z], %2u-%3[A-Za-z]-%2d %2u:%2u:%2u", &day,
-                                 name, &year, &hour, &minute, &second) == 6 ||
-                     std::sscanf(copy.c_str(), "%*[A-Za-z] %3[A-Za-z] %2u %2u:%2u:%2u %4d", name,
-                                 &day, &hour, &minute, &second, &year) == 6;
-  // NOLINTEND(bugprone-unchecked-string-to-number-conversion)
-  const auto month = std::find(months.begin(), months.end(), name) - months.begin();
-  if (year < 100) year += year < 70 ? 2000 : 1900;
-  const std::chrono::year_month_day date{std::chrono::year{year},
-                                         std::chrono::month{static_cast<unsigned>(month) + 1},
-                                         std::chrono::day{day}};
-  if (!found || !date.ok()) return std::nullopt;
-  const std::chrono::seconds since_1970 = std::chrono::sys_days{date}.time_since_epoch() +
-                                          std::chrono::hours{hour} + std::chrono::minutes{minute} +
-                                          std::chrono::seconds{second};
-  // The date is limited to the years 1970 to 2255. WallTime overflows in 2262, and the difference
-  // between two dates must not overflow either.
-  return WallTime{std::clamp<std::chrono::seconds>(since_1970, {}, std::chrono::years{285})};
+  // 08:49:37 1994". Some servers shorten the year in the first. The day of the week is skipped.
+  for (const char* format : {" %d %b %y %T", " %d %b %Y %T", " %d-%b-%y %T", " %b %d %T %Y"}) {
+    std::istringstream in{std::string{text.substr(text.find_first_of(", ") + 1)}};
+    std::chrono::sys_seconds time;
+    // The date is limited to the years 1970 to 2255. WallTime overflows in 2262, and the difference
+    // between two dates must not overflow either.
+    if (std::chrono::from_stream(in, format, time))
+      return WallTime{
+          std::clamp<std::chrono::seconds>(time.time_since_epoch(), {}, std::chrono::years{285})};
+  }
+  return std::nullopt;
 }
 
 std::optional<Millis> retry_after(const http::Headers& headers, WallTime now) {

@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "runtime/base/json_members.hpp"
+
 namespace mainstay::adapters {
 
 namespace {
@@ -29,17 +31,10 @@ constexpr std::array wrappers{
     Wrapper{"data", "has_more"},                   // Stripe
 };
 
-bool has_array(const Value& object, const char* name) {
-  const Value* list = object.find(name);
-  return list != nullptr && list->is(Type::array);
-}
-
 // Returns the link in NetSuite's {"links": [{"rel": "next", "href": "…"}]}.
 std::string next_relation(const Value& object) {
-  const Value* links = object.find("links");
-  if (links != nullptr && links->is(Type::array))
-    for (const Value& link : links->items())
-      if (text_of(link, "rel") == "next") return text_of(link, "href");
+  for (const Value& link : json::items_at(object, "links"))
+    if (text_of(link, "rel") == "next") return text_of(link, "href");
   return {};
 }
 
@@ -48,7 +43,7 @@ std::optional<NestedList> unfinished_wrapper(const Value& object) {
   for (const auto& [items, marker, pointer] : wrappers) {
     const Value* field = object.find(marker);
     const Value* next = field == nullptr ? nullptr : json::find(*field, pointer);
-    if (next == nullptr || !has_array(object, items)) continue;
+    if (next == nullptr || json::find(object, items, Type::array) == nullptr) continue;
     if (next->is(Type::string) && !next->text().empty())
       return NestedList{items, marker, next->text()};
     if (*next == Value::boolean(true)) return NestedList{items, marker, next_relation(object)};
@@ -77,7 +72,8 @@ std::optional<NestedPage> nested_page(const Value& response, const NestedList& l
   const Value& page = inner != nullptr ? *inner : response;
   if (page.is(Type::array)) return NestedPage{&page.items(), ""};
   // OData 4 continues an annotated list in a response of its own, whose items are in "value".
-  const Value* items = page.find(has_array(page, "value") ? "value" : list.items);
+  const Value* items =
+      page.find(json::find(page, "value", Type::array) != nullptr ? "value" : list.items);
   if (items == nullptr || !items->is(Type::array)) return std::nullopt;
   const std::vector<NestedList> rest = unfinished_lists(page, false);
   if (!rest.empty() && rest.front().link.empty()) return std::nullopt;

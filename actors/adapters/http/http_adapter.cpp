@@ -42,9 +42,7 @@
 #include "actors/adapters/http/details.hpp"
 #include "actors/adapters/http/operations.hpp"
 #include "actors/adapters/http/since.hpp"
-#include "runtime/base/ids.hpp"
 #include "runtime/base/log.hpp"
-#include "runtime/sys/random.hpp"
 
 namespace mainstay::adapters {
 
@@ -59,11 +57,6 @@ using json::Type;
 using json::Value;
 
 constexpr std::size_t observed_max = 1'000;  // The most objects in one page of observe().
-
-std::string boot_id() {
-  auto& random = sys::system_random();
-  return hex_of({random.next(), random.next()});
-}
 
 std::uint64_t number_of(const Value& state, std::string_view member) {
   return config::parse_integer(text_at(state, "/" + std::string{member})).value_or(0);
@@ -142,7 +135,7 @@ void finish_pass(const HttpPoll& poll, Value& state, const HttpPages::Piece& las
 }  // namespace
 
 HttpAdapter::HttpAdapter(HttpAdapterOptions options, const sys::Clock& clock)
-    : options_{std::move(options)}, clock_{clock}, boot_{boot_id()} {
+    : options_{std::move(options)}, clock_{clock}, boot_{random_id()} {
   if (!options_.endpoint) return;
   calls_ = std::make_unique<HttpCalls>(*options_.endpoint, clock_);
   for (auto* pages : {&backfill_reader_, &observed_}) pages->emplace(*calls_);

@@ -415,12 +415,4 @@ Result<void> check_path_template(std::string_view text) {
   return {};
 }
 
-Result<std::string> fill_path(std::string_view text, const integration::Effect& effect) {
-  return fill_path(text, fillings_of(effect));
-}
-
-Result<Value> fill_body(const Value& body, const integration::Effect& effect) {
-  return fill_body(body, as_text(fillings_of(effect)));
-}
-
 }  // namespace mainstay::adapters

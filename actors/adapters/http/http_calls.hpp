@@ -192,10 +192,6 @@ std::string name_of(const http::Call& call);  // Returns a text such as "GET /or
 Substitutions fillings_of(const integration::Effect& effect, const json::Value* read = nullptr);
 
 // A path template such as "/shipments/{key}" may use {key}, {type}, {subject} and {/pointer}.
-// fill_path() percent-encodes each value.
 Result<void> check_path_template(std::string_view text);
-Result<std::string> fill_path(std::string_view text, const integration::Effect& effect);
-// Fills the same placeholders in all strings of a JSON body.
-Result<json::Value> fill_body(const json::Value& body, const integration::Effect& effect);
 
 }  // namespace mainstay::adapters

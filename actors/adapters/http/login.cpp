@@ -1,13 +1,11 @@
 #include "actors/adapters/http/login.hpp"
 
 #include <algorithm>
-#include <charconv>
 
+#include "actors/adapters/http/signature.hpp"
 #include "actors/adapters/http/templates.hpp"
 #include "runtime/base/base64.hpp"
-#include "runtime/base/ids.hpp"
 #include "runtime/http/target.hpp"
-#include "runtime/sys/random.hpp"
 #include "runtime/tls/digest.hpp"
 #include "runtime/tls/jws.hpp"
 
@@ -47,10 +45,9 @@ Result<std::string> signed_assertion(const HttpAssertion& assertion, WallTime no
     header.set("x5t", Value::string(base64_url(prints.sha1)));
     header.set("x5t#S256", Value::string(base64_url(prints.sha256)));
   }
-  auto& random = sys::system_random();
   const std::uint64_t seconds = sys::millis_of(now) / 1'000;
   Value claims = assertion.claims;
-  claims.set("jti", Value::string(hex_of({random.next(), random.next()})));
+  claims.set("jti", Value::string(random_id()));
   claims.set("iat", Value::number(seconds));
   claims.set("nbf", Value::number(seconds));
   claims.set("exp", Value::number(seconds + assertion_seconds));
@@ -59,17 +56,6 @@ Result<std::string> signed_assertion(const HttpAssertion& assertion, WallTime no
   TRY_ASSIGN(const std::string signature,
              tls::sign_jws(assertion.key_file, assertion.algorithm, text));
   return text + "." + base64_url(signature);
-}
-
-std::string hmac_base64(std::string_view key, std::string_view text) {
-  const std::string hex = tls::hmac_sha256_hex(key, text);
-  std::string bytes;
-  for (std::size_t at = 0; at + 1 < hex.size(); at += 2) {
-    unsigned byte = 0;
-    std::from_chars(hex.data() + at, hex.data() + at + 2, byte, 16);
-    bytes += static_cast<char>(byte);
-  }
-  return base64(bytes);
 }
 
 // Fills the placeholders {password}, {timestamp} and {signature} in the login's body, and adds the
@@ -83,7 +69,7 @@ Result<Value> login_body(const HttpLogin& login, const std::string& secret, Wall
     return std::nullopt;
   };
   TRY_ASSIGN(const std::string signed_text, fill_text(login.signed_text, fillings));
-  if (!signed_text.empty()) signature = hmac_base64(secret, signed_text);
+  if (!signed_text.empty()) signature = base64_of_hex(tls::hmac_sha256_hex(secret, signed_text));
   TRY_ASSIGN(Value body, fill_body(login.body, fillings));
   if (login.assertion) {
     TRY_ASSIGN(std::string assertion, signed_assertion(*login.assertion, now));

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "actors/adapters/folder/names.hpp"
 #include "actors/adapters/http/details.hpp"
@@ -12,14 +13,13 @@
 #include "actors/adapters/http/links.hpp"
 #include "actors/adapters/http/reply_fields.hpp"
 #include "actors/adapters/http/rows.hpp"
+#include "actors/adapters/http/signature.hpp"
 #include "actors/adapters/http/since.hpp"
 #include "actors/adapters/http/templates.hpp"
-#include "runtime/base/ids.hpp"
 #include "runtime/base/json_items.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/config/values.hpp"
 #include "runtime/http/target.hpp"
-#include "runtime/sys/random.hpp"
 
 namespace mainstay::adapters {
 
@@ -36,22 +36,11 @@ constexpr std::uint64_t shifts_max = 3;
 // A time that is less than this far in the future is attributed to clock skew.
 constexpr Millis future_margin{300'000};
 
-std::string object_id() {
-  auto& random = sys::system_random();
-  return hex_of({random.next(), random.next()});
-}
-
 std::string with_parameter(const std::string& path, const std::string& name,
                            const std::string& value) {
   if (name.empty() || value.empty()) return path;
   return path + (path.find('?') == std::string::npos ? "?" : "&") + http::percent_encode(name) +
          "=" + http::percent_encode(value);
-}
-
-std::string joined(const std::vector<std::string>& names) {
-  std::string text;
-  for (const std::string& name : names) text += (text.empty() ? "" : ",") + name;
-  return text;
 }
 
 // Returns the declared total, such as "523", or takes it from a Content-Range such as
@@ -127,7 +116,7 @@ struct HttpPages::Mark {
   Value state;
 };
 
-HttpPages::HttpPages(HttpCalls& calls) : calls_{calls}, boot_{object_id()} {}
+HttpPages::HttpPages(HttpCalls& calls) : calls_{calls}, boot_{random_id()} {}
 
 Result<HttpPages::Request> HttpPages::request(const HttpPoll& poll, const Query& question,
                                               const Mark& mark) {
@@ -141,7 +130,7 @@ Result<HttpPages::Request> HttpPages::request(const HttpPoll& poll, const Query&
     if (name == "page") return Substitution{page, true};
     if (name == "offset") return Substitution{offset, true};
     if (name == "cursor") return Substitution{cursor, cursor.empty()};
-    if (name == "columns") return Substitution{joined(poll.columns)};
+    if (name == "columns") return Substitution{fmt::to_string(fmt::join(poll.columns, ","))};
     if (question.item != nullptr) return field_filling(*question.item, name);
     return std::nullopt;
   };

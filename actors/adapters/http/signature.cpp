@@ -5,9 +5,11 @@
 
 #include "actors/adapters/http/since.hpp"
 #include "runtime/base/base64.hpp"
+#include "runtime/base/ids.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/http/target.hpp"
 #include "runtime/sys/clock.hpp"
+#include "runtime/sys/random.hpp"
 #include "runtime/tls/digest.hpp"
 
 namespace mainstay::adapters {
@@ -15,17 +17,6 @@ namespace mainstay::adapters {
 namespace {
 
 constexpr std::string_view separators = ",; ";  // These separate several values in one header.
-
-std::string field_of(const http::Request& request, std::string_view name) {
-  return std::string{request.headers.find(name).value_or("")};
-}
-
-std::string bytes_of_hex(std::string_view hex) {
-  std::string bytes;
-  for (std::size_t at = 0; at + 1 < hex.size(); at += 2)
-    bytes += http::percent_decode("%" + std::string{hex.substr(at, 2)}).value();
-  return bytes;
-}
 
 // Returns all values with this prefix. For example, "t=1764320400,v1=5257…,v1=9f2a…" has two with
 // "v1=", because a sender signs with both keys while it rotates them.
@@ -62,7 +53,7 @@ std::string signed_text(const http::Request& request, const SignatureRules& rule
     if (close == std::string_view::npos) break;
     const std::string_view name = rest.substr(open + 1, close - open - 1);
     text += name == "body" ? std::string{body}
-                           : (name == "timestamp" ? timestamp : field_of(request, name));
+                           : (name == "timestamp" ? timestamp : header_of(request, name));
     rest.remove_prefix(close + 1);
   }
   return text;
@@ -73,7 +64,7 @@ bool is_signed(const std::vector<std::string>& signatures, const std::vector<std
   bool good = false;
   for (const std::string& key : keys) {
     const std::string hex = tls::hmac_sha256_hex(key, text);
-    const std::string in_base64 = base64(bytes_of_hex(hex));
+    const std::string in_base64 = base64_of_hex(hex);
     for (const std::string& signature : signatures) {
       const bool is_hex = tls::same_secret(lower(signature), hex);
       const bool is_base64 = tls::same_secret(signature, in_base64);
@@ -84,6 +75,22 @@ bool is_signed(const std::vector<std::string>& signatures, const std::vector<std
 }
 
 }  // namespace
+
+std::string header_of(const http::Request& request, std::string_view name) {
+  return name.empty() ? "" : std::string{request.headers.find(name).value_or("")};
+}
+
+std::string base64_of_hex(std::string_view hex) {
+  std::string bytes;
+  for (std::size_t at = 0; at + 1 < hex.size(); at += 2)
+    bytes += http::percent_decode("%" + std::string{hex.substr(at, 2)}).value();
+  return base64(bytes);
+}
+
+std::string random_id() {
+  auto& random = sys::system_random();
+  return hex_of({random.next(), random.next()});
+}
 
 std::vector<std::string> keys_in(std::string text) {
   constexpr std::string_view standard = "whsec_";
@@ -107,8 +114,8 @@ std::vector<std::string> keys_in(std::string text) {
 
 std::optional<std::string> wrong_signature(const http::Request& request,
                                            const SignatureRules& rules, WallTime now) {
-  const std::string timestamp = timestamp_in(field_of(request, rules.timestamp_header));
-  const auto signatures = signatures_in(field_of(request, rules.header), rules.prefix);
+  const std::string timestamp = timestamp_in(header_of(request, rules.timestamp_header));
+  const auto signatures = signatures_in(header_of(request, rules.header), rules.prefix);
   if (!is_signed(signatures, rules.keys, signed_text(request, rules, timestamp)))
     return rules.header + " does not contain a valid signature for this request";
   if (rules.timestamp_header.empty()) return std::nullopt;

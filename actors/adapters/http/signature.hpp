@@ -1,4 +1,5 @@
 // Verifies the HMAC-SHA256 signatures of webhook requests, in the formats that common senders use.
+// It also has the helpers that signing a login shares with that.
 #pragma once
 
 #include <optional>
@@ -23,6 +24,13 @@ struct SignatureRules {
   std::string text;
   Millis window{300'000};  // The most that the timestamp may differ from the current time.
 };
+
+// Returns the value of a request's header, or "" if the header is missing or `name` is empty.
+std::string header_of(const http::Request& request, std::string_view name);
+// Converts a digest from hexadecimal to base64.
+std::string base64_of_hex(std::string_view hex);
+// Returns 32 random hexadecimal digits.
+std::string random_id();
 
 // Returns the possible keys in the content of a secret file. A secret that starts with "whsec_" is
 // used literally by Stripe and base64-decoded by Standard Webhooks, so both forms are returned.

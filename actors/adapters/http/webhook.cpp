@@ -22,10 +22,6 @@ http::Response refusal(int status, const std::string& detail) {
   return response;
 }
 
-std::string header(const http::Request& request, std::string_view name) {
-  return std::string{request.headers.find(name).value_or("")};
-}
-
 // Returns the response that permits a CloudEvents sender to deliver (HTTP 1.1 Web Hooks for Event
 // Delivery 1.0, section 4).
 http::Response permission(const std::string& origin) {
@@ -73,7 +69,7 @@ Webhook::~Webhook() {
 
 std::optional<http::Response> Webhook::check(const http::Request& request) const {
   if (request.path() != options_.path) return refusal(404, "there is no webhook at this path");
-  const std::string origin = header(request, "WebHook-Request-Origin");
+  const std::string origin = header_of(request, "WebHook-Request-Origin");
   if (options_.permits_origins && request.method == http::Method::options && !origin.empty())
     return permission(origin);
   if (auto answer = answer_to_ping(request)) return answer;
@@ -120,10 +116,9 @@ void Webhook::expire() {
     }
     // Removes the messages whose requests have timed out, because their senders retry. A message
     // that take() has already passed to the hub is kept, because it may still be committed.
-    const auto gone = [this](const Waiting& each) {
+    std::erase_if(waiting_, [this](const Waiting& each) {
       return !each.responder && each.taken.number > given_;
-    };
-    waiting_.erase(std::remove_if(waiting_.begin(), waiting_.end(), gone), waiting_.end());
+    });
   }
 }
 

@@ -5,6 +5,7 @@
 #include "actors/adapters/folder/names.hpp"
 #include "actors/adapters/http/answers.hpp"
 #include "actors/adapters/http/body_text.hpp"
+#include "actors/adapters/http/signature.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/http/gzip.hpp"
 #include "runtime/http/target.hpp"
@@ -17,12 +18,8 @@ using integration::RawMessage;
 using json::Type;
 using json::Value;
 
-std::string field(const http::Request& request, std::string_view name) {
-  return name.empty() ? "" : std::string{request.headers.find(name).value_or("")};
-}
-
 bool is_form(const http::Request& request) {
-  return lower(field(request, "Content-Type")).starts_with("application/x-www-form-urlencoded");
+  return lower(header_of(request, "Content-Type")).starts_with("application/x-www-form-urlencoded");
 }
 
 // Decodes a CloudEvents attribute from its header value (HTTP binding 1.0, 3.1.3.2).
@@ -86,7 +83,7 @@ bool is_saved_webhook(const http::Request& request) {
 std::optional<http::Response> answer_to_ping(const http::Request& request) {
   constexpr std::size_t bytes_max = 4'096;  // A larger request is not a ping.
   const std::string_view body = request.body.view();
-  if (field(request, "X-GitHub-Event") == "ping" || is_saved_webhook(request))
+  if (header_of(request, "X-GitHub-Event") == "ping" || is_saved_webhook(request))
     return http::Response{.status = 200};
   if (request.target.size() + body.size() > bytes_max) return std::nullopt;
   const std::size_t query = std::min(request.target.find('?'), request.target.size() - 1) + 1;
@@ -114,7 +111,7 @@ Result<RawMessage> message_of(const http::Request& request, const WebhookOptions
   if (is_form(request)) message.body = json_of_form(message.body);
   message.version = content_hash(message.body);
   auto body = json::parse(message.body);  // A body that is not JSON later becomes a dead letter.
-  message.type = options.type.empty() ? field(request, options.type_header) : options.type;
+  message.type = options.type.empty() ? header_of(request, options.type_header) : options.type;
   if (options.type.starts_with('/')) message.type = body ? text_at(*body, options.type) : "";
   if (body && request.headers.find("ce-id")) {
     TRY_ASSIGN(*body, structured(request, std::move(*body)));
@@ -131,10 +128,10 @@ Result<RawMessage> message_of(const http::Request& request, const WebhookOptions
   // the version, so a retry is dropped, but an object that returns to an earlier state is not. The
   // content hash is included too, because some senders derive delivery IDs from the time in
   // seconds, and may repeat them.
-  const std::string delivery = field(request, options.delivery_header);
+  const std::string delivery = header_of(request, options.delivery_header);
   if (!delivery.empty())
     message.version = delivery + "/" + content_hash(message.body).substr(0, 16);
-  if (const std::string id = field(request, options.id_header); !id.empty()) message.id = id;
+  if (const std::string id = header_of(request, options.id_header); !id.empty()) message.id = id;
   if (body && !text_at(*body, options.id).empty()) message.id = text_at(*body, options.id);
   // Without its declared identity, the request would be dropped as a duplicate of an equal one.
   if (message.id.empty() && delivery.empty() &&
