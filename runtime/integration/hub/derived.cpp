@@ -128,10 +128,9 @@ bool is_exported(const record::StateReader& view, std::string_view collection) {
   bool found = false;
   scan_rows(view, hub::positions, "", [&](std::string_view key, const Value& row) {
     const Value* exports = row.find("exports");
-    const auto is_it = [&](const Value& one) { return one.text() == collection; };
-    found = key.ends_with("/feed") &&
-            (exports == nullptr ||
-             std::any_of(exports->items().begin(), exports->items().end(), is_it));
+    found =
+        key.ends_with("/feed") &&
+        (exports == nullptr || std::ranges::contains(exports->items(), collection, &Value::text));
     return !found;
   });
   return found;

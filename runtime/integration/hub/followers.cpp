@@ -9,12 +9,15 @@
 #include <optional>
 #include <utility>
 
+#include <fmt/ranges.h>
+
 #include "runtime/base/json_members.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/log.hpp"
 #include "runtime/base/utf8.hpp"
 #include "runtime/integration/canonical/copies.hpp"
 #include "runtime/integration/canonical/relations.hpp"
+#include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/derivations.hpp"
@@ -36,33 +39,21 @@ using record::Action;
 namespace {
 
 // Returns whether `version` equals the previous version, apart from `origin` and `extension`.
-bool is_only_reread(const record::StateReader& view, std::string_view collection,
-                    std::string_view key, const record::Record& version) {
-  const auto content = [](const record::Record& one) {
-    return without_remarks(json::parse(one.value.view()).value_or(Value{}));
-  };
-  bool is_same = false;
-  view.scan_history(collection, key, version.revision - 1, [&](const record::Record& before) {
-    is_same = !before.tombstone && !version.tombstone && content(before) == content(version);
-    return false;
-  });
-  return is_same;
+bool is_only_reread(const record::StateReader& view, const RecordVersion& version) {
+  const auto before = version_before(view, version);
+  return before && !before->record.tombstone && !version.record.tombstone &&
+         without_remarks(before->value()) == without_remarks(version.value());
 }
 
 // Returns whether this version of a shipment comes from the same message as the previous one,
 // through another mapping, and has the same status and quantities.
-bool is_only_remapped(const record::StateReader& view, std::string_view key,
-                      const record::Record& shipment) {
-  bool is_remapped = false;
-  view.scan_history("shipments", key, shipment.revision - 1, [&](const record::Record& before) {
-    const Value old = json::parse(before.value.view()).value_or(Value{});
-    const Value now = json::parse(shipment.value.view()).value_or(Value{});
-    const auto is_same = [&](const char* at) { return texts_at(old, at) == texts_at(now, at); };
-    is_remapped = !is_same("/origin/mapping") && is_same("/origin/id") &&
-                  is_same("/origin/sequence") && is_same("/status") && is_same("/lines/*/shipped");
-    return false;
-  });
-  return is_remapped;
+bool is_only_remapped(const record::StateReader& view, const RecordVersion& shipment) {
+  const auto before = version_before(view, shipment);
+  if (!before) return false;
+  const Value old = before->value(), now = shipment.value();
+  const auto is_same = [&](const char* at) { return texts_at(old, at) == texts_at(now, at); };
+  return !is_same("/origin/mapping") && is_same("/origin/id") && is_same("/origin/sequence") &&
+         is_same("/status") && is_same("/lines/*/shipped");
 }
 
 // Why a record is recomputed. The values correspond to `records`, `untouched` and `remapped` in
@@ -120,24 +111,20 @@ bool has_references(const Derivation& derivation, std::string_view collection) {
 // included, because the records with these numbers also need an update.
 //
 // Each number maps to true if it needs a row in `hub-references`. That flag is taken from the
-// record's current version instead of `record`. Otherwise an exporter that processes an old change
+// record's current version instead of `changed`. Otherwise an exporter that processes an old change
 // late would bring back an obsolete row.
 std::map<std::string, bool> subjects_of(const record::StateReader& view,
-                                        std::string_view collection, std::string_view key,
-                                        const record::Record& record,
+                                        const RecordVersion& changed,
                                         const Derivation& derivation) {
   std::map<std::string, bool> subjects;
   const auto add = [&](const record::Record& version, bool is_now) {
     for (const auto& [subject, is_listed] : subjects_in(version, derivation))
       subjects[subject] = is_now && is_listed;
   };
-  view.scan_history(collection, key, record.revision - 1, [&](const record::Record& before) {
-    add(before, false);
-    return false;
-  });
-  add(record, false);
-  if (has_references(derivation, collection))
-    if (const auto now = view.find_record(collection, key)) add(*now, true);
+  if (const auto before = version_before(view, changed)) add(before->record, false);
+  add(changed.record, false);
+  if (has_references(derivation, changed.collection))
+    if (const auto now = view.find_record(changed.collection, changed.key)) add(*now, true);
   return subjects;
 }
 
@@ -220,9 +207,7 @@ std::optional<Action> letter_about(const record::StateReader& view, const Adapte
     return patch_action(hub::letters, name, letter_patch(LetterState::resolved, now));
   }
   LetterRow letter;
-  for (const std::string& one : uncounted)
-    letter.reason += (&one == &uncounted[0] ? "" : "; ") + one;
-  letter.reason = beginning_of(letter.reason, uncounted_bytes_max);
+  letter.reason = beginning_of(fmt::to_string(fmt::join(uncounted, "; ")), uncounted_bytes_max);
   const bool is_reported =
       known && (known->state == LetterState::parked || known->state == LetterState::discarded);
   if (is_reported && known->reason == letter.reason) return std::nullopt;
@@ -335,52 +320,55 @@ void add_followers(const record::StateReader& view, std::string_view collection,
                    std::string_view key, const record::Record& record,
                    const std::function<bool(std::string_view)>& wanted, Followers& followers,
                    bool is_old) {
-  const bool is_remapped = collection == "shipments" && is_only_remapped(view, key, record);
+  const RecordVersion version{std::string{collection}, std::string{key}, record};
+  // A purge does not change derived fields. Only the record's rows in `hub-references` are removed.
+  Followers of_purge;
+  Followers& found = is_purged_at(view, collection, key, record.revision) ? of_purge : followers;
+  const bool is_remapped = collection == "shipments" && is_only_remapped(view, version);
   // A changed item or a corrected mapping may make facts countable.
-  if ((collection == "items" || is_remapped) && !is_old) followers.retries_letters = true;
+  if ((collection == "items" || is_remapped) && !is_old) found.retries_letters = true;
   for (const Derivation& derivation : derivations) {
     if (collection != derivation.collection && collection != derivation.facts) continue;
     if (!wanted(derivation.collection)) continue;
     // Choose the list by the cause of the change: `untouched` for an old change that affects
     // orders, `remapped` for a shipment that was only converted with another mapping, and `records`
     // otherwise.
-    Followers::Records& records = derivation.has_number && is_old ? followers.untouched
-                                  : is_remapped                   ? followers.remapped
-                                                                  : followers.records;
+    Followers::Records& records = derivation.has_number && is_old ? found.untouched
+                                  : is_remapped                   ? found.remapped
+                                                                  : found.records;
     // The changed record is not a fact, but has derived fields itself. It is an order or a
     // production order if `has_number` is set, and a lot status otherwise.
     if (collection == derivation.collection) {
-      if (derivation.has_number && !is_old && is_only_reread(view, collection, key, record))
-        continue;
+      if (derivation.has_number && !is_old && is_only_reread(view, version)) continue;
       records.emplace(std::pair{std::string{collection}, std::string{key}}, Value{});
       // Deleting a lot's status must not recreate it, so only existing records are added.
       if (!derivation.has_number) {
-        for (const auto& lot : subjects_of(view, collection, key, record, derivation)) {
+        for (const auto& lot : subjects_of(view, version, derivation)) {
           // The status of a single item needs a summary.
-          if (has_lot_mark(json::parse(record.value.view()).value_or(Value{}), item_mark))
+          if (has_lot_mark(version.value(), item_mark))
             add_records_of(view, derivation, lot.first, record.revision, records);
           else
             add_stored_lots(view, lot.first, records);
-          refer_to_block(view, lot.first, key, followers.references);
+          refer_to_block(view, lot.first, key, found.references);
         }
         continue;
       }
     }
-    auto subjects = subjects_of(view, collection, key, record, derivation);
+    auto subjects = subjects_of(view, version, derivation);
     // A newly created copy changes which facts belong to the original order, so the original is
     // recomputed too.
     if (collection == "orders" && record.revision == record.created_revision)
-      if (const auto original = original_of(view, collection, key,
-                                            json::parse(record.value.view()).value_or(Value{})))
+      if (const auto original = original_of(view, collection, key, version.value()))
         subjects.emplace(text_of(original->value, "order"), false);
     for (const auto& [subject, is_listed] : subjects) {
       if (has_references(derivation, collection))
-        followers.references.insert_or_assign(
+        found.references.insert_or_assign(
             {hub::references, reference_key(collection, subject, key)},
             is_listed ? Value::object({{"key", Value::string(std::string{key})}}) : Value{});
       add_records_of(view, derivation, subject, record.revision, records);
     }
   }
+  followers.references.merge(of_purge.references);
 }
 
 bool is_shipment_letter(const record::Change& change) {

@@ -127,13 +127,11 @@ std::vector<record::Action> path_changes(const record::StateReader& view,
     const auto before = find_value(view, hub::paths, keys.back());
     if (!before || *before != to_value(row)) actions.push_back(put_path(row));
   }
-  view.scan_records(
-      hub::paths, definition.name + "/", "",
-      [&](std::string_view key, const record::Record& record) {
-        if (record.tombstone || std::find(keys.begin(), keys.end(), key) != keys.end()) return true;
-        actions.push_back(record::remove_action(hub::paths, std::string{key}));
-        return true;
-      });
+  scan_rows(view, hub::paths, definition.name + "/", [&](std::string_view key, const Value&) {
+    if (!std::ranges::contains(keys, key))
+      actions.push_back(record::remove_action(hub::paths, std::string{key}));
+    return true;
+  });
   return actions;
 }
 

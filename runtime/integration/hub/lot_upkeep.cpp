@@ -72,12 +72,8 @@ std::optional<record::Command> start_of_upkeep(const record::StateReader& view) 
 
 void add_lot_followers(const record::StateReader& view, std::string_view collection,
                        std::string_view key, const record::Record& record, Followers& followers) {
-  // A purge changes no status. Only the record's rows in `hub-references` are removed.
-  Followers of_purge;
-  const bool is_purged = is_purged_at(view, collection, key, record.revision);
   const auto is_lot = [](std::string_view derived) { return derived == "lot_status"; };
-  add_followers(view, collection, key, record, is_lot, is_purged ? of_purge : followers);
-  followers.references.merge(of_purge.references);
+  add_followers(view, collection, key, record, is_lot, followers);
 }
 
 // Returns the revision up to which any exporter has derived the lots, or 0.

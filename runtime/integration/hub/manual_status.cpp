@@ -270,13 +270,11 @@ bool is_released_by_caller(const record::StateReader& view, std::string_view key
   const auto is_released = [](const std::optional<RecordVersion>& one) {
     return one && text_of(one->value(), "status") == "released";
   };
-  const auto before = [&view](const RecordVersion& one) {
-    return version_at(view, one.collection, one.key, one.record.revision - 1);
-  };
   auto version = version_at(view, "lot_status", std::string{key});
   // If the current version is not a release, the hub may have reverted it, so try the previous one.
-  if (version && !is_released(version)) version = before(*version);
-  if (!version || !is_released(version) || is_released(before(*version))) return false;
+  if (version && !is_released(version)) version = version_before(view, *version);
+  if (!version || !is_released(version) || is_released(version_before(view, *version)))
+    return false;
   const auto author = record::decode_author(version->record.author.view());
   const record::Revision revision = version->record.revision;
   return author && author->is_caller() && std::ranges::all_of(results, [revision](const Fact& one) {

@@ -199,8 +199,7 @@ std::optional<DueVerification> due_verification(const record::StateReader& view,
 std::vector<Action> actions_of(const record::StateReader& view, const DueVerification& due,
                                bool has_source) {
   std::vector<Action> actions{put_command(due.row)};
-  if (!due.needs_sweep || !has_source) return actions;
-  actions.push_back(put_recovery(view, due.row, due.lost_since));
+  if (due.needs_sweep && has_source) actions.push_back(put_recovery(view, due.row, due.lost_since));
   return actions;
 }
 
@@ -314,8 +313,7 @@ std::optional<CommandRow> verification_of(const record::StateReader& view,
 std::vector<Action> prepare_adapter(const record::StateReader& view,
                                     const AdapterDefinition& definition, WallTime now) {
   std::vector<Action> actions = path_changes(view, definition, now);
-  if (const auto noted = note_take_over(view, definition, now); !noted.empty())
-    actions.insert(actions.end(), noted.begin(), noted.end());
+  actions.append_range(note_take_over(view, definition, now));
   // If the actions already request the full resync because of a take-over, nothing is left to add.
   if (std::ranges::count(actions, definition.name + "/" + sweep_id, &Action::key) != 0)
     return actions;
@@ -406,17 +404,11 @@ std::vector<Action> name_lost_period(const record::StateReader& view, const Comm
                                      WallTime now) {
   const bool is_restore = sweep.asked_by == "restore";
   if (!is_restore && has_peers_messages(view, sweep.adapter)) return {};
-  const std::string since = lost_since(sweep), until = time_text(now);
-  const std::string detail =
-      is_restore ? fmt::format(
-                       "the adapter cannot read the messages again that arrived between {} and the "
-                       "restore before {}. Have the sender repeat them",
-                       since, until)
-                 : fmt::format(
-                       "the adapter cannot read the messages again that arrived between {} and the "
-                       "take-over before {}. If the other region does not return, have the sender "
-                       "repeat them",
-                       since, until);
+  const std::string detail = fmt::format(
+      "the adapter cannot read the messages again that arrived between {} and the {} before {}. {} "
+      "the sender repeat them",
+      lost_since(sweep), is_restore ? "restore" : "take-over", time_text(now),
+      is_restore ? "Have" : "If the other region does not return, have");
   std::vector<Notice> notices;
   for (const Value& type : json::items_at(sweep.progress, "left_types"))
     notices.push_back({is_restore ? lost_period : unsent_period, type.text(), detail});

@@ -16,10 +16,9 @@ Result<bool> remove_rows_of_version_five(cluster::Port& port) {
   {
     TRY_ASSIGN(const auto view, port.view());
     for (const std::string_view prefix : {beginning_prefix, std::string_view{item_factors_prefix}})
-      view->scan_records(
-          hub::states, prefix, "", [&](std::string_view key, const record::Record& row) {
-            if (!row.tombstone)
-              command.actions.push_back(record::remove_action(hub::states, std::string{key}));
+      record::scan_rows(
+          *view, hub::states, std::string{prefix}, [&](std::string_view key, const json::Value&) {
+            command.actions.push_back(record::remove_action(hub::states, std::string{key}));
             return command.actions.size() < commit_actions_max;
           });
   }

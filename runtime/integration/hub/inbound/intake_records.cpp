@@ -53,11 +53,11 @@ namespace {
 // produced the stored record.
 bool is_current_state(const AdapterDefinition& definition, const Incoming& incoming,
                       const Mapping& mapping, const Value& stored) {
-  const Value* origin = stored.find(origin_member);
+  const Value origin = origin_in(stored);
   const bool is_polled = is_state_version(incoming.message.version) ||
                          (only_polls(definition) && definition.settings.find("webhook") == nullptr);
-  return is_polled && !incoming.letter && origin != nullptr &&
-         text_of(*origin, "id") == incoming.message.id && is_from_mapping(*origin, mapping);
+  return is_polled && !incoming.letter && text_of(origin, "id") == incoming.message.id &&
+         is_from_mapping(origin, mapping);
 }
 
 // Returns whether the message may carry current data. Backfills and replays are expected to bring

@@ -29,10 +29,8 @@ using Arrival = std::pair<std::string, record::Revision>;
 // created.
 std::optional<Arrival> arrival_of(const record::StateReader& view, const std::string& adapter,
                                   const Value& message) {
-  InboxRow name;
+  InboxRow name = identity_in(message);
   name.adapter = adapter;
-  name.id = text_of(message, "id");
-  name.version = text_of(message, "version");
   std::optional<Arrival> arrival;
   const auto examine = [&](std::string_view, const record::Record& stored) {
     const Value row = json::parse(stored.value.view()).value_or(Value{});

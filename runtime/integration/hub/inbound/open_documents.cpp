@@ -73,14 +73,13 @@ void OpenDocuments::begin_round() {
 std::set<std::string> OpenDocuments::next_ids(const record::StateReader& view) {
   Selection& selection = selections_.front();
   type_ = selection.type;
-  const std::string label = parts_.definition.source->types.at(type_)->name() + "@";
+  const Mapping& mapping = *parts_.definition.source->types.at(type_);
   std::set<std::string> ids;
   std::size_t examined = 0;
   const auto visit = [&](std::string_view key, const Value& value, const record::Record&) {
     const Value origin = origin_in(value);
     const std::string id = text_of(origin, "id");
-    if (id.starts_with(type_ + "/") && text_of(origin, "mapping").starts_with(label))
-      ids.insert(id);
+    if (id.starts_with(type_ + "/") && is_from_mapping(origin, mapping)) ids.insert(id);
     if (ids.size() < open_documents_per_page && ++examined < open_records_examined_max) return true;
     selection.after = key;
     return false;

@@ -189,7 +189,6 @@ Result<void> note_first_readings(cluster::Port& port, const AdapterEpoch& epoch,
                                                   {"session", Value::string(message.id)}}))});
   }
   view.reset();
-  if (groups.empty()) return {};
   TRY(commit_groups(port, epoch, std::move(groups)));
   return {};
 }

@@ -52,16 +52,6 @@ Action put_digest(const InboxRow& message) {
                     row);
 }
 
-InboxRow identity_in(const Value& row) {
-  InboxRow message;
-  message.adapter = text_of(row, "adapter");
-  message.id = text_of(row, "id");
-  message.version = text_of(row, "version");
-  message.type = text_of(row, "type");
-  message.topic = text_of(row, "topic");
-  return message;
-}
-
 // Returns whether this message, with this body, has a dead letter in any state. Dead letters never
 // expire, so they prove that a message was received even if no other trace of it remains.
 bool has_dead_letter(const record::StateReader& view, const InboxRow& message,

@@ -2,6 +2,7 @@
 
 #include "runtime/integration/canonical/lattice.hpp"
 #include "runtime/integration/canonical/origin.hpp"
+#include "runtime/integration/hub/authors.hpp"
 #include "runtime/integration/hub/collections.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/mapping/names.hpp"
@@ -26,16 +27,9 @@ bool is_older_than_removal(const record::StateReader& view, const MappedRecord& 
   if (const auto noted = find_value(view, hub::removals, removal_key(mapped));
       noted && is_older(*noted))
     return true;
-  const auto gone = view.find_record(mapped.collection, mapped.key);
-  if (!gone || !gone->tombstone) return false;
-  bool found = false;
-  view.scan_history(mapped.collection, mapped.key, gone->revision - 1,
-                    [&](const record::Record& last) {
-                      const auto value = json::parse(last.value.view());
-                      found = !last.tombstone && value && is_older(*value);
-                      return false;
-                    });
-  return found;
+  const auto gone = version_at(view, mapped.collection, mapped.key);
+  const auto last = gone && gone->record.tombstone ? version_before(view, *gone) : std::nullopt;
+  return last && !last->record.tombstone && is_older(last->value());
 }
 
 std::optional<record::Action> note_removal(const std::string& adapter, const MappedRecord& mapped,

@@ -383,8 +383,7 @@ Result<Step> Source::fetch() {
     // is cleared by the first fetch that leaves nothing unread.
     memory_.is_reset = memory_.is_reset && (more || !unreadable.empty());
     TRY_ASSIGN(const auto view, port_.view());
-    for (Action& action : save_memory(*view, epoch_.adapter, memory_))
-      with.push_back(std::move(action));
+    with.append_range(save_memory(*view, epoch_.adapter, memory_));
   }
   // The value that the duplicate counter will have if every message of this page is a duplicate.
   const std::uint64_t if_all_known = intake_.counts().duplicates + incoming.size();
@@ -469,8 +468,7 @@ Result<Step> Source::trim() {
                 record.tombstone ? Result<Value>{Value{}} : json::parse(record.value.view());
             const std::string at = value ? text_of(*value, "at") : "";
             if (!at.empty() && at < before && text_of(*value, "adapter") == epoch_.adapter)
-              for (Action& action : expire_row(trim.collection, key, *value))
-                actions.push_back(std::move(action));
+              actions.append_range(expire_row(trim.collection, key, *value));
             return ++examined < trim_examined_max && actions.size() < most;
           });
       const bool has_reached_end = examined < trim_examined_max && actions.size() < most;
@@ -479,8 +477,7 @@ Result<Step> Source::trim() {
     if (actions.empty()) return Step::idle;
     // `memory_` is stored in the same commit. Without that row, memory_of() would conclude from the
     // missing inbox rows that an earlier release had expired them without keeping a trace.
-    for (Action& action : save_memory(*view, epoch_.adapter, memory_))
-      actions.push_back(std::move(action));
+    actions.append_range(save_memory(*view, epoch_.adapter, memory_));
   }
   return commit_actions(port_, epoch_, std::move(actions));
 }

@@ -73,8 +73,7 @@ void stop_step(const record::StateReader& view, record::Command& command, Effect
   record::add_patch(command, hub::effects, effect_key(step.adapter, step.key), patch,
                     to_string(step.state));
   step.state = state;
-  for (record::Action& action : result_changes(view, step, now))
-    command.actions.push_back(std::move(action));
+  command.actions.append_range(result_changes(view, step, now));
 }
 
 void discard_step(const record::StateReader& view, record::Command& command, const EffectRow& step,

@@ -124,10 +124,8 @@ std::string letter_key(std::string_view adapter, std::string_view direction, std
 }
 
 std::optional<LetterRow> find_letter(const record::StateReader& view, std::string_view key) {
-  const auto value = record::find_value(view, hub::letters, key);
-  auto row = value ? letter_row(*value) : Result<LetterRow>{fail(Errc::not_found, "")};
-  if (!row) return std::nullopt;
-  return *std::move(row);
+  auto row = letter_row(record::find_value(view, hub::letters, key).value_or(Value{}));
+  return row ? std::optional{*std::move(row)} : std::nullopt;
 }
 
 Value letter_patch(LetterState state, const std::string& now) {

@@ -100,6 +100,10 @@ std::string ExportChange::record_name() const {
   return plan.version.collection + "/" + plan.version.key;
 }
 
+ExportReport ExportChange::dead_letter(fmt::format_string<std::string> reason) const {
+  return {ExportReport::Kind::letter, fmt::format(reason, record_name())};
+}
+
 std::string ExportChange::report_key() const {
   return letter_key(plan.adapter, "export", record_name() + "@held/" + plan.mapping.name());
 }
@@ -311,11 +315,9 @@ std::optional<ExportReport> ExportChange::check_output(
   const Value job = plan.version.value();
   if (now.effects.empty()) {
     if (is_above_zero(job, "good")) return std::nullopt;
-    ExportReport lost{
-        ExportReport::Kind::letter,
-        fmt::format("the output of {} was sent, but has since been corrected to 0, which the "
-                    "mapping skips. Correct it in the external system",
-                    record_name())};
+    ExportReport lost = dead_letter(
+        "the output of {} was sent, but has since been corrected to 0, which the mapping skips. "
+        "Correct it in the external system");
     if (has_open_letter() && text_of(report_row(), "reason") == lost.reason) return lost;
     if (follows_before() && is_above_zero(before->value(), "good") &&
         std::ranges::any_of(map_before().effects,
@@ -332,11 +334,9 @@ std::optional<ExportReport> ExportChange::check_output(
       text_of(job, "status") != "planned" || is_replayed() || receiver_holds(now) ||
       !(has_open_letter() || last_version(was_released, true)))
     return std::nullopt;
-  return ExportReport{
-      ExportReport::Kind::letter,
-      fmt::format("the output of {} was not sent, because the order has been taken back. To start "
-                  "the order and post its output, release it again or replay the dead letter",
-                  record_name())};
+  return dead_letter(
+      "the output of {} was not sent, because the order has been taken back. To start the order "
+      "and post its output, release it again or replay the dead letter");
 }
 
 bool ExportChange::is_derived() const {
@@ -347,11 +347,9 @@ bool ExportChange::is_derived() const {
 ExportReport ExportChange::unsent_withdrawal() const {
   if (MUTANT(rule_cancellation_unreported)) return {};
   if (is_cleanup(plan.view, plan.version)) return {ExportReport::Kind::unchanged};
-  return {
-      ExportReport::Kind::letter,
-      fmt::format("{} was sent, but it or a part of it has since been cancelled, deleted or "
-                  "reassigned. The mapping cannot withdraw it. Correct it in the external system",
-                  record_name())};
+  return dead_letter(
+      "{} was sent, but it or a part of it has since been cancelled, deleted or reassigned. The "
+      "mapping cannot withdraw it. Correct it in the external system");
 }
 
 // The reason includes the record's version number, so that a further change is reported even if an
@@ -372,27 +370,23 @@ ExportReport ExportChange::unsent_booking(const Mapped& mapped) const {
 }
 
 ExportReport ExportChange::unsent_old_booking() const {
-  return {ExportReport::Kind::letter,
-          fmt::format("{} was not sent, because it is an earlier booking that the export has "
-                      "skipped. If the external system lacks it, replay this dead letter. "
-                      "Otherwise, discard it",
-                      record_name())};
+  return dead_letter(
+      "{} was not sent, because it is an earlier booking that the export has skipped. If the "
+      "external system lacks it, replay this dead letter. Otherwise, discard it");
 }
 
 ExportReport ExportChange::unsent_rest() const {
-  return {ExportReport::Kind::letter,
-          fmt::format("{} was not sent, because its work had begun before the export saw it. If "
-                      "the external system has the order, discard this dead letter. If it knows "
-                      "only what has been done, replay the dead letter to send the whole order",
-                      record_name())};
+  return dead_letter(
+      "{} was not sent, because its work had begun before the export saw it. If the external "
+      "system has the order, discard this dead letter. If it knows only what has been done, replay "
+      "the dead letter to send the whole order");
 }
 
 ExportReport ExportChange::unsent_move() const {
-  return {ExportReport::Kind::letter,
-          fmt::format("{} was not moved to its new topic, because it has output or the mapping "
-                      "cannot withdraw it. Make sure that the old line stops, and that the new "
-                      "line makes only the rest. Then replay this dead letter",
-                      record_name())};
+  return dead_letter(
+      "{} was not moved to its new topic, because it has output or the mapping cannot withdraw it. "
+      "Make sure that the old line stops, and that the new line makes only the rest. Then replay "
+      "this dead letter");
 }
 
 ExportReport ExportChange::waiting_for(const std::string& obstacle) const {

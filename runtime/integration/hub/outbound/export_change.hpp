@@ -14,6 +14,8 @@
 #include <optional>
 #include <string>
 
+#include <fmt/format.h>
+
 #include "runtime/integration/hub/definition.hpp"
 #include "runtime/integration/hub/outbound/export_plan.hpp"
 
@@ -122,6 +124,8 @@ class ExportChange {
 
   // Returns "<collection>/<key>".
   std::string record_name() const;
+  // Returns a dead letter with this reason, in which "{}" stands for record_name().
+  ExportReport dead_letter(fmt::format_string<std::string> reason) const;
   // Returns the dead letter for a sent record that was cancelled, but that the mapping cannot
   // withdraw. Cleaning up a finished document causes none.
   ExportReport unsent_withdrawal() const;

@@ -98,8 +98,7 @@ Exporter::Exporter(const AdapterDefinition& definition, AdapterEpoch epoch, clus
       letters_{epoch_.adapter, {hub::letters}} {}
 
 bool Exporter::exports(std::string_view collection) const {
-  return std::any_of(definition_.exports.begin(), definition_.exports.end(),
-                     [&](const ExportDefinition& one) { return one.collection == collection; });
+  return std::ranges::contains(definition_.exports, collection, &ExportDefinition::collection);
 }
 
 Result<void> Exporter::load() {
@@ -214,16 +213,10 @@ void Exporter::take(const record::StateReader& view, const Change& change,
   if (exports(change.version.collection) && !corrects_finished_document(view, change.version))
     plan(view, change, actions);
   const RecordVersion& version = change.version;
-  // A purge does not change derived fields. Only the record's rows in `hub-references` are removed.
-  Followers of_purge;
-  const bool is_purged =
-      is_purged_at(view, version.collection, version.key, version.record.revision);
   add_followers(
       view, version.collection, version.key, version.record,
-      [this](std::string_view collection) { return exports(collection); },
-      is_purged ? of_purge : followers,
+      [this](std::string_view collection) { return exports(collection); }, followers,
       change.only_added || change.after == Change::After::same_version);
-  followers.references.merge(of_purge.references);
 }
 
 // Handles an operation that arrives from a region that has returned after a take-over. That region

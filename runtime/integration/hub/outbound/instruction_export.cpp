@@ -232,16 +232,14 @@ class InstructionExport {
     const bool is_open = now_.status() == "dispatched" || now_.status() == "running";
     if (previous_ && is_open && previous_->mapping.is_selected() &&
         now_.amount("quantity") > std::max(previous_->amount("quantity"), now_.amount("good")))
-      return {Kind::letter,
-              fmt::format("the higher quantity of {} was not sent, because a final report has "
-                          "ended the order. To send it, remove 'state' from that report",
-                          change_.record_name())};
+      return change_.dead_letter(
+          "the higher quantity of {} was not sent, because a final report has ended the order. To "
+          "send it, remove 'state' from that report");
     if (previous_ && now_.amount("good") != previous_->amount("good") && reads_by_name("good") &&
         !reads_by_name("action"))
-      return {Kind::letter,
-              fmt::format("the final output of {} was not sent. Make the mapping read /finished, "
-                          "and replay the dead letter",
-                          change_.record_name())};
+      return change_.dead_letter(
+          "the final output of {} was not sent. Make the mapping read /finished, and replay the "
+          "dead letter");
     const bool stays = change_.has_open_letter() && (is_open || reads_by_name("good"));
     return {stays ? Kind::unchanged : Kind::none};
   }
@@ -404,10 +402,9 @@ class InstructionExport {
     if (auto report = withdraw_after_filter_change()) return *std::move(report);
     if (now_.mapping.skips_own_order() && change_.definition.kind == "edi" &&
         due_of(plan_.version.collection, plan_.version.value()) == Due::start)
-      return {Kind::letter,
-              fmt::format("{} was not sent, although its order came from this partner. Add the "
-                          "order's customer to 'where' in the export, and replay the dead letter",
-                          change_.record_name())};
+      return change_.dead_letter(
+          "{} was not sent, although its order came from this partner. Add the order's customer to "
+          "'where' in the export, and replay the dead letter");
     // No supplier would ever get such an order. Other documents may rightly have no party.
     if (now_.mapping.lacks_party() && plan_.version.collection == "purchase_orders" &&
         (!change_.has_open_letter() || change_.is_waiting()) &&
@@ -544,14 +541,12 @@ class InstructionExport {
         now_.obstacle.empty() ? change_.number_clash(now_.mapped) : now_.obstacle;
     if (!obstacle.empty()) return change_.waiting_for(obstacle);
     if (is_delivery_ && has_shifted_keys())
-      return {Kind::letter,
-              fmt::format("{} names another first order since it was sent, so the change was "
-                          "not sent. Compare it with the external system",
-                          change_.record_name())};
+      return change_.dead_letter(
+          "{} names another first order since it was sent, so the change was not sent. Compare it "
+          "with the external system");
     if (is_delivery_ && change_.has_late_step(now_.mapped))
-      return {Kind::letter, fmt::format("{} has new lines since it was sent. Correct it in the "
-                                        "external system",
-                                        change_.record_name())};
+      return change_.dead_letter(
+          "{} has new lines since it was sent. Correct it in the external system");
     const ExportPlan plan = plan_.with(now_.mapping);
     if (change_.books_again(plan, now_.mapped)) return change_.unsent_booking(now_.mapped);
     Mapped operations = now_.mapped;

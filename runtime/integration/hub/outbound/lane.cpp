@@ -348,8 +348,7 @@ Result<Step> Lane::pass_heartbeat() {
     breaker_.failed(port_.monotonic());
     trouble_ = to_string(answered.error());
   } else if (can_ask && breaker_.state(now) != Breaker::State::closed) {
-    breaker_.succeeded();
-    trouble_.clear();
+    call_succeeded();
   }
   // If the adapter has no probe, only a real call can close the circuit breaker.
   if (breaker_.state(now) != Breaker::State::closed || (!answered && can_ask)) {

@@ -126,8 +126,7 @@ Result<void> Lane::call_or_look_up(Waiting& waiting, ActionGroups& after) {
   if (const auto result = std::exchange(waiting.result, std::nullopt)) {
     TRY_ASSIGN(const auto view, port_.view());
     const bool is_looked_up = lacks_response && result->state == EffectState::acknowledged;
-    for (Action& action : result_changes(*view, *result, time_text(port_.wall()), is_looked_up))
-      own.push_back(std::move(action));
+    own.append_range(result_changes(*view, *result, time_text(port_.wall()), is_looked_up));
   }
   if (!own.empty()) after.push_back(std::move(own));
   return {};

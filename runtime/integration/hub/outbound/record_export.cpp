@@ -320,11 +320,9 @@ class RecordExport {
   // Reports a record that is not sent because it is not a JSON object.
   ExportReport hold_value(const Mapped& mapped) const {
     if (change_.before && earlier_value() == value_ && is_old(mapped)) return {Kind::unchanged};
-    return {
-        Kind::letter,
-        fmt::format("the content of {} was not sent, because it is not a JSON object. Put it in "
-                    "an object, or set input = \"instruction\" and map /value",
-                    change_.record_name())};
+    return change_.dead_letter(
+        "the content of {} was not sent, because it is not a JSON object. Put it in an object, or "
+        "set input = \"instruction\" and map /value");
   }
 
   // Sends a shipment or receipt, unless LineCheck finds a fault in its lines. A missing order or
@@ -363,11 +361,9 @@ class RecordExport {
     if (is_known && !(had_left && has_other_lines(*mapped, earlier))) return {};
     // Its departure was skipped on purpose, such as by `since`.
     if (had_left && !is_known) return {Kind::unchanged};
-    return {
-        Kind::letter,
-        fmt::format("{} is delivered, but the mapping sends it only in the status 'shipped', "
-                    "so the external system lacks its lines. A replay of its dead letter sends it",
-                    change_.record_name())};
+    return change_.dead_letter(
+        "{} is delivered, but the mapping sends it only in the status 'shipped', so the external "
+        "system lacks its lines. A replay of its dead letter sends it");
   }
 
   // Returns whether using the lines of the `earlier` value would change the documents in `mapped`.

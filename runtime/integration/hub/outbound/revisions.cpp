@@ -114,9 +114,7 @@ std::uint64_t newest_revision(const ExportPlan& plan, const std::string& key, st
 // case, so that only an object that was sent gets a withdrawal.
 bool may_be_first(const ExportPlan& plan, const MappedEffect& effect) {
   const auto first = plan.map(plan.version, 1);
-  return !first || std::ranges::any_of(first->effects, [&effect](const MappedEffect& one) {
-    return one.key == effect.key;
-  });
+  return !first || std::ranges::contains(first->effects, effect.key, &MappedEffect::key);
 }
 
 // Returns the hash that identifies a revision's content. It covers the type and the document, which
