@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/adapters/mqtt/arrivals.hpp"
+#include "actors/adapters/mqtt/counters.hpp"
 #include "actors/adapters/mqtt/production.hpp"
 #include "actors/adapters/mqtt/sparkplug_host.hpp"
 #include "actors/adapters/mqtt/sparkplug_payload.hpp"
@@ -36,7 +37,10 @@ int check_events(const std::vector<SparkplugEvent>& events, const SparkplugHost&
     born = born || event.kind == SparkplugEvent::Kind::birth;
     ASSERT(born);
     ASSERT(event.session == host.sessions().at("p/e"));
-    for (const auto& message : messages_of(event, rules(), "equipment")) {
+    Counted counted = Counters{rules(), {}, {}}.on_event(event);
+    if (event.kind != SparkplugEvent::Kind::data)
+      counted.messages.push_back({equipment_of(event, "equipment"), {}});
+    for (const auto& [message, change] : counted.messages) {
       ASSERT(!message.id.empty());
       ASSERT(json::parse(message.body).has_value());
       ++messages;

@@ -7,6 +7,7 @@
 #include "actors/adapters/mqtt/counter_series.hpp"
 #include "runtime/base/checksum.hpp"
 #include "runtime/base/ids.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/integration/position_extension.hpp"
 
 namespace mainstay::adapters::mqtt {
@@ -44,10 +45,8 @@ void forget_idle_series(SeriesStates& series, std::vector<std::string>* unsaved)
   std::size_t bytes = 0;
   std::multimap<std::uint64_t, std::pair<std::string, std::size_t>> by_time;
   for (const auto& [name, state] : series) {
-    std::uint64_t time = 0;
-    number_of(state.find("time"), time);
     const std::size_t size = name.size() + json::to_text(state).size();
-    by_time.emplace(time, std::pair{name, size});
+    by_time.emplace(json::number_at(state, "time"), std::pair{name, size});
     bytes += size;
   }
   for (auto oldest = by_time.begin(); bytes > series_bytes_max; ++oldest) {

@@ -1,5 +1,7 @@
 #include "actors/adapters/mqtt/counter_doubts.hpp"
 
+#include <algorithm>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -32,9 +34,7 @@ integration::RawMessage doubt_message(std::string id, std::string reason) {
 
 std::string name_of_rule(const std::vector<CounterRule>& rules, std::size_t number) {
   const std::string& type = rules[number].type;
-  std::size_t before = 0;
-  for (std::size_t other = 0; other < number; ++other)
-    if (rules[other].type == type) ++before;
+  const auto before = std::ranges::count(std::span{rules}.first(number), type, &CounterRule::type);
   return before == 0 ? type : fmt::format("{}#{}", type, before + 1);
 }
 

@@ -1,5 +1,5 @@
 // For each rule, count() reduces an event to the rule's metrics, add_up() replaces the readings
-// with totals, and messages_of() (production.hpp) builds the message. A CounterSeries remembers one
+// with totals, and counters_of() (production.hpp) builds the message. A CounterSeries remembers one
 // machine's counters, and yields the offset for each total.
 //
 // The terms are:
@@ -164,7 +164,7 @@ std::string order_by(const integration::Mapping& mapping, SparkplugEvent event,
   const auto mapped_with = [&](std::uint64_t count) -> Result<integration::Mapped> {
     for (const auto& [member, metric] : rule.counters)
       event.metrics[metric] = json::Value::number(count);
-    const integration::RawMessage message = messages_of(event, {rule}, "").at(0);
+    const integration::RawMessage message = counters_of(event, rule);
     TRY_ASSIGN(const json::Value document, json::parse(message.body));
     return mapping.apply(document, {"mqtt", message.id, message.version, "2026-01-01T00:00:00Z"});
   };
@@ -211,7 +211,7 @@ std::string label_of(const SparkplugEvent& event, const CounterRule& rule) {
 // different versions.
 integration::RawMessage message_of(const SparkplugEvent& event, const CounterRule& rule,
                                    const std::string& rule_name) {
-  integration::RawMessage message = std::move(messages_of(event, {rule}, "").at(0));
+  integration::RawMessage message = counters_of(event, rule);
   message.version += rule_name.substr(rule.type.size());
   return message;
 }
@@ -439,6 +439,7 @@ void Counters::count(const SparkplugEvent& whole, std::size_t rule_number, Count
   if (!is_birth && !has_changed(event, rule.counters) && !has_changed(event, rule.context)) return;
   const std::string rule_name = name_of_rule(rules_, rule_number);
   const std::string name = rule_name + " " + event.path;
+  // Historical values may lack their order or session, which is never guessed.
   if (!event.unknown.empty() || !(event.session_known || event.metrics.contains(rule.session))) {
     if (may_lack(name, readings_of(event, rule)))
       counted.doubts.push_back(doubt_message(

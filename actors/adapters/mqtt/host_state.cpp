@@ -1,11 +1,10 @@
 #include "actors/adapters/mqtt/host_state.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
-#include "runtime/base/json.hpp"
+#include "runtime/base/json_members.hpp"
 
 namespace mainstay::adapters::mqtt {
 
@@ -34,14 +33,10 @@ MqttMessage HostState::offline(std::uint64_t now_ms) const {
 }
 
 bool HostState::contradicted_by(const std::string& payload) {
-  const auto state = json::parse(payload);
-  const json::Value* time = state ? json::find(*state, "/timestamp") : nullptr;
-  std::uint64_t time_ms = 0;
-  if (time != nullptr && time->is(json::Type::number))
-    std::from_chars(time->text().data(), time->text().data() + time->text().size(), time_ms);
+  const json::Value state = json::parse(payload).value_or(json::Value{});
+  const std::uint64_t time_ms = json::number_at(state, "timestamp");
   if (time_ms <= time_ms_max) heard_ms_ = std::max(heard_ms_, time_ms);
-  const json::Value* online = state ? json::find(*state, "/online") : nullptr;
-  return online == nullptr || !(*online == json::Value::boolean(true));
+  return !json::flag_at(state, "online");
 }
 
 }  // namespace mainstay::adapters::mqtt

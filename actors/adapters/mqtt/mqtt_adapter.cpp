@@ -333,8 +333,8 @@ void MqttAdapter::take_sparkplug(const SparkplugTopic& topic, const std::string&
     return;
   }
   for (const SparkplugEvent& event : host_->on_message(topic, *payload)) {
-    for (RawMessage& message : messages_of(event, {}, settings_.equipment))
-      arrivals_.add(std::move(message));
+    if (event.kind != SparkplugEvent::Kind::data && !settings_.equipment.empty())
+      arrivals_.add(equipment_of(event, settings_.equipment));
     Counted counted = counters_->on_event(event);
     for (auto& [message, change] : counted.messages)
       arrivals_.add(std::move(message), {}, std::move(change));
@@ -414,8 +414,7 @@ Result<void> MqttAdapter::acknowledge(const std::string& position) {
   // Drops the acknowledgements if too many could not be published. The senders will repeat their
   // reports.
   if (to_publish_.size() >= settings_.unacknowledged_max) to_publish_.clear();
-  std::vector<Acknowledgement> more = arrivals_.acknowledge(upto, truncated_);
-  std::move(more.begin(), more.end(), std::back_inserter(to_publish_));
+  to_publish_.append_range(arrivals_.acknowledge(upto, truncated_));
   return publish_acknowledgements();
 }
 
@@ -433,8 +432,7 @@ Result<void> MqttAdapter::publish_acknowledgements() {
     sent.push_back(message);
   }
   const bool all = reports_->run(sys::monotonic_now() + settings_.answer_timeout, [this, &sent] {
-    return std::all_of(sent.begin(), sent.end(),
-                       [this](int message) { return reports_->delivered(message); });
+    return std::ranges::all_of(sent, [this](int message) { return reports_->delivered(message); });
   });
   if (!all)
     return fail(Errc::unavailable,
@@ -454,8 +452,7 @@ Result<void> MqttAdapter::open_calls() {
     for (const ListRule& rule : settings_.lists) options.subscriptions.push_back(rule.answer_topic);
     calls_ = std::make_unique<MqttLink>(std::move(options));
   }
-  TRY_ASSIGN(const bool is_new, calls_->connect());
-  static_cast<void>(is_new);
+  TRY(calls_->connect());
   // Detects a connection that broke while it was idle, before a request depends on it.
   calls_->receive_more();
   if (!calls_->connected()) TRY(calls_->connect());
@@ -467,8 +464,7 @@ Result<json::Value> MqttAdapter::ask(const std::string& topic, const std::string
                                      const std::string& answer_topic, const std::string& name,
                                      const std::string& value, bool& published, bool is_query) {
   TRY(open_calls());
-  TRY_ASSIGN(const int sent, calls_->publish(topic, question));
-  static_cast<void>(sent);
+  TRY(calls_->publish(topic, question));
   published = true;
   std::optional<json::Value> answer;
   const Millis wait =
@@ -550,8 +546,7 @@ Result<std::optional<json::Value>> MqttAdapter::lookup(const Effect& effect) {
 // --- Reconciliation ---
 
 Result<ObservedPage> MqttAdapter::observe(const std::string& kind, const std::string& after) {
-  const auto rule = std::find_if(settings_.lists.begin(), settings_.lists.end(),
-                                 [&kind](const ListRule& list) { return list.kind == kind; });
+  const auto rule = std::ranges::find(settings_.lists, kind, &ListRule::kind);
   if (rule == settings_.lists.end())
     return fail(
         Errc::invalid_argument,

@@ -1,8 +1,7 @@
 #include "actors/adapters/mqtt/mqtt_settings.hpp"
 
-#include <filesystem>
-
 #include "actors/adapters/common/settings.hpp"
+#include "actors/adapters/web/transport.hpp"
 #include "runtime/base/json.hpp"
 #include "runtime/integration/hub/missing_declarations.hpp"
 #include "runtime/sys/file.hpp"
@@ -91,11 +90,6 @@ ListRule read_list(Settings& from) {
   return rule;
 }
 
-std::string file_path(Settings& from, std::string_view name, const std::string& directory) {
-  const std::string path = from.text(name, "");
-  return path.empty() ? path : (std::filesystem::path{directory} / path).string();
-}
-
 Result<void> read_password(LinkOptions& link, const std::string& path) {
   if (path.empty()) return {};
   TRY_ASSIGN(std::string text, sys::read_text_file(path, password_bytes_max));
@@ -114,10 +108,10 @@ Result<MqttSettings> read_settings(const integration::AdapterContext& context) {
   link.host = from.required_text("host");
   link.port = static_cast<int>(from.integer("port", 1883, 1, 65535));
   link.username = from.text("username", "");
-  const std::string password_file = file_path(from, "password_file", context.directory);
-  link.ca_file = file_path(from, "ca_file", context.directory);
-  link.certificate_file = file_path(from, "certificate_file", context.directory);
-  link.key_file = file_path(from, "key_file", context.directory);
+  const std::string password_file = take_file(from, context.directory, "password_file");
+  link.ca_file = take_file(from, context.directory, "ca_file");
+  link.certificate_file = take_file(from, context.directory, "certificate_file");
+  link.key_file = take_file(from, context.directory, "key_file");
   if (link.certificate_file.empty() != link.key_file.empty())
     from.wrong("key_file", "'key_file' and 'certificate_file' must be set together");
   const bool has_login = !(link.username + password_file + link.certificate_file).empty();

@@ -18,11 +18,6 @@ const json::Value* metric_of(const SparkplugEvent& event, const std::string& nam
   return found == event.metrics.end() ? nullptr : &found->second;
 }
 
-bool any_changed(const SparkplugEvent& event, const Names& names) {
-  return std::any_of(names.begin(), names.end(),
-                     [&event](const auto& name) { return event.changed.contains(name.second); });
-}
-
 // Returns the value of the rule's session metric if there is one, and otherwise the edge node's
 // session.
 std::string session_of(const SparkplugEvent& event, const CounterRule& rule) {
@@ -30,27 +25,15 @@ std::string session_of(const SparkplugEvent& event, const CounterRule& rule) {
   return own == nullptr ? to_string(event.session) : json::canonical_text(*own);
 }
 
-// Returns false if the event lacks a value that the rule needs. That happens with historical
-// values, which a node sends late. Counts are never assigned to an order or a session by guessing.
-bool knows_all(const SparkplugEvent& event, const CounterRule& rule) {
-  for (const Names* names : {&rule.counters, &rule.context})
-    for (const auto& [member, metric] : *names)
-      if (event.unknown.contains(metric)) return false;
-  if (event.unknown.contains(rule.session)) return false;
-  return event.session_known ||
-         (!rule.session.empty() && metric_of(event, rule.session) != nullptr);
+std::string scalar_at(const json::Value& document, const std::string& pointer) {
+  const json::Value* value = json::find(document, pointer);
+  if (value == nullptr) return "";
+  return value->is(json::Type::string) || value->is(json::Type::number) ? value->text() : "";
 }
 
-std::optional<RawMessage> counters_of(const SparkplugEvent& event, const CounterRule& rule) {
-  const bool has_all =
-      std::all_of(rule.counters.begin(), rule.counters.end(), [&event](const auto& counter) {
-        const json::Value* value = metric_of(event, counter.second);
-        return value != nullptr && value->is(json::Type::number);
-      });
-  const bool is_news = event.kind == SparkplugEvent::Kind::birth ||
-                       any_changed(event, rule.counters) || any_changed(event, rule.context);
-  if (!has_all || !is_news || event.kind == SparkplugEvent::Kind::death || !knows_all(event, rule))
-    return std::nullopt;
+}  // namespace
+
+RawMessage counters_of(const SparkplugEvent& event, const CounterRule& rule) {
   const std::string session = session_of(event, rule);
   json::Value document = json::Value::object();
   document.set("device", json::Value::string(event.path));
@@ -89,25 +72,6 @@ RawMessage equipment_of(const SparkplugEvent& event, const std::string& type) {
           .body = json::to_text(document)};
 }
 
-std::string scalar_at(const json::Value& document, const std::string& pointer) {
-  const json::Value* value = json::find(document, pointer);
-  if (value == nullptr) return "";
-  return value->is(json::Type::string) || value->is(json::Type::number) ? value->text() : "";
-}
-
-}  // namespace
-
-std::vector<RawMessage> messages_of(const SparkplugEvent& event,
-                                    const std::vector<CounterRule>& rules,
-                                    const std::string& equipment_type) {
-  std::vector<RawMessage> messages;
-  if (event.kind != SparkplugEvent::Kind::data && !equipment_type.empty())
-    messages.push_back(equipment_of(event, equipment_type));
-  for (const CounterRule& rule : rules)
-    if (auto message = counters_of(event, rule)) messages.push_back(std::move(*message));
-  return messages;
-}
-
 RawMessage report_of(const ReportRule& rule, std::string payload) {
   RawMessage message;
   message.type = rule.type;
@@ -129,7 +93,7 @@ void set_unreadable_body(RawMessage& message, std::string_view bytes) {
   const auto is_plain = [](unsigned char c) {
     return (c >= 0x20 && c < 0x7F) || c == '\n' || c == '\t';
   };
-  const bool plain = std::all_of(bytes.begin(), bytes.end(), is_plain);
+  const bool plain = std::ranges::all_of(bytes, is_plain);
   message.content_type = plain ? "text/plain" : "application/octet-stream; encoding=hex";
   message.body.clear();
   if (plain)

@@ -3,24 +3,22 @@
 // Outbound, they are Sparkplug commands.
 #pragma once
 
-#include <vector>
-
 #include "actors/adapters/mqtt/mqtt_settings.hpp"
 #include "actors/adapters/mqtt/sparkplug_host.hpp"
 #include "runtime/integration/adapter.hpp"
 
 namespace mainstay::adapters::mqtt {
 
-// Returns the hub messages for an event. There is one for each matching counter rule, and one of
-// `equipment_type` for a birth or death, unless that type is "".
+// Returns the message for a birth or death.
+integration::RawMessage equipment_of(const SparkplugEvent& event, const std::string& type);
+
+// Returns the message for an event that has all values of the rule.
 //
 // A counter message is identified by its device, its session (the connection to the broker), its
 // counter values and its job. A repeated state is therefore a duplicate, and the next state makes
 // up for a lost one. The event's values are used unchanged, so Counters must first turn them into
 // totals.
-std::vector<integration::RawMessage> messages_of(const SparkplugEvent& event,
-                                                 const std::vector<CounterRule>& rules,
-                                                 const std::string& equipment_type);
+integration::RawMessage counters_of(const SparkplugEvent& event, const CounterRule& rule);
 
 // Converts a JSON report into a message. A report without an ID is named after the hash of its
 // bytes, and later becomes a dead letter.

@@ -30,8 +30,7 @@ constexpr unsigned prompt_requests_max = 5;
 constexpr int rebirth_slowdown_max = 32;
 
 std::optional<std::uint64_t> bd_seq_of(const Payload& payload) {
-  const auto metric = std::find_if(payload.metrics.begin(), payload.metrics.end(),
-                                   [](const Metric& one) { return one.name == "bdSeq"; });
+  const auto metric = std::ranges::find(payload.metrics, "bdSeq", &Metric::name);
   if (metric == payload.metrics.end()) return std::nullopt;
   if (const auto* value = std::get_if<std::uint64_t>(&metric->raw)) return *value;
   if (const auto* value = std::get_if<std::uint32_t>(&metric->raw)) return *value;
@@ -275,10 +274,8 @@ std::vector<SparkplugEvent> SparkplugHost::on_birth(const SparkplugTopic& topic,
   SparkplugEvent event = event_of(SparkplugEvent::Kind::birth, topic, payload, device);
   for (const auto& [name, known] : device.metrics) event.changed.insert(name);
   std::vector<SparkplugEvent> events{std::move(event)};
-  for (auto& more : past_events(topic, node, device, std::move(past)))
-    events.push_back(std::move(more));
-  for (auto& more : present_events(topic, payload, device, present))
-    events.push_back(std::move(more));
+  events.append_range(past_events(topic, node, device, std::move(past)));
+  events.append_range(present_events(topic, payload, device, present));
   node.devices.insert_or_assign(topic.device, std::move(device));
   return events;
 }
@@ -306,8 +303,7 @@ std::vector<SparkplugEvent> SparkplugHost::on_data(const SparkplugTopic& topic,
     (historical ? past : present).push_back({name, {type, value_of(metric->raw, type), time}});
   }
   std::vector<SparkplugEvent> events = past_events(topic, node, device, std::move(past));
-  for (auto& more : present_events(topic, payload, device, present))
-    events.push_back(std::move(more));
+  events.append_range(present_events(topic, payload, device, present));
   return events;
 }
 

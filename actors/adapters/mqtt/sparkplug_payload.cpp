@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cmath>
+#include <ranges>
 #include <utility>
 
 #include <fmt/format.h>
@@ -215,16 +216,10 @@ struct MakeValue {
 }  // namespace
 
 std::optional<SparkplugTopic> parse_topic(std::string_view topic) {
-  std::vector<std::string_view> parts;
-  // Splitting stops at six parts, which is enough to see that a topic has more than the allowed
-  // five.
-  for (std::string_view rest = topic; parts.size() < 6;) {
-    const auto slash = rest.find('/');
-    parts.push_back(rest.substr(0, slash));
-    if (slash == std::string_view::npos) break;
-    rest.remove_prefix(slash + 1);
-  }
-  if (parts[0] != "spBv1.0" || parts.size() < 4 || parts.size() > 5) return std::nullopt;
+  // Six parts are enough to see that a topic has more than the allowed five.
+  const auto parts = topic | std::views::split('/') | std::views::take(6) |
+                     std::ranges::to<std::vector<std::string>>();
+  if (parts.size() < 4 || parts.size() > 5 || parts[0] != "spBv1.0") return std::nullopt;
   SparkplugTopic parsed;
   parsed.group = parts[1];
   parsed.kind = kind_of(parts[2]);

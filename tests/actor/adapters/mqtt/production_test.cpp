@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "actors/adapters/mqtt/counters.hpp"
 #include "actors/adapters/mqtt/mqtt_adapter.hpp"
 
 namespace mainstay::adapters::mqtt {
@@ -23,45 +24,54 @@ SparkplugEvent event_of(std::uint64_t good, std::set<std::string> changed) {
 const std::vector<CounterRule> rules{
     {"production", {{"good", "Good"}, {"scrap", "Scrap"}}, {{"order", "Order"}}, ""}};
 
+// Returns the counter messages for the first event that an adapter gets.
+std::vector<integration::RawMessage> messages_of(const SparkplugEvent& event,
+                                                 const std::vector<CounterRule>& with) {
+  std::vector<integration::RawMessage> messages;
+  for (const CountedMessage& one : Counters{with, {}, {}}.on_event(event).messages)
+    messages.push_back(one.message);
+  return messages;
+}
+
 TEST(Production, CountersAreAMessageWhenTheyChange) {
-  const auto messages = messages_of(event_of(7, {"Good"}), rules, "");
+  const auto messages = messages_of(event_of(7, {"Good"}), rules);
   ASSERT_EQ(messages.size(), 1u);
   EXPECT_EQ(messages[0].id, "p/e/d#3@1000");
   EXPECT_EQ(messages[0].version, "7,1,\"M-1\"");
   EXPECT_EQ(messages[0].subject, "p/e/d");
   EXPECT_EQ(messages[0].body, R"({"device":"p/e/d","session":"3@1000","time_ms":2000,"good":7,)"
                               R"("scrap":1,"order":"M-1"})");
-  EXPECT_TRUE(messages_of(event_of(7, {"Temp"}), rules, "").empty());
+  EXPECT_TRUE(messages_of(event_of(7, {"Temp"}), rules).empty());
 }
 
 TEST(Production, ASessionOfTheDevicesOwnComesFirst) {
   auto own = rules;
   own[0].session = "Order";
-  EXPECT_EQ(messages_of(event_of(7, {"Good"}), own, "").at(0).id, "p/e/d#\"M-1\"");
+  EXPECT_EQ(messages_of(event_of(7, {"Good"}), own).at(0).id, "p/e/d#\"M-1\"");
 }
 
 TEST(Production, CountsOfThePastGoToNoOrderAndNoSessionByGuess) {
   SparkplugEvent event = event_of(7, {"Good"});
   event.unknown = {"Temp"};
-  EXPECT_EQ(messages_of(event, rules, "").size(), 1u) << "that one does not matter";
+  EXPECT_EQ(messages_of(event, rules).size(), 1u) << "that one does not matter";
   event.unknown = {"Order"};
-  EXPECT_TRUE(messages_of(event, rules, "").empty());
+  EXPECT_TRUE(messages_of(event, rules).empty());
   event.unknown.clear();
   event.session_known = false;
-  EXPECT_TRUE(messages_of(event, rules, "").empty());
+  EXPECT_TRUE(messages_of(event, rules).empty());
   auto own = rules;
   own[0].session = "Order";
-  EXPECT_EQ(messages_of(event, own, "").size(), 1u) << "the device names it itself";
+  EXPECT_EQ(messages_of(event, own).size(), 1u) << "the device names it itself";
 }
 
 TEST(Production, BirthsAndDeathsAreStatesOfEquipment) {
   SparkplugEvent event = event_of(0, {});
   event.kind = SparkplugEvent::Kind::death;
-  const auto messages = messages_of(event, rules, "equipment");
-  ASSERT_EQ(messages.size(), 1u) << "the dead do not count";
-  EXPECT_EQ(messages[0].version, "3@1000:offline:2000");
+  EXPECT_TRUE(messages_of(event, rules).empty()) << "the dead do not count";
+  EXPECT_EQ(equipment_of(event, "equipment").version, "3@1000:offline:2000");
   event.kind = SparkplugEvent::Kind::birth;
-  EXPECT_EQ(messages_of(event, rules, "equipment").size(), 2u);
+  EXPECT_EQ(equipment_of(event, "equipment").version, "3@1000:online:2000");
+  EXPECT_EQ(messages_of(event, rules).size(), 1u);
 }
 
 TEST(Reports, AreKnownByTheirIdAndAcknowledgedByIt) {
