@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 
 #include <fmt/format.h>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/time_parts.hpp"
 
 namespace mainstay::adapters::tryton {
@@ -30,8 +30,7 @@ constexpr std::array made{
 }  // namespace
 
 std::string_view made_by(std::string_view type) {
-  const auto at = std::find_if(made.begin(), made.end(),
-                               [type](const CreatedModel& row) { return row.type == type; });
+  const auto at = std::ranges::find(made, type, &CreatedModel::type);
   return at == made.end() ? std::string_view{} : at->model;
 }
 
@@ -56,14 +55,8 @@ Result<Decimal> amount(const Value& document, std::string_view pointer) {
   return value;
 }
 
-bool flag(const Value& document, std::string_view name) {
-  const Value* found = document.is(Type::object) ? document.find(name) : nullptr;
-  return found != nullptr && is_true(*found);
-}
-
 json::Array lines_in(const Value& document) {
-  const Value* lines = document.is(Type::object) ? document.find("lines") : nullptr;
-  if (lines != nullptr && lines->is(Type::array)) return lines->items();
+  if (const Value* lines = json::find(document, "lines", Type::array)) return lines->items();
   return {document};
 }
 
@@ -73,10 +66,7 @@ Value reference_to(std::string_view model, Id id) {
 
 Id referred(const std::string& reference) {
   const auto comma = reference.find(',');
-  Id id = 0;
-  if (comma != std::string::npos)
-    std::from_chars(reference.data() + comma + 1, reference.data() + reference.size(), id);
-  return id;
+  return comma == std::string::npos ? 0 : number_from<Id>(reference.substr(comma + 1));
 }
 
 void set_lot(Value& values, Id lot) {

@@ -38,8 +38,6 @@ bool is_over(std::string_view type, std::string_view state);
 // missing or, for amount(), is not a non-negative number.
 Result<std::string> required(const json::Value& document, std::string_view pointer);
 Result<Decimal> amount(const json::Value& document, std::string_view pointer);
-// Returns true if the document has the field `name` with the value true.
-bool flag(const json::Value& document, std::string_view name);
 // Returns the document's "lines" array. A document without that array counts as a single line.
 json::Array lines_in(const json::Value& document);
 

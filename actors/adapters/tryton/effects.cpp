@@ -14,7 +14,6 @@
 #include "actors/adapters/tryton/effects.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <tuple>
@@ -33,12 +32,9 @@ using json::Value;
 
 namespace {
 
-// Returns 0 if the text is not a number within the range of the type.
-template <typename Number>
-Number parsed(const std::string& digits) {
-  Number value = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  return value;
+Failure unsupported_type(const std::string& type) {
+  return fail(Errc::invalid_argument,
+              "the Tryton adapter does not support outbound operations of type '" + type + "'");
 }
 
 // Returns the move of `product` to fill next, or null if there is none. Here, a move's `quantity`
@@ -95,9 +91,7 @@ Effects::Receipt Effects::carry_out(const Effect& effect) {
   if (effect.type == "production_report") return report_production(effect);
   if (effect.type == "order") return enter_order(effect);
   if (effect.type == "note") return write_note(effect);
-  return fail(
-      Errc::invalid_argument,
-      "the Tryton adapter does not support outbound operations of type '" + effect.type + "'");
+  return unsupported_type(effect.type);
 }
 
 Result<std::optional<Value>> Effects::lookup(const Effect& effect) {
@@ -108,10 +102,7 @@ Result<std::optional<Value>> Effects::lookup(const Effect& effect) {
   }
   if (effect.type == "note") return find_note(effect);
   const std::string_view model = made_by(effect.type);
-  if (model.empty())
-    return fail(
-        Errc::invalid_argument,
-        "the Tryton adapter does not support outbound operations of type '" + effect.type + "'");
+  if (model.empty()) return unsupported_type(effect.type);
   // An operation that covers several orders is performed as one part per order, in sequence. The
   // last part therefore shows whether all are done.
   TRY_ASSIGN(const auto found, find(model, split_by_order(effect).back()));
@@ -198,7 +189,7 @@ Result<Effects::Line> Effects::line_of(const Value& given, std::string_view loca
                                             " items with the code " + line.item +
                                             ", but exactly one is required");
   line.product = id_of(products[0]);
-  line.origin = parsed<Id>(text_at(given, "/order_line"));
+  line.origin = number_from<Id>(text_at(given, "/order_line"));
   line.unit = line.item_unit = id_at(products[0], "default_uom");
   std::string digits = text_at(products[0], "/default_uom/digits");
   const std::string unit = text_at(given, "/unit");
@@ -213,7 +204,7 @@ Result<Effects::Line> Effects::line_of(const Value& given, std::string_view loca
     digits = text_at(units[0], "/digits");
   }
   TRY_ASSIGN(line.quantity, amount(given, "/quantity"));
-  const auto exact = line.quantity.rescaled(parsed<unsigned>(digits));
+  const auto exact = line.quantity.rescaled(number_from<unsigned>(digits));
   if (!exact)
     return fail(Errc::invalid_argument,
                 "the quantity " + line.quantity.to_string() + " of item " + line.item +
@@ -241,9 +232,9 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
   const Value &from = units[1 - target], &to = units[target];
   // The ERP's factors are floating-point numbers with 12 decimal places.
   const double ratio =
-      parsed<double>(text_at(from, "/factor")) / parsed<double>(text_at(to, "/factor"));
-  const double exact = parsed<double>(line.quantity.to_string()) * ratio;
-  const int places = parsed<std::uint8_t>(text_at(to, "/digits"));
+      number_from<double>(text_at(from, "/factor")) / number_from<double>(text_at(to, "/factor"));
+  const double exact = number_from<double>(line.quantity.to_string()) * ratio;
+  const int places = number_from<std::uint8_t>(text_at(to, "/digits"));
   const std::string digits = fmt::format("{:.{}f}", exact, places);
   // The conversion counts as exact if rounding to the target unit changes it by no more than
   // floating-point error. A quantity with six decimal places gets half a unit of its last place as
@@ -251,7 +242,7 @@ Result<Decimal> Effects::quantity_in(Id unit, const Line& line) {
   // dozen.
   const double rounding = line.quantity.scale() == 6 ? ratio * 5e-7 : 0;
   if (id_at(from, "category") == id_at(to, "category") && std::isnormal(ratio) &&
-      std::abs(parsed<double>(digits) - exact) <= exact * 1e-9 + rounding)
+      std::abs(number_from<double>(digits) - exact) <= exact * 1e-9 + rounding)
     return Decimal::parse(digits);
   return fail(
       Errc::invalid_argument,

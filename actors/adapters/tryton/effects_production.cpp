@@ -17,6 +17,7 @@
 
 #include "actors/adapters/tryton/effect_documents.hpp"
 #include "actors/adapters/tryton/effects.hpp"
+#include "runtime/base/json_members.hpp"
 #include "runtime/integration/hub/adapter_warnings.hpp"
 #include "runtime/integration/hub/letters/holds.hpp"
 
@@ -46,7 +47,7 @@ Result<Effects::Production> Effects::production(const Value& document) {
   if (rows.empty()) return fail(Errc::conflict, "the production order no longer exists in the ERP");
   Production job;
   job.order = rows[0];
-  job.is_final = flag(document, "final");
+  job.is_final = json::flag_at(document, "final");
   TRY(round_quantities(job.order));
   std::vector<std::string> fields = move_fields();
   fields.emplace_back("write_uid");
@@ -55,8 +56,7 @@ Result<Effects::Production> Effects::production(const Value& document) {
   std::erase_if(job.outputs, [&job](const Value& move) {
     return id_at(move, "product") != id_at(job.order, "product");
   });
-  std::sort(job.outputs.begin(), job.outputs.end(),
-            [](const Value& a, const Value& b) { return id_of(a) < id_of(b); });
+  std::ranges::sort(job.outputs, {}, id_of);
   const Value& first = job.outputs.empty() ? job.order : job.outputs.front();
   // Converts a quantity from the unit of `row` to the unit of the first output move.
   const auto converted = [this, &first](const Decimal& stated, const Value& row) {

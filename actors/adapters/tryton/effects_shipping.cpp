@@ -122,8 +122,7 @@ Result<std::vector<InventoryMove>> Effects::read_moves(const Ids& which) {
                      .to = id_at(row, "to_location"),
                      .state = text_at(row, "/state")});
   }
-  std::sort(moves.begin(), moves.end(),
-            [](const InventoryMove& a, const InventoryMove& b) { return a.id < b.id; });
+  std::ranges::sort(moves, {}, &InventoryMove::id);
   return moves;
 }
 
@@ -230,8 +229,7 @@ Result<void> Effects::rewrite_moves(Id shipment, std::vector<Pick> picks,
                   "cannot update the shipment, because the ERP has already posted stock moves for "
                   "it that differ from the picked items");
     if (move.state != "draft") assigned_moves.push_back(move.id);
-    if (std::none_of(needed.begin(), needed.end(),
-                     [&move](const InventoryMove& need) { return need.id == move.id; }))
+    if (!std::ranges::contains(needed, move.id, &InventoryMove::id))
       unused_moves.push_back(move.id);
   }
   TRY(rpc_.press(move_model, "draft", assigned_moves));

@@ -43,9 +43,8 @@ std::string words_of(const Value& value) {
 }
 
 bool mentions(std::string_view text, std::initializer_list<std::string_view> any) {
-  return std::any_of(any.begin(), any.end(), [text](std::string_view word) {
-    return text.find(word) != std::string_view::npos;
-  });
+  return std::ranges::any_of(
+      any, [text](std::string_view word) { return text.find(word) != std::string_view::npos; });
 }
 
 // Maps a Tryton exception to an error code. Tryton has rolled back any call that it fails with an
@@ -110,12 +109,6 @@ Error error_of_status(const http::Reply& reply, bool reading) {
       return {reading ? Errc::unavailable : Errc::outcome_unknown,
               summary + " instead of a result"};
   }
-}
-
-Value names(const std::vector<std::string>& fields) {
-  Value all = Value::array();
-  for (const std::string& field : fields) all.items().push_back(text(field));
-  return all;
 }
 
 }  // namespace
@@ -283,7 +276,7 @@ Result<json::Array> JsonRpc::search_read(std::string_view model, Value domain,
   TRY_ASSIGN(Value rows, call(model, "search_read",
                               {std::move(domain), integer(0),
                                limit == 0 ? Value{} : integer(static_cast<std::int64_t>(limit)),
-                               list({list({text("id"), text("ASC")})}), names(fields)},
+                               list({list({text("id"), text("ASC")})}), texts(fields)},
                               context));
   if (!rows.is(Type::array))
     return fail(Errc::corrupt, "the ERP's response to a 'search_read' call is not a list of rows");
@@ -303,7 +296,7 @@ Result<json::Array> JsonRpc::read(std::string_view model, const Ids& which,
                                   const std::vector<std::string>& fields,
                                   const json::Object& context) {
   if (which.empty()) return json::Array{};
-  TRY_ASSIGN(Value rows, call(model, "read", {ids(which), names(fields)}, context));
+  TRY_ASSIGN(Value rows, call(model, "read", {ids(which), texts(fields)}, context));
   if (!rows.is(Type::array))
     return fail(Errc::corrupt, "the ERP's response to a 'read' call is not a list of rows");
   return std::move(rows.items());
@@ -320,8 +313,7 @@ Result<Id> JsonRpc::create(std::string_view model, Value values) {
 
 Result<void> JsonRpc::write(std::string_view model, const Ids& which, Value values,
                             const json::Object& context) {
-  const auto written = call(model, "write", {ids(which), std::move(values)}, context);
-  if (!written) return Failure{written.error()};
+  TRY(call(model, "write", {ids(which), std::move(values)}, context));
   return {};
 }
 

@@ -116,8 +116,7 @@ const std::vector<ReadModel>& known_models() {
 
 const ReadModel* known_model(std::string_view model) {
   const auto& all = known_models();
-  const auto at = std::find_if(all.begin(), all.end(),
-                               [model](const ReadModel& known) { return known.model == model; });
+  const auto at = std::ranges::find(all, model, &ReadModel::model);
   return at == all.end() ? nullptr : &*at;
 }
 

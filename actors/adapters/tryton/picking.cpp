@@ -16,9 +16,7 @@ Decimal difference(const Decimal& a, const Decimal& b) {
 // Returns a move to copy locations from, preferably a move of the same product. Returns null if
 // there are no moves.
 const InventoryMove* template_move(const std::vector<InventoryMove>& present, Id product) {
-  const auto at =
-      std::find_if(present.begin(), present.end(),
-                   [product](const InventoryMove& move) { return move.product == product; });
+  const auto at = std::ranges::find(present, product, &InventoryMove::product);
   return at == present.end() ? (present.empty() ? nullptr : &present.front()) : &*at;
 }
 

@@ -1,7 +1,5 @@
 #include "actors/adapters/tryton/position.hpp"
 
-#include <charconv>
-
 #include "runtime/base/json_members.hpp"
 
 namespace mainstay::adapters::tryton {
@@ -15,15 +13,9 @@ constexpr std::int64_t position_version = 1;
 // Limits the expansion of one ID range. The adapter never writes a range this large.
 constexpr Id range_ids_max = 100'000;
 
-Id number_of(std::string_view text) {
-  Id value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
-}
-
 Id number_member(const Value& value, std::string_view name) {
   const Value* found = json::find(value, name, Type::number);
-  return found == nullptr ? 0 : number_of(found->text());
+  return found == nullptr ? 0 : number_from<Id>(found->text());
 }
 
 ModelPosition parse_model(const Value& value) {
@@ -35,10 +27,10 @@ ModelPosition parse_model(const Value& value) {
   // a block number to [hash, ID ranges].
   if (const Value* seen = json::find(value, "seen", Type::object))
     for (const auto& [id, of] : seen->members())
-      model.seen[number_of(id)] = {text_at(of, "/0"), text_at(of, "/1")};
+      model.seen[number_from<Id>(id)] = {text_at(of, "/0"), text_at(of, "/1")};
   if (const Value* swept = json::find(value, "swept", Type::object))
     for (const auto& [block, of] : swept->members())
-      model.swept[number_of(block)] = {text_at(of, "/0"), text_at(of, "/1")};
+      model.swept[number_from<Id>(block)] = {text_at(of, "/0"), text_at(of, "/1")};
   return model;
 }
 
@@ -77,16 +69,16 @@ Result<Position> parse_position(const std::string& text) {
     return fail(Errc::invalid_argument,
                 "cannot resume reading, because the saved read position is damaged or was written "
                 "by a different kind of adapter");
-  position.turn = static_cast<std::size_t>(number_member(value, "turn"));
+  position.turn = json::number_at(value, "turn");
   if (const Value* models = json::find(value, "models", Type::object))
     for (const auto& [name, of] : models->members()) position.models[name] = parse_model(of);
   position.rights = text_of(value, "rights");
   if (const Value* sweep = json::find(value, "sweep", Type::object)) {
     position.sweep.model = text_of(*sweep, "model");
     position.sweep.block = number_member(*sweep, "block");
-    position.sweep.skip = static_cast<std::size_t>(number_member(*sweep, "skip"));
+    position.sweep.skip = json::number_at(*sweep, "skip");
     position.sweep.hash = text_of(*sweep, "hash");
-    position.sweep.due_ms = static_cast<std::uint64_t>(number_member(*sweep, "due_ms"));
+    position.sweep.due_ms = json::number_at(*sweep, "due_ms");
     position.sweep.rights = text_of(*sweep, "rights");
   }
   return position;
@@ -122,8 +114,9 @@ Ids from_ranges(std::string_view ranges) {
     const auto comma = ranges.find(',');
     const std::string_view range = ranges.substr(0, comma);
     const auto dash = range.find('-');
-    const Id first = number_of(range.substr(0, dash));
-    const Id last = dash == std::string_view::npos ? first : number_of(range.substr(dash + 1));
+    const Id first = number_from<Id>(range.substr(0, dash));
+    const Id last =
+        dash == std::string_view::npos ? first : number_from<Id>(range.substr(dash + 1));
     for (Id id = first; id <= last && id - first < range_ids_max; ++id) all.push_back(id);
     ranges = comma == std::string_view::npos ? std::string_view{} : ranges.substr(comma + 1);
   }

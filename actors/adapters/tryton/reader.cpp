@@ -20,6 +20,7 @@
 
 #include <fmt/format.h>
 
+#include "actors/adapters/common/settings.hpp"
 #include "actors/adapters/tryton/row_messages.hpp"
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/log.hpp"
@@ -100,12 +101,6 @@ Result<void> add_bound(Value& domain, std::string_view bound, std::string_view c
 
 Reader::Reader(JsonRpc& rpc, const sys::Clock& clock, ReaderOptions options)
     : rpc_{rpc}, clock_{clock}, options_{std::move(options)} {}
-
-const ReadModel* Reader::model_of_type(std::string_view type) const {
-  const auto at = std::find_if(options_.models.begin(), options_.models.end(),
-                               [type](const ReadModel& model) { return model.type == type; });
-  return at == options_.models.end() ? nullptr : &*at;
-}
 
 const ReadModel* Reader::model_of_kind(std::string_view kind) const {
   const auto& all = known_models();
@@ -235,9 +230,7 @@ Result<void> Reader::check_history(const ReadModel& model, ModelPosition& at,
   std::vector<Stamp> current = rows;
   Ids missing;
   for (const auto& [id, seen] : at.seen)
-    if (complete && std::none_of(rows.begin(), rows.end(),
-                                 [id = id](const Stamp& row) { return row.id == id; }))
-      missing.push_back(id);
+    if (complete && !std::ranges::contains(rows, id, &Stamp::id)) missing.push_back(id);
   if (!missing.empty()) {
     TRY_ASSIGN(const auto found, stamps(model, list({clause("id", "in", ids(missing))}), 0));
     current.insert(current.end(), found.begin(), found.end());
@@ -341,10 +334,7 @@ std::vector<std::string> stamp_fields(const ReadModel& model) {
 // Returns the IDs of the child rows of kind `child` that `row` links to.
 Ids linked(const ChildModel& child, const Value& row) {
   Ids all;
-  for (const std::string& link : child.links) {
-    const Ids some = ids_at(row, link);
-    all.insert(all.end(), some.begin(), some.end());
-  }
+  for (const std::string& link : child.links) all.append_range(ids_at(row, link));
   return all;
 }
 
@@ -357,10 +347,7 @@ Result<std::vector<Reader::Stamp>> Reader::stamps(const ReadModel& model, Value 
   std::map<std::string, std::map<Id, Value>> child_rows;  // The child rows, by model name and ID.
   for (const ChildModel& child : model.children) {
     Ids which;
-    for (const Value& row : rows) {
-      const Ids some = linked(child, row);
-      which.insert(which.end(), some.begin(), some.end());
-    }
+    for (const Value& row : rows) which.append_range(linked(child, row));
     TRY_ASSIGN(
         json::Array found,
         rpc_.read(child.model, which, {"_timestamp", "create_date", "write_date"}, everything()));
@@ -390,10 +377,7 @@ Result<std::vector<Reader::Document>> Reader::documents(const ReadModel& model, 
   std::vector<std::map<Id, Value>> child_rows;
   for (const ChildModel& child : model.children) {
     Ids of_all;
-    for (const Value& row : rows) {
-      const Ids some = linked(child, row);
-      of_all.insert(of_all.end(), some.begin(), some.end());
-    }
+    for (const Value& row : rows) of_all.append_range(linked(child, row));
     TRY_ASSIGN(auto found, children(child, of_all));
     child_rows.push_back(std::move(found));
   }
@@ -428,7 +412,7 @@ Result<std::vector<Reader::Document>> Reader::documents(const ReadModel& model, 
 
 Result<Page> Reader::backfill(const Range& range, const std::string& position,
                               std::size_t messages_max) {
-  const ReadModel* model = model_of_type(range.type);
+  const ReadModel* model = table_of(options_.models, range.type);
   if (model == nullptr)
     return fail(Errc::invalid_argument,
                 "cannot backfill messages of type '" + range.type +
@@ -442,8 +426,7 @@ Result<Page> Reader::backfill(const Range& range, const std::string& position,
   const std::size_t limit = std::min(messages_max, options_.page_rows);
   TRY_ASSIGN(const json::Array rows,
              rpc_.search_read(model->model, std::move(domain), {"id"}, limit, everything()));
-  Ids which;
-  for (const Value& row : rows) which.push_back(id_of(row));
+  const Ids which = ids_of(rows);
   TRY_ASSIGN(std::vector<Document> found, documents(*model, which));
   Page page;
   for (Document& document : found)
@@ -465,8 +448,7 @@ Result<ObservedPage> Reader::observe(const std::string& kind, const std::string&
   TRY(add_bound(domain, after, ">"));
   TRY_ASSIGN(const json::Array rows, rpc_.search_read(model->model, std::move(domain), {"id"},
                                                       options_.page_rows, everything()));
-  Ids which;
-  for (const Value& row : rows) which.push_back(id_of(row));
+  const Ids which = ids_of(rows);
   TRY_ASSIGN(std::vector<Document> found, documents(*model, which));
   ObservedPage page;
   for (Document& document : found)
@@ -478,9 +460,7 @@ Result<ObservedPage> Reader::observe(const std::string& kind, const std::string&
 
 // Returns the stock levels of one page of locations, as computed by the ERP.
 Result<ObservedPage> Reader::observe_stock(const std::string& after) {
-  Value types = Value::array();
-  for (const std::string& type : options_.stock_types) types.items().push_back(text(type));
-  Value domain = list({clause("type", "in", std::move(types))});
+  Value domain = list({clause("type", "in", texts(options_.stock_types))});
   TRY(add_bound(domain, after, ">"));
   TRY_ASSIGN(const json::Array bins,
              rpc_.search_read("stock.location", std::move(domain), {"code", "name"},

@@ -67,7 +67,6 @@ class Reader {
     json::Value value;
   };
 
-  const ReadModel* model_of_type(std::string_view type) const;
   const ReadModel* model_of_kind(std::string_view kind) const;
 
   // Adds one page of the model's changed rows to `page`, and advances `at`. Here and below, `room`

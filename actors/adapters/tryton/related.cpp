@@ -6,7 +6,6 @@
 // every version, and all known rows would be delivered again. An order line with an ignored
 // quantity always gets the field, because that quantity would otherwise stay open.
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
 #include <fmt/format.h>
@@ -43,10 +42,7 @@ std::vector<std::string> related_fields(std::string_view model) {
 
 // The ERP's quantities and factors are floating-point numbers.
 double float_at(const Value& row, std::string_view pointer) {
-  const std::string digits = text_at(row, pointer);
-  double value = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  return value;
+  return number_from<double>(text_at(row, pointer));
 }
 
 // Returns the size of each other unit in the item's unit category, measured in the item's default
@@ -103,9 +99,7 @@ Result<void> Reader::add_related(const std::string& model, json::Array& rows) {
   if (!options_.related && !is_order_line(model)) return {};
   TRY_ASSIGN(const auto fields, supported_fields(model, related_fields(model)));
   if (fields.empty()) return {};
-  Ids which;
-  for (const Value& row : rows) which.push_back(id_of(row));
-  TRY_ASSIGN(const json::Array found, rpc_.read(model, which, fields, everything()));
+  TRY_ASSIGN(const json::Array found, rpc_.read(model, ids_of(rows), fields, everything()));
   std::map<Id, Value> related;
   for (const Value& row : found) related.emplace(id_of(row), related_of(model, row));
   for (Value& row : rows) {

@@ -27,10 +27,7 @@ json::Object everything() {
 }
 
 void add_states(const ReadModel& model, Value& domain) {
-  if (model.states.empty()) return;
-  Value states = Value::array();
-  for (const std::string& state : model.states) states.items().push_back(text(state));
-  domain.items().push_back(clause("state", "in", std::move(states)));
+  if (!model.states.empty()) domain.items().push_back(clause("state", "in", texts(model.states)));
 }
 
 RawMessage document_message(const ReadModel& model, Id id, const std::string& version,

@@ -55,9 +55,7 @@ Result<void> Reader::sweep(Position& position, std::size_t room, Page& page) {
     TRY_ASSIGN(at.rights, rpc_.rights());
     at.model = options_.models.front().model;
   }
-  const auto model =
-      std::find_if(options_.models.begin(), options_.models.end(),
-                   [&](const ReadModel& candidate) { return candidate.model == at.model; });
+  const auto model = std::ranges::find(options_.models, at.model, &ReadModel::model);
   // The model was removed from the settings during the sweep, so the sweep ends.
   if (model == options_.models.end()) {
     at = SweepPosition{};

@@ -85,9 +85,8 @@ void take_reader(Settings& settings, TrytonOptions& options) {
   // A [[settings.in]] table replaces an entry of 'models' for the same model.
   for (Settings& table : settings.tables("in")) {
     ReadModel model = take_model(std::move(table));
-    const auto same = [&](const ReadModel& other) { return other.model == model.model; };
     auto& all = options.reader.models;
-    const auto at = std::find_if(all.begin(), all.end(), same);
+    const auto at = std::ranges::find(all, model.model, &ReadModel::model);
     if (at == all.end())
       all.push_back(std::move(model));
     else

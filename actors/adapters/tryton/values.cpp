@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <charconv>
+#include <ranges>
 
 #include <fmt/format.h>
 
+#include "runtime/base/json_members.hpp"
 #include "runtime/base/time_text.hpp"
 #include "runtime/integration/mapping/exact.hpp"
 
@@ -26,23 +28,15 @@ int number_in(std::string_view text, std::size_t at, std::size_t size) {
   return value;
 }
 
-// Returns one numeric field of a Tryton date or time, such as "month". Returns 0 if the field is
-// missing or is not a number.
-int part(const Value& value, std::string_view name) {
-  const Value* found = value.find(name);
-  return found == nullptr || !found->is(Type::number)
-             ? 0
-             : number_in(found->text(), 0, found->text().size());
-}
-
 std::string day_of(const Value& value) {
-  return fmt::format("{:04}-{:02}-{:02}", part(value, "year"), part(value, "month"),
-                     part(value, "day"));
+  return fmt::format("{:04}-{:02}-{:02}", json::number_at(value, "year"),
+                     json::number_at(value, "month"), json::number_at(value, "day"));
 }
 
 std::string clock_of(const Value& value) {
-  return fmt::format("{:02}:{:02}:{:02}.{:06}", part(value, "hour"), part(value, "minute"),
-                     part(value, "second"), part(value, "microsecond"));
+  return fmt::format("{:02}:{:02}:{:02}.{:06}", json::number_at(value, "hour"),
+                     json::number_at(value, "minute"), json::number_at(value, "second"),
+                     json::number_at(value, "microsecond"));
 }
 
 std::string without_spaces(std::string text) {
@@ -130,6 +124,12 @@ Value ids(const Ids& values) {
   return all;
 }
 
+Value texts(const std::vector<std::string>& values) {
+  Value all = Value::array();
+  for (const std::string& one : values) all.items().push_back(text(one));
+  return all;
+}
+
 Value clause(std::string_view field, std::string_view comparison, Value value) {
   return list({text(field), text(comparison), std::move(value)});
 }
@@ -189,28 +189,23 @@ Value decode(const Value& value) {
 }
 
 Id id_at(const Value& row, std::string_view name) {
-  const Value* found = row.is(Type::object) ? row.find(name) : nullptr;
+  const Value* found = row.find(name);
   if (found != nullptr && found->is(Type::object)) found = found->find("id");
-  Id id = 0;
-  if (found != nullptr && found->is(Type::number))
-    std::from_chars(found->text().data(), found->text().data() + found->text().size(), id);
-  return id;
+  return found != nullptr && found->is(Type::number) ? number_from<Id>(found->text()) : 0;
 }
 
 Id id_of(const Value& row) {
   return id_at(row, "id");
 }
 
+Ids ids_of(const json::Array& rows) {
+  return rows | std::views::transform(id_of) | std::ranges::to<Ids>();
+}
+
 Ids ids_at(const Value& row, std::string_view name) {
-  const Value* found = row.is(Type::object) ? row.find(name) : nullptr;
   Ids all;
-  if (found == nullptr || !found->is(Type::array)) return all;
-  for (const Value& item : found->items()) {
-    Id id = 0;
-    if (item.is(Type::number))
-      std::from_chars(item.text().data(), item.text().data() + item.text().size(), id);
-    all.push_back(id);
-  }
+  for (const Value& item : json::items_at(row, name))
+    all.push_back(item.is(Type::number) ? number_from<Id>(item.text()) : 0);
   return all;
 }
 

@@ -5,6 +5,7 @@
 // sort correctly as strings.
 #pragma once
 
+#include <charconv>
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
@@ -22,11 +23,20 @@ namespace mainstay::adapters::tryton {
 using Id = std::int64_t;
 using Ids = std::vector<Id>;
 
+// Returns the number at the start of the text, or 0 if there is none.
+template <typename Number>
+Number number_from(std::string_view digits) {
+  Number value = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), value);
+  return value;
+}
+
 // --- to the ERP ---
 
 json::Value text(std::string_view value);
 json::Value integer(std::int64_t value);
 json::Value ids(const Ids& values);
+json::Value texts(const std::vector<std::string>& values);
 json::Value list(std::initializer_list<json::Value> items);
 json::Value object(std::initializer_list<json::Member> members);
 // Builds one condition of a Tryton search filter: ["field", "operator", value].
@@ -50,6 +60,7 @@ std::string earlier(std::string_view time, Millis by);
 json::Value decode(const json::Value& value);
 
 Id id_of(const json::Value& row);  // Returns 0 if the row has no ID.
+Ids ids_of(const json::Array& rows);
 // Returns the ID in the reference field `name`, or 0 if the field is missing or holds no ID.
 Id id_at(const json::Value& row, std::string_view name);
 // Returns the IDs in the list field `name`.
