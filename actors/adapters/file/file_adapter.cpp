@@ -331,8 +331,7 @@ Result<std::optional<Value>> FileAdapter::lookup(const Effect& effect) {
 // cursor `after` is "" for the first page. Later it has the form "<number of parts already
 // returned>:<file name>".
 Result<ObservedPage> FileAdapter::observe(const std::string& kind, const std::string& after) {
-  const auto at = std::find_if(options_.observe.begin(), options_.observe.end(),
-                               [&kind](const FileObserve& each) { return each.kind == kind; });
+  const auto at = std::ranges::find(options_.observe, kind, &FileObserve::kind);
   if (at == options_.observe.end())
     return fail(
         Errc::invalid_argument,

@@ -126,8 +126,7 @@ void take_csv(Settings& settings, CsvForm& csv) {
 }
 
 bool is_ascii(std::string_view text) {
-  return std::all_of(text.begin(), text.end(),
-                     [](char c) { return static_cast<unsigned char>(c) < 0x80; });
+  return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
 }
 
 Result<std::string> write_ndjson(const Value& document, const std::string& pointer) {

@@ -19,7 +19,7 @@ namespace mainstay::adapters {
 namespace {
 
 bool is_column_among(const std::string& column, const std::vector<std::string>& names) {
-  return std::any_of(names.begin(), names.end(), [&column](const std::string& name) {
+  return std::ranges::any_of(names, [&column](const std::string& name) {
     return text::column_of({column}, name).has_value();
   });
 }
@@ -79,12 +79,11 @@ RowRules::RowRules(const text::Table& table, const CsvForm& form, std::vector<st
 }
 
 bool RowRules::has_key(const text::TableRow& row) const {
-  return std::any_of(keys_.begin(), keys_.end(),
-                     [&row](std::size_t key) { return !row.fields[key].empty(); });
+  return std::ranges::any_of(keys_, [&row](std::size_t key) { return !row.fields[key].empty(); });
 }
 
 bool RowRules::is_in_group(const text::TableRow& row) const {
-  return first_.line != 0 && std::all_of(keys_.begin(), keys_.end(), [&](std::size_t key) {
+  return first_.line != 0 && std::ranges::all_of(keys_, [&](std::size_t key) {
            return row.fields[key] == first_.fields[key];
          });
 }
@@ -100,10 +99,9 @@ bool RowRules::is_totals(const text::TableRow& row) const {
     return text::is_totals_row(fields, static_cast<std::size_t>(label - fields.begin()));
   // This row has no `group_by` values. Such a totals row may repeat a date, customer or unit, so
   // its label can be in any column.
-  return std::any_of(fields.begin(), fields.end(), text::is_totals_label) &&
-         std::any_of(fields.begin(), fields.end(), [](const std::string& field) {
-           return std::any_of(field.begin(), field.end(), is_digit);
-         });
+  return std::ranges::any_of(fields, text::is_totals_label) &&
+         std::ranges::any_of(
+             fields, [](const std::string& field) { return std::ranges::any_of(field, is_digit); });
 }
 
 // Compares each cell with the same column in the first row of its group, and counts the outcome:
@@ -138,7 +136,7 @@ void RowRules::finish_learning() {
   if (is_declared_ || keys_.empty()) return;
   bool is_leading = true;
   for (std::size_t i = 0; i < names_.size(); ++i) {
-    if (std::find(keys_.begin(), keys_.end(), i) != keys_.end()) continue;
+    if (std::ranges::contains(keys_, i)) continue;
     const Evidence& evidence = evidence_[i];
     // `is_leading` becomes false, and stays false, at the first column that varies within a group
     // or has no evidence of being constant. It is also false for the table's last column.

@@ -60,9 +60,7 @@ Result<void> check_error_cells(Value& document, const std::vector<std::string>& 
   std::function<bool(const Value&)> is_read;
   for (const Value& row : rows_within(document))
     for (const auto& [column, cell] : row.members()) {
-      if (cell.text() != "#VALUE!" ||
-          std::find(listed.begin(), listed.end(), column) != listed.end())
-        continue;
+      if (cell.text() != "#VALUE!" || std::ranges::contains(listed, column)) continue;
       if (!is_read) is_read = integration::values_read_by(mapping, document);
       if (is_read(cell) || is_read(row) || is_read(document) || (list != nullptr && is_read(*list)))
         return fail(Errc::invalid_argument,
@@ -116,7 +114,7 @@ bool names_quantity(const std::string& field) {
       "ordered", "picked",    "put_away", "received",  "requested", "rework",   "scrap", "shipped"};
   const std::string name = lower(field);
   return name.find("quantity") != std::string::npos || name.find("qty") != std::string::npos ||
-         std::find(names.begin(), names.end(), name) != names.end();
+         std::ranges::contains(names, name);
 }
 
 void collect_quantities(const Value& value, std::vector<std::string>& quantities) {

@@ -73,8 +73,7 @@ Result<Value> value_of(const pugi::xml_node& node, const XmlForm& form, std::siz
     if (child.type() != pugi::node_element) continue;
     TRY_ASSIGN(Value inner, value_of(child, form, depth + 1));
     std::string name = child.name();
-    const bool listed =
-        std::find(form.arrays.begin(), form.arrays.end(), name) != form.arrays.end();
+    const bool listed = std::ranges::contains(form.arrays, name);
     members.add(std::move(name), std::move(inner), listed);
   }
   json::Object all = members.take();

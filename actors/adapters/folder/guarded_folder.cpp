@@ -1,6 +1,7 @@
 #include "actors/adapters/folder/guarded_folder.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -45,9 +46,7 @@ Result<void> GuardedFolder::check_mounted(const std::string& directory) {
   // A new directory on a device that was already checked needs no check, unless the system has
   // network shares configured.
   const bool is_beside_known =
-      known == devices_.end() &&
-      std::any_of(devices_.begin(), devices_.end(),
-                  [device](const auto& each) { return each.second == device; });
+      known == devices_.end() && std::ranges::contains(std::views::values(devices_), device);
   const bool needs_check = !is_beside_known || mounts_->has_configured_shares();
   if (const auto point = needs_check ? mounts_->missing_for(*path) : std::nullopt)
     return fail(Errc::unavailable,

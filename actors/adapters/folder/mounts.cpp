@@ -17,8 +17,7 @@ bool is_network_share(const mntent& entry) {
   const std::string_view type = entry.mnt_type;
   constexpr std::array types{"nfs", "cifs", "smb", "fuse", "sshfs", "davfs", "glusterfs", "ceph"};
   return ::hasmntopt(&entry, "_netdev") != nullptr ||
-         std::any_of(types.begin(), types.end(),
-                     [type](const char* each) { return type.starts_with(each); });
+         std::ranges::any_of(types, [type](const char* each) { return type.starts_with(each); });
 }
 
 // Returns the mount points in a table, except the root. Returns nullopt if the table cannot be

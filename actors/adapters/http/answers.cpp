@@ -40,9 +40,8 @@ bool is_value(std::string_view part, const Value& expected) {
   if (part.front() == '{' || part.front() == '[' || part.size() > matched_bytes_max) return false;
   const auto found = json::parse(part);
   if (!found) return false;
-  const std::string text =
-      found->is(Type::boolean) ? (found->as_boolean() ? "true" : "false") : found->text();
-  if (expected.is(Type::boolean)) return lower(text) == (expected.as_boolean() ? "true" : "false");
+  const std::string text = found->is(Type::boolean) ? json::to_text(*found) : found->text();
+  if (expected.is(Type::boolean)) return lower(text) == json::to_text(expected);
   if (expected.is(Type::number))
     return json::is_number(text) && json::number_of(text) == json::number_of(expected.text());
   return expected.is(Type::string) && matches(expected.text(), text);

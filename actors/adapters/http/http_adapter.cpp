@@ -58,6 +58,13 @@ using json::Value;
 
 constexpr std::size_t observed_max = 1'000;  // The most objects in one page of observe().
 
+// Returns the number of the last webhook message that the position includes. Returns 0 if another
+// object has written the position.
+Result<std::uint64_t> last_received(const Value& position, const std::string& boot) {
+  if (text_at(position, "/hook/boot") != boot) return 0;
+  return config::parse_integer(text_at(position, "/hook/number"));
+}
+
 std::uint64_t number_of(const Value& state, std::string_view member) {
   return config::parse_integer(text_at(state, "/" + std::string{member})).value_or(0);
 }
@@ -160,8 +167,7 @@ Result<Value> HttpAdapter::parse_position(const std::string& text) const {
   const auto is_state = [](const json::Member& poll) { return poll.second.is(Type::object); };
   if (!at.is(Type::object) ||
       (polls != nullptr &&
-       (!polls->is(Type::object) ||
-        !std::all_of(polls->members().begin(), polls->members().end(), is_state))))
+       (!polls->is(Type::object) || !std::ranges::all_of(polls->members(), is_state))))
     return fail(Errc::invalid_argument,
                 "cannot resume reading, because the saved read position is damaged or was written "
                 "by a different kind of adapter. Run `mainstay flow position " +
@@ -214,8 +220,7 @@ bool HttpAdapter::rewinds(const HttpPoll& poll, Value& state, const HttpPages::P
 // a poll's last page, and also when a poll fails.
 Result<void> HttpAdapter::poll_piece(Value& position, std::size_t messages_max, Page& page) {
   const std::string turn = text_of(position, "turn");
-  auto at = std::find_if(options_.polls.begin(), options_.polls.end(),
-                         [&turn](const HttpPoll& poll) { return poll.type == turn; });
+  auto at = std::ranges::find(options_.polls, turn, &HttpPoll::type);
   if (at == options_.polls.end()) at = options_.polls.begin();
   const HttpPoll& poll = *at;
   const bool last = at + 1 == options_.polls.end();
@@ -293,11 +298,7 @@ Result<Page> HttpAdapter::fetch(const std::string& position, std::size_t message
   }
   page.more = page.more || !failing_.empty();
   if (webhook_ && page.messages.size() < messages_max) {
-    const Value* hook = at.find("hook");
-    std::uint64_t number = 0;
-    if (hook != nullptr && text_of(*hook, "boot") == boot_) {
-      TRY_ASSIGN(number, config::parse_integer(text_of(*hook, "number")));
-    }
+    TRY_ASSIGN(std::uint64_t number, last_received(at, boot_));
     for (Webhook::Taken& taken : webhook_->take(number, messages_max - page.messages.size())) {
       number = taken.number;
       page.messages.push_back(std::move(taken.message));
@@ -330,9 +331,7 @@ Result<std::vector<Value>> HttpAdapter::decode(const RawMessage& message) {
 Result<void> HttpAdapter::acknowledge(const std::string& position) {
   if (!webhook_ || position.empty()) return {};
   TRY_ASSIGN(const Value at, json::parse(position));
-  const Value* hook = at.is(Type::object) ? at.find("hook") : nullptr;
-  if (hook == nullptr || text_of(*hook, "boot") != boot_) return {};
-  TRY_ASSIGN(const std::uint64_t number, config::parse_integer(text_of(*hook, "number")));
+  TRY_ASSIGN(const std::uint64_t number, last_received(at, boot_));
   webhook_->acknowledge(number);
   return {};
 }
@@ -343,7 +342,6 @@ EffectResult HttpAdapter::apply(const Effect& effect) {
     return EffectResult::failed(
         Verdict::refused,
         "the adapter definition has no [[settings.out]] table for the type '" + effect.type + "'");
-  if (out->lookup.empty()) return send_operation(*calls_, *out, effect);
   return send_operation(*calls_, *out, effect, evidence_[effect.type]);
 }
 
@@ -406,9 +404,8 @@ Result<Page> HttpAdapter::backfill(const integration::Range& range, const std::s
 
 Result<integration::ObservedPage> HttpAdapter::observe(const std::string& kind,
                                                        const std::string& after) {
-  const auto at = std::find_if(options_.observes.begin(), options_.observes.end(),
-                               [&kind](const HttpPoll& each) { return each.type == kind; });
-  if (at == options_.observes.end())
+  const auto at = table_of(options_.observes, kind);
+  if (at == nullptr)
     return fail(
         Errc::invalid_argument,
         "the adapter definition has no [[settings.observe]] table for the kind '" + kind + "'");
@@ -416,7 +413,7 @@ Result<integration::ObservedPage> HttpAdapter::observe(const std::string& kind,
              observed_->read(*at, {.checks_shifts = true}, after, observed_max));
   integration::ObservedPage page;
   for (RawMessage& message : piece.messages) {
-    TRY_ASSIGN(Value document, item_for_mapping(&*at, message.body));
+    TRY_ASSIGN(Value document, item_for_mapping(at, message.body));
     page.items.push_back({std::move(message.id), std::move(document)});
   }
   page.next = std::move(piece.next);

@@ -109,13 +109,20 @@ Result<Current> read_current(HttpCalls& calls, const HttpRead& read, const Effec
   return Current{list->items().front(), etag_in(list->items().front())};
 }
 
+// Returns the CloudEvents attributes of an operation.
+HttpHeaders event_attributes(const HttpOut& out, const Effect& effect) {
+  HttpHeaders all{{"specversion", "1.0"},
+                  {"id", effect.key},
+                  {"source", out.event_source},
+                  {"type", out.event_type}};
+  if (!effect.subject.empty()) all.emplace_back("subject", effect.subject);
+  return all;
+}
+
 Value cloud_event(const HttpOut& out, const Effect& effect, Value data) {
   Value event = Value::object();
-  event.set("specversion", Value::string("1.0"));
-  event.set("id", Value::string(effect.key));
-  event.set("source", Value::string(out.event_source));
-  event.set("type", Value::string(out.event_type));
-  if (!effect.subject.empty()) event.set("subject", Value::string(effect.subject));
+  for (const auto& [name, value] : event_attributes(out, effect))
+    event.set(name, Value::string(value));
   event.set("datacontenttype", Value::string("application/json"));
   event.set("data", std::move(data));
   return event;
@@ -124,17 +131,11 @@ Value cloud_event(const HttpOut& out, const Effect& effect, Value data) {
 // Adds the headers for binary mode. Values that are not printable ASCII are percent-encoded
 // (CloudEvents HTTP binding, 3.1.3.2).
 void add_event_headers(http::Call& call, const HttpOut& out, const Effect& effect) {
-  const auto header = [&call](const char* name, const std::string& value) {
-    const bool plain = std::all_of(value.begin(), value.end(), [](char c) {
-      return c > 0x20 && c < 0x7F && c != '"' && c != '%';
-    });
-    add_header(call, name, plain ? value : http::percent_encode(value));
-  };
-  header("ce-specversion", "1.0");
-  header("ce-id", effect.key);
-  header("ce-source", out.event_source);
-  header("ce-type", out.event_type);
-  if (!effect.subject.empty()) header("ce-subject", effect.subject);
+  for (const auto& [name, value] : event_attributes(out, effect)) {
+    const bool plain = std::ranges::all_of(
+        value, [](char c) { return c > 0x20 && c < 0x7F && c != '"' && c != '%'; });
+    add_header(call, "ce-" + name, plain ? value : http::percent_encode(value));
+  }
 }
 
 // Builds the operation's request, after fetching the current object if that is configured. The
@@ -224,11 +225,7 @@ Result<http::Call> lookup_call(const HttpOut& out, const Effect& effect) {
   return query_call(out.lookup, out.lookup_body, as_text(fillings_of(effect)));
 }
 
-EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& effect) {
-  return calls.together([&] { return send_in_time(calls, out, effect); });
-}
-
-// Sends an operation whose type has a lookup (a request that checks whether it was applied):
+// If the type has a lookup (a request that checks whether an operation was applied), the steps are:
 //
 //   1. learn_absence() may look the operation up before it is sent, to record the external
 //      system's normal "not found" response in `evidence.absent_form`.
@@ -237,6 +234,7 @@ EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& 
 //   4. If the operation was rejected, the response from step 1 is discarded.
 EffectResult send_operation(HttpCalls& calls, const HttpOut& out, const Effect& effect,
                             LookupEvidence& evidence) {
+  if (out.lookup.empty()) return calls.together([&] { return send_in_time(calls, out, effect); });
   const bool had_form = !evidence.absent_form.empty();
   std::optional<http::Reply> response;
   EffectResult result = calls.together([&] {

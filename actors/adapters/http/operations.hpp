@@ -8,13 +8,9 @@
 
 namespace mainstay::adapters {
 
-// Sends an operation whose type has no lookup, and returns its outcome. All requests together take
-// at most one call timeout.
-integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
-                                         const integration::Effect& effect);
-// Sends an operation whose type has a lookup. The lookup may be called before the operation, to
-// learn the normal "not found" response, and after it, to confirm a success. `evidence` keeps the
-// results for later operations.
+// Sends an operation, and returns its outcome. Without a lookup, all requests together take at most
+// one call timeout. A lookup may be called before the operation, to learn the normal "not found"
+// response, and after it, to confirm a success. `evidence` keeps the results for later operations.
 integration::EffectResult send_operation(HttpCalls& calls, const HttpOut& out,
                                          const integration::Effect& effect,
                                          LookupEvidence& evidence);

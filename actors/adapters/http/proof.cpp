@@ -84,12 +84,11 @@ Result<std::vector<Sought>> sought_in(std::string_view text, const Effect& effec
 // chance.
 bool mentions(const Value& item, const Sought& sought) {
   const auto inside = [&sought](const Value& part) { return mentions(part, sought); };
-  if (item.is(Type::array)) return std::any_of(item.items().begin(), item.items().end(), inside);
+  if (item.is(Type::array)) return std::ranges::any_of(item.items(), inside);
   if (!item.is(Type::object)) return sought.is(item);
   for (const auto& [name, member] : item.members())
     if (same_name(name, sought.field)) return inside(member);
-  return std::any_of(item.members().begin(), item.members().end(),
-                     [&inside](const json::Member& member) { return inside(member.second); });
+  return std::ranges::any_of(item.members(), inside, &json::Member::second);
 }
 
 // Returns the name of the field that holds the results in a response such as {"value": [...]}, or
@@ -216,8 +215,8 @@ bool addresses_one(std::string_view path, std::string_view filter, bool got_list
 Result<json::Array> matching_results(const HttpOut& out, const Effect& effect, const Value& found,
                                      std::string_view filter) {
   const auto is_matched = [&out](const json::Member& field) {
-    return std::any_of(out.lookup_match.begin(), out.lookup_match.end(),
-                       [&field](const auto& match) { return match.first == "/" + field.first; });
+    return std::ranges::any_of(
+        out.lookup_match, [&field](const auto& match) { return match.first == "/" + field.first; });
   };
   json::Array results = may_match_an_echo(out, filter)
                             ? query_results_in(found, is_matched)
@@ -248,14 +247,13 @@ Result<json::Array> identified_in(const HttpOut& out, const Effect& effect, cons
     return results_in(found, true);
   TRY_ASSIGN(const std::vector<Sought> sought, sought_in(filter, effect));
   const auto is_sought = [&sought](const json::Member& field) {
-    return std::any_of(sought.begin(), sought.end(),
-                       [&field](const Sought& one) { return one.is(field.second); });
+    return std::ranges::any_of(sought,
+                               [&field](const Sought& one) { return one.is(field.second); });
   };
   json::Array results = query_results_in(found, is_sought);
   std::erase_if(results, [&sought](const Value& item) {
-    return sought.empty() || !std::all_of(sought.begin(), sought.end(), [&item](const Sought& one) {
-             return mentions(item, one);
-           });
+    return sought.empty() ||
+           !std::ranges::all_of(sought, [&item](const Sought& one) { return mentions(item, one); });
   });
   return results;
 }

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "actors/adapters/http/since.hpp"
+#include "actors/adapters/http/templates.hpp"
 #include "runtime/base/base64.hpp"
 #include "runtime/base/ids.hpp"
 #include "runtime/base/utf8.hpp"
@@ -45,18 +46,11 @@ std::string signed_text(const http::Request& request, const SignatureRules& rule
   const std::string_view body = request.body.view();
   if (rules.text.empty())
     return (rules.timestamp_header.empty() ? "" : timestamp + ".") + std::string{body};
-  std::string text;
-  for (std::string_view rest = rules.text; !rest.empty();) {
-    const std::size_t open = std::min(rest.find('{'), rest.size());
-    const std::size_t close = rest.find('}', open);
-    text += rest.substr(0, close == std::string_view::npos ? rest.size() : open);
-    if (close == std::string_view::npos) break;
-    const std::string_view name = rest.substr(open + 1, close - open - 1);
-    text += name == "body" ? std::string{body}
-                           : (name == "timestamp" ? timestamp : header_of(request, name));
-    rest.remove_prefix(close + 1);
-  }
-  return text;
+  const auto filling = [&](std::string_view name) -> Result<std::optional<Substitution>> {
+    if (name == "body") return Substitution{std::string{body}};
+    return Substitution{name == "timestamp" ? timestamp : header_of(request, name)};
+  };
+  return fill_text(rules.text, filling).value();
 }
 
 bool is_signed(const std::vector<std::string>& signatures, const std::vector<std::string>& keys,

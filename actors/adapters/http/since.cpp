@@ -4,12 +4,11 @@
 #include <charconv>
 #include <chrono>
 #include <cstdint>
+#include <format>
 #include <optional>
 #include <regex>
 #include <string_view>
 #include <tuple>
-
-#include <fmt/format.h>
 
 #include "runtime/base/ascii.hpp"
 #include "runtime/base/time_parts.hpp"
@@ -65,17 +64,11 @@ std::optional<FormattedTime> parse_time(const std::string& text) {
 }
 
 std::string to_text(const FormattedTime& time) {
-  const auto midnight = std::chrono::floor<std::chrono::days>(time.local);
-  const std::chrono::year_month_day date{midnight};
-  const std::chrono::hh_mm_ss clock{time.local - midnight};
-  const std::string_view colon = time.dash.empty() ? "" : ":";
-  std::string text = fmt::format("{:04}{}{:02}{}{:02}{}", static_cast<int>(date.year()), time.dash,
-                                 static_cast<unsigned>(date.month()), time.dash,
-                                 static_cast<unsigned>(date.day()), time.between);
-  if (time.has_time)
-    text += fmt::format("{:02}{}{:02}", clock.hours().count(), colon, clock.minutes().count());
-  if (time.has_seconds) text += fmt::format("{}{:02}", colon, clock.seconds().count());
-  return text + time.zone;
+  const std::string dash{time.dash}, colon = dash.empty() ? "" : ":";
+  std::string pattern = "%Y" + dash + "%m" + dash + "%d" + time.between;
+  if (time.has_time) pattern += "%H" + colon + "%M";
+  if (time.has_seconds) pattern += colon + "%S";
+  return std::vformat("{:" + pattern + "}", std::make_format_args(time.local)) + time.zone;
 }
 
 // Converts a duration to the unit of a Unix time with this many digits.

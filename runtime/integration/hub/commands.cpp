@@ -26,15 +26,13 @@ std::string command_key(const CommandRow& command) {
 std::optional<CommandRow> find_command(const record::StateReader& view, const AdapterEpoch& epoch,
                                        std::initializer_list<std::string_view> names) {
   std::optional<CommandRow> found;
-  scan_open(
-      view, hub::commands, epoch.adapter,
-      [&](std::string_view, const Value& value, const record::Record&) {
-        auto command = command_row(value);
-        if (!command || std::find(names.begin(), names.end(), command->command) == names.end())
-          return true;
-        found = *std::move(command);
-        return false;
-      });
+  scan_open(view, hub::commands, epoch.adapter,
+            [&](std::string_view, const Value& value, const record::Record&) {
+              auto command = command_row(value);
+              if (!command || !std::ranges::contains(names, command->command)) return true;
+              found = *std::move(command);
+              return false;
+            });
   return found;
 }
 

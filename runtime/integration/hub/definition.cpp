@@ -94,10 +94,8 @@ class Parser {
     out_.library = top.text("library", "");
     out_.zone = top.text("zone", "");
     out_.heartbeat = top.duration("heartbeat", out_.heartbeat, Millis{100}, Millis{3'600'000});
-    if (const Value* settings = top.find("settings"); settings != nullptr)
-      out_.settings = *settings;
-    else
-      out_.settings = Value::object();
+    const Value* settings = top.find("settings");
+    out_.settings = settings != nullptr ? *settings : Value::object();
     if (const Value* units = top.find("units"); units != nullptr) TRY(parse_units(*units));
     if (const Value* source = top.find("source"); source != nullptr) TRY(parse_source(*source));
     if (const Value* effects = top.find("effects"); effects != nullptr)

@@ -149,14 +149,12 @@ Value without_derived(std::string_view collection, Value record) {
 
 bool only_derives(std::string_view collection, Value before, Value after) {
   if (before.find(derived_marker) == nullptr && after.find(derived_marker) == nullptr) return false;
-  for (const Derivation& derivation : derivations) {
-    if (derivation.collection != collection || !after.is(Type::object)) continue;
-    // The record was created. The hub creates only lot statuses, and never orders.
-    if (!before.is(Type::object)) return !derivation.has_number;
-    return without_derivable(derivation, std::move(before)) ==
-           without_derivable(derivation, std::move(after));
-  }
-  return false;
+  const auto* derivation = std::ranges::find(derivations, collection, &Derivation::collection);
+  if (derivation == std::end(derivations) || !after.is(Type::object)) return false;
+  // The record was created. The hub creates only lot statuses, and never orders.
+  if (!before.is(Type::object)) return !derivation->has_number;
+  return without_derivable(*derivation, std::move(before)) ==
+         without_derivable(*derivation, std::move(after));
 }
 
 std::string_view facts_of(std::string_view collection) {

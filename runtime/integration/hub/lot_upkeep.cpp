@@ -14,7 +14,6 @@
 #include "runtime/integration/hub/commit.hpp"
 #include "runtime/integration/hub/derived.hpp"
 #include "runtime/integration/hub/manual_status.hpp"
-#include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/regions.hpp"
 #include "runtime/integration/hub/rows.hpp"
 #include "runtime/integration/hub/shared_lots.hpp"

@@ -27,8 +27,7 @@ bool RowFeed::follow(const record::StateReader& view, const Visit& visit) {
   std::set<std::pair<std::string, std::string>> changed;
   view.scan_commits(seen_, [&](const record::Commit& commit) {
     for (const record::Change& change : commit.changes)
-      if (change.key.starts_with(prefix) && std::find(collections_.begin(), collections_.end(),
-                                                      change.collection) != collections_.end())
+      if (change.key.starts_with(prefix) && std::ranges::contains(collections_, change.collection))
         changed.emplace(change.collection, change.key);
     return true;
   });

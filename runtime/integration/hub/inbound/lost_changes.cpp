@@ -67,10 +67,9 @@ ActionGroups plan_return(const record::StateReader& view, const placement::TakeO
       continue;
     }
     const Value& written = messages.emplace_back(version->value());
-    only_repeats =
-        only_repeats && std::any_of(losers.begin(), losers.end(), [&written](const Value& loser) {
-          return has_same_origin(loser, written);
-        });
+    only_repeats = only_repeats && std::ranges::any_of(losers, [&written](const Value& loser) {
+                     return has_same_origin(loser, written);
+                   });
   }
   if (messages.empty()) return {};
   const auto is_same = [&current](const Value& a, const Value& b) {
@@ -86,7 +85,7 @@ ActionGroups plan_return(const record::StateReader& view, const placement::TakeO
   // only if its losing value equals a value that a message wrote.
   for (std::size_t i = 0; i < conflicts.size(); ++i) {
     const auto is_loser = [&](const Value& written) { return is_same(losers[i], written); };
-    if (!only_repeats && std::none_of(messages.begin(), messages.end(), is_loser)) continue;
+    if (!only_repeats && std::ranges::none_of(messages, is_loser)) continue;
     if (auto drop = record::drop_conflict(view, conflicts[i].id))
       groups.push_back(std::move(drop->actions));
   }
@@ -105,7 +104,7 @@ Result<Step> restore_record(cluster::Port& port, const AdapterEpoch& epoch,
     const auto is_open = [&view](const record::Conflict& conflict) {
       return record::find_conflict(*view, conflict.id).has_value();
     };
-    if (!current || !std::all_of(conflicts.begin(), conflicts.end(), is_open)) return Step::idle;
+    if (!current || !std::ranges::all_of(conflicts, is_open)) return Step::idle;
     unchanged.condition.version_is = current->record.version;
     groups = packed(plan_return(*view, take_over, *current, conflicts));
     // The restored version keeps its original author, which the conflict's row stores.

@@ -169,7 +169,7 @@ class Previewer {
       return {};
     }
     if (const std::string& remark = planned->inbox.remark; !remark.empty())
-      preview_.warnings.push_back({"remark", {{"remark", json::Value::string(remark)}}, remark});
+      warn("remark", {{"remark", remark}}, remark);
     std::erase_if(planned->actions, [](const record::Action& action) {
       return action.collection.starts_with(hub_prefix);
     });
@@ -217,11 +217,8 @@ class Previewer {
     if (action.kind == record::ActionKind::post) write.action = "append";
     for (const AdapterDefinition* exporter : exporters_of(definitions_, action.collection))
       if (const auto reason = add_sends(*exporter, action.collection, action.key, written))
-        preview_.warnings.push_back(
-            {"export_fails",
-             {{"adapter", json::Value::string(exporter->name)},
-              {"reason", json::Value::string(*reason)}},
-             fmt::format("adapter {} could not export the change: {}", exporter->name, *reason)});
+        warn("export_fails", {{"adapter", exporter->name}, {"reason", *reason}},
+             fmt::format("adapter {} could not export the change: {}", exporter->name, *reason));
     warn_about_actors(action.collection);
   }
 
@@ -234,11 +231,9 @@ class Previewer {
     const auto services = placement::health_of(view_, placement::services, {});
     for (const std::string& kind : kinds)
       if (services.contains(kind))
-        preview_.warnings.push_back(
-            {"actor_follows",
-             {{"kind", json::Value::string(kind)}, {"collection", json::Value::string(collection)}},
+        warn("actor_follows", {{"kind", kind}, {"collection", collection}},
              fmt::format("the actors of {} follow {}, and may write records that an adapter sends",
-                         kind, collection)});
+                         kind, collection));
   }
 
   // Adds the operations that one adapter would send for this record version. Returns the reason if
@@ -260,11 +255,9 @@ class Previewer {
     const std::string rule =
         rule_leaving_out(view_, definition, {collection, key, record}, port_.wall());
     if (!rule.empty())
-      preview_.warnings.push_back(
-          {"left_out",
-           {{"adapter", json::Value::string(definition.name)}, {"why", json::Value::string(rule)}},
+      warn("left_out", {{"adapter", definition.name}, {"why", rule}},
            fmt::format("adapter {} does not send {}/{}: {}", definition.name, collection, key,
-                       explain_leaving_out(rule))});
+                       explain_leaving_out(rule)));
     return std::nullopt;
   }
 
@@ -290,6 +283,14 @@ class Previewer {
         fails(to_string(LetterClass::refused), *reason);
   }
 
+  // Adds a warning whose parameters are all texts.
+  void warn(const char* code, const std::vector<std::pair<const char*, std::string>>& params,
+            std::string text) {
+    auto& warning = preview_.warnings.emplace_back(code, json::Object{}, std::move(text));
+    for (const auto& [name, value] : params)
+      warning.params.emplace_back(name, json::Value::string(value));
+  }
+
   void fails(std::string_view kind, const std::string& reason) {
     preview_.outcome = Outcome::fails;
     preview_.kind = kind;
@@ -309,11 +310,9 @@ class Previewer {
                        "differ from this preview",
                        health.node, name)});
     if (own == nullptr && (!health.kind.empty() || !health.hosting.mistakes.empty()))
-      preview_.warnings.push_back(
-          {"definition_missing",
-           {{"adapter", json::Value::string(name)}},
+      warn("definition_missing", {{"adapter", name}},
            "this node has no valid definition of adapter " + name +
-               ", so the preview does not show what that adapter would send"});
+               ", so the preview does not show what that adapter would send");
   }
 
   // Returns whether the adapter may export a change to this collection. A running adapter lists its
@@ -337,16 +336,13 @@ class Previewer {
 
   void warn_about_state(const std::string& name, AdapterState state) {
     if (state == AdapterState::standby)
-      preview_.warnings.push_back(
-          {"adapter_elsewhere",
-           {{"adapter", json::Value::string(name)}},
-           "adapter " + name + " runs in the other region, where its definition may differ"});
+      warn("adapter_elsewhere", {{"adapter", name}},
+           "adapter " + name + " runs in the other region, where its definition may differ");
     if (is_stalled(state))
-      preview_.warnings.push_back({"adapter_stalled",
-                                   {{"adapter", json::Value::string(name)}},
-                                   "adapter " + name +
-                                       " is paused or failing. It handles this change later, after "
-                                       "the changes that are already waiting"});
+      warn("adapter_stalled", {{"adapter", name}},
+           "adapter " + name +
+               " is paused or failing. It handles this change later, after "
+               "the changes that are already waiting");
   }
 
   // Returns whether the write may make the hub recalculate derived fields in the collection
@@ -362,13 +358,11 @@ class Previewer {
   void warn_about_derived(const AdapterDefinition& definition, const record::Action& action) {
     for (const ExportDefinition& exported : definition.exports)
       if (changes_derived(exported.collection, action))
-        return preview_.warnings.push_back(
-            {"derived",
-             {{"adapter", json::Value::string(definition.name)},
-              {"collection", json::Value::string(exported.collection)}},
-             fmt::format("the hub then recalculates derived fields in {}, and adapter {} may send "
-                         "that change too",
-                         exported.collection, definition.name)});
+        return warn(
+            "derived", {{"adapter", definition.name}, {"collection", exported.collection}},
+            fmt::format("the hub then recalculates derived fields in {}, and adapter {} may send "
+                        "that change too",
+                        exported.collection, definition.name));
   }
 
   const record::StateReader& view_;

@@ -40,10 +40,10 @@ Result<Mapped> map_document(const ExportPlan& plan, const RecordVersion& input,
 }
 
 bool has_same_effects(const Mapped& first, const Mapped& second) {
-  return std::equal(first.effects.begin(), first.effects.end(), second.effects.begin(),
-                    second.effects.end(), [](const MappedEffect& a, const MappedEffect& b) {
-                      return a.key == b.key && a.type == b.type && a.document == b.document;
-                    });
+  return std::ranges::equal(first.effects, second.effects,
+                            [](const MappedEffect& a, const MappedEffect& b) {
+                              return a.key == b.key && a.type == b.type && a.document == b.document;
+                            });
 }
 
 // Returns whether the mapping may treat deletions specially. A deletion has no fields, so a mapping

@@ -35,7 +35,6 @@
 #include "runtime/integration/hub/outbound/results.hpp"
 #include "runtime/integration/hub/outbound/reused_keys.hpp"
 #include "runtime/integration/hub/outbound/undone.hpp"
-#include "runtime/integration/hub/purge/marks.hpp"
 #include "runtime/integration/hub/purge/shrink.hpp"
 #include "runtime/integration/hub/remap/export_scan.hpp"
 #include "runtime/placement/quarantine.hpp"

@@ -83,17 +83,16 @@ bool same_field(std::string_view name, const Value& here, const Value& there) {
 // the external system's items may have fewer fields.
 bool agrees_with(std::string_view name, const Value& here, const Value& there) {
   if (here.is(Type::array) && there.is(Type::array))
-    return std::equal(
-        here.items().begin(), here.items().end(), there.items().begin(), there.items().end(),
-        [](const Value& mine, const Value& theirs) {
-          if (!mine.is(Type::object) || !theirs.is(Type::object))
-            return agrees_with("", mine, theirs);
-          return std::all_of(
-              theirs.members().begin(), theirs.members().end(), [&mine](const auto& member) {
-                const Value* found = mine.find(member.first);
-                return found != nullptr && agrees_with(member.first, *found, member.second);
-              });
-        });
+    return std::equal(here.items().begin(), here.items().end(), there.items().begin(),
+                      there.items().end(), [](const Value& mine, const Value& theirs) {
+                        if (!mine.is(Type::object) || !theirs.is(Type::object))
+                          return agrees_with("", mine, theirs);
+                        return std::ranges::all_of(theirs.members(), [&mine](const auto& member) {
+                          const Value* found = mine.find(member.first);
+                          return found != nullptr &&
+                                 agrees_with(member.first, *found, member.second);
+                        });
+                      });
   return same_field(name, here, there);
 }
 
@@ -105,8 +104,7 @@ std::vector<FieldDifference> differences(const Value& here, const Value& there,
   std::vector<std::string> pointers = fields;
   if (pointers.empty()) leaves(there, "", pointers);
   for (const std::string& pointer : also)
-    if (std::find(pointers.begin(), pointers.end(), pointer) == pointers.end())
-      pointers.push_back(pointer);
+    if (!std::ranges::contains(pointers, pointer)) pointers.push_back(pointer);
   std::vector<FieldDifference> found;
   for (const std::string& pointer : pointers) {
     const Value mine = at(here, pointer), theirs = at(there, pointer);
@@ -126,12 +124,11 @@ bool takes_part(const Value& value, const Where& where, const Where& except) {
     return (found->is(Type::string) || found->is(Type::number)) &&
            same_value(*found, Value::string(wanted.second));
   };
-  return std::none_of(except.begin(), except.end(), holds) &&
+  return std::ranges::none_of(except, holds) &&
          // Conditions on the same pointer are alternatives, so one of them must hold.
-         std::all_of(where.begin(), where.end(), [&](const auto& one) {
-           return std::any_of(where.begin(), where.end(), [&](const auto& other) {
-             return other.first == one.first && holds(other);
-           });
+         std::ranges::all_of(where, [&](const auto& one) {
+           return std::ranges::any_of(
+               where, [&](const auto& other) { return other.first == one.first && holds(other); });
          });
 }
 

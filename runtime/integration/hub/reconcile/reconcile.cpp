@@ -257,11 +257,10 @@ Result<ReconciliationRow> Reconciler::run(const ReconcileDefinition& what) {
     row = row_before(*view, what);
     before = known(*view, what);
   }
-  const bool any_new = std::any_of(
-      pass_result.differences.begin(), pass_result.differences.end(), [&](const auto& item) {
-        const auto row_of = before.find(item.first);
-        return row_of == before.end() || row_of->second.difference != item.second;
-      });
+  const bool any_new = std::ranges::any_of(pass_result.differences, [&](const auto& item) {
+    const auto row_of = before.find(item.first);
+    return row_of == before.end() || row_of->second.difference != item.second;
+  });
   if (any_new) {
     TRY(wait_settled(what));
     TRY_ASSIGN(PassResult second, ReconcilePass(definition_, what, adapter_, port_).run());

@@ -147,8 +147,7 @@ std::vector<const AdapterDefinition*> exporters_of(const Definitions& definition
   };
   std::vector<const AdapterDefinition*> found;
   for (const auto& definition : definitions.usable)
-    if (std::any_of(definition->exports.begin(), definition->exports.end(), is_exported))
-      found.push_back(definition.get());
+    if (std::ranges::any_of(definition->exports, is_exported)) found.push_back(definition.get());
   return found;
 }
 

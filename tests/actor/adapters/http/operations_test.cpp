@@ -237,7 +237,8 @@ TEST_F(OperationTest, NothingIsSentAfterTheCallTimeout) {
   HttpCalls calls{endpoint, clock};
   HttpOut out;
   out.path = "/x";
-  EXPECT_EQ(send_operation(calls, out, issue_).verdict, Verdict::transient);
+  LookupEvidence evidence;
+  EXPECT_EQ(send_operation(calls, out, issue_, evidence).verdict, Verdict::transient);
   EXPECT_THAT(erp.targets(), testing::IsEmpty());
 }
 
