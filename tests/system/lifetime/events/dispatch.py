@@ -40,7 +40,7 @@ def race(world, dock):
 @event("dispatch")
 def dispatch_parcels(world, _):
     dock = f"DOCK-{len(world.model.docks) + 1}"
-    world.perform("parcels", [dock], functools.partial(race, world, dock))
+    world.perform("parcels", [dock, f"{dock}-a", f"{dock}-b"], functools.partial(race, world, dock))
     return dock
 
 

@@ -26,16 +26,10 @@ def wait_for_state(world, site, state, build):
     world.wait_replicated()
 
 
-def move(world, build, *command):
+def move(world, build, final_state, *command):
     for site in reversed(world.sites):
         world.command(*command, "--to", release_of(build), "--accept-gap", "--watch", "1s", "--deadline", "50s", site=site)
-        wait_for_state(world, site, "soaking", build)
-
-
-def finalize_all(world, build):
-    for site in reversed(world.sites):
-        world.command("upgrade", "finalize", "--deadline", "50s", site=site)
-        wait_for_state(world, site, "ended", build)
+        wait_for_state(world, site, final_state, build)
 
 
 def remove_new_release(world):
@@ -46,7 +40,7 @@ def remove_new_release(world):
 @event(f"old-release {HEALTHY}", sets="soaking", clears="old-release", weight=8)
 def upgrade(world, _):
     world.install(world.build)
-    move(world, world.build, "upgrade", "run")
+    move(world, world.build, "soaking", "upgrade", "run")
 
 
 @event(f"soaking {HEALTHY}", sets="old-release", clears="soaking", weight=4)
@@ -59,15 +53,16 @@ def roll_back(world, _):
 
 @event(f"soaking {HEALTHY}", sets="finalized", clears="soaking old-version", weight=10)
 def finalize(world, _):
-    finalize_all(world, world.build)
+    for site in reversed(world.sites):
+        world.command("upgrade", "finalize", "--deadline", "50s", site=site)
+        wait_for_state(world, site, "ended", world.build)
 
 
 @event(f"finalized {HEALTHY}", sets="old-release old-version", clears="finalized", weight=3)
 def downgrade(world, _):
     if world.pair:  # The previous release cannot merge the changes of a newer cluster version.
         world.request("POST", "/v1/cluster/version", {"to": RELEASED_CLUSTER_VERSION})
-    move(world, world.released, "downgrade")
-    finalize_all(world, world.released)
+    move(world, world.released, "ended", "downgrade")
     remove_new_release(world)
 
 

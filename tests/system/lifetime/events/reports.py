@@ -10,10 +10,11 @@ def import_report(world, dice):
     file.write_text(f"sku,期初,,期末,\n,数量,金额,数量,金额\nA-1,1,1,{first},1\nA-2\u3000,1,1,{second},1\n"
                     f"A 汇总,2,2,{first + second},2\n制表人：仓库,,,,\n", encoding="utf-8")
     world.request("PUT", path, {})
-    for more in (["--as-json", "期末 数量"], ["--restart"], []):  # The planner corrects a wrong option, and repeats the command.
+    as_number = ["--as-json", "期末 数量"]
+    for more in ([], [*as_number, "--restart"], as_number):  # The planner adds a forgotten option, and repeats the command.
         world.command("import", collection, file, "--key", "sku", "--columns", "期末 数量", *more)
     stored = {one["key"]: one["value"] for one in world.read(f"{path}/records")["records"]}
-    if stored != {"A-1": {"期末 数量": str(first)}, "A-2\u3000": {"期末 数量": str(second)}}:
+    if stored != {"A-1": {"期末 数量": first}, "A-2\u3000": {"期末 数量": second}}:
         world.violation(TRUE, collection, f"the report was imported as {stored}")
     world.wait_replicated()
     return collection
