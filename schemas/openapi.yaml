@@ -6018,7 +6018,7 @@ components:
         holes: {type: array, items: {$ref: "#/components/schemas/RestorableHole"}}
         lost_restore_points: {type: array, items: {$ref: "#/components/schemas/LostRestorePoints"}}
         verifying: {type: boolean, description: True while a requested verification has no result yet.}
-        next_verification: {type: string, description: When the service will next reread the files of the latest state.}
+        next_verification: {type: string, description: "When the next round of rereading was due, as of `listed_at`."}
         sets: {type: array, items: {$ref: "#/components/schemas/ListedBackup"}, description: "The newest 200 and older damaged ones,
             newest first."}
         sets_total: {type: integer, format: int64}

@@ -152,8 +152,8 @@ void Lister::note_contents(std::string fingerprint) {
 void Lister::note_promised(consensus::Index entry, WallTime until) {
   if (listing_.windows.empty()) return;
   Listing::Window& newest = listing_.windows.back();
-  if (newest.last == 0 || newest.last >= entry) return;
-  newest.last = entry;
+  if (newest.last == 0) return;
+  newest.last = std::max(newest.last, entry);
   newest.until = std::max(newest.until, time_text(until));
 }
 

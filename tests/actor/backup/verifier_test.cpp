@@ -190,6 +190,8 @@ TEST_F(VerifierTest, RereadingKeepsItsPace) {
 
 TEST_F(VerifierTest, VanishedBackupsStayALossUntilItIsAcknowledged) {
   const std::string first = stored().windows.at(0).from;
+  wait(5);
+  const std::string promised = time_text(clock.wall() - Millis{2'000});
   erase_files("/full-");
   wait(40);
   ASSERT_TRUE(is_healthy()) << reported("problem");
@@ -197,6 +199,7 @@ TEST_F(VerifierTest, VanishedBackupsStayALossUntilItIsAcknowledged) {
   back_up();
   ASSERT_EQ(stored().losses.size(), 1U);
   EXPECT_EQ(stored().losses[0].span.from, first);
+  EXPECT_GE(stored().losses[0].span.until, promised) << "although nobody was writing";
   acknowledge();
   back_up();
   EXPECT_THAT(stored().losses, IsEmpty());

@@ -41,7 +41,6 @@ export interface Repository {
   unconfirmed?: Span[];
   lost_restore_points?: (Span & { number: number })[];
   verifying?: boolean;
-  next_verification?: string;
   holes: (Span & { kind: string })[];
   sets: BackupSet[];
   sets_total: number;

@@ -1,7 +1,7 @@
 // One backup service: its timeline and its state.
 import { useEffect, useState } from 'react';
 import {
-  Action, Ago, Button, Card, Command, Disclosure, Facts, Form, Grid, LinkButton, Load, type Loaded, Message, Mono, Muted, Notice,
+  Action, Ago, Button, Card, Command, Disclosure, Facts, Form, LinkButton, Load, type Loaded, Message, Mono, Muted, Notice,
   SelectField, Status, Tabs, TextField, Time, href, lookup, millisecondsOf, send, setQuery, url, useRoute,
 } from '../../kit';
 import { type DryRun, Effects } from '../records/effects';
@@ -69,7 +69,6 @@ function ServiceFacts({ service, repository }: { service: BackupService; reposit
         [t.repository, <Mono key="">{service.repository}</Mono>],
         [t.nextFull, <Time key="" at={service.next_full} />],
         [t.nextDifferential, <Time key="" at={service.next_increment} />],
-        [t.nextVerification, <Time key="" at={repository.next_verification} />],
         ...(activity ? [[t.inProgress, activity] as const] : []),
         ...(request ? [[t.lastRequest, <LastRequest key="" request={request} />] as const] : []),
       ]}
@@ -173,12 +172,10 @@ export function ServiceCards({ recovery, of, services, drills }: ServiceProps) {
           </>
         )}
       </Card>
-      <Grid columns="wide-narrow">
-        <Sets repository={repository} drills={drills} />
-        <Card title={t.serviceName(name)} of={of}>
-          <Load of={services}>{() => service && <ServiceFacts service={service} repository={repository} />}</Load>
-        </Card>
-      </Grid>
+      <Sets repository={repository} drills={drills} />
+      <Card title={t.serviceName(name)} of={of}>
+        <Load of={services}>{() => service && <ServiceFacts service={service} repository={repository} />}</Load>
+      </Card>
     </>
   );
 }
