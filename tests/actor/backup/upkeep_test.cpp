@@ -4,6 +4,7 @@
 
 #include "runtime/backup/predecessor.hpp"
 #include "runtime/backup/restore/undone_log.hpp"
+#include "runtime/cluster/recovery.hpp"
 #include "runtime/upgrade/plan.hpp"
 #include "tests/actor/backup/plant_fixture.hpp"
 
