@@ -152,6 +152,9 @@ class WarehouseMonth(Month):
         plant = self.plant
         running = self.office.rows("production", ["number"], ("state", "=", "running"))
         documents = {f"production_orders/erp/{job['number']}" for job in running}
+        if plant.programs:
+            self._dismiss_notices({f"{document} (mes-job)" for document in documents})
+            return
 
         def reported():
             return {key: one["id"] for key, one in plant.hub.letters("mes").items() if one["id"] in documents}
@@ -159,6 +162,12 @@ class WarehouseMonth(Month):
         for key in reported():
             name = urllib.parse.quote(key.partition("/")[2], safe="")
             assert plant.hub.client.request("POST", f"/v1/adapters/mes/letters/{name}/discard").status < 300
+
+    def _dismiss_notices(self, documents):
+        """The previous release reports the running jobs as notices."""
+        self.plant.wait(lambda: documents <= {notice["document"] for notice in self.plant.notices()}, "the notices about running jobs")
+        for document in documents:
+            self.plant.cluster.run_tool("flow", "notices", "mes", "--document", document, "--dismiss")
 
     def move_goods(self):
         for story in self.stories:
