@@ -12,6 +12,7 @@ async function openGate() {
   for (const name of ['shop_orders', 'gate_orders']) await api('PUT', `v1/collections/${name}`, {});
   await lab.call('open_shop');
   await lab.call('install_gate');
+  for (const path of ['v1/services/gate', 'v1/adapters/depot']) await until(() => api('POST', `${path}/resume`));
   await until(() => api('POST', 'v1/actors/gate/ready/store', {}));
   await until(async () => (await read('v1/adapters/depot')).state === 'running');
 }
@@ -20,7 +21,8 @@ test('a trace follows an order through a paused kind and a paused adapter, and t
   await openGate();
   await api('POST', 'v1/services/gate/pause');
   await api('POST', 'v1/adapters/depot/pause');
-  await until(async () => (await read('v1/services/gate')).candidates.every(({ state }) => state !== 'running'));
+  const runners = async () => (await read('v1/services')).services.find(({ service }) => service === 'gate').candidates;
+  await until(async () => (await runners()).every(({ state }) => state !== 'running'));
   await place('G-1', { note: '' });
   const page = await traceOf('G-1');
   await see(page, 'G-1 is waiting for the actor gate.');
