@@ -33,18 +33,16 @@ test('nodes: with every node drained, the console and the tool say that the clus
   const page = await open('#/nodes', { role: 'operator' });
   await member(page, 3).getByRole('button', { name: 'Drain' }).click();
   await see(page.getByRole('dialog'), 'hands its adapters and services to other nodes');
-  try {
-    for (const node of [1, 2]) await api('POST', `v1/nodes/${node}/drain`);
-    await see(page.getByRole('dialog'), 'no other node is known to be ready');
-    await confirmDialog(page, 'Drain');
-    await visit(page, '#/overview');
-    await page.locator('.verdict.tone-critical').waitFor();
-    await see(page, 'every running node is draining or not ready');
-    await gone(page, 'The cluster is serving');
-    await until(async () => /\nverdict: The cluster has \d+ critical[^]*critical: no-ready-node/.test(await lab.call('status_text')));
-  } finally {
-    await lab.call('heal');
-  }
+  for (const node of [1, 2]) await api('POST', `v1/nodes/${node}/drain`);
+  await see(page.getByRole('dialog'), 'no other node is known to be ready');
+  await confirmDialog(page, 'Drain');
+  await visit(page, '#/overview');
+  await page.locator('.verdict.tone-critical').waitFor();
+  await see(page, 'every running node is draining or not ready');
+  await gone(page, 'The cluster is serving');
+  await until(async () => /\nverdict: The cluster has \d+ critical[^]*critical: no-ready-node/.test(await lab.call('status_text')));
+  for (const node of [1, 2, 3]) await lab.call('tool', 'drain', node, '--end');
+  await lab.call('start', 1, 2, 3);
 });
 
 test('nodes: a writer sees links, certificates and the supervision tree, but cannot act', async () => {
