@@ -15,7 +15,6 @@
 
 namespace mainstay::integration {
 
-using json::Type;
 using json::Value;
 
 namespace {

@@ -99,15 +99,6 @@ Millis left_of_lost_calls(const record::StateReader& view, const std::string& ad
 
 }  // namespace
 
-bool is_parkable(const Value& document, std::size_t bytes) {
-  // The dead letter holds the document as a JSON string, and escaping at most doubles its size.
-  // Three times the row's size is therefore a safe upper bound.
-  if (3 * bytes <= effect_bytes_max) return true;
-  std::string text;
-  json::append_string(text, json::to_text(document));
-  return bytes + text.size() <= effect_bytes_max;
-}
-
 Lane::Lane(const AdapterDefinition& definition, AdapterEpoch epoch, std::size_t number,
            Adapter& adapter, cluster::Port& port, Random& random)
     : definition_{definition},
@@ -243,11 +234,6 @@ void Lane::take_letter(const std::string& key, const LetterRow& letter) {
   else
     letters.erase(key);
   if (letters.empty()) blocked_.erase(letter.subject);
-}
-
-bool Lane::is_replayed(const Waiting& waiting) const {
-  const auto found = released_.find(letter_key(epoch_.adapter, "out", waiting.row.key));
-  return found != released_.end() && found->second;
 }
 
 Result<void> Lane::load() {

@@ -109,6 +109,20 @@ constexpr const char* undone_key_reason =
 
 }  // namespace
 
+bool is_parkable(const Value& document, std::size_t bytes) {
+  // The dead letter holds the document as a JSON string, and escaping at most doubles its size.
+  // Three times the row's size is therefore a safe upper bound.
+  if (3 * bytes <= effect_bytes_max) return true;
+  std::string text;
+  json::append_string(text, json::to_text(document));
+  return bytes + text.size() <= effect_bytes_max;
+}
+
+bool Lane::is_replayed(const Waiting& waiting) const {
+  const auto found = released_.find(letter_key(epoch_.adapter, "out", waiting.row.key));
+  return found != released_.end() && found->second;
+}
+
 bool Lane::looks_up(const Waiting& waiting) const {
   return waiting.must_look_up && (!adapter_.traits().idempotent || is_unconfirmed(waiting.row));
 }
