@@ -125,9 +125,10 @@ export function LetterTable({ letters, ofActors }: { letters: ServiceLetter[]; o
       rowKey={({ id }) => id}
       empty={<Empty title={t.noLetters}>{t.noLettersHelp}</Empty>}
       columns={[
-        { title: t.change, cell: (letter) => <Change letter={letter} /> },
+        { title: t.change, phone: 'title', cell: (letter) => <Change letter={letter} /> },
         {
           title: t.error,
+          phone: 'line',
           cell: ({ id, error, attempts }) => (
             <div className="services-change">
               {cause(error)}
