@@ -75,23 +75,26 @@ void change_rows(const CallPtr& call, std::string what, std::string target, Plan
   if (!is_plan) return call->refuse(is_plan.error());
   if (*is_plan && !describe)
     return call->refuse({Errc::invalid_argument, "this request does not support 'dry_run'"});
-  if (!call->request.headers.find("If-Match").value_or("\"").starts_with('"'))
+  // For a record, If-Match names a version, which the route itself checks.
+  const auto shown = call->request.path().starts_with("/v1/collections/")
+                         ? std::nullopt
+                         : call->request.headers.find("If-Match");
+  if (shown && !shown->starts_with('"'))
     return call->refuse({Errc::invalid_argument,
                          "If-Match must be the field 'etag' of a response, with its quotes"});
   auto operation = operation_for(*call);
   if (!operation) return call->refuse(operation.error());
   const auto go_on = [call, what = std::move(what), target = std::move(target),
                       plan = std::move(plan), render = std::move(render),
-                      describe = std::move(describe), operation = *operation,
-                      is_dry_run = *is_plan]() {
+                      describe = std::move(describe), operation = *operation, is_dry_run = *is_plan,
+                      is_shown = shown.has_value()]() {
     const auto view = call->backend().view();
     if (!view) return call->refuse(view.error());
     auto write = plan(**view, operation);
     if (!write) return call->refuse(write.error(), operation);
     if (is_dry_run) return call->answer(dry_run_response(*call, **view, *write, describe));
     // A retry gets the first outcome, although the first attempt has changed the plan.
-    if (describe && call->request.headers.find("If-Match") &&
-        !record::find_outcome(**view, operation)) {
+    if (describe && is_shown && !record::find_outcome(**view, operation)) {
       const auto current = describe(**view);
       if (!current) return call->refuse(current.error(), operation);
       const auto unchanged = check_as_shown(call->request, current->etag());

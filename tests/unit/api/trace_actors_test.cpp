@@ -159,6 +159,19 @@ TEST_F(TraceActorsTest, AChangeThatTheActorKeepsIsUnknownUntilItIsPassedOn) {
   EXPECT_EQ(at(get("/v1/collections/gate/records/C/history"), "/versions/0/turn/method"), "check");
 }
 
+TEST_F(TraceActorsTest, AnotherTurnReleasesAHeldOrder) {
+  backend.cluster_view.cluster_version = record::authors_version;
+  order();
+  route();
+  turn();
+  EXPECT_EQ(verdict(), "unknown with_actor");
+  record::Command release = record::single(put("released", "r1", R"({"order":"SO-1"})"));
+  release.author = record::encode_author({record::AuthorKind::actor, "gate"});
+  commit(std::move(release));
+  deliver("r1");
+  EXPECT_EQ(verdict(), "done delivered");
+}
+
 TEST_F(TraceActorsTest, AnOrderIsFollowedToTheActorThatGetsAMessageAboutIt) {
   backend.declare("second");
   backend.declare("hub-mail-second", cluster::mail::declaration);

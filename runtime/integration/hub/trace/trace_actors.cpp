@@ -43,26 +43,32 @@ class ActorTracer {
   void follow(const RecordKey& record) {
     const auto stored = hub_.view.find_record(record.first, record.second);
     const auto author = stored ? record::decode_author(stored->author.view()) : std::nullopt;
-    const bool leads_on = is_exported_here(record.first) ||
-                          std::ranges::contains(rules_, record.first, &Rule::collection);
-    if (stored && author && author->kind == record::AuthorKind::actor && leads_on) {
-      note_passing(std::string{author->name}, stored->revision);
-      has_reached_export_ = has_reached_export_ || is_exported_here(record.first);
-    }
+    // The author shows a write of another turn, as when a raised limit releases a held order.
+    if (stored && author && author->kind == record::AuthorKind::actor)
+      note_write(std::string{author->name}, record.first, stored->revision);
     for (const Rule& rule : rules_) {
       if (rule.collection != record.first || !may_see_(rule.kind)) continue;
       for (ActorDelivery& delivery : deliveries_.of(rule, record.second)) {
         if (delivery.has_sent) note_passing(delivery.kind, delivery.revision);
-        for (const RecordKey& written : delivery.written)
-          if (may_see_(written.first) && !is_other_document(record, written) &&
-              parts_.records.insert(written).second)
-            records_.push_back(written);
+        for (const RecordKey& written : delivery.written) {
+          if (!may_see_(written.first) || is_other_document(record, written)) continue;
+          note_write(delivery.kind, written.first, delivery.revision);
+          if (parts_.records.insert(written).second) records_.push_back(written);
+        }
         // The standby region routes nothing, so its position says nothing about the change.
         if (delivery.state == Fate::unrouted && wait_of(delivery).why == "standby")
           delivery.state = Fate::expired;
         if (may_see_(delivery.kind)) found_.emplace_back(record, std::move(delivery));
       }
     }
+  }
+
+  void note_write(const std::string& kind, const std::string& collection,
+                  record::Revision revision) {
+    const bool is_export = is_exported_here(collection);
+    if (is_export || std::ranges::contains(rules_, collection, &Rule::collection))
+      note_passing(kind, revision);
+    has_reached_export_ = has_reached_export_ || is_export;
   }
 
   void note_passing(const std::string& kind, record::Revision revision) {
