@@ -75,6 +75,8 @@ TEST_P(RevisionsTest, RevisionsJumpOnceAfterATakeOver) {
   hand_over(south);
   EXPECT_EQ(change(north, "e", 3), jumped + 2);
   EXPECT_THAT(blind.states, ElementsAre("a", "b", "c", "d", "e"));
+  order(north, "B", "new");
+  deliver(north);
   EXPECT_EQ(blind.last_key, "ship/B/1") << "nothing is lost any more";
 }
 
