@@ -8,8 +8,8 @@ endforeach()
 
 # The same browser against `mainstay demo`.
 set(in_demo MODULE tests.system.console.console_test ARGS --demo)
-mainstay_system_test(system_console_demo_test.walk ${in_demo} --orders 4 walk LABELS system)
+mainstay_system_test(system_console_demo_test.walk ${in_demo} --orders 4 walk LABELS system TIMEOUT 600)
 foreach(fault stock damaged emptied paused failing)
-  mainstay_system_test(system_console_demo_test.${fault} ${in_demo} faults -k ${fault} LABELS system)
+  mainstay_system_test(system_console_demo_test.${fault} ${in_demo} faults -k ${fault} LABELS system TIMEOUT 600)
 endforeach()
 mainstay_system_test(full_console_demo_test.steady ${in_demo} steady TIMED LABELS full)

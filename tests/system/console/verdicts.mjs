@@ -38,14 +38,17 @@ function shown(page, address, alarm, what, find) {
 const figure = (page, label) => page.locator('.stat').filter({ has: page.locator('.stat-label', { hasText: label }) });
 const tableRow = (page, table, name) => page.getByRole('table', { name: table, exact: true }).getByRole('row', { name });
 
+/** A note leaves doctor's verdict healthy. The demo gets one when its warehouse refuses to change an order that it has picked. */
+export const problemsAmong = (findings) => findings.filter(({ severity }) => severity !== 'note');
+
 /**
  * `code` is the finding of the fault. A busy test machine causes findings about the nodes, so these verdicts and `overviewVerdict`
  * are about adapters and services only.
  */
 export function doctorVerdicts(code) {
   const judge = ({ findings }, field) => {
-    const codes = findings.filter(({ params }) => params.adapter ?? params.service).map((finding) => finding[field]);
-    return codes.includes(code) ? code : codes.join();
+    if (findings.some((finding) => finding[field] === code)) return code;
+    return problemsAmong(findings).filter(({ params }) => params.adapter ?? params.service).map((finding) => finding[field]).join();
   };
   const inTool = async () => JSON.parse((await lab.tool('doctor', '--json', '--interval', '200ms')).output);
   return [

@@ -10,7 +10,10 @@ const pauseMs = 5000;
 /** Also the findings about the nodes count here, except those that measure the test machine. */
 async function healthVerdict() {
   const ignored = await lab.call('machine_findings');
-  const look = async () => (await read('v1/doctor')).findings.map(({ code }) => code).filter((code) => !ignored.includes(code)).join();
+  const look = async () => {
+    const { findings } = await read('v1/doctor');
+    return about.problemsAmong(findings).map(({ code }) => code).filter((code) => !ignored.includes(code)).join();
+  };
   return { name: 'API, all findings', green: '', look };
 }
 

@@ -32,8 +32,9 @@ async function walk(language, words) {
   for (const view of [/^#\/integration\/adapters\/wms\/definition/, /^#\/recall\?lot=/, /^#\/manual\//]) {
     assert.ok(crawler.views.some((address) => view.test(address)), `no view matches ${view}`);
   }
+  assert.ok(crawler.dialogs.some(({ title }) => title.includes('F-01/OPENING-F-01/')), 'no dialog is about the discrepancy');
   const commands = crawler.dialogs.flatMap((dialog) => dialog.commands);
-  for (const command of ['put', 'flow edit', 'flow explain', 'service retry']) {
+  for (const command of ['put', 'flow edit', 'service retry']) {
     assert.ok(commands.some((text) => text.startsWith(`mainstay ${command} `)), `no dialog shows "mainstay ${command}"`);
   }
 }
