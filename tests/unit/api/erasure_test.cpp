@@ -81,8 +81,10 @@ TEST_F(ErasureTest, APersonIsNamedUntilTheWholeAccountIsErased) {
 }
 
 TEST_F(ErasureTest, TheNameOfARevokedTokenLeavesTheAuditLog) {
-  const std::string id = text_of(
-      ask(Method::post, "/v1/tokens", R"({"name":"li.wei@example.org","role":"reader"})"), "id");
+  const std::string id =
+      text_of(ask(Method::post, "/v1/tokens", R"({"name":"li.wei@example.org","role":"reader"})",
+                  {{"Authorization", "Bearer root"}}),
+              "id");
   send(Method::remove, "/v1/tokens/" + id);
   EXPECT_THAT(send(Method::get, "/v1/audit"), HasSubstr(R"("name":"li.wei@example.org")"));
   erase("li.wei@example.org");
