@@ -75,7 +75,7 @@ std::optional<std::pair<Lot::Records, std::string>> Lot::next_record(std::size_t
     offset = 0;
     return std::nullopt;
   }
-  const std::pair entry{static_cast<Records>(records[offset]), std::string{&records[offset + 1]}};
+  std::pair entry{static_cast<Records>(records[offset]), std::string{&records[offset + 1]}};
   offset += entry.second.size() + 2;
   return entry;
 }

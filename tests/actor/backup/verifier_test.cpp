@@ -131,7 +131,7 @@ TEST_F(VerifierTest, ADifferentialBackupIsOnlyAsGoodAsItsFullBackup) {
 TEST_F(VerifierTest, ADamagedLogFileIsAGapThatANewBackupCloses) {
   write_for(4);
   const auto log = repository.names("/log/");
-  const std::string damaged = log[log.size() - 3];
+  const std::string& damaged = log[log.size() - 3];
   flip(damaged);
   wait(40);
   ASSERT_TRUE(is_healthy()) << reported("problem");

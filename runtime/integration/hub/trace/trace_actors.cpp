@@ -31,6 +31,7 @@ class ActorTracer {
     for (std::size_t i = 0; i < records_.size(); ++i) follow(RecordKey{records_[i]});
     parts_.complete = parts_.complete && deliveries_.is_complete();
     std::vector<TraceStep> all;
+    all.reserve(found_.size());
     for (const auto& [record, delivery] : found_) all.push_back(step_of(record, delivery));
     return all;
   }

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "runtime/integration/hub/inbound/beginning.hpp"
+#include "runtime/integration/hub/status/notices.hpp"
 #include "runtime/integration/hub/way_down.hpp"
 #include "tests/unit/integration/hub/reread_lab.hpp"
 
