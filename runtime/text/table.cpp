@@ -59,44 +59,17 @@ std::string without_line_end(std::string_view text) {
   return std::string{text};
 }
 
-// Returns true for an English month in lower case, or for its first three or more letters.
-bool names_month(const std::string& word) {
-  constexpr std::string_view months =
-      " january february march april may june july august september october november december";
-  return word.size() >= 3 && months.contains(' ' + word);
-}
-
 // Returns true for a word that spreadsheets convert. This is a Boolean value, or a date that starts
 // with its month, such as DEC-26 or "March 1, 2026".
 bool is_converted_word(std::string_view text) {
   constexpr std::string_view date_signs = "0123456789 -/.,:";
+  constexpr std::string_view months =
+      " january february march april may june july august september october november december";
   const std::string word = lower(text.substr(0, text.find_first_of(date_signs)));
   text.remove_prefix(word.size());
   if (text.empty()) return word == "true" || word == "false";
-  return text.find_first_not_of(date_signs) == std::string_view::npos && names_month(word);
-}
-
-// Returns true for a text such as "3M Company". It begins with a digit, but has a word that occurs
-// in no English or Chinese notation of a number, date or time.
-bool is_name_with_digit(std::string_view text) {
-  if (!is_digit(text.front())) return false;
-  std::string letters = lower(text);
-  for (const std::string_view sign :
-       {"年", "月", "日", "时", "時", "分", "秒", "上午", "下午", "元", "\u3000"})
-    for (auto at = letters.find(sign); at != letters.npos; at = letters.find(sign, at))
-      letters.replace(at, sign.size(), " ");
-  constexpr std::string_view notations = " e a p am pm t z ";
-  std::string word;
-  for (const char c : letters + ' ') {
-    if (static_cast<unsigned char>(c) >= 0xC0 && is_letter(c)) return true;
-    if (c >= 'a' && c <= 'z') {
-      word += c;
-      continue;
-    }
-    if (!word.empty() && !names_month(word) && !notations.contains(' ' + word + ' ')) return true;
-    word.clear();
-  }
-  return false;
+  return word.size() >= 3 && text.find_first_not_of(date_signs) == std::string_view::npos &&
+         months.find(' ' + word) != std::string_view::npos;
 }
 
 // Returns true if the quoted field `fields[at]` seems to have swallowed whole rows. That happens
@@ -402,11 +375,9 @@ bool is_full_totals_row(const std::vector<std::string>& fields) {
 
 std::string as_text_cell(std::string text) {
   // A text that starts with a letter needs the apostrophe only if it is a Boolean value or a date.
-  // Any other text needs it unless it is a short whole number or a name.
-  if (text.empty()) return text;
-  const bool is_safe = is_letter(text.front()) ? !is_converted_word(text)
-                                               : is_short_number(text) || is_name_with_digit(text);
-  if (!is_safe) text.insert(0, 1, '\'');
+  // Any other text needs it unless it is a short whole number.
+  if (!text.empty() && (is_letter(text.front()) ? is_converted_word(text) : !is_short_number(text)))
+    text.insert(0, 1, '\'');
   return text;
 }
 

@@ -21,24 +21,16 @@ const months = ' january february march april may june july august september oct
 
 const isNumber = (text: string) => /^-?\d+(\.\d+)?$/.test(text);
 
-const namesMonth = (word: string) => word.length >= 3 && months.includes(` ${word}`);
-
 /** A truth value, or a date that starts with its month, such as DEC-26 or "March 1, 2026". */
 function isConvertedWord(text: string): boolean {
   const word = /^([a-z]{3,})[-\d /.,:]+$/.exec(text.toLowerCase())?.[1];
-  return word ? namesMonth(word) : /^(true|false)$/i.test(text);
-}
-
-/** A text such as "3M Company" has a word that occurs in no English or Chinese notation of a number, date or time. */
-function isNameWithDigit(text: string): boolean {
-  const words = text.toLowerCase().replace(/[年月日时時分秒元]|[上下]午/g, ' ').match(/\p{L}+/gu) ?? [];
-  return /^\d/.test(text) && words.some((word) => !namesMonth(word) && !/^([etz]|[ap]m?)$/.test(word));
+  return word ? months.includes(` ${word}`) : /^(true|false)$/i.test(text);
 }
 
 function survives(text: string, { numeric, date }: Partial<CsvColumn<never>> = {}): boolean {
   if (numeric && /^-?(0|[1-9]\d*)(\.\d+)?$/.test(text)) return text.replace(/\D/g, '').replace(/^0+|0+$/g, '').length <= digitsMax;
   if (date && /^\d{4}-\d\d-\d\d([ T][\d:.]+Z?)?$/.test(text)) return true;
-  return (/^(\p{L}|0?$|[1-9]\d{0,10}$)/u.test(text) && !isConvertedWord(text)) || isNameWithDigit(text);
+  return /^(\p{L}|0?$|[1-9]\d{0,10}$)/u.test(text) && !isConvertedWord(text);
 }
 
 function cell(text: string, isSafe = survives(text)): string {

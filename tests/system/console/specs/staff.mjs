@@ -264,5 +264,5 @@ test('staff: a repeated search asks again, and every customer that it finds has 
   await search();
   await page.getByText('1 more link').click();
   await link(page, 'Open orders of T9 3M Tape').waitFor();
-  assert.equal((await download(page)).rows[0].Name, '3M Tape');
+  assert.equal((await download(page)).rows[0].Name, "'3M Tape");
 });
