@@ -24,7 +24,7 @@ struct Record {
   value @7 :Data;
 }
 
-# A Record with its author (docs/formats/record-rows.md), from cluster version 4 on. An earlier release
+# A Record with its author (docs/formats/records.md), from cluster version 4 on. An earlier release
 # reads it as a Record. A version without an author keeps the bytes of a Record.
 struct AuthoredRecord {
   version @0 :UInt64;

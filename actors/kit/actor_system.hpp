@@ -1,5 +1,5 @@
 // The configuration of the process's CAF actor system. The settings are based on measurements,
-// which docs/decisions/0003-frames-over-basp.md describes.
+// which docs/design.md describes.
 #pragma once
 
 #include <cstddef>

@@ -64,7 +64,7 @@ static_assert(kit >= caf::first_custom_type_id);
 namespace mainstay::kit {
 
 // The only message type that travels between nodes. Only actors/peer_link sends and receives it.
-// Mainstay defines the encoding of `blob` (docs/decisions/0003), so two releases never have to
+// Mainstay defines the encoding of `blob` (docs/design.md), so two releases never have to
 // agree on CAF's type layout.
 struct WireFrame {
   std::string blob;

@@ -7,7 +7,7 @@
 //              acknowledges them, so that the other end may send more (it returns credit).
 //
 // The trailer comes last so that the frame need not be moved in memory. See
-// docs/decisions/0003-frames-over-basp.md.
+// docs/design.md.
 #pragma once
 
 #include <cstdint>

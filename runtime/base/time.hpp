@@ -16,7 +16,7 @@ using MonotonicTime = std::chrono::time_point<std::chrono::steady_clock, std::ch
 // Wall-clock time in UTC.
 using WallTime = std::chrono::time_point<std::chrono::system_clock, std::chrono::nanoseconds>;
 
-// One node's view of the cluster time and of clock problems. See docs/time.md.
+// One node's view of the cluster time and of clock problems. See docs/operations-reference.md.
 struct ClockStatus {
   // The cluster time in milliseconds since 1970, or 0 if too few clocks are known.
   std::uint64_t millis = 0;

@@ -1,6 +1,6 @@
 // Implements ReadIndex for linearizable reads (Ongaro's thesis, section 6.4). The leader confirms
 // with one round of heartbeats that it is still the leader. Followers request the read index from
-// the leader. See docs/decisions/0015-fewer-messages.md.
+// the leader. See docs/design.md.
 //
 // On the leader, `rounds` (ReadRounds) queues the reads and tracks which voters have confirmed each
 // round. On a follower, `forwarded_reads` holds the reads that await the leader's reply. Results go

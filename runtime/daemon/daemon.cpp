@@ -179,7 +179,7 @@ std::size_t connections_max(const config::Config& config) {
 
 // Returns true if the HTTP server should share the thread of the node's network loop. With more
 // than two processors, dedicated HTTP threads give a higher throughput
-// (docs/decisions/0004-http-server.md).
+// (docs/design.md).
 bool serves_on_network_thread(const config::Config& config) {
   if (config.http_network_thread == "auto") return sys::usable_processors() <= 2;
   return config.http_network_thread == "always";

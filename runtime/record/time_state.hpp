@@ -8,7 +8,7 @@
 //
 // Below, `batch` is a log entry, and `stored_millis` is the cluster time before that entry. Times
 // are in milliseconds since 1970. All functions are pure and deterministic. The design is in
-// docs/decisions/0016-cluster-time.md.
+// docs/design.md.
 #pragma once
 
 #include <cstdint>

@@ -7,7 +7,7 @@
 // takes over its homes.
 //
 // This class does no I/O, so its caller makes the calls. The rules are in
-// docs/decisions/0019-region-link.md.
+// docs/design.md.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Decides which work of a replica can wait for the next tick because no client is waiting for it.
 // That work is sending entries to a follower that the quorum does not need, and applying entries on
 // a node without clients. Otherwise, each log entry would wake three threads on every node
-// (docs/decisions/0015-fewer-messages.md). To the Raft core, a deferred message is the same as a
+// (docs/design.md). To the Raft core, a deferred message is the same as a
 // slow network, so safety does not depend on this class. Does no I/O.
 #pragma once
 

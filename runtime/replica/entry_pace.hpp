@@ -1,6 +1,6 @@
 // Decides when a leader limits itself to one log entry per tick. It does so while it is short of
 // CPU time and most of its requests are reads. Writes then wait up to one tick longer, and all
-// nodes can spend the saved time on reads (docs/decisions/0015-fewer-messages.md). Does no I/O.
+// nodes can spend the saved time on reads (docs/design.md). Does no I/O.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // Decides how much of its Raft log a node keeps, and tracks the snapshot file that matches the log.
 // Entries can be discarded up to the durable checkpoint of the records, so snapshot files are
-// created only on demand (docs/decisions/0017-log-retention.md). It does no I/O, so the caller
+// created only on demand (docs/design.md). It does no I/O, so the caller
 // applies the entries and creates the files.
 #pragma once
 

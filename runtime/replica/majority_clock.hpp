@@ -1,7 +1,7 @@
 // Computes the cluster time on one node, which is the time that a majority of the voters' clocks
 // confirms. While no majority agrees, the last confirmed time advances with this node's monotonic
 // clock. The class does no I/O and is not thread-safe. The design is in
-// docs/decisions/0016-cluster-time.md.
+// docs/design.md.
 #pragma once
 
 #include <cstdint>

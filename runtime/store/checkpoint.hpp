@@ -6,7 +6,7 @@
 // two header pages in a separate file. It also holds a read transaction until the next checkpoint,
 // so that LMDB reuses no page that these headers refer to. Opening first restores the copied
 // headers. Any pages of later commits that reached the disk are then unreachable. The reasoning is
-// in docs/decisions/0007-checkpoints.md.
+// in docs/design.md.
 //
 // The file "checkpoint" consists of checksummed sectors (sealed_file.hpp). Its two halves are
 // slots, which are written alternately. The valid slot with the higher sequence number is used.

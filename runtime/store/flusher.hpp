@@ -1,6 +1,6 @@
 // Writes applied rows from the memory tables to LMDB, and takes checkpoints of LMDB. A checkpoint
 // makes the flushed rows durable. This header is private to runtime/store.
-// docs/decisions/0007-checkpoints.md gives the reasons and the limits.
+// docs/design.md gives the reasons and the limits.
 //
 // The applier, which applies log entries, writes to the active memory table and then publishes its
 // rows to readers. When that table is full or old enough, it is frozen and flushed in pieces

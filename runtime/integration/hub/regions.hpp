@@ -1,7 +1,7 @@
 // Identifies record versions and change feed positions in a form that is valid in both regions. A
 // cluster can be paired with a peer cluster in another region. The hub's rows replicate to that
 // peer, which has its own revision numbers. A paired cluster therefore stores timestamps and region
-// numbers as well. The design is in docs/decisions/0021-hub-in-two-regions.md.
+// numbers as well. The design is in docs/design.md.
 #pragma once
 
 #include <string>

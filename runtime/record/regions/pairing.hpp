@@ -1,5 +1,5 @@
 // The stored state of a cluster's pairing with another region (the peer), and the rules for which
-// region may write. Does no I/O. The design is in docs/decisions/0018-merging-regions.md.
+// region may write. Does no I/O. The design is in docs/design.md.
 //
 // - The second region is created from a backup of the first, which is called joining.
 // - Each region fetches the peer's commits in batches called pages, and merges them.

@@ -4,7 +4,7 @@
 // The primary region holds a lease, which it renews regularly. If the pair has an arbiter and a
 // short lease, a region starts a call only within a few seconds of a renewal. That period is the
 // call window. A failed region stops renewing, so most of a call's maximum duration has passed by
-// the time that the peer takes over. See docs/decisions/0021-hub-in-two-regions.md.
+// the time that the peer takes over. See docs/design.md.
 //
 // Each region announces its maximum call duration in the row hub-states/%calls/<adapter>/<region>.
 // The functions only read the view and return writes.

@@ -8,7 +8,7 @@
 //   same difference ──► pending, if it changed recently or has an open operation or dead letter
 //                       otherwise a row in hub-discrepancies, until a later run finds it equal
 //
-// See also docs/integration/reconciliation.md. The worker has no thread of its own, is not
+// See also docs/integration/hub-rules.md. The worker has no thread of its own, is not
 // thread-safe, and may be stopped during any call.
 #pragma once
 
