@@ -67,6 +67,7 @@ void list_reconciliations(const CallPtr& call) {
            row.set("passed", Value::boolean(result == "passed"));
            row.set("result", Value::string(result));
            row.erase("pending_hashes");
+           row.erase("advanced");
            return row;
          };
          return row_page(view, "reconciliations", hub::reconciliations, list.prefix, list.page,

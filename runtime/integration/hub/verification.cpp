@@ -243,14 +243,13 @@ std::string still_to_sweep(const record::StateReader& view) {
 
 // Returns whether the stored result of a reconciliation may count as passed. After a take-over, the
 // last run must have succeeded in this region. The other region's clock may be ahead, so its
-// timestamps do not prove that a run was recent. The field "cut" is the end of the period that the
-// last run compared.
+// timestamps do not prove that a run was recent.
 bool is_own_pass(const record::StateReader& view, const std::string& key, const Value& row) {
   const placement::RegionRole role = placement::region_role(view);
   if (!role.take_over) return true;
   const auto stored = view.find_record(hub::reconciliations, key);
   return stored && stored->origin_region == role.number && text_of(row, "detail").empty() &&
-         text_of(row, "verified_through") == text_of(row, "cut");
+         flag_at(row, "advanced");
 }
 
 // Returns whether the lost region has returned and has sent all its earlier changes.

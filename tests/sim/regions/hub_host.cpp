@@ -143,7 +143,8 @@ void HubHost::update_verification() {
   if (!is_verifying()) return;
   const bool awaits_return = record::read_pairing(site_.state()).awaits_return();
   const json::Value now = json::Value::string(time_text(site_.wall()));
-  const json::Value passed = json::Value::object({{"verified_through", now}, {"cut", now}});
+  const json::Value passed =
+      json::Value::object({{"verified_through", now}, {"advanced", json::Value::boolean(true)}});
   auto actions = integration::update_verification(site_.state(), definition_, site_.wall());
   if (actions.empty())
     actions.push_back(record::put_action(

@@ -47,19 +47,6 @@ void set_keys(Value& row, const char* name, const std::vector<std::string>& keys
   if (!keys.empty()) row.set(name, cluster::string_array(keys));
 }
 
-}  // namespace
-
-bool same_value(const Value& here, const Value& there) {
-  const auto is_amount = [](const Value& a, const Value& b) {
-    return a.is(Type::number) && b.is(Type::string) && json::is_number(b.text());
-  };
-  if (is_amount(here, there) || is_amount(there, here))
-    return json::number_of(here.text()) == json::number_of(there.text());
-  return here == there;
-}
-
-namespace {
-
 // Compares two values of a field. Amounts are stored as strings but compared numerically, and
 // different codes of the same unit count as equal.
 bool same_field(std::string_view name, const Value& here, const Value& there) {
@@ -97,6 +84,15 @@ bool agrees_with(std::string_view name, const Value& here, const Value& there) {
 }
 
 }  // namespace
+
+bool same_value(const Value& here, const Value& there) {
+  const auto is_amount = [](const Value& a, const Value& b) {
+    return a.is(Type::number) && b.is(Type::string) && json::is_number(b.text());
+  };
+  if (is_amount(here, there) || is_amount(there, here))
+    return json::number_of(here.text()) == json::number_of(there.text());
+  return here == there;
+}
 
 std::vector<FieldDifference> differences(const Value& here, const Value& there,
                                          const std::vector<std::string>& fields,
@@ -213,6 +209,7 @@ Value to_value(const ReconciliationRow& row) {
   record::set_if_any(value, "detail", row.detail);
   set_keys(value, "pending_hashes", row.pending_hashes);
   set_keys(value, "undecided", row.undecided);
+  if (row.advanced) value.set("advanced", Value::boolean(true));
   return value;
 }
 
@@ -232,6 +229,7 @@ Result<ReconciliationRow> reconciliation_row(const Value& value) {
   row.accuracy = text_of(value, "accuracy");
   row.last_run = text_of(value, "last_run");
   row.passed = flag_at(value, "passed");
+  row.advanced = flag_at(value, "advanced");
   if (value.find("every_ms") != nullptr) row.every = std::to_string(number_at(value, "every_ms"));
   row.detail = text_of(value, "detail");
   for (const Value& key : items_at(value, "pending_hashes"))

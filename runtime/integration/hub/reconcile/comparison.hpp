@@ -100,6 +100,7 @@ struct ReconciliationRow {
   std::vector<std::string> pending_hashes;
   // The first keys for which that was so in the previous run too.
   std::vector<std::string> undecided;
+  bool advanced = false;  // Whether the last complete run has set `verified_through`.
 };
 json::Value to_value(const ReconciliationRow& row);
 Result<ReconciliationRow> reconciliation_row(const json::Value& value);

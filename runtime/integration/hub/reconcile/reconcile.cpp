@@ -122,7 +122,6 @@ void list_pending(const std::set<std::string>& pending, ReconciliationRow& row) 
 ReconciliationRow judged(const ReconcileDefinition& what, const PassResult& pass_result,
                          std::uint64_t explained, ReconciliationRow before) {
   ReconciliationRow row = before;
-  const bool first = before.cut.empty();
   row.cut = time_text(pass_result.cut);
   row.equal = pass_result.equal;
   row.pending = pass_result.pending;
@@ -134,10 +133,12 @@ ReconciliationRow judged(const ReconcileDefinition& what, const PassResult& pass
   row.detail = pass_result.lacks_origin ? unknown_origin : "";
   list_pending(pass_result.pending_keys, row);
   const Millis apart = std::max(4 * what.every, runs_contiguous_min);
-  const bool contiguous = first || MUTANT(mark_over_failed_window) ||
+  const bool contiguous = before.cut.empty() || MUTANT(mark_over_failed_window) ||
                           (before.passed && !is_older(before.cut, pass_result.cut, apart));
-  if (row.passed && pass_result.held == 0 && row.undecided.empty() && contiguous)
-    row.verified_through = row.cut;
+  // An object that is pending now was last compared by the previous run, if there was one.
+  const std::string agreed = row.pending_hashes.empty() ? row.cut : std::min(before.cut, row.cut);
+  row.advanced = row.passed && pass_result.held == 0 && row.undecided.empty() && contiguous;
+  if (row.advanced) row.verified_through = agreed;
   return row;
 }
 

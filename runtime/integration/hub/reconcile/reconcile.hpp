@@ -112,10 +112,10 @@ class Reconciler {
 // `explained` is the number of differences that an operator has accepted.
 //
 // `verified_through` is the time up to which all data is known to agree. It advances to the run's
-// `cut`, the time up to which it compared changes, only under four conditions. No discrepancy is
-// open, no difference waits for a dead letter or an operation, none has stayed pending since the
-// previous run, and that run was recent and passed too. An intermittent difference or a gap in the
-// runs therefore delays it by one more run.
+// `cut`, or to the previous run's if an object is pending, only under four conditions. No
+// discrepancy is open, no difference waits for a dead letter or an operation, none has stayed
+// pending since the previous run, and that run was recent and passed too. An intermittent
+// difference or a gap in the runs therefore delays it by one more run.
 ReconciliationRow judged(const ReconcileDefinition& what, const PassResult& pass_result,
                          std::uint64_t explained, ReconciliationRow before);
 

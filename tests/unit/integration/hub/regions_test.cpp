@@ -258,6 +258,7 @@ TEST_F(HubRegionsTest, AReconciliationOfTheLostRegionEndsNoVerification) {
   const auto pass_in = [](LabHub& region) {
     ReconciliationRow row;
     row.cut = row.verified_through = time_text(region.wall());
+    row.advanced = true;
     write(region,
           {put_action(hub::reconciliations, reconciliation_key("erp", "all"), to_value(row))});
   };
