@@ -172,6 +172,8 @@ std::optional<Backup::Order> Backup::next_order() {
   if (base_->entry < self_.store().log().version_changed() && kit::now_of(self_) >= set_again_)
     return Order{};
   if (increment_due_.is_due(now) || is_much_to_replay()) return Order{true};
+  // The latest state must not depend on a log file whose damage would go unnoticed.
+  if (verifier_.has_unchecked_log(*base_) && kit::now_of(self_) >= set_again_) return Order{true};
   // Retry a failed requested backup. No schedule would repeat it, and only a successful backup
   // clears the reported problem.
   if (const Value* asked = report_.find("request");

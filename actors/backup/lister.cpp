@@ -57,6 +57,7 @@ Result<Listing::Set> inspect_set(backup::Storage& storage, const backup::SetName
     for (const auto& [file, entry] : check->contents->files) set.bytes += entry.bytes;
   if (const auto known = verified.find(set.name); known != verified.end()) {
     set.verified_at = time_text(known->second.at);
+    set.unchecked_log = known->second.unchecked_log;
     set.damaged_log = known->second.damaged_log;
   }
   return set;

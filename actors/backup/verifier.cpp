@@ -34,7 +34,7 @@ Verifier::Verifier(service::Self& self, const Outside& outside,
       thread_{self, self.service() + "/verify", outside.threads} {
   for (const auto& set : stored.sets)
     if (const auto at = time_of(set.verified_at)) {
-      results_[set.name] = {*at, set.damage, set.damaged_log};
+      results_[set.name] = {*at, set.damage, set.damaged_log, set.unchecked_log};
       tried_[set.name] = *at;
     }
   const WallTime now = self_.wall();
@@ -71,6 +71,11 @@ std::string Verifier::damage_from(const backup::SetName& base) const {
   if (own != results_.end() && !own->second.damaged_log.empty())
     return "'" + own->second.damaged_log.front() + "' has the wrong checksum";
   return backup::damage_of(base, results_);
+}
+
+bool Verifier::has_unchecked_log(const backup::SetName& base) const {
+  const auto own = results_.find(base.text());
+  return own != results_.end() && own->second.unchecked_log != 0;
 }
 
 WallTime Verifier::next_round() const {
@@ -180,7 +185,8 @@ bool Verifier::adopt(const backup::SetName& set, const backup::Verification& fou
     });
     if (fallback != sets_.end()) suspects_.insert(fallback->text());
   }
-  return is_first || found.damage != before.damage || found.damaged_log != before.damaged_log;
+  return is_first || found.damage != before.damage || found.damaged_log != before.damaged_log ||
+         found.unchecked_log != before.unchecked_log;
 }
 
 bool Verifier::on_verified(const BackupsVerified& verified) {

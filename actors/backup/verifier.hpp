@@ -49,6 +49,8 @@ class Verifier {
   const backup::Verifications& results() const { return results_; }
   // Describes the known damage of the files that a restore from `base` needs, or returns "".
   std::string damage_from(const backup::SetName& base) const;
+  // Returns true if a restore from `base` needs a log file that has no checksum.
+  bool has_unchecked_log(const backup::SetName& base) const;
   // Returns the ID of the last request of an operator that results() reflects.
   const std::string& answered() const { return answered_; }
   WallTime next_round() const;

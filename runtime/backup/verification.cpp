@@ -31,6 +31,22 @@ Result<std::vector<SegmentName>> list_log_between(Storage& storage, const SetNam
   return segments;
 }
 
+// Counts the segments that have an entry from `first` to `last` which no stretch holds.
+std::uint64_t count_needed(const std::vector<SegmentName>& segments,
+                           const std::vector<Stretch>& stretches, consensus::Index first,
+                           consensus::Index last) {
+  std::uint64_t count = 0;
+  for (const SegmentName& segment : segments) {
+    const consensus::Index from = std::max(first, segment.first);
+    const consensus::Index to = std::min(last, segment.end.entry);
+    const auto holds_them = [from, to](const Stretch& stretch) {
+      return stretch.first <= from && stretch.end.entry >= to;
+    };
+    if (from <= to && std::ranges::none_of(stretches, holds_them)) ++count;
+  }
+  return count;
+}
+
 }  // namespace
 
 std::string damage_of(const SetName& set, const Verifications& known) {
@@ -58,7 +74,7 @@ Result<std::optional<Verification>> Rereader::verify(const SetName& set,
     TRY_ASSIGN(found.damage, damage);
     if (!found.damage.empty()) break;
   }
-  TRY_ASSIGN(found.damaged_log, find_damaged_log(set, next));
+  TRY(check_log(set, next, found));
   return Found{std::move(found)};
 }
 
@@ -69,28 +85,41 @@ Result<void> Rereader::count_file(std::uint64_t bytes) {
 }
 
 // Reads the files that a restore would read. If one is damaged, a restore falls back on other files
-// with the same entries, so those are read too.
-Result<std::vector<std::string>> Rereader::find_damaged_log(const SetName& set,
-                                                            const std::optional<SetName>& next) {
+// with the same entries, so those are read too. They can also stand in for a file without a
+// checksum.
+Result<void> Rereader::check_log(const SetName& set, const std::optional<SetName>& next,
+                                 Verification& found) {
+  // The head is read first. A running service is yet to record the checksums of later files.
+  TRY_ASSIGN(const auto head, read_head(storage_, set.cluster));
   TRY_ASSIGN(std::vector<SegmentName> segments, list_log_between(storage_, set, next));
   bytes_ += listed_name_bytes * segments.size();
   const consensus::Index last = next ? next->entry : UINT64_MAX;
-  std::set<std::string> seen, damaged;
-  const auto is_damaged = [&damaged](const SegmentName& one) {
-    return damaged.contains(one.path());
+  std::set<std::string> seen, damaged, unproven;
+  std::vector<SegmentName> unchecked;
+  const auto is_unproven = [&unproven](const SegmentName& one) {
+    return unproven.contains(one.path());
   };
   do {
     for (const SegmentName& segment : fewest(segments, set.entry, last)) {
       if (segment.first > last || !seen.insert(segment.path()).second) continue;
       TRY_ASSIGN(const auto expected, read_receipt(storage_, segment));
       TRY(count_file(expected ? expected->bytes : 0));
-      if (!expected) continue;
+      if (!expected) {
+        unchecked.push_back(segment);
+        unproven.insert(segment.path());
+        continue;
+      }
       const auto damage = read_back(storage_, segment.path(), *expected);
       if (!damage && damage.error().code != Errc::not_found) return Failure{damage.error()};
-      if (damage && !damage->empty()) damaged.insert(segment.path());
+      if (!damage || damage->empty()) continue;
+      damaged.insert(segment.path());
+      unproven.insert(segment.path());
     }
-  } while (std::erase_if(segments, is_damaged) != 0);
-  return std::vector<std::string>{damaged.begin(), damaged.end()};
+  } while (std::erase_if(segments, is_unproven) != 0);
+  found.damaged_log.assign(damaged.begin(), damaged.end());
+  const consensus::Index confirmed = std::min(last, head ? head->end.entry : 0);
+  found.unchecked_log = count_needed(unchecked, stretches_of(segments), set.entry + 1, confirmed);
+  return {};
 }
 
 }  // namespace mainstay::backup

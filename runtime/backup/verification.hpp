@@ -21,6 +21,9 @@ struct Verification {
   std::string damage = {};  // Describes a damaged file of the backup itself, or is "".
   // The paths of the damaged log files between this backup and the next one.
   std::vector<std::string> damaged_log = {};
+  // The number of log files in that range that a restore needs, but that have no checksum. Release
+  // 0.9.0 did not record one for every file, and a node can fail before it has done so.
+  std::uint64_t unchecked_log = 0;
 };
 // The results for one cluster, by SetName::text().
 using Verifications = std::map<std::string, Verification>;
@@ -45,8 +48,8 @@ class Rereader {
 
  private:
   Result<void> count_file(std::uint64_t bytes);
-  Result<std::vector<std::string>> find_damaged_log(const SetName& set,
-                                                    const std::optional<SetName>& next);
+  Result<void> check_log(const SetName& set, const std::optional<SetName>& next,
+                         Verification& found);
 
   Storage& storage_;
   const std::atomic<bool>& stopping_;

@@ -47,6 +47,7 @@ json::Value listed_set_value(const Listing::Set& set) {
   json::Array files;
   for (const std::string& file : set.damaged_log) files.push_back(Value::string(file));
   if (!files.empty()) value.set("damaged_log", Value::array(std::move(files)));
+  if (set.unchecked_log != 0) value.set("unchecked_log", Value::number(set.unchecked_log));
   return value;
 }
 
@@ -57,6 +58,7 @@ Listing::Set listed_set_of(const json::Value& value) {
                    text_of(value, "damage"),        text_of(value, "verified_at")};
   for (const json::Value& file : json::items_at(value, "damaged_log"))
     set.damaged_log.push_back(file.text());
+  set.unchecked_log = json::number_at(value, "unchecked_log");
   return set;
 }
 

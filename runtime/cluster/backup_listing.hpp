@@ -42,6 +42,7 @@ struct Listing {
     std::string verified_at = {};  // When the service last read the backup back, or "".
     // The damaged files of the log between this backup and the next one.
     std::vector<std::string> damaged_log = {};
+    std::uint64_t unchecked_log = 0;  // The number of needed files there that have no checksum.
 
     bool is_intact() const { return damage.empty() && damaged_log.empty(); }
   };

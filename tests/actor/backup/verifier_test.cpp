@@ -72,7 +72,10 @@ TEST_F(VerifierTest, AHealthyClusterStaysProtectedWhileBackupsAreReadBack) {
   }
   const Listing listing = stored();
   ASSERT_GE(listing.sets.size(), 6U);
-  for (const Listing::Set& set : listing.sets) EXPECT_NE(set.verified_at, "") << set.name;
+  for (const Listing::Set& set : listing.sets) {
+    EXPECT_NE(set.verified_at, "") << set.name;
+    EXPECT_EQ(set.unchecked_log, 0U) << set.name;
+  }
 }
 
 TEST_F(VerifierTest, ABackupThatIsStoredWronglyNeverCounts) {
@@ -140,6 +143,35 @@ TEST_F(VerifierTest, ADamagedLogFileIsAGapThatANewBackupCloses) {
   EXPECT_EQ(listing.sets.at(1).damaged_log, std::vector{damaged});
   EXPECT_EQ(listing.windows.size(), 2U);
   EXPECT_EQ(listing.losses.size(), 1U);
+}
+
+TEST_F(VerifierTest, ALogFileWithoutAChecksumIsCountedAndTheLatestStateStopsNeedingIt) {
+  write_for(4);
+  const auto receipts = repository.names("/receipts/");
+  repository.files.erase(receipts[receipts.size() - 3]);
+  for (int second = 0; second < 100; ++second) {
+    wait(1);
+    ASSERT_EQ(reported("problem"), "") << second;
+  }
+  const Listing listing = stored();
+  ASSERT_EQ(listing.sets.size(), 2U);
+  EXPECT_FALSE(listing.sets[0].is_full);
+  EXPECT_EQ(listing.sets[0].unchecked_log, 0U);
+  EXPECT_EQ(listing.sets[1].unchecked_log, 1U);
+  EXPECT_EQ(listing.windows.size(), 1U);
+  EXPECT_THAT(listing.losses, IsEmpty());
+}
+
+TEST_F(VerifierTest, TheNewestLogFileMayStillAwaitItsChecksum) {
+  write_for(4);
+  wait(2);
+  repository.files.erase(repository.names("/receipts/").back());
+  MemoryStorage storage{repository};
+  const std::atomic<bool> stopping{false};
+  const backup::SetName set =
+      backup::SetName::parse(cluster.id(), stored().sets.at(0).name).value();
+  const auto found = backup::Rereader{storage, stopping}.verify(set, std::nullopt, clock.wall());
+  EXPECT_EQ(found.value().value().unchecked_log, 0U);
 }
 
 TEST_F(VerifierTest, OlderBackupsAreRereadInTurnAndRecoverWithTheirFiles) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { act, checkAccessibility, confirmDialog, gone, lab, open, see, test, until, visit } from '../harness.mjs';
+import { act, api, checkAccessibility, confirmDialog, gone, lab, open, see, test, until, visit } from '../harness.mjs';
 
 const request = (...words) => lab.call('separate_request', ...words);
 const repositoryState = async () => (await request('GET', 'v1/recovery')).services[0];
@@ -9,6 +9,21 @@ test('backups: a reader sees what a disaster would lose, but cannot start a back
   await see(page, /All writes are saved in the backup repository|If all nodes were lost now, you would lose the writes of the last/);
   const run = page.getByRole('button', { name: 'Back up now', disabled: true });
   assert.match(await run.getAttribute('title'), /requires the operator role/);
+});
+
+test('backups: a backup whose log cannot be checked is not called verified', async () => {
+  const page = await open('#/nodes', { role: 'reader' });
+  const json = await until(async () => {
+    const recovery = (await api('GET', 'v1/recovery')).json;
+    return recovery.services[0].sets[0].verified_at && recovery;
+  });
+  json.services[0].sets = [{ ...json.services[0].sets[0], unchecked_log: 2 }];
+  await page.route(/\/v1\/recovery/, (route) => route.fulfill({ json }));
+  await visit(page, '#/backups');
+  const sets = page.getByRole('table', { name: 'Backups in the repository' });
+  await see(sets, 'Partly verified');
+  await see(sets, 'has 2 files without a checksum');
+  assert.equal(await sets.locator('.tone-ok').count(), 0);
 });
 
 async function takeBackups(page) {

@@ -28,6 +28,7 @@ export interface BackupSet {
   bytes?: number;
   damage?: string;
   damaged_log?: string[];
+  unchecked_log?: number;
   verified_at?: string;
 }
 

@@ -59,11 +59,14 @@ function Check({ set, isDrilled }: { set: BackupSet; isDrilled: boolean }) {
   const when = set.verified_at && <div className="muted"><Ago at={set.verified_at} /></div>;
   if (set.damage ?? set.damaged_log) return <><Status tone="critical">{set.damage ? t.damaged : t.damagedLog}</Status>{when}</>;
   if (!when) return <Status tone="unknown">{t.notVerified}</Status>;
-  return <><Status tone="ok">{t.verified}</Status>{when}{isDrilled && <div className="muted">{t.drilled}</div>}</>;
+  const status = set.unchecked_log ? <Status tone="unknown">{t.partlyVerified}</Status> : <Status tone="ok">{t.verified}</Status>;
+  return <>{status}{when}{isDrilled && <div className="muted">{t.drilled}</div>}</>;
 }
 
-function Name({ set: { set, damage, damaged_log: log } }: { set: BackupSet }) {
+function Name({ set: { set, damage, damaged_log: log, unchecked_log: unchecked } }: { set: BackupSet }) {
+  const t = useTexts();
   const detail = damage ?? log?.join(', ');
+  if (!detail && unchecked) return <><Mono>{set}</Mono><div className="muted">{t.uncheckedLog(unchecked)}</div></>;
   return <><Mono>{set}</Mono>{detail && <div className="muted backups-damage" lang="en">{detail}</div>}</>;
 }
 
