@@ -6002,6 +6002,8 @@ components:
         damage: {type: string, description: "Why the backup cannot be used."}
         verified_at: {type: string, description: When the service last read the backup back and compared it with its checksums.}
         damaged_log: {type: array, items: {type: string}, description: The damaged log files between this backup and the next one.}
+        unchecked_log: {type: integer, format: int64, description: "The number of log files between this backup and the next one that a
+            restore needs, but that have no checksum. If it is present, the backup is only partly verified."}
     ServiceRecovery:
       type: object
       additionalProperties: false
@@ -6736,8 +6738,8 @@ components:
       properties:
         node: {type: integer, format: int64, description: The node that responded.}
         time: {type: string, description: The cluster time of the diagnosis.}
-        verdict: {enum: [healthy, unknown, warning, critical], description: "The worst severity. It is `unknown` if nothing was found but
-            `unchecked` is not empty."}
+        verdict: {enum: [healthy, unknown, paused, warning, critical], description: "The worst severity. Without a warning, it is `paused`
+            if an adapter, a service or a kind of actor is paused, or else `unknown` if `unchecked` is not empty."}
         summary: {type: string, description: The verdict as a sentence.}
         serving: {type: boolean, description: "Whether a leader reports a quorum, and at least one voter is ready for clients."}
         counts:

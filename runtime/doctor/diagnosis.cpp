@@ -23,6 +23,10 @@ std::size_t count_of(const Diagnosis& diagnosis, Severity severity) {
       std::ranges::count(diagnosis.problems, severity, &Problem::severity));
 }
 
+bool is_pause(const Problem& problem) {
+  return problem.code == "adapter-paused" || problem.code == "service-paused";
+}
+
 std::string summary_of(const Diagnosis& diagnosis) {
   const auto counted = [&diagnosis](Severity severity, const char* noun) {
     const std::size_t count = count_of(diagnosis, severity);
@@ -35,6 +39,8 @@ std::string summary_of(const Diagnosis& diagnosis) {
       return fmt::format("The cluster {}needs attention: {}.",
                          diagnosis.is_serving() ? "is serving, but " : "",
                          counted(Severity::warning, "warning"));
+    case Verdict::paused:
+      return "Some of the cluster's work is paused.";
     case Verdict::unknown:
       return "No problem was found, but some checks could not be made.";
     case Verdict::healthy:
@@ -144,8 +150,17 @@ Unchecked unchecked_of(const Unseen& unseen) {
 }
 
 std::string_view to_string(Verdict verdict) {
-  constexpr std::array<std::string_view, 4> names{"healthy", "unknown", "warning", "critical"};
+  constexpr std::array<std::string_view, 5> names{"healthy", "unknown", "paused", "warning",
+                                                  "critical"};
   return names.at(static_cast<std::size_t>(verdict));
+}
+
+Verdict verdict_of(const std::vector<Problem>& problems) {
+  if (std::ranges::contains(problems, Severity::critical, &Problem::severity))
+    return Verdict::critical;
+  if (std::ranges::contains(problems, Severity::warning, &Problem::severity))
+    return Verdict::warning;
+  return std::ranges::any_of(problems, is_pause) ? Verdict::paused : Verdict::healthy;
 }
 
 bool Diagnosis::is_serving() const {
@@ -155,9 +170,8 @@ bool Diagnosis::is_serving() const {
 }
 
 Verdict Diagnosis::verdict() const {
-  if (count_of(*this, Severity::critical) != 0) return Verdict::critical;
-  if (count_of(*this, Severity::warning) != 0) return Verdict::warning;
-  return unchecked.empty() ? Verdict::healthy : Verdict::unknown;
+  const Verdict found = verdict_of(problems);
+  return found == Verdict::healthy && !unchecked.empty() ? Verdict::unknown : found;
 }
 
 Diagnosis diagnose(const Survey& survey, const Evidence& evidence) {

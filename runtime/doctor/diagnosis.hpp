@@ -41,8 +41,11 @@ struct FaultTolerance {
   std::uint64_t voters_draining = 0;          // They are not ready, but count toward the quorum.
 };
 
-enum class Verdict : std::uint8_t { healthy, unknown, warning, critical };
+enum class Verdict : std::uint8_t { healthy, unknown, paused, warning, critical };
 std::string_view to_string(Verdict verdict);
+// Judges the findings alone, so the result is never `unknown`. A pause is only a note, because
+// somebody has asked for it and needs no alert. Work waits nevertheless, so it is not `healthy`.
+Verdict verdict_of(const std::vector<Problem>& problems);
 
 struct Diagnosis {
   NodeId observer;
@@ -58,7 +61,7 @@ struct Diagnosis {
 
   // Returns true if a leader reports a quorum, and at least one of its voters is ready for clients.
   bool is_serving() const;
-  // Returns `healthy` only if everything was checked and nothing worse than a note was found.
+  // Returns `healthy` only if everything was checked, and verdict_of() agrees.
   Verdict verdict() const;
 };
 

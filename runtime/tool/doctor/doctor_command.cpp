@@ -146,14 +146,11 @@ Result<int> examine(Run& run, const DoctorOptions& options) {
     own.push_back(doctor::problem_of(finding));
   const auto findings =
       doctor::merge_problems(std::move(own), evidence, from_node, doctor::conditions());
-  // Any finding more severe than `note` clears `healthy`. An early warning, such as a disk
-  // forecast, leaves `passes` true, so that the exit code stays 0.
-  bool healthy = true, passes = true;
-  for (const doctor::Problem& finding : findings) {
-    if (finding.severity == doctor::Severity::note) continue;
-    healthy = false;
-    passes = passes && flag_at(finding.params, "early_warning");
-  }
+  const bool healthy = doctor::verdict_of(findings) == doctor::Verdict::healthy;
+  // A note or an early warning, such as a disk forecast, leaves the exit code at 0.
+  const bool passes = std::ranges::all_of(findings, [](const doctor::Problem& finding) {
+    return finding.severity == doctor::Severity::note || flag_at(finding.params, "early_warning");
+  });
   if (run.json)
     run.world.out << json::to_text(document_of(findings, evidence, healthy)) << "\n";
   else

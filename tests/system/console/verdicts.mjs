@@ -72,6 +72,23 @@ export function overviewVerdict(page, place) {
   });
 }
 
+/** The verdicts about the whole cluster. A warning that a busy test machine causes outranks a pause, so they wait for its end. */
+export function pauseVerdicts(page) {
+  const inTool = async () => JSON.parse((await lab.tool('doctor', '--json', '--interval', '200ms')).output);
+  const calm = (load) => until(async () => {
+    const diagnosis = await load();
+    return problemsAmong(diagnosis.findings).length === 0 && diagnosis;
+  }, 'a diagnosis without warnings');
+  return [
+    verdict('API, verdict', 'healthy', 'paused', async () => (await calm(() => read('v1/doctor'))).verdict),
+    verdict('tool, doctor is healthy', true, false, async () => (await calm(inTool)).healthy),
+    verdict('tool, status', 'The cluster is healthy.', "Some of the cluster's work is paused.", async () => {
+      return /^verdict: (.*)$/m.exec(await run('status'))[1];
+    }),
+    shown(page, '#/overview', 'warning', 'headline', () => page.locator('.verdict')),
+  ];
+}
+
 const reconciliationResult = async () => (await read('v1/adapters/wms/reconciliations')).reconciliations[0].result;
 
 export function stockVerdicts(page) {

@@ -31,6 +31,20 @@ TEST_F(DiagnosisTest, HealthyNeedsTwoReportsOfEveryNode) {
   EXPECT_EQ(at("/unchecked/0/reason"), R"("no_metrics")");
 }
 
+TEST_F(DiagnosisTest, PausedWorkIsNeitherHealthyNorAWarning) {
+  const auto verdict_with = [](Diagnosis found, const char* code) {
+    Problem& note = found.problems.emplace_back();
+    note.code = code;
+    note.severity = Severity::note;
+    return found.verdict();
+  };
+  EXPECT_EQ(verdict_with(diagnosis(), "doubtful-documents"), Verdict::healthy);
+  EXPECT_EQ(verdict_with(diagnosis(), "adapter-paused"), Verdict::paused);
+  EXPECT_EQ(verdict_with(diagnosis(), "service-paused"), Verdict::paused);
+  cut_off(3);
+  EXPECT_EQ(verdict_with(diagnosis(), "adapter-paused"), Verdict::warning);
+}
+
 TEST_F(DiagnosisTest, ALostNodeUsesUpTheFaultTolerance) {
   reports[NodeId{3}].linked = false;
   EXPECT_EQ(at("/fault_tolerance/failures_tolerated"), "0") << "before the leader reports it";

@@ -75,7 +75,7 @@ export interface Finding {
 }
 
 export interface Doctor {
-  verdict: 'healthy' | 'unknown' | 'warning' | 'critical';
+  verdict: 'healthy' | 'unknown' | 'paused' | 'warning' | 'critical';
   serving?: boolean;
   counts: { critical: number; warning: number; note: number };
   fault_tolerance: {

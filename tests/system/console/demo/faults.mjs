@@ -61,7 +61,6 @@ test('faults: an emptied repository', async () => {
   });
 });
 
-// A pause is an operator's decision, so doctor only notes it, and the Overview's headline is not about it.
 test('faults: a paused adapter', async () => {
   const page = await open('');
   let order = await nextReleasedOrder();
@@ -69,6 +68,7 @@ test('faults: a paused adapter', async () => {
     ...about.adapterVerdicts(page),
     ...about.traceVerdicts(page, () => order, 'waiting'),
     ...about.doctorVerdicts('adapter-paused'),
+    ...about.pauseVerdicts(page),
   ];
   await prove(verdicts, async () => {
     await run('flow', 'pause', 'wms');

@@ -113,7 +113,9 @@ function Details({ doctor }: { doctor: Doctor }) {
   return (
     <>
       <FindingList findings={problemsIn(doctor).slice(0, 1)} lead />
-      {notes.length > 0 && <Disclosure summary={t.notes(notes.length)}><FindingList findings={notes} /></Disclosure>}
+      {notes.length > 0 && (
+        <Disclosure summary={t.notes(notes.length)} open={doctor.verdict === 'paused'}><FindingList findings={notes} /></Disclosure>
+      )}
       {unchecked.length > 0 && (
         <p className="verdict-unchecked">
           <Status tone="unknown">
@@ -134,6 +136,7 @@ function useSentence(): [tone: Tone, sentence: string, detail?: string] {
   if (doctor.stale) return ['unknown', t.unknown, findings.length > 0 ? t.unknownDetail : undefined];
   if (verdict === 'critical') return ['critical', t.critical(counts.critical)];
   if (verdict === 'warning') return ['warning', (serving ? t.serving : '') + t.warnings(counts.warning)];
+  if (verdict === 'paused') return ['warning', t.paused];
   return verdict === 'healthy' ? ['ok', t.healthy, findings.length === 0 ? t.healthyDetail : undefined] : ['unknown', t.partial];
 }
 
