@@ -228,6 +228,15 @@ TEST_F(PartialAnswerTest, ProgressIsUnknownToATokenThatMayNotReadShipments) {
   EXPECT_EQ(rows("orders", {"lines/0/shipped", "lines/0/open"}), " 0;");
 }
 
+TEST_F(PartialAnswerTest, AShipmentInAnotherUnitNamesTheMissingRightToItems) {
+  order("O");
+  ship("S", "shipped", "C", R"({"line":"1","item":"A","unit":"BX","shipped":"1"})");
+  caller =
+      new_caller(backend, Role::reader, std::vector<std::string>{"order*", "shipments", "stock*"});
+  EXPECT_THAT(gaps("orders"), testing::HasSubstr(R"(no_access ["items"];)"));
+  EXPECT_EQ(progress(), "unknown 0;");
+}
+
 TEST_F(PartialAnswerTest, HiddenMovesMakeAListPartialOnlyIfTheyChangeIt) {
   const auto admin = caller;
   const auto planner =

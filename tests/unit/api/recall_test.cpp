@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "tests/unit/api/callers.hpp"
 #include "tests/unit/api/recall_fixture.hpp"
 
 namespace mainstay::api {
@@ -238,6 +239,16 @@ TEST_F(RecallTest, WithoutMovesOnlyTheLinesOfTheRequestedItemCount) {
   EXPECT_EQ(rows("recall?lot=L&item=SALT", {"customer", "quantity"}), "C1 50;");
   EXPECT_EQ(rows("recall?lot=L", {"item", "shipped"}, "totals"), "SALT 50;YEAST 3;");
   EXPECT_EQ(rows("recall?lot=L", {"item"}, "requested"), "SALT;YEAST;");
+}
+
+TEST_F(RecallTest, ATokenWithoutMovesGetsOnlyTheLinesOfTheRequestedItem) {
+  buy({"50", "L", "SALT"});
+  buy({"3", "L", "YEAST"});
+  deliver("S1", "C1", {"50", "L", "SALT"});
+  deliver("S2", "C2", {"3", "L", "YEAST"});
+  caller = new_caller(backend, Role::reader, std::vector<std::string>{"shipments"});
+  EXPECT_EQ(rows("recall?lot=L&item=SALT", {"customer", "quantity"}), "C1 50;");
+  EXPECT_TRUE(gaps("recall?lot=L&item=SALT").contains("stock_moves"));
 }
 
 TEST_F(RecallTest, ALineOfAnotherItemIsDoubtfulUntilAMoveConfirmsIt) {
